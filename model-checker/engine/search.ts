@@ -77,7 +77,7 @@ export class Search {
     const { behaviour, initial } = task;
     this.task = task;
     this.evidence = new Evidence(behaviour, initial.length);
-    this.successors = new Successors(task, this.evidence);
+    this.successors = new Successors(task, this.evidence, "states");
     this.first = firstRecord(task);
     this.successors.identify(this.first, 0);
     this.visited.add(this.successors.records.low, this.successors.records.high);
@@ -235,7 +235,7 @@ export class Search {
 
   /** Follows the successors of these ordinals from the initial state. */
   private follow(ordinals: readonly number[]): readonly Edge[] {
-    const successors = new Successors(this.task, null);
+    const successors = new Successors(this.task, null, "steps");
     let record = this.first;
     return ordinals.map((ordinal) => {
       successors.clear();

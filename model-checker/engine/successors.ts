@@ -113,8 +113,11 @@ export class Successors {
   private minusCount = 0;
   private scratch: Int32Array = new Int32Array(64);
 
-  /** `evidence` is told of the steps that matter to a property. */
-  constructor(task: Plan, evidence: Pick<Evidence, "ofStep"> | null) {
+  /**
+   * `evidence` is told of the steps that matter to a property. A search for `states` skips a step
+   * whose state it finds in another order. A caller that follows runs or loops needs all `steps`.
+   */
+  constructor(task: Plan, evidence: Pick<Evidence, "ofStep"> | null, wanted: "states" | "steps") {
     const { behaviour, moves, rules, group, exact } = task;
     this.task = task;
     this.evidence = evidence;
@@ -124,7 +127,7 @@ export class Successors {
     this.headSize = this.processCount + HEAD;
     this.renamings = group.length;
     this.isBuilt = exact || rules.isFifo;
-    this.isSkipping = !rules.isFifo;
+    this.isSkipping = wanted === "states" && !rules.isFifo;
     this.orbits = new Orbits(this.processCount, group);
     this.records = new Records(behaviour, moves, rules, this.processCount, group, exact);
     this.signatures = new Int32Array(this.processCount);

@@ -13,7 +13,7 @@ export function wander(task: Task, steps: number): void {
   const { behaviour, initial } = task;
   const { judge } = behaviour;
   const plan = { ...task, group: task.group.slice(0, 1), isReduced: false };
-  const successors = new Successors(plan, { ofStep: (set) => judge.note(set) });
+  const successors = new Successors(plan, { ofStep: (set) => judge.note(set) }, "steps");
   const first = firstRecord(task);
   let record = first;
   let random = 1;

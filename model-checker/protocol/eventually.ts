@@ -83,7 +83,7 @@ class FairSteps {
     this.protocol = protocol;
     this.bounds = bounds;
     this.task = planOf(protocol, bounds, { symmetry: false });
-    this.successors = new Successors(this.task, null);
+    this.successors = new Successors(this.task, null, "steps");
     this.first = firstRecord(this.task);
   }
 

@@ -45,7 +45,7 @@ class Portion {
 
   constructor(plan: Plan) {
     this.evidence = new Evidence(plan.behaviour, plan.initial.length);
-    this.successors = new Successors(plan, this.evidence);
+    this.successors = new Successors(plan, this.evidence, "states");
   }
 
   /** Copies the states, so that they are in one place. */

@@ -44,7 +44,9 @@ test("what must come about is decided as in the plain model", async () => {
           }
           for (const duty of duties) if (!taken.has(duty)) yield { action: "", duty, next: null };
         },
-        isReached: ({ violated }) => violated === null,
+        // Not `violated`: that also tells of a step that throws, which says nothing of the goal.
+        isReached: ({ state }) =>
+          Object.values(state.processes).every((it) => rule.holds(it as never)),
         isRecurrent: true,
         encode: (visit) => model.encode?.(visit) ?? "",
       });
