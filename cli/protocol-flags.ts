@@ -13,6 +13,7 @@ interface Given {
   readonly noReduce: boolean;
   readonly exact: boolean;
   readonly threads: number | undefined;
+  readonly spill: string | undefined;
   readonly maxStates: number | undefined;
   readonly maxSeconds: number | undefined;
   readonly maxMemory: number | undefined;
@@ -27,11 +28,11 @@ const BOUNDS: readonly (keyof Bounds)[] = ["messages", "duplications", "crashes"
 /** The flags that go with a file, for people. */
 export const PROTOCOL_FLAGS =
   "--crashes, --messages, --duplications, --no-symmetry, --no-reduce, --exact, --threads, " +
-  "--max-states, --max-seconds, --max-memory, --json and --quiet";
+  "--spill, --max-states, --max-seconds, --max-memory, --json and --quiet";
 
 /** @throws UsageError that names the flags which mean nothing here. */
 export function protocolSettings(file: string, given: Given, canColor: boolean): ProtocolSettings {
-  const { bounds, noSymmetry, noReduce, exact, threads, ...rest } = given;
+  const { bounds, noSymmetry, noReduce, exact, threads, spill, ...rest } = given;
   const { maxStates, maxSeconds, maxMemory, json, quiet, ...others } = rest;
   const flags = [
     ...boundNames
@@ -59,6 +60,7 @@ export function protocolSettings(file: string, given: Given, canColor: boolean):
       reduce: !noReduce,
       exact,
       ...(threads === undefined ? {} : { threads }),
+      ...(spill === undefined ? {} : { spill }),
       ...(maxStates === undefined ? {} : { maxStates }),
       ...(maxSeconds === undefined ? {} : { maxSeconds }),
       ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),

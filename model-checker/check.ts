@@ -101,6 +101,7 @@ async function searchFrom(
   const search = new ProtocolSearch(protocol, network, { ...options, ...CALLS, isGenerous: true });
   const run = new Run(options);
   const isFull = (): boolean => (recovery?.isFull || inevitable?.isFull) ?? false;
+  if (begun.violation !== null) await search.end();
   const reason = begun.violation === null ? await driven(search, run, isFull) : null;
   const stoppedBy = isFull() ? "recovery" : reason;
   const found = begun.violation === null ? search.found() : { property: begun.violation, path: [] };

@@ -124,6 +124,8 @@ export interface CheckOptions {
    * must have had the same options, but for limits and threads.
    */
   readonly checkpoint?: Checkpoint;
+  /** A folder for the states that wait and for the traces, which then need no memory. */
+  readonly spill?: string;
   /** Stop after this many distinct states, or as many states of recovery. */
   readonly maxStates?: number;
   readonly maxSeconds?: number;

@@ -6,6 +6,7 @@ import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
+import { Shelf } from "../../model-checker/basics/shelf.ts";
 import { bugs, scopeOf } from "../../model-checker/bugs/index.ts";
 import { check, checkFault } from "../../model-checker/check.ts";
 import type { CheckOptions } from "../../model-checker/result.ts";
@@ -85,6 +86,7 @@ const parameters = {
     "FILE",
     "Keep a search that stops early here: the same command then goes on with it",
   ),
+  spill: textFlag("spill", "DIR", "Keep waiting states and traces in this folder, not in memory"),
   maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   maxMemory: limitFlag("max-memory", "GIB", "Stop at this much memory"),
@@ -116,7 +118,7 @@ function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptio
   const isScopeGiven = Option.isSome(input.scope);
   const base = isScopeGiven ? named.bounds : (from?.bounds ?? named.bounds);
   const bounds = withFlags(base, input.bounds);
-  const { threads, maxStates, maxMemory } = input;
+  const { threads, spill, maxStates, maxMemory } = input;
   const maxSeconds = input.maxSeconds ?? named.maxSeconds;
   const maxMemoryBytes = maxMemory === undefined ? named.maxMemoryBytes : maxMemory * GIBIBYTE;
   const options: CheckOptions = {
@@ -129,6 +131,7 @@ function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptio
     fair: input.fair || named.fair === true,
     ...(from === null ? {} : { from }),
     ...(threads === undefined ? {} : { threads }),
+    ...(spill === undefined ? {} : { spill }),
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(maxSeconds === undefined ? {} : { maxSeconds }),
     ...(maxMemoryBytes === undefined ? {} : { maxMemoryBytes }),
@@ -210,7 +213,17 @@ async function runAll(input: Input, canColor: boolean): Promise<void> {
   await conductAll(threads.check, settings).finally(() => threads.end());
 }
 
+/** @throws UsageError where a search cannot make its file in `folder`. */
+function demandSpillable(folder: string): void {
+  try {
+    new Shelf(folder).close();
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+}
+
 async function run({ scope, ...given }: Given, canColor: boolean): Promise<void> {
+  if (given.spill !== undefined) demandSpillable(given.spill);
   const named = Option.getOrNull(scope);
   if (typeof named === "string") {
     return conductProtocol(protocolSettings(named, given, canColor));

@@ -3,7 +3,6 @@
  * found, and breadth-first search expands them in that order, so parents are monotone: how many
  * states each found, and by which of its parent's actions each was found, tell the whole tree.
  */
-import { ByteList } from "../../tables/growable.ts";
 import {
   type Checkpoint,
   readBlocks,
@@ -11,70 +10,70 @@ import {
   writeBlocks,
   writeNumbers,
 } from "./checkpoint.ts";
+import type { Block, Shelf, Shelved } from "./shelf.ts";
 
-/** The most actions of one state: their numbers, and how many led to new states, fit two bytes. */
-export const MAX_ACTIONS = 0xffff;
+/** Numbers that go to the shelf together. */
+const SEGMENT = 1 << 14;
 
-/** Numbers up to `MAX_ACTIONS`, a byte each until one needs two. */
+/** A list of numbers from 0 on, in segments. Each number takes a byte if its whole segment can. */
 class SmallNumbers {
-  private low = new ByteList();
-  private high: ByteList | null = null;
+  length = 0;
+  private readonly shelf: Shelf;
+  private readonly full: Shelved[] = [];
+  private last = new Int32Array(SEGMENT);
+  /** The bits of all numbers in `last`. */
+  private bits = 0;
+  /** The full segment that was read last. */
+  private open: { readonly index: number; readonly numbers: Block | Uint8Array } | null = null;
 
-  get length(): number {
-    return this.low.length;
-  }
-
-  get bytes(): number {
-    return this.low.bytes + (this.high?.bytes ?? 0);
+  constructor(shelf: Shelf) {
+    this.shelf = shelf;
   }
 
   push(value: number): void {
-    if (value > 255 && this.high === null) {
-      this.high = new ByteList();
-      while (this.high.length < this.low.length) this.high.push(0);
-    }
-    this.low.push(value & 255);
-    this.high?.push(value >>> 8);
+    const offset = this.length++ & (SEGMENT - 1);
+    this.last[offset] = value;
+    this.bits |= value;
+    if (offset < SEGMENT - 1) return;
+    const { buffer } = this.bits < 256 ? new Uint8Array(this.last) : this.last.slice();
+    this.full.push(this.shelf.put(new Int32Array(buffer)));
+    this.bits = 0;
   }
 
   at(position: number): number {
-    return this.low.at(position) + 256 * (this.high?.at(position) ?? 0);
+    const index = Math.floor(position / SEGMENT);
+    const shelved = this.full[index];
+    if (shelved === undefined) return this.last[position % SEGMENT] as number;
+    if (this.open?.index !== index) {
+      const block = this.shelf.read(shelved);
+      this.open = { index, numbers: block.length < SEGMENT ? new Uint8Array(block.buffer) : block };
+    }
+    return this.open.numbers[position % SEGMENT] as number;
   }
 
   save(to: Checkpoint): void {
-    writeNumbers(to, this.length, this.high === null ? 0 : 1);
-    for (const bytes of [this.low, this.high]) {
-      if (bytes !== null)
-        writeBlocks(
-          to,
-          bytes.segments.map(({ buffer }) => new Int32Array(buffer)),
-        );
-    }
+    writeNumbers(to, this.length, this.bits);
+    to.write(this.last);
+    writeBlocks(to, this.shelf.readAll(this.full));
   }
 
   load(from: Checkpoint): void {
-    const [length = 0, hasHigh] = readNumbers(from);
-    const load = (): ByteList => {
-      const bytes = new ByteList();
-      bytes.length = length;
-      for (const { buffer } of readBlocks(from)) bytes.segments.push(new Uint8Array(buffer));
-      return bytes;
-    };
-    this.low = load();
-    this.high = hasHigh === 1 ? load() : null;
+    [this.length = 0, this.bits = 0] = readNumbers(from);
+    this.last = from.read();
+    for (const block of readBlocks(from)) this.full.push(this.shelf.put(block));
   }
 }
 
 /** The search tree. State 0 is the initial one. */
 export class Trail {
-  private readonly childCounts = new SmallNumbers();
-  private readonly ordinals = new SmallNumbers();
+  private readonly childCounts: SmallNumbers;
+  private readonly ordinals: SmallNumbers;
   /** States found so far by the parent whose count comes next. */
   private children = 0;
 
-  /** Bytes held. */
-  get bytes(): number {
-    return this.childCounts.bytes + this.ordinals.bytes;
+  constructor(shelf: Shelf) {
+    this.childCounts = new SmallNumbers(shelf);
+    this.ordinals = new SmallNumbers(shelf);
   }
 
   /** A new state was found by action number `ordinal` of `parent`; parents never decrease. */

@@ -7,10 +7,12 @@ import {
   writeBlocks,
   writeNumbers,
 } from "../basics/checkpoint.ts";
+import type { Block, Shelf } from "../basics/shelf.ts";
 import { Trail } from "../basics/trail.ts";
 import { AROUND, Evidence, GENERATED, ORDINAL, PARENT, SET, STEP } from "./evidence.ts";
 import { type Findings, keepNew } from "./findings.ts";
 import { firstRecord } from "./first.ts";
+import { Frontier } from "./frontier.ts";
 import { Level } from "./level.ts";
 import { NONE } from "./records.ts";
 import { Successors, type Task } from "./successors.ts";
@@ -19,6 +21,8 @@ import { Successors, type Task } from "./successors.ts";
 const BATCH = 512;
 /** New states that one state is allowed for on average, when room is made ahead. */
 const SUCCESSORS = 16;
+/** Chunks of new states that go to the frontier together. Only the last one is not full. */
+const CHUNKS = 16;
 
 /** One thing that happens between two states. */
 export interface Edge {
@@ -36,17 +40,6 @@ export interface Found {
   readonly path: readonly Edge[];
 }
 
-type Block = Int32Array<ArrayBuffer>;
-
-/** What is left to do of a search. */
-export interface Rest<Keys = Iterable<Block>> {
-  /** The states of this level that were not expanded, and those found for the next. */
-  readonly level: Iterable<Block>;
-  readonly next: Iterable<Block>;
-  /** The keys of all states, as `VisitedSet.blocks` gives them. */
-  readonly keys: Keys;
-}
-
 /** A search in progress: call `expandSome` until it says that nothing is left. */
 export class Search {
   distinct = 1;
@@ -54,36 +47,38 @@ export class Search {
   depth = 0;
   /** Whether steps were left out for lack of room in the network. */
   isFull = false;
-  private violation: { property: string; parent: number; ordinal: number } | null = null;
+  readonly frontier: Frontier;
+  private violation: { property: string; ordinals: readonly number[] } | null = null;
 
   private readonly task: Task;
   private readonly successors: Successors;
   private readonly evidence: Evidence;
   private visited = new VisitedSet();
-  private readonly trail = new Trail();
+  private readonly trail: Trail;
   private readonly first: Int32Array;
 
-  private level = new Level();
-  private next = new Level();
+  private readonly next = new Level();
   /** Where the next state to expand is, how many were, and how many of them are in the batch. */
-  private chunk = 0;
+  private piece: Block = new Int32Array(0);
   private at = 0;
   private expanded = 0;
   private batched = 0;
   private isNew = new Uint8Array(0);
   private kept = { parents: new Int32Array(0), ordinals: new Int32Array(0) };
 
-  constructor(task: Task) {
+  constructor(task: Task, shelf: Shelf) {
     const { behaviour, initial } = task;
     this.task = task;
+    this.frontier = new Frontier(shelf);
+    this.trail = new Trail(shelf);
     this.evidence = new Evidence(behaviour, initial.length);
     this.successors = new Successors(task, this.evidence, "states");
     this.first = firstRecord(task);
     this.successors.identify(this.first, 0);
     this.visited.add(this.successors.records.low, this.successors.records.high);
-    this.level.add(this.first);
+    this.frontier.putBack(this.first.slice());
     const property = behaviour.judge.onState(initial, this.first[0] as number);
-    if (property !== null) this.violation = { property, parent: -1, ordinal: 0 };
+    if (property !== null) this.violation = { property, ordinals: [] };
   }
 
   get isViolated(): boolean {
@@ -100,47 +95,43 @@ export class Search {
     return this.visited.bytesToGrowFor(states * SUCCESSORS + BATCH);
   }
 
-  /** Hands over what is left to do. Only counts and trail stay here. */
-  handOver(): Rest {
+  /** Puts all that waits into the frontier, and gives away the keys of all states. */
+  handOver(): Iterable<Block> {
     if (this.batched > 0) this.flush();
-    const { visited, level, next } = this;
+    const { visited, frontier, piece } = this;
+    frontier.putBack(piece.slice(this.at));
+    frontier.add(this.next.take());
+    this.at = piece.length;
     this.visited = new VisitedSet();
-    return { level: level.rest(this.chunk, this.at), next: next.rest(), keys: visited.blocks() };
+    return visited.blocks();
   }
 
-  /** Keeps the search, of which `rest` is left to do. */
-  async save(
-    to: Checkpoint,
-    { level, next, keys }: Rest<Iterable<Block> | AsyncIterable<Block>>,
-  ): Promise<void> {
+  /** Keeps the search, after its `keys` were handed over. */
+  async save(to: Checkpoint, keys: Iterable<Block> | AsyncIterable<Block>): Promise<void> {
     const { distinct, generated, depth, isFull, expanded } = this;
     const { judge, surroundings } = this.task.behaviour;
     writeNumbers(to, distinct, generated, depth, isFull ? 1 : 0, expanded);
     writeNumbers(to, ...judge.seen());
     to.write(surroundings.known.toArray());
     this.trail.save(to);
-    writeBlocks(to, level);
-    writeBlocks(to, next);
+    this.frontier.save(to);
     for await (const block of keys) to.write(block);
     writeBlocks(to, []);
   }
 
-  /** Goes on where `save` was called, if the task is the same. What is left to do is returned. */
-  load(from: Checkpoint): Rest {
+  /** Goes on where `save` was called, if the task is the same. Returns the keys of all states. */
+  load(from: Checkpoint): Iterable<Block> {
     const [distinct, generated, depth, isFull, expanded] = readNumbers(from);
     Object.assign(this, { distinct, generated, depth, isFull: isFull === 1, expanded });
     this.task.behaviour.judge.remember(readNumbers(from));
     this.task.behaviour.surroundings.repeat(from.read());
     this.trail.load(from);
-    return { level: [...readBlocks(from)], next: [...readBlocks(from)], keys: readBlocks(from) };
+    this.frontier.load(from);
+    return readBlocks(from);
   }
 
-  /** Takes over what is left to do. */
-  takeOver({ level, next, keys }: Rest): void {
-    this.level = Level.of(level);
-    this.next = Level.of(next);
-    this.chunk = 0;
-    this.at = 0;
+  /** Takes over the keys of all states. */
+  takeOver(keys: Iterable<Block>): void {
     this.visited = new VisitedSet();
     this.visited.reserve(this.distinct);
     for (const block of keys) this.visited.addBlock(block);
@@ -149,26 +140,30 @@ export class Search {
   /** Expands up to `count` states; false when nothing is left, or a violation was found. */
   expandSome(count: number): boolean {
     for (let i = 0; i < count && this.violation === null; i++) {
-      const chunk = this.level.chunks[this.chunk];
-      if (chunk === undefined) {
-        if (this.next.isEmpty) return false;
-        this.depth += 1;
-        [this.level, this.next] = [this.next, new Level()];
-        this.chunk = 0;
-        continue;
-      }
-      const { successors } = this;
-      successors.expand(chunk, this.at, this.batched++);
-      this.at += successors.headSize + (chunk[this.at + successors.headSize - 1] as number);
-      const isEnd = this.at === this.level.ends[this.chunk];
-      if (successors.size >= BATCH || isEnd) this.flush();
-      if (isEnd) {
-        this.level.giveTo(this.next, this.chunk);
-        this.chunk += 1;
-        this.at = 0;
-      }
+      if (this.at === this.piece.length && !this.takePiece()) return false;
+      const { successors, piece } = this;
+      successors.expand(piece, this.at, this.batched++);
+      this.at += successors.headSize + (piece[this.at + successors.headSize - 1] as number);
+      if (successors.size >= BATCH || this.at === piece.length) this.flush();
     }
     return this.violation === null;
+  }
+
+  /** Goes on to the next piece of the frontier; false if there is none. */
+  private takePiece(): boolean {
+    const { frontier, next } = this;
+    if (frontier.remaining === 0 || next.chunkCount >= CHUNKS) frontier.add(next.take());
+    if (frontier.remaining === 0 && !this.deepen()) return false;
+    this.piece = frontier.take();
+    this.at = 0;
+    return true;
+  }
+
+  /** Goes on to the next depth; false if it has no states. */
+  deepen(): boolean {
+    if (!this.frontier.deepen()) return false;
+    this.depth += 1;
+    return true;
   }
 
   /** Looks the batch up: new states are built, judged, and queued. */
@@ -202,7 +197,9 @@ export class Search {
     }
     this.expanded += last === null ? expanded : last.parent;
     this.generated += last === null ? generated : last.generated;
-    if (last !== null) this.violation = { ...last, parent: first + last.parent };
+    if (last === null) return;
+    const path = this.trail.pathTo(first + last.parent);
+    this.violation = { property: last.property, ordinals: [...path, last.ordinal] };
   }
 
   /** The first of these items that violates a property, or null. */
@@ -227,10 +224,7 @@ export class Search {
   /** The violation with the edges that lead to it; the search is over then. */
   found(): Found | null {
     const { violation } = this;
-    if (violation === null) return null;
-    const { property, parent, ordinal } = violation;
-    if (parent === -1) return { property, path: [] };
-    return { property, path: this.follow([...this.trail.pathTo(parent), ordinal]) };
+    return violation && { property: violation.property, path: this.follow(violation.ordinals) };
   }
 
   /** Follows the successors of these ordinals from the initial state. */

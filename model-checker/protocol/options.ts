@@ -25,6 +25,7 @@ const OPTIONS: Readonly<Record<keyof ProtocolOptions, true>> = {
   threads: true,
   threadsFrom: true,
   checkpoint: true,
+  spill: true,
   maxStates: true,
   maxSeconds: true,
   maxMemoryBytes: true,

@@ -4,6 +4,7 @@
  */
 import { type Checkpoint, CheckpointError } from "../basics/checkpoint.ts";
 import type { Run, Searching } from "../basics/drive.ts";
+import { Shelf } from "../basics/shelf.ts";
 import { Closing, type Closure } from "../engine/closure.ts";
 import { reduced } from "../engine/reduce.ts";
 import { Search } from "../engine/search.ts";
@@ -44,6 +45,8 @@ export interface SearchOptions extends PlanOptions {
   readonly threadsFrom?: number;
   /** Where the search is kept if it stops early. If one is kept there, it goes on. */
   readonly checkpoint?: Checkpoint;
+  /** A folder for the states that wait and for the traces, which then need no memory. */
+  readonly spill?: string;
 }
 
 /** What no user has to choose. */
@@ -68,6 +71,7 @@ export async function driven(
 export class ProtocolSearch implements Searching {
   private task: Task;
   private search: Search;
+  private readonly shelf: Shelf;
   /** The local behaviour in the making; null: it is known, or is not wanted. */
   private closing: Closing | null;
   private readonly isAtOnce: boolean;
@@ -90,7 +94,6 @@ export class ProtocolSearch implements Searching {
     this.manyStates = options.manyStates ?? MANY_STATES;
     this.statesPerCall = options.statesPerCall ?? STATES_PER_CALL;
     this.task = planOf(protocol, bounds, options);
-    this.search = new Search(this.task);
     this.isReducing = reduce !== false;
     this.threads = exact || this.task.rules.isFifo ? 1 : threads;
     this.threadsFrom = options.threadsFrom ?? 1_000_000;
@@ -99,6 +102,8 @@ export class ProtocolSearch implements Searching {
     if (this.checkpoint !== null && (exact || this.task.rules.isFifo)) {
       throw new CheckpointError("an exact search cannot be kept, nor one on FIFO links");
     }
+    this.shelf = new Shelf(options.spill);
+    this.search = new Search(this.task, this.shelf);
     const mustClose = this.isReducing || this.threads > 1 || this.checkpoint !== null;
     const maxCalls = this.checkpoint === null ? MAX_CALLS : MAX_CALLS_FOR_LATER;
     this.closing = mustClose ? new Closing(this.task, maxCalls) : null;
@@ -161,14 +166,14 @@ export class ProtocolSearch implements Searching {
   private async load(from: Checkpoint): Promise<boolean> {
     const { threads } = this;
     // What was found since the beginning was found before, too.
-    const search = new Search(this.task);
+    const search = new Search(this.task, this.shelf);
     this.search = search;
-    const rest = search.load(from);
-    if (threads === 1) search.takeOver(rest);
+    const keys = search.load(from);
+    if (threads === 1) search.takeOver(keys);
     else {
       this.team ??= new Team(this.task, threads);
       await this.team.started;
-      this.team.takeOver(search, rest);
+      this.team.takeOver(search, keys);
     }
     return true;
   }
@@ -177,8 +182,8 @@ export class ProtocolSearch implements Searching {
   async save(): Promise<void> {
     const { search, team, checkpoint } = this;
     if (checkpoint === null || !this.isClosed) return;
-    const rest = team?.isWorking ? await team.handOver() : search.handOver();
-    if (!search.isViolated) await search.save(checkpoint, rest);
+    const keys = team?.isWorking ? await team.handOver() : search.handOver();
+    if (!search.isViolated) await search.save(checkpoint, keys);
   }
 
   /** Other threads start when the search turns out to be long. */
@@ -190,14 +195,15 @@ export class ProtocolSearch implements Searching {
       return this.team.started.then(() => true);
     }
     if (!this.team?.isReady) return search.expandSome(count);
-    const rest = search.handOver();
+    const keys = search.handOver();
     if (search.isViolated) return false;
-    this.team.takeOver(search, rest);
+    this.team.takeOver(search, keys);
     return true;
   }
 
-  /** Ends other threads. */
+  /** Ends other threads, and deletes what was spilled. */
   async end(): Promise<void> {
+    this.shelf.close();
     await this.team?.end();
   }
 
@@ -207,7 +213,7 @@ export class ProtocolSearch implements Searching {
     if (task === null) return;
     this.isReduced = true;
     this.task = task;
-    this.search = new Search(task);
+    this.search = new Search(task, this.shelf);
   }
 
   /** The names of `sometimes` that were true nowhere. */

@@ -5,7 +5,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encode, keyOf } from "../../model-checker/basics/canonical.ts";
 import { sha256 } from "../../model-checker/basics/sha256.ts";
-import { MAX_ACTIONS, Trail } from "../../model-checker/basics/trail.ts";
+import { Shelf } from "../../model-checker/basics/shelf.ts";
+import { Trail } from "../../model-checker/basics/trail.ts";
 import { type Bounds, defaultBounds } from "../../model-checker/world/bounds.ts";
 import { canonicalWorld } from "../../model-checker/world/canonical-world.ts";
 import { type Permutation, permutations, renamed } from "../../model-checker/world/symmetry.ts";
@@ -16,7 +17,7 @@ import {
   perform,
   type World,
 } from "../../model-checker/world/world.ts";
-import { ByteList, Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../tables/growable.ts";
 import { PairTable } from "../../tables/pair-table.ts";
 import { expectedCollisions, VisitedSet } from "../../tables/visited.ts";
 
@@ -47,29 +48,15 @@ describe("growing arrays keep what was pushed", () => {
       Array.from({ length: 5000 }, (_, i) => i * 7 - 900),
     );
   });
-
-  test("ByteList, across segments", () => {
-    const list = new ByteList();
-    const length = (1 << 22) + 10;
-    for (let i = 0; i < length; i++) list.push(i % 251);
-    expect(list.length).toBe(length);
-    for (const i of [0, 1, 250, (1 << 22) - 1, 1 << 22, length - 1]) {
-      expect(list.at(i)).toBe(i % 251);
-    }
-    expect(list.bytes).toBe(2 << 22);
-  });
 });
 
 /** A breadth-first tree: for each parent in turn, the ordinals of the actions that found states. */
-const family = fc.array(
-  fc.uniqueArray(fc.integer({ min: 0, max: MAX_ACTIONS - 1 }), { maxLength: 4 }),
-  { maxLength: 40, size: "max" },
-);
+const family = fc.array(fc.uniqueArray(fc.nat(), { maxLength: 4 }), { maxLength: 40, size: "max" });
 
 test("Trail finds the path that a plain tree has", () => {
   fc.assert(
     fc.property(family, (families) => {
-      const trail = new Trail();
+      const trail = new Trail(new Shelf());
       const paths: (readonly number[])[] = [[]];
       const checkAll = (): void => {
         paths.forEach((path, state) => {

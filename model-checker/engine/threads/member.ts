@@ -15,8 +15,6 @@ import { type Findings, keepNew } from "../findings.ts";
 import { Level } from "../level.ts";
 import { type Plan, Successors } from "../successors.ts";
 
-/** Numbers in a piece of a level: pieces are what portions are made of. */
-export const PIECE = 1 << 13;
 /** Keys that come in one turn, more or less. */
 const MOST_KEYS = 1 << 18;
 /** Turns from a portion to its findings. */
@@ -37,7 +35,7 @@ export function ownerOf(low: number, threads: number): number {
 class Portion {
   readonly successors: Successors;
   readonly evidence: Evidence;
-  private readonly next = new Level(PIECE);
+  private readonly next = new Level();
   private record = new Int32Array(0);
   private isNew = new Uint8Array(0);
   private end = 0;

@@ -1,6 +1,7 @@
 /** A search by several threads, of which this is the first: it gives out portions of each level. */
 import type { MessagePort, Worker } from "node:worker_threads";
-import type { Rest, Search } from "../search.ts";
+import type { Block } from "../../basics/shelf.ts";
+import type { Search } from "../search.ts";
 import type { Task } from "../successors.ts";
 import { dataOf, Reporter } from "./facts.ts";
 import { type Exchange, Line, type Result, type Start } from "./line.ts";
@@ -53,10 +54,6 @@ export class Team {
   private readonly member: Member;
 
   private search: Search | null = null;
-  private level: Int32Array<ArrayBuffer>[] = [];
-  private next: Int32Array<ArrayBuffer>[] = [];
-  private taken = 0;
-  private remaining = 0;
   /** Portions of this thread that are given out, and how many turns since got nothing. */
   private readonly own: (readonly Int32Array[])[] = [];
   private idle = 0;
@@ -81,12 +78,10 @@ export class Team {
     return this.search !== null;
   }
 
-  /** Does what is left of `search`. */
-  takeOver(search: Search, { level, next, keys }: Rest): void {
+  /** Does what is left of `search`, which has found the states of `keys`. */
+  takeOver(search: Search, keys: Iterable<Block>): void {
     const { threads, member, colleagues } = this;
     this.search = search;
-    this.begin([...level]);
-    this.next.push(...next);
     const states = Math.ceil(search.distinct / threads);
     member.visited.reserve(states);
     const allPorts = this.connect();
@@ -101,24 +96,21 @@ export class Team {
       const [own, ...others] = divided(block, threads);
       member.visited.addBlock(own as Int32Array);
       colleagues.forEach(({ line }, i) => {
-        const part = others[i] as Int32Array<ArrayBuffer>;
+        const part = others[i] as Block;
         line.send({ kind: "known", keys: part }, [part.buffer]);
       });
     }
   }
 
-  /** Finishes what is given out, and hands over what is left to do. Then only `end` may follow. */
-  async handOver(): Promise<Rest<AsyncIterable<Int32Array<ArrayBuffer>>>> {
-    const level = this.level.slice(this.taken);
-    this.level.length = this.taken;
-    this.remaining = 0;
+  /** Finishes what is given out, and hands over all keys. Then only `end` may follow. */
+  async handOver(): Promise<AsyncIterable<Block>> {
     this.isEnding = true;
     while (this.own.length > 0 && (await this.turn()));
-    return { level, next: this.next, keys: this.keys() };
+    return this.keys();
   }
 
   /** The keys of all threads. */
-  private async *keys(): AsyncGenerator<Int32Array<ArrayBuffer>> {
+  private async *keys(): AsyncGenerator<Block> {
     yield* this.member.visited.blocks();
     for (const { line } of this.colleagues) {
       for (;;) {
@@ -146,12 +138,9 @@ export class Team {
     return ports;
   }
 
-  private begin(level: readonly Int32Array<ArrayBuffer>[]): void {
-    this.level = [...level];
-    this.next = [];
-    this.taken = 0;
-    this.idle = 0;
-    this.remaining = level.reduce((sum, { length }) => sum + length, 0);
+  /** How many numbers of this depth are still to be given out. */
+  private get remaining(): number {
+    return this.isEnding ? 0 : (this.search as Search).frontier.remaining;
   }
 
   /** One turn of everybody; false when the search is over. */
@@ -209,16 +198,10 @@ export class Team {
     }
   }
 
-  private take(size: number): readonly Int32Array<ArrayBuffer>[] {
-    const first = this.taken;
-    let length = 0;
-    while (length < size && this.taken < this.level.length) {
-      length += (this.level[this.taken++] as Int32Array).length;
-    }
-    this.remaining -= length;
-    const pieces = this.level.slice(first, this.taken);
-    // They are gone, or will be.
-    this.level.fill(EMPTY, first, this.taken);
+  private take(size: number): readonly Block[] {
+    const pieces: Block[] = [];
+    const rest = Math.max(0, this.remaining - size);
+    while (this.remaining > rest) pieces.push((this.search as Search).frontier.take());
     return pieces;
   }
 
@@ -228,13 +211,11 @@ export class Team {
     for (const { findings, pieces } of found) {
       search.settle(findings);
       if (search.isViolated) return false;
-      this.next.push(...pieces);
+      search.frontier.add(pieces);
     }
     if (this.own.length > 0 || this.isEnding) return true;
-    if (this.next.length === 0) return false;
-    search.depth += 1;
-    this.begin(this.next);
-    return true;
+    this.idle = 0;
+    return search.deepen();
   }
 
   /** Ends the other threads. */
@@ -244,10 +225,8 @@ export class Team {
   }
 }
 
-const EMPTY = new Int32Array(0);
-
 /** The keys of `block` by owner. */
-function divided(block: Int32Array, threads: number): readonly Int32Array<ArrayBuffer>[] {
+function divided(block: Int32Array, threads: number): readonly Block[] {
   const parts = Array.from({ length: threads }, () => new Int32Array(block.length));
   const ends = new Int32Array(threads);
   for (let at = 0; at < block.length; at += 2) {

@@ -2,6 +2,7 @@
  * The engine for any protocol against its oracle, which keeps every state as text: on protocols
  * drawn at random, with every combination of switches.
  */
+import { tmpdir } from "node:os";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Checkpoint } from "../../../model-checker/basics/checkpoint.ts";
@@ -97,12 +98,13 @@ const counters = (most: number): Protocol<number, "hurry", string, string, reado
 test.each([
   ["exhausted", 99],
   ["violated", 30],
-])("threads that share large levels find the same: %s", async (verdict, most) => {
+])("threads and disks change no result of a large search: %s", async (verdict, most) => {
   const options = { reduce: false, symmetry: false } as const;
   const alone = await checkProtocol(counters(most), {}, { ...options, threads: 1 });
   expect(alone.verdict).toBe(verdict);
-  for (const threads of [2, 3]) {
-    const shared = { ...options, threads, threadsFrom: 0 };
+  const spill = tmpdir();
+  for (const way of [{ threads: 1, spill }, { threads: 2 }, { threads: 3, spill }]) {
+    const shared = { ...options, ...way, threadsFrom: 0 };
     const together = await checkProtocol(counters(most), {}, shared);
     expect({ ...together, seconds: 0 }).toEqual({ ...alone, seconds: 0 });
   }
@@ -138,8 +140,9 @@ test.each([
   const checkpoint = new Kept();
   let stops = 0;
   for (let maxStates = 40_000; ; maxStates += 40_000) {
-    // Other threads may go on with it.
-    const limits = { threads: 1 + (stops % 3), maxStates, checkpoint };
+    // Other threads may go on with it, with a disk or without.
+    const disk = stops % 2 === 0 ? { spill: tmpdir() } : {};
+    const limits = { threads: 1 + (stops % 3), maxStates, checkpoint, ...disk };
     const part = await checkProtocol(counters(most), {}, { ...options, ...limits });
     if (part.verdict === "limit") {
       stops += 1;

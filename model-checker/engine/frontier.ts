@@ -1,0 +1,55 @@
+/** The states that wait to be expanded, in pieces: the rest of one depth, and the next depth. */
+import { type Checkpoint, readBlocks, writeBlocks } from "../basics/checkpoint.ts";
+import type { Block, Shelf, Shelved } from "../basics/shelf.ts";
+
+/** Gives pieces back in the order in which they came, one depth at a time. */
+export class Frontier {
+  /** How many numbers are left of this depth. */
+  remaining = 0;
+  /** The pieces of this depth, backwards. */
+  private level: Shelved[] = [];
+  private next: Shelved[] = [];
+  private readonly shelf: Shelf;
+
+  constructor(shelf: Shelf) {
+    this.shelf = shelf;
+  }
+
+  /** Adds to the next depth. */
+  add(pieces: Iterable<Block>): void {
+    for (const piece of pieces) this.next.push(this.shelf.put(piece));
+  }
+
+  /** The first piece of this depth. There must be one. */
+  take(): Block {
+    const piece = this.shelf.take(this.level.pop() as Shelved);
+    this.remaining -= piece.length;
+    return piece;
+  }
+
+  /** Makes `piece` the first of this depth. */
+  putBack(piece: Block): void {
+    if (piece.length > 0) this.level.push(piece);
+    this.remaining += piece.length;
+  }
+
+  /** Goes on to the next depth; false if it has no states. */
+  deepen(): boolean {
+    this.level = this.next.reverse();
+    this.next = [];
+    this.remaining = this.level.reduce((sum, { length }) => sum + length, 0);
+    return this.remaining > 0;
+  }
+
+  save(to: Checkpoint): void {
+    for (const pieces of [this.level.toReversed(), this.next]) {
+      writeBlocks(to, this.shelf.readAll(pieces));
+    }
+  }
+
+  load(from: Checkpoint): void {
+    this.add(readBlocks(from));
+    this.deepen();
+    this.add(readBlocks(from));
+  }
+}
