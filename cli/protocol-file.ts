@@ -25,6 +25,10 @@ export async function loadProtocol(
     const how = "export const protocol: Protocol<...> = { processes, step, always }";
     throw new UsageError(`exports no protocol: ${how}`);
   }
+  const misspelt = Object.keys(module).find((name) => /^bounds?$/i.test(name));
+  if (module.bounds === undefined && misspelt !== undefined && misspelt !== "bounds") {
+    throw new UsageError(`exports ${misspelt}, which nothing reads: name it bounds`);
+  }
   return { protocol: protocol as AnyProtocol, bounds };
 }
 

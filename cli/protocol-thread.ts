@@ -3,6 +3,7 @@
  * how far it is, and at last what it found.
  */
 import { isMainThread, parentPort, workerData } from "node:worker_threads";
+import type { AnyProtocol } from "../model-checker/engine/surroundings.ts";
 import { checkProtocol, type ProtocolResult } from "../model-checker/protocol/check-protocol.ts";
 import type { ProtocolOptions, ProtocolStatus } from "../model-checker/protocol/options.ts";
 import type { ProtocolBounds } from "../model-checker/protocol/protocol.ts";
@@ -64,8 +65,26 @@ async function check(
     onProgress: (status) => tell({ kind: "progress", status }),
   });
   const { violation } = result;
-  const story = violation === null ? [] : storyOf(protocol, violation.steps, violation.again);
+  const story = violation === null ? [] : storyIn(file, protocol, violation);
   return { bounds, result, story, isAlike: protocol.alike !== undefined };
+}
+
+/** The way to a violation. If a step throws, the last line says where in `file`. */
+function storyIn(
+  file: string,
+  protocol: AnyProtocol,
+  { steps, again }: NonNullable<ProtocolFinding["result"]["violation"]>,
+): readonly string[] {
+  const thrown: string[] = [];
+  const step: AnyProtocol["step"] = (...question) => {
+    try {
+      return protocol.step(...question);
+    } catch (error) {
+      thrown.push(refusalOf(error, file).why);
+      return null;
+    }
+  };
+  return storyOf({ ...protocol, step }, steps, again).concat(thrown);
 }
 
 if (!isMainThread && parentPort !== null) {

@@ -217,9 +217,9 @@ export class Judge {
 
   private pairs(processes: readonly number[]): string | null {
     let fault: string | null = null;
-    processes.forEach((one, i) => {
-      for (const other of processes.slice(i + 1)) fault ??= this.look(this.pair(one, other));
-    });
+    for (const one of processes) {
+      for (const other of processes) if (one !== other) fault ??= this.look(this.pair(one, other));
+    }
     return fault;
   }
 

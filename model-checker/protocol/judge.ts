@@ -56,7 +56,7 @@ function holdsIn<P, M, I, F, H, V>(
     case "pair":
       return areTrue(
         names.flatMap((one, i) =>
-          names.slice(i + 1).map((other) => property.holds(viewOf(one), viewOf(other))),
+          names.toSpliced(i, 1).map((other) => property.holds(viewOf(one), viewOf(other))),
         ),
       );
     case "history":

@@ -59,7 +59,7 @@ export type Property<
   View = Process,
 > =
   | { readonly over: "process"; holds(process: Process, name: string): boolean }
-  /** Asked once of every two processes, in the order of their names in `processes`. */
+  /** Asked of every two processes, in both orders. */
   | { readonly over: "pair"; holds(one: View, other: View): boolean }
   | { readonly over: "history"; holds(history: History): boolean }
   | { readonly over: "process-history"; holds(process: View, history: History): boolean }

@@ -27,7 +27,6 @@ export function remarksOn(
   const unasked = Object.keys(protocol.always).filter((name) => !rules.asked.has(name));
   const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
   const refused = [...answered].filter(([, { refusals }]) => refusals > 0);
-  const growing = growingIn(watched);
   const gaps = [
     ...(search.generated === 1 ? ["nothing ever happens"] : []),
     ...unasked.map((name) => `"${name}" was asked of nothing`),
@@ -47,9 +46,23 @@ export function remarksOn(
       ...(search.isFull
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
-      ...(stoppedBy !== null && growing !== null ? [growing] : []),
+      ...(stoppedBy === null ? [] : notesOnStop(watched, bounds, search)),
     ],
   };
+}
+
+/** Why a search may not have ended, and what its count means. */
+function notesOnStop(
+  watched: Watched,
+  { network, messages }: ProtocolBounds,
+  { isReduced }: ProtocolSearch,
+): readonly string[] {
+  const mayQueue = network === "fifo" && messages === undefined;
+  return [
+    growingIn(watched),
+    mayQueue ? "Queues on fifo links may grow for ever: limit bounds.messages" : null,
+    isReduced ? "The search began anew with fewer states, and counts only those" : null,
+  ].filter((note) => note !== null);
 }
 
 function listed(items: readonly string[]): string {

@@ -24,8 +24,6 @@ export interface Asked<Q extends object, Answer> {
   demand(answer: Answer): void;
   /** Equal for answers that mean the same. */
   textOf(answer: Answer, rename: Rename): string;
-  /** What it is asked after an exchange of names. Left out: the same with names replaced. */
-  turned?(question: Q, rename: Rename, names: Renaming): readonly Q[];
   /** What it throws is a finding of the search, and no mistake in how the protocol is written. */
   readonly mayThrow?: boolean;
 }
@@ -158,16 +156,14 @@ export class Watch {
   ): void {
     const rename: Rename = (value) => this.rename(value, names);
     const expected = asked.textOf(answer, rename);
-    for (const turned of asked.turned?.(question, rename, names) ?? [rename(question)]) {
-      const found = answerText(asked, turned);
-      if (found === expected) continue;
-      const moved = [...names].filter(([from, to]) => from !== to).map(([from]) => from);
-      const what =
-        `protocol.alike says that ${moved.join(" and ")} may change places, but then this ` +
-        `answers ${found}, not ${expected}. Leave out \`alike\`, or neither compare names with ` +
-        "< nor sort them";
-      this.blame(asked.title, question, what);
-    }
+    const found = answerText(asked, rename(question));
+    if (found === expected) return;
+    const moved = [...names].filter(([from, to]) => from !== to).map(([from]) => from);
+    const what =
+      `protocol.alike says that ${moved.join(" and ")} may change places, but then this ` +
+      `answers ${found}, not ${expected}. Leave out \`alike\`, or neither compare names with ` +
+      "< nor sort them";
+    this.blame(asked.title, question, what);
   }
 
   private blame(title: string, question: object, what: string, cause?: unknown): never {

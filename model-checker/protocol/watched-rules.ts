@@ -3,8 +3,7 @@ import { encode } from "../basics/canonical.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
 import { settle } from "./plain-data.ts";
 import type { Property, TakenStep } from "./protocol.ts";
-import type { Renaming } from "./renaming.ts";
-import type { Asked, Rename, Watch } from "./watch.ts";
+import type { Asked, Watch } from "./watch.ts";
 
 type Rule = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Holds = (...values: readonly unknown[]) => boolean;
@@ -29,8 +28,6 @@ export class WatchedRules {
   private readonly given: AnyProtocol;
   private readonly watch: Watch;
   private readonly names: readonly string[];
-  /** Which processes had a view, by its text. */
-  private readonly owners = new Map<string, Set<string>>();
 
   constructor(given: AnyProtocol, watch: Watch) {
     this.given = given;
@@ -40,26 +37,22 @@ export class WatchedRules {
 
   /** What replaces those of the protocol. */
   properties(): Pick<AnyProtocol, "always" | "sometimes" | "eventually" | "view"> {
-    const { always, sometimes = {}, eventually = {}, alike, view } = this.given;
+    const { always, sometimes = {}, eventually = {}, view } = this.given;
     const watched = (part: string, rules: AnyProtocol["always"]): AnyProtocol["always"] =>
       Object.fromEntries(
         Object.entries(rules).map(([name, rule]) => [name, this.rule(part, name, rule)]),
       );
-    const isPaired = [always, sometimes, eventually].some((rules) =>
-      Object.values(rules).some(({ over }) => over === "pair"),
-    );
     return {
       always: watched("always", always),
       sometimes: watched("sometimes", sometimes),
       eventually: watched("eventually", eventually),
-      ...(view || (alike && isPaired) ? { view: this.view() } : {}),
+      ...(view && { view: this.view() }),
     };
   }
 
   private rule(part: string, name: string, rule: Rule): Rule {
     const title = `${part} ${JSON.stringify(name)}`;
-    const turned = rule.over === "pair" ? { turned: this.turnedPair } : {};
-    const holds = this.watched(title, PARTS[rule.over], rule.holds as Holds, turned);
+    const holds = this.watched(title, PARTS[rule.over], rule.holds as Holds);
     const watched = {
       ...rule,
       holds: (...values: readonly unknown[]) => {
@@ -72,12 +65,7 @@ export class WatchedRules {
     return { ...watched, enough } as Rule;
   }
 
-  private watched(
-    title: string,
-    parts: readonly string[],
-    holds: Holds,
-    more: Pick<Asked<Values, boolean>, "turned"> = {},
-  ): Holds {
+  private watched(title: string, parts: readonly string[], holds: Holds): Holds {
     const asked: Asked<Values, boolean> = {
       title,
       call: (question) => holds(...parts.map((part) => this.part(part, question[part]))),
@@ -86,7 +74,6 @@ export class WatchedRules {
         throw new TypeError(`expected true or false, and it answers ${answer}`);
       },
       textOf: String,
-      ...more,
     };
     return (...values) => {
       const question = Object.fromEntries(parts.map((part, i) => [part, values[i]]));
@@ -113,38 +100,13 @@ export class WatchedRules {
   }
 
   private view(): NonNullable<AnyProtocol["view"]> {
-    const { given, watch, owners } = this;
+    const { given, watch } = this;
     const asked: Asked<{ readonly name: string; readonly process: unknown }, unknown> = {
       title: "view",
-      call: ({ name, process }) => (given.view === undefined ? process : given.view(name, process)),
+      call: ({ name, process }) => given.view?.(name, process),
       demand: (answer) => settle(answer, "its answer"),
       textOf: (answer, rename) => encode(rename(answer)),
     };
-    return (name, process) => {
-      const view = watch.ask(asked, { name, process });
-      const text = encode(view);
-      owners.set(text, (owners.get(text) ?? new Set()).add(name));
-      return view;
-    };
+    return (name, process) => watch.ask(asked, { name, process });
   }
-
-  /** The first of a pair is the one that comes first by name: an exchange can turn them round. */
-  private readonly turnedPair = (
-    { one, other }: Values,
-    rename: Rename,
-    names: Renaming,
-  ): readonly Values[] => {
-    const places = (view: unknown): readonly string[] => [...(this.owners.get(encode(view)) ?? [])];
-    const placeOf = (name: string): number => this.names.indexOf(name);
-    const placeAfter = (name: string): number => placeOf(names.get(name) ?? name);
-    const isTurned = places(one).flatMap((first) =>
-      places(other)
-        .filter((second) => placeOf(first) < placeOf(second))
-        .map((second) => placeAfter(first) > placeAfter(second)),
-    );
-    return [
-      ...(isTurned.includes(false) ? [{ one: rename(one), other: rename(other) }] : []),
-      ...(isTurned.includes(true) ? [{ one: rename(other), other: rename(one) }] : []),
-    ];
-  };
 }

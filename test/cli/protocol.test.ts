@@ -50,6 +50,12 @@ describe("quorate check FILE.ts", () => {
     expect(code).toBe(3);
   });
 
+  it("names the line in which a step throws", async () => {
+    const text = counter(1).replace(": null)", ": nothing)");
+    const { stdout } = await quorate(["check", file("throws.mjs", text)]);
+    expect(stdout).toContain("throws.mjs:2: nothing is not defined\n");
+  });
+
   it("shows the way to a step that answers nothing", async () => {
     const text = counter(4).replace(": null)", ": undefined)");
     const { code, stdout } = await quorate(["check", file("undefined.mjs", text), "--quiet"]);
@@ -70,6 +76,7 @@ describe("quorate check FILE.ts", () => {
     ],
     ["export const protocl = {};", [], /exports no protocol: export const protocol/],
     ["export const protocol = { processes: {} };", [], /protocol.step is missing/],
+    [`${counter(1)} export const bound = {};`, [], /exports bound, which nothing reads/],
     ["export const = 1;", [], /cannot be loaded: SyntaxError: /],
     [
       counter(1).replace("a: 0", "a: []").replace("n < 1", "n.push(1)"),

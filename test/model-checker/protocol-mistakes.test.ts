@@ -117,16 +117,24 @@ describe("processes that are not alike are refused", () => {
       { inputs: (name: string, { n }: Counter) => (name === "a" && n < 3 ? ["add"] : []) },
     ],
     ["a rule", { always: { x: { over: "process", holds: (_: Counter, it: string) => it < "b" } } }],
-    [
-      "a rule over pairs",
-      {
-        always: { x: { over: "pair", holds: (one: Counter, other: Counter) => one.n <= other.n } },
-      },
-    ],
   ])("because of %s", async (_, parts) => {
     const check = checkProtocol(wrong({ ...silent, ...parts }));
     await expect(check).rejects.toThrow("protocol.alike says that a and b may change places");
   });
+});
+
+it.each([
+  ["a", {}],
+  ["b", {}],
+  ["a and b", { alike: [["a", "b"]] }],
+])("a rule over pairs is asked in both orders, when %s may count", async (names, more) => {
+  const protocol = wrong({
+    inputs: (name: string, { n }: Counter) => (names.includes(name) && n === 0 ? ["add"] : []),
+    step: (_: string, { n }: Counter) => ({ next: add(n) }),
+    always: { x: { over: "pair", holds: (one: Counter, other: Counter) => one.n <= other.n } },
+    ...more,
+  });
+  expect((await checkProtocol(protocol)).violation?.steps).toHaveLength(1);
 });
 
 describe("what was not checked is a gap", () => {
@@ -149,6 +157,8 @@ describe("what was not checked is a gap", () => {
     const endless = wrong({ inputs: () => ["add"], always: {} });
     const stopped = await checkProtocol(endless, {}, { maxStates: 5000 });
     expect(stopped.notes.join()).toMatch(/[ab]\.n is \d+ by now: if it grows for ever/);
+    const queues = await checkProtocol(endless, { network: "fifo" }, { maxStates: 100 });
+    expect(queues.notes.join()).toContain("limit bounds.messages");
     const refusing = wrong({ step: () => null });
     expect((await checkProtocol(refusing)).notes.join()).toContain("add (always)");
   });

@@ -73,10 +73,8 @@ function propertyOf(
   switch (over) {
     case "process":
       return { over, holds: (process) => (process.mode === mode) === isWanted };
-    case "pair": {
-      const are = (a: unknown, b: unknown): boolean => modeOf(a) === mode && modeOf(b) === other;
-      return { over, holds: (a, b) => (are(a, b) || are(b, a)) === isWanted };
-    }
+    case "pair":
+      return { over, holds: (a, b) => (modeOf(a) === mode && modeOf(b) === other) === isWanted };
     case "history":
       return { over, holds: (history) => hasSeen(history, color) === isWanted };
     case "process-history":
