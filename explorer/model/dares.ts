@@ -1,4 +1,5 @@
 /** What visitors can try first: a known bug, and how to make it do harm. */
+import { scriptBounds } from "../../model-checker/schedule/script.ts";
 import { clusterNamed } from "./cluster.ts";
 import type { Run } from "./run.ts";
 
@@ -36,5 +37,7 @@ export const dares: readonly Dare[] = [
 
 /** What the visitor of such a run may try, or undefined. */
 export function dareIn({ start, bug }: Run): Dare | undefined {
-  return clusterNamed(start) === null ? undefined : dares.find((dare) => dare.bug === bug);
+  // Only the cluster of a search has a window. Its run does not follow the advice of a dare.
+  const isOwn = clusterNamed(start)?.window === scriptBounds.window;
+  return isOwn ? dares.find((dare) => dare.bug === bug) : undefined;
 }

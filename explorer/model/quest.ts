@@ -15,6 +15,8 @@ export type Said = Report | { readonly kind: "stopped" };
 export const report = signal<{
   readonly said: Said;
   readonly asked: Moment;
+  /** What the search says is shown as long as the run has this moment. */
+  readonly last: Moment;
   readonly within: Reach | null;
 } | null>(null);
 export const reach = signal<Reach>({
@@ -39,8 +41,8 @@ export function startSearch(within: Reach | null): void {
     reach: within,
     maxSeconds: MAX_SECONDS,
   };
-  const tell = (said: Said, asked = from.moments[position] as Moment): void => {
-    report.value = { said, asked, within };
+  const tell = (said: Said, asked = from.moments[position] as Moment, last = asked): void => {
+    report.value = { said, asked, last, within };
   };
   tell({ kind: "progress", distinct: 0, seconds: 0 });
   worker = startWorker();
@@ -58,7 +60,7 @@ export function startSearch(within: Reach | null): void {
     const rest = runLines(known.moments.slice(0, start + 1), lines);
     // A step may break several properties: what is said here is what the page tells of.
     const property = rest.moments.at(-1)?.broken[0]?.name ?? data.property;
-    tell({ ...data, property }, known.moments[start]);
+    tell({ ...data, property }, known.moments[start], rest.moments.at(-1));
     const ownFrom = Math.min(known.ownFrom, start + 1);
     show({ run: { ...known, ...rest, ownFrom }, at: start });
     if (!isPlaying.value) play();

@@ -7,7 +7,7 @@ import { ruleOf } from "../../model-checker/schedule/render/counterexample.ts";
 import { always, PROGRESS } from "../../spec/index.ts";
 import { type Passage, passages, patches } from "../content.ts";
 import { isPlaying, play } from "../model/autopilot.ts";
-import { dares } from "../model/dares.ts";
+import { type Dare, dares } from "../model/dares.ts";
 import { startSearch } from "../model/quest.ts";
 import type { Rule } from "../model/rules.ts";
 import { core } from "../model/run.ts";
@@ -113,11 +113,12 @@ function Own() {
 }
 
 /** Ways to begin, each with a bug. */
-function Dares({ title }: { title: string }) {
+function Dares({ title, some = dares }: { title: string; some?: readonly Dare[] }) {
+  if (some.length === 0) return null;
   return (
     <section class="after">
       <p>{title}</p>
-      {dares.map(({ bug, goal }) => (
+      {some.map(({ bug, goal }) => (
         <button
           key={bug}
           type="button"
@@ -376,6 +377,9 @@ function Bug() {
         <button type="button" onClick={() => startSearch(null)}>
           Show me what it breaks
         </button>
+      )}
+      {dare.value === undefined && (
+        <Dares title="Try it yourself:" some={dares.filter((it) => it.bug === name)} />
       )}
       <details open={changes.length === 1 && bug.find.length + bug.replace.length < 300}>
         <summary>What it changes in {patches[name]?.map(({ path }) => path).join(" and ")}</summary>

@@ -44,7 +44,7 @@ export function Key() {
               />
             ))}
           </svg>
-          each term has a colour
+          terms: each election begins a new one
         </li>
         {SIGNS.map(([role, words]) => (
           <li key={role}>

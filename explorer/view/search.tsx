@@ -56,9 +56,9 @@ const grouped = (count: number): string => count.toLocaleString("en");
 
 function saidOf(): string {
   if (report.value === null) return "";
-  const { said, asked, within } = report.value;
+  const { said, asked, last, within } = report.value;
   const step = run.value.moments.indexOf(asked);
-  if (step === -1) return "";
+  if (!run.value.moments.includes(last)) return "";
   return within === null
     ? `What the bug breaks: ${sentenceOf(said, "")}`
     : `From step ${step}: ${sentenceOf(said, limitsOf(within))}`;
@@ -80,8 +80,8 @@ function sentenceOf(said: Said, limits: string): string {
         : `nothing breaks in ${grouped(said.distinct)} states. There are more than fit.`;
     case "found":
       return said.again === undefined
-        ? `${said.lines.length} more steps break “${said.property}”. Watch them.`
-        : `nothing is decided, and the last ${said.again} steps can repeat for ever. Watch them.`;
+        ? `${said.lines.length} more steps break “${said.property}”.`
+        : `nothing is decided, and the last ${said.again} steps can repeat for ever.`;
     case "stopped":
       return "stopped. Nothing was found so far.";
     case "failed":

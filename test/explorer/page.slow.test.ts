@@ -137,6 +137,15 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     expect(await page.getByRole("alert").textContent()).toContain(property);
   });
 
+  it("gives no advice beside a run that it plays itself, and then lets the visitor try", async () => {
+    const page = await visit("#first-election");
+    await page.getByLabel("Bug", { exact: true }).selectOption("vote-twice");
+    await click(page, "Show me what it breaks");
+    expect(await page.getByRole("alert").textContent()).not.toContain("your goal");
+    await click(page, "Make two leaders in one term");
+    await page.getByText("Let n1 and n2 time out").waitFor();
+  });
+
   it("says that nothing can go wrong where the kernel has no bug", async () => {
     const page = await visit("#3");
     await click(page, "Check everything that can follow");

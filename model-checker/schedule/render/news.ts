@@ -123,6 +123,10 @@ function standingNews(was: State, is: State): readonly string[] {
   const [from, to] = [was.role.kind, is.role.kind];
   const term = is.currentTerm;
   const isNewTerm = term !== was.currentTerm;
+  const vote = `votes for ${is.votedFor} in term ${term}`;
+  const isNewVote = is.votedFor !== null && (is.votedFor !== was.votedFor || isNewTerm);
+  // With a bug, a server may vote in any role.
+  if (from === to && !isNewTerm && isNewVote) return [vote];
   if (to === "leader") return from === "leader" ? [] : [`leads term ${term}`];
   if (to === "candidate") {
     if (from !== to || isNewTerm) return [`runs for term ${term}`];
@@ -132,11 +136,10 @@ function standingNews(was: State, is: State): readonly string[] {
     if (from !== to || isNewTerm) return [`asks for pre-votes in term ${term + 1}`];
     return votesOf(was) === votesOf(is) ? [] : [`has the pre-votes of ${votesOf(is)}`];
   }
-  const isNewVote = is.votedFor !== null && (is.votedFor !== was.votedFor || isNewTerm);
   return [
     ...(from === "leader" ? ["steps down"] : []),
     ...(from === "candidate" ? ["gives up"] : []),
-    ...(isNewVote ? [`votes for ${is.votedFor} in term ${term}`] : []),
+    ...(isNewVote ? [vote] : []),
     ...(isNewTerm && !isNewVote ? [`moves to term ${term}`] : []),
   ];
 }
