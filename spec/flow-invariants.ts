@@ -6,6 +6,7 @@ import {
   type Entry,
   entriesBetween,
   type InFlight,
+  type KernelConfig,
   lastIndex,
   type Peer,
   type State,
@@ -148,29 +149,50 @@ export const flowInvariants: readonly Always[] = [
       );
     },
   ),
+  must(
+    "step",
+    "A Retry Frees Only The Room It Needs",
+    "When a peer answers a heartbeat, the leader counts messages in flight as lost only while " +
+      "the window is full (§10.2.2).",
+    (fault, { event, config, before, after }) => {
+      if (event.kind !== "message" || event.message.kind !== "heartbeat-response") return true;
+      const { from } = event.message;
+      const [was, now] = [before, after].map((it) =>
+        leadersPeers(it).find(({ id }) => id === from),
+      );
+      if (was?.mode !== "replicate" || now?.mode !== "replicate") return true;
+      return was.inFlight.every(
+        ({ lastIndex: end }, i) =>
+          now.inFlight.some((it) => it.lastIndex === end) ||
+          isFull(config, was.mode, was.inFlight.slice(i)) ||
+          fault`${SERVER} forgets that entries up to index ${end} are in flight to ${from}`,
+      );
+    },
+  ),
   whileUp(
     "The Window Is Kept And Used",
     "A leader sends a peer more only while less is in flight than the limits of messages and " +
       "characters. In a pipeline it sends all that they allow (§10.2.2).",
     (fault, { state, config }) =>
       leadersPeers(state).every(({ id, mode, nextIndex, inFlight }) => {
-        const isFull = (some: readonly InFlight[]): boolean => {
-          const chars = some.reduce((sum, message) => sum + message.chars, 0);
-          const hasMost = some.length >= (mode === "probe" ? 1 : config.maxInFlight);
-          return some.length > 0 && (hasMost || chars >= config.maxCharsInFlight);
-        };
-        if (isFull(inFlight.slice(0, -1))) {
+        if (isFull(config, mode, inFlight.slice(0, -1))) {
           return fault`${SERVER} sent ${id} more although what was in flight had reached a limit`;
         }
         return (
           mode !== "replicate" ||
           nextIndex > lastIndex(state.log) ||
-          isFull(inFlight) ||
+          isFull(config, mode, inFlight) ||
           fault`${SERVER} does not send ${id} the entry at ${nextIndex}, although it may`
         );
       }),
   ),
 ];
+
+function isFull(config: KernelConfig, mode: Peer["mode"], inFlight: readonly InFlight[]): boolean {
+  const chars = inFlight.reduce((sum, message) => sum + message.chars, 0);
+  const hasMost = inFlight.length >= (mode === "probe" ? 1 : config.maxInFlight);
+  return inFlight.length > 0 && (hasMost || chars >= config.maxCharsInFlight);
+}
 
 function leadersPeers({ role }: State): readonly Peer[] {
   return role.kind === "leader" ? role.peers : [];

@@ -287,6 +287,15 @@ export const replication: readonly Bug[] = [
     unspecified: "windows",
   },
   {
+    name: "retry-forgets-the-window",
+    about: "when a peer answers a heartbeat, the leader forgets all that is in flight to it",
+    find: `waiting.inFlight.length > 0 && isWindowFull(t.config, waiting)`,
+    replace: `waiting.inFlight.length > 0`,
+    within: "heartbeats in a window",
+    breaks: "A Retry Frees Only The Room It Needs",
+    unspecified: "windows",
+  },
+  {
     name: "disconnection-moves-back-too-far",
     about: "after a broken connection a leader resends entries that were acknowledged",
     find: `const nextIndex = peer.mode === "probe" ? peer.nextIndex : peer.matchIndex + 1;`,

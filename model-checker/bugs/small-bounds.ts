@@ -103,6 +103,15 @@ const all = {
     proposals: 1,
     crashes: 1,
   },
+  "heartbeats in a window": {
+    ...plain,
+    servers: 2,
+    terms: 1,
+    proposals: 3,
+    log: 4,
+    window: 2,
+    heartbeats: true,
+  },
   "no characters in flight": { ...plain, servers: 2, terms: 1, proposals: 2, window: 2, chars: 0 },
   "limits of characters": {
     ...plain,

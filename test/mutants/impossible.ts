@@ -5,10 +5,14 @@
  */
 import {
   baseIndex,
+  configurationOf,
   type Event,
+  isVoter,
+  kernelConfig,
   type LogIndex,
   lastIndex,
   type Message,
+  recover,
   type State,
   termAt,
 } from "../../kernel/index.ts";
@@ -35,14 +39,22 @@ function fromSecondLeader({ currentTerm, log }: State): readonly Body[] {
 
 /** Entries and a snapshot that differ from what is committed at `index`. */
 function againstCommitted({ currentTerm: term, log }: State, index: LogIndex): readonly Body[] {
-  if (index <= baseIndex(log) || termAt(log, index) === term) return [];
+  if (index === 0 || termAt(log, index) === term) return [];
+  const snapshot = { lastIndex: index, lastTerm: term, configuration: strangers };
+  const install = { kind: "install-snapshot-request", snapshot } as const;
+  if (index === baseIndex(log)) return [install];
   const entries = [{ index, term, payload: { kind: "no-op" } }] as const;
   const prev = { prevLogIndex: index - 1, prevLogTerm: termAt(log, index - 1) };
-  const snapshot = { lastIndex: index, lastTerm: term, configuration: strangers };
-  return [
-    { kind: "append-entries-request", ...prev, leaderCommit: 0, entries },
-    { kind: "install-snapshot-request", snapshot },
-  ];
+  return [{ kind: "append-entries-request", ...prev, leaderCommit: 0, entries }, install];
+}
+
+/** Few small scopes get this far: a learner whose whole log is a snapshot of an earlier term. */
+function compactedLearner(): Receipt {
+  const config = kernelConfig("n1");
+  const configuration = { voters: ["n2"], outgoingVoters: [], learners: ["n1"] };
+  const snapshot = { lastIndex: 2, lastTerm: 1, configuration };
+  const { state } = recover(config, { currentTerm: 2, votedFor: null, snapshot, entries: [] });
+  return { config, state, message: { kind: "timeout-now-request", from: "n2", to: "n1", term: 2 } };
 }
 
 /** What speaks of entries that this server never had. */
@@ -76,6 +88,9 @@ function* impossible({ state, message }: Receipt): Generator<Event> {
   if (role.kind !== "leader") {
     for (const body of againstCommitted(state, commitIndex)) yield sent(body, { from: sender });
   }
+  if (!isVoter(configurationOf(state), to)) {
+    yield sent({ kind: "timeout-now-request" }, { from: sender });
+  }
   // A pre-vote for a term that this server does not ask for.
   yield sent({ kind: "pre-vote-response", voteGranted: true }, { term: currentTerm + 2 });
   // A write of an earlier term, of which the host tells too late.
@@ -100,7 +115,7 @@ function essenceOf({ role, ...rest }: State): string {
 
 /** What is wrong with how `kernel` takes impossible input in the place of `receipts`, or null. */
 export function faultOfImpossible(kernel: Kernel, receipts: readonly Receipt[]): string | null {
-  for (const receipt of receipts) {
+  for (const receipt of [...receipts, compactedLearner()]) {
     const before = essenceOf(receipt.state);
     for (const event of impossible(receipt)) {
       const { state, effects } = kernel.step(receipt.config, receipt.state, event);
@@ -110,5 +125,14 @@ export function faultOfImpossible(kernel: Kernel, receipts: readonly Receipt[]):
       }
     }
   }
-  return null;
+  return buildsOnAnotherSnapshot(kernel) ? "Log Matching" : null;
+}
+
+/** Whether `kernel` takes an entry whose predecessor is not the last entry of its snapshot. */
+function buildsOnAnotherSnapshot(kernel: Kernel): boolean {
+  const { config, state, message: ends } = compactedLearner();
+  const entries = [{ index: 3, term: 2, payload: { kind: "no-op" } }] as const;
+  const body = { prevLogIndex: 2, prevLogTerm: 2, leaderCommit: 0, entries };
+  const message = { ...ends, kind: "append-entries-request", ...body } as const;
+  return lastIndex(kernel.step(config, state, { kind: "message", message }).state.log) > 2;
 }

@@ -67,7 +67,7 @@ export function faultOfLongLogs(kernel: Kernel): string | null {
     return isPlain(next.log) ? next : null;
   };
   for (const base of ends) {
-    for (const end of ends.filter((it) => it >= base && it <= base + 3 * LEAF)) {
+    for (const end of ends.filter((it) => it >= base && (base <= 1 || it <= base + 3 * LEAF))) {
       const { state } = kernel.recover(config, stored(base, end));
       for (const kept of ends.filter((it) => it >= base && it <= end)) {
         const cut = after(state, replacing(kept, 1));

@@ -197,6 +197,22 @@ const bad: readonly (readonly [string, KernelStep])[] = [
     spoilt(stepOf(cut, { kind: "peer-unreachable", peer: "n2" }), { role: cut.role }),
   ],
   [
+    "A Retry Frees Only The Room It Needs",
+    spoilt(
+      stepOf(cut, {
+        kind: "message",
+        message: {
+          kind: "heartbeat-response",
+          from: "n2",
+          to: "n1",
+          term: cut.currentTerm,
+          context: [],
+        },
+      }),
+      { role: leader.role },
+    ),
+  ],
+  [
     "What Is Sent Is In Flight",
     also(stepOf(leader, heartbeatTimeout), sending({ ...wide, to: "n2" })),
   ],
@@ -278,6 +294,8 @@ describe("invariants of steps", () => {
         n1 sends n1 2 entries with 4 characters of a log that ends at 3; the limits are 64 and 3.
       A Broken Connection Loses What Was In Flight
         n1 lost the connection to n2 and must go on at index 4.
+      A Retry Frees Only The Room It Needs
+        n1 forgets that entries up to index 4 are in flight to n2.
       What Is Sent Is In Flight
         n1 sends n2 4 characters up to index 2, and does not count them as in flight.
       Every AppendEntries Is Answered
