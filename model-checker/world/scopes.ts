@@ -360,6 +360,18 @@ export const scopes: readonly Scope[] = [
     bounds: { ...plain, terms: 4, proposals: 0, log: 4, messages: 4 },
     isLong: true,
   },
+  {
+    name: "eight-messages",
+    about: "a client's command, a crash and a new leader, with eight messages in flight",
+    bounds: { ...plain, proposals: 1, log: 3, messages: 8 },
+    isLong: true,
+  },
+  {
+    name: "five-servers",
+    about: "five servers elect two leaders in turn, while messages are lost",
+    bounds: { ...plain, servers: 5, proposals: 0, log: 2, messages: 4, crashes: 0, loss: true },
+    isLong: true,
+  },
 ];
 
 /** The scope of that name, or undefined. */
