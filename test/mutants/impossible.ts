@@ -125,14 +125,20 @@ export function faultOfImpossible(kernel: Kernel, receipts: readonly Receipt[]):
       }
     }
   }
-  return buildsOnAnotherSnapshot(kernel) ? "Log Matching" : null;
+  return keepsItsSnapshot(kernel) ? null : "Committed Entries Stay";
 }
 
-/** Whether `kernel` takes an entry whose predecessor is not the last entry of its snapshot. */
-function buildsOnAnotherSnapshot(kernel: Kernel): boolean {
+/** Whether a compacted log stays when an older snapshot comes, or entries of another history. */
+function keepsItsSnapshot(kernel: Kernel): boolean {
   const { config, state, message: ends } = compactedLearner();
   const entries = [{ index: 3, term: 2, payload: { kind: "no-op" } }] as const;
-  const body = { prevLogIndex: 2, prevLogTerm: 2, leaderCommit: 0, entries };
-  const message = { ...ends, kind: "append-entries-request", ...body } as const;
-  return lastIndex(kernel.step(config, state, { kind: "message", message }).state.log) > 2;
+  const snapshot = { lastIndex: 1, lastTerm: 1, configuration: configurationOf(state) };
+  const bodies: readonly Body[] = [
+    { kind: "append-entries-request", prevLogIndex: 2, prevLogTerm: 2, leaderCommit: 0, entries },
+    { kind: "install-snapshot-request", snapshot },
+  ];
+  return bodies.every((body) => {
+    const event = { kind: "message", message: { ...ends, ...body } as Message } as const;
+    return kernel.step(config, state, event).state.log === state.log;
+  });
 }

@@ -71,11 +71,13 @@ export function faultOfLongLogs(kernel: Kernel): string | null {
       const { state } = kernel.recover(config, stored(base, end));
       for (const kept of ends.filter((it) => it >= base && it <= end)) {
         const cut = after(state, replacing(kept, 1));
-        const grown = cut && after(cut, replacing(kept, LEAF + 1));
-        const compacted = grown && after(grown, { kind: "snapshot-taken", lastIndex: kept });
-        if (compacted === null || lastIndex(compacted.log) !== kept + LEAF + 1) {
-          return "Equal Logs Are Equal Data";
-        }
+        const isRight = (count: number): boolean => {
+          const grown = cut && after(cut, replacing(kept, count));
+          const compacted = grown && after(grown, { kind: "snapshot-taken", lastIndex: kept });
+          return compacted !== null && lastIndex(compacted.log) === kept + count;
+        };
+        // Only with the second count do whole leaves stay behind the one that is compacted.
+        if (![LEAF + 1, 3 * LEAF].every(isRight)) return "Equal Logs Are Equal Data";
       }
     }
   }

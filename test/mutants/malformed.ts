@@ -145,11 +145,11 @@ export function faultOfMalformed(kernel: Kernel, receipts: readonly Receipt[]): 
   return null;
 }
 
-/** One receipt for each shape of message in `all`: what is left of it without numbers and names. */
+/** One receipt for each role and shape of message: what is left without numbers and names. */
 export function oneOfEachShape(all: readonly Receipt[]): readonly Receipt[] {
   const shapes = all.map((receipt) => {
     const shape = JSON.stringify(receipt.message).replaceAll(/\d+/g, "");
-    return [shape, receipt] as const;
+    return [`${receipt.state.role.kind} ${shape}`, receipt] as const;
   });
   return [...new Map(shapes).values()];
 }

@@ -103,7 +103,10 @@ export class Judge {
       return await this.#judge(kernel);
     } catch (error) {
       if (error instanceof Endless) return endless;
-      throw error;
+      // A mutant may leave a log that no check can read. If the right kernel fails too, the fault
+      // is in the trials, and this throws.
+      await this.#judge(this.#right);
+      return { killedBy: { trial: "all trials", fault: `A check throws: ${error}` }, differs: 1 };
     }
   }
 
