@@ -8,8 +8,8 @@ export interface Findings {
   /** How many states were expanded, and how many steps they have. */
   readonly expanded: number;
   readonly generated: number;
-  /** Whether steps were left out for lack of room in the network. */
-  readonly isFull: boolean;
+  /** The most messages of a step that was left out for lack of room in the network, or `NONE`. */
+  readonly mostUnsent: number;
   /** How many states are new; by new state: how many were expanded before its parent; its step. */
   readonly size: number;
   readonly parents: Int32Array;

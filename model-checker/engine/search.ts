@@ -45,8 +45,8 @@ export class Search {
   distinct = 1;
   generated = 1;
   depth = 0;
-  /** Whether steps were left out for lack of room in the network. */
-  isFull = false;
+  /** The most messages of a step that was left out for lack of room in the network, or `NONE`. */
+  mostUnsent = NONE;
   readonly frontier: Frontier;
   private violation: { property: string; ordinals: readonly number[] } | null = null;
 
@@ -108,9 +108,9 @@ export class Search {
 
   /** Keeps the search, after its `keys` were handed over. */
   async save(to: Checkpoint, keys: Iterable<Block> | AsyncIterable<Block>): Promise<void> {
-    const { distinct, generated, depth, isFull, expanded } = this;
+    const { distinct, generated, depth, mostUnsent, expanded } = this;
     const { judge, surroundings } = this.task.behaviour;
-    writeNumbers(to, distinct, generated, depth, isFull ? 1 : 0, expanded);
+    writeNumbers(to, distinct, generated, depth, mostUnsent, expanded);
     writeNumbers(to, ...judge.seen());
     to.write(surroundings.known.toArray());
     this.trail.save(to);
@@ -121,8 +121,8 @@ export class Search {
 
   /** Goes on where `save` was called, if the task is the same. Returns the keys of all states. */
   load(from: Checkpoint): Iterable<Block> {
-    const [distinct, generated, depth, isFull, expanded] = readNumbers(from);
-    Object.assign(this, { distinct, generated, depth, isFull: isFull === 1, expanded });
+    const [distinct, generated, depth, mostUnsent, expanded] = readNumbers(from);
+    Object.assign(this, { distinct, generated, depth, mostUnsent, expanded });
     this.task.behaviour.judge.remember(readNumbers(from));
     this.task.behaviour.surroundings.repeat(from.read());
     this.trail.load(from);
@@ -178,15 +178,22 @@ export class Search {
     visited.addAll(low, high, size, this.isNew);
     const found = keepNew(successors, this.isNew, this.next, evidence, this.kept);
     const { batched: expanded, kept } = this;
-    const { isFull } = successors;
-    this.settle({ expanded, generated, isFull, size: found, ...kept, evidence: evidence.take() });
+    const { mostUnsent } = successors;
+    this.settle({
+      expanded,
+      generated,
+      mostUnsent,
+      size: found,
+      ...kept,
+      evidence: evidence.take(),
+    });
     successors.clear();
     this.batched = 0;
   }
 
   /** Counts what was found, up to the first violation. */
-  settle({ expanded, generated, isFull, size, parents, ordinals, evidence }: Findings): void {
-    this.isFull ||= isFull;
+  settle({ expanded, generated, mostUnsent, size, parents, ordinals, evidence }: Findings): void {
+    this.mostUnsent = Math.max(this.mostUnsent, mostUnsent);
     const first = this.expanded;
     const last = this.judge(evidence);
     for (let k = 0; k < size; k++) {

@@ -66,8 +66,8 @@ export class Successors {
   size = 0;
   /** Steps that led to them, also where another order of the same steps covers one. */
   generated = 0;
-  /** Whether something was left out for lack of room in the network. */
-  isFull = false;
+  /** The most messages of a step that was left out for lack of room in the network, or `NONE`. */
+  mostUnsent = NONE;
 
   low: Int32Array = new Int32Array(1024);
   high: Int32Array = new Int32Array(1024);
@@ -232,7 +232,8 @@ export class Successors {
     }
     const inFlight = this.findMinus(slot, removed);
     if (inFlight > rules.capacity) {
-      this.isFull = true;
+      const sent = slot === LOSS ? 0 : (moves.cells[slot * WIDTH + SENT_COUNT] as number);
+      this.mostUnsent = Math.max(this.mostUnsent, sent);
       return;
     }
     this.generated += 1;

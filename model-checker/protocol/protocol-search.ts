@@ -121,9 +121,9 @@ export class ProtocolSearch implements Searching {
   get queue(): number {
     return this.search.queue;
   }
-  /** Whether steps were left out for lack of room in the network. */
-  get isFull(): boolean {
-    return this.search.isFull;
+  /** The most messages of a step that was left out for lack of room in the network, or -1. */
+  get mostUnsent(): number {
+    return this.search.mostUnsent;
   }
   /** Calls of the protocol. */
   get calls(): number {

@@ -22,7 +22,8 @@ export function remarksOn(
   search: ProtocolSearch,
   stoppedBy: StopReason | null,
 ): Remarks {
-  const { rules, protocol, inputs, answered, mostSent } = watched;
+  const { rules, protocol, inputs, answered } = watched;
+  const { mostUnsent } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
   const unasked = Object.keys(protocol.always).filter((name) => !rules.asked.has(name));
   const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
@@ -31,9 +32,8 @@ export function remarksOn(
     ...(search.generated === 1 ? ["nothing ever happens"] : []),
     ...unasked.map((name) => `"${name}" was asked of nothing`),
     ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
-    // A step that looking ahead tried may be in no run: then nothing was full.
-    ...(search.isFull && mostSent > messages
-      ? [`a step cannot happen that sends ${mostSent}: bounds.messages is ${messages}`]
+    ...(mostUnsent > messages
+      ? [`a step cannot happen that sends ${mostUnsent}: bounds.messages is ${messages}`]
       : []),
   ];
   const kinds = refused.map(([kind, { steps }]) => (steps === 0 ? `${kind} (always)` : kind));
@@ -43,7 +43,7 @@ export function remarksOn(
       ...(kinds.length > 0
         ? [`Beyond the search, because step answers null: ${listed(kinds)}`]
         : []),
-      ...(search.isFull
+      ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
       ...(stoppedBy === null ? [] : notesOnStop(watched, bounds, search)),

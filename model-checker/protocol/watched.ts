@@ -36,8 +36,6 @@ export class Watched {
   readonly inputs = new Set<string>();
   /** By kind of input or message: how often `step` let it happen, and how often not. */
   readonly answered = new Map<string, { steps: number; refusals: number }>();
-  /** The most messages that one step sends. */
-  mostSent = 0;
   /** The last state of a process that was new. */
   latest: Local | null = null;
 
@@ -96,7 +94,6 @@ export class Watched {
     }
     counts.steps += 1;
     this.latest = { name, process: answer.next };
-    this.mostSent = Math.max(this.mostSent, answer.sent?.length ?? 0);
   }
 
   private step(): Asked<Local & { readonly event: Event }, Answer> {

@@ -153,6 +153,22 @@ describe("what was not checked is a gap", () => {
     expect(gaps.join("\n")).toContain(gap);
   });
 
+  it.each([false, "at once"] as const)(
+    "but a large step that no run takes is none: %s",
+    async (reduce) => {
+      const sending = wrong({
+        step: (name: string, { n }: Counter) => {
+          const sent = (n < 2 ? ["x"] : ["x", "y"]).map((message) => ({ to: name, message }));
+          return n < 3 ? { next: add(n), sent, seen: ["step"] } : null;
+        },
+        history: { initial: 0, after: (steps: number) => (steps < 2 ? steps + 1 : null) },
+      });
+      const { gaps, notes } = await checkProtocol(sending, { messages: 1 }, { reduce });
+      expect(notes.join()).toContain("need more room");
+      expect(gaps).toEqual([]);
+    },
+  );
+
   it("and a note says where step answers null, and what grows", async () => {
     const endless = wrong({ inputs: () => ["add"], always: {} });
     const stopped = await checkProtocol(endless, {}, { maxStates: 5000 });

@@ -87,7 +87,7 @@ class Portion {
   /** `answers`: by owner, whether each key that it got is new. */
   build(answers: readonly Uint8Array[]): Built {
     const { successors, evidence, next, expanded } = this;
-    const { size, low, generated, isFull } = successors;
+    const { size, low, generated, mostUnsent } = successors;
     if (this.isNew.length < size) this.isNew = new Uint8Array(2 * size);
     const ends = new Int32Array(answers.length);
     let found = 0;
@@ -99,7 +99,7 @@ class Portion {
     }
     const [parents, ordinals] = [new Int32Array(found), new Int32Array(found)];
     keepNew(successors, this.isNew, next, evidence, { parents, ordinals });
-    const findings = { expanded, generated, isFull, size: found, parents, ordinals };
+    const findings = { expanded, generated, mostUnsent, size: found, parents, ordinals };
     const evidenceItems = evidence.take();
     return { findings: { ...findings, evidence: evidenceItems }, pieces: next.take() };
   }
