@@ -40,7 +40,7 @@ function damage(directory: string, dice: Dice): string {
       truncateSync(path, at);
       return `${name} cut off at ${at} of ${bytes.length} bytes`;
     case 2:
-      writeFileSync(path, bytes.fill(0, at, at + 4096));
+      writeFileSync(path, bytes.fill(0, at, Math.min(at + 4096, bytes.length)));
       return `${name} zeroed from ${at} on`;
     default:
       bytes[at] = (bytes[at] ?? 0) ^ (1 << dice.below(8));
