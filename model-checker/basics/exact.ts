@@ -40,7 +40,7 @@ export class ExactIdentity {
 
   /** (cluster, network) of the least of the state's renamings among `candidates`. */
   identify(
-    record: Int32Array,
+    record: ArrayLike<number>,
     servers: number,
     candidates: readonly number[],
   ): readonly [cluster: number, network: number] {
@@ -55,7 +55,7 @@ export class ExactIdentity {
     return [this.clusters.intern(cluster), this.networks.intern(network)];
   }
 
-  private clusterUnder(record: Int32Array, servers: number, r: number): readonly number[] {
+  private clusterUnder(record: ArrayLike<number>, servers: number, r: number): readonly number[] {
     const to = this.group[r]?.to ?? [];
     const cluster = [this.environments.image(record[0] as number, r)];
     for (let i = 0; i < servers; i++) {
@@ -64,7 +64,7 @@ export class ExactIdentity {
     return cluster;
   }
 
-  private networkUnder(record: Int32Array, servers: number, r: number): readonly number[] {
+  private networkUnder(record: ArrayLike<number>, servers: number, r: number): readonly number[] {
     const network: number[] = [];
     const count = record[servers + 1] as number;
     for (let i = 0; i < count; i++) {

@@ -10,10 +10,11 @@ import type {
   Sending,
 } from "../protocol/protocol.ts";
 import { type Renaming, renamed } from "../protocol/renaming.ts";
-import { Judge, NOTHING } from "./judge.ts";
-import { Moves, NO_MOVE } from "./moves.ts";
+import { Judge } from "./judge.ts";
+import { NO_CHANGE, NO_MOVE, NOTHING, UNKNOWN } from "./layout.ts";
+import { Moves } from "./moves.ts";
 import { Network } from "./network.ts";
-import { type AnyProtocol, CRASHES, NO_CHANGE, Surroundings, UNKNOWN } from "./surroundings.ts";
+import { type AnyProtocol, CRASHES, Surroundings } from "./surroundings.ts";
 
 /** A process with its name: equal ones under different names are different. */
 export interface NamedProcess {
@@ -78,7 +79,7 @@ export class Behaviour {
       (protocol.lies?.(from) ?? []).map((lie) => ({ ...lie, from })),
     );
     this.network = new Network(names, group, rename, this.lies);
-    this.moves = new Moves(this.processes, this.network, group.length);
+    this.moves = new Moves(this.processes, this.network.components, group.length);
   }
 
   /** By process: a number for all that properties see of it. */
@@ -120,20 +121,10 @@ export class Behaviour {
     return slot;
   }
 
-  /** Where the own moves of `process` start in `moves.own`. */
-  onItself(process: number): number {
-    if (this.moves.onItself(process) === UNKNOWN) {
-      const slots = this.ownMoves(process).filter((slot) => slot !== NO_MOVE);
-      this.moves.setOnItself(process, slots);
-    }
-    return this.moves.onItself(process);
-  }
-
   /** The slots of what `process` does by itself. */
-  own(process: number): Int32Array {
-    const from = this.onItself(process);
-    const { data } = this.moves.own;
-    return data.subarray(from + 1, from + 1 + (data[from] as number));
+  own(process: number): readonly number[] {
+    this.moves.own[process] ??= this.ownMoves(process).filter((slot) => slot !== NO_MOVE);
+    return this.moves.own[process];
   }
 
   private ownMoves(id: number): readonly number[] {

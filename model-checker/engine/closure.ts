@@ -3,9 +3,9 @@
  * is ever sent may arrive at any time. These are more than there are in any run, and still few.
  */
 import type { Behaviour } from "./behaviour.ts";
-import { MOVER, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./moves.ts";
+import { MOVER, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./layout.ts";
 import { Sharing } from "./sharing.ts";
-import type { Task } from "./successors.ts";
+import type { Task } from "./task.ts";
 
 /** Different processes after which there are too many: of writes that complete later, say. */
 const MAX_PROCESSES = 10_000;

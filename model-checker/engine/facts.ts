@@ -1,8 +1,9 @@
 /** What the loop of a search reads beside moves: numbers, and what only the protocol can tell. */
 
-/** Numbers by an id. */
+/** Numbers by an id: the first `length` of `data`. More may come, but these never change. */
 export interface Column {
   readonly data: Int32Array;
+  readonly length: number;
 }
 
 /** Keys of values: entries `2 * (id * renamings + r)` and the next. */
@@ -16,7 +17,6 @@ export interface Facts {
   readonly network: {
     readonly components: KeyedBy;
     readonly receivers: Column;
-    readonly places: Column;
     readonly links: Column;
     readonly ranks: Column;
     readonly signatures: Column;
@@ -26,7 +26,7 @@ export interface Facts {
   readonly surroundings: {
     readonly components: KeyedBy;
     readonly historyOf: Column;
-    /** The surroundings after `change`, or `IMPOSSIBLE`. */
+    /** The surroundings after `change`, or `IMPOSSIBLE`. `UNKNOWN`: a thread has to ask first. */
     after(surroundings: number, change: number): number;
   };
   /** By process: a number for all that properties see of it. */
@@ -34,5 +34,5 @@ export interface Facts {
   /** Lists of what a lie quotes, by signatures. */
   readonly quotes: readonly (readonly number[])[];
   onPacket(process: number, packet: number): number;
-  onItself(process: number): number;
+  own(process: number): readonly number[];
 }

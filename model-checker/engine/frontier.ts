@@ -20,17 +20,16 @@ export class Frontier {
     for (const piece of pieces) this.next.push(this.shelf.put(piece));
   }
 
-  /** The first piece of this depth. There must be one. */
-  take(): Block {
-    const piece = this.shelf.take(this.level.pop() as Shelved);
-    this.remaining -= piece.length;
-    return piece;
-  }
-
-  /** Makes `piece` the first of this depth. */
-  putBack(piece: Block): void {
-    if (piece.length > 0) this.level.push(piece);
-    this.remaining += piece.length;
+  /** The first pieces of this depth: `size` numbers or a little more, or all that is left. */
+  take(size: number): readonly Block[] {
+    const pieces: Block[] = [];
+    const rest = Math.max(0, this.remaining - size);
+    while (this.remaining > rest) {
+      const piece = this.shelf.take(this.level.pop() as Shelved);
+      this.remaining -= piece.length;
+      pieces.push(piece);
+    }
+    return pieces;
   }
 
   /** Goes on to the next depth; false if it has no states. */

@@ -8,7 +8,8 @@ import { PairTable } from "../../tables/pair-table.ts";
 import { Tuples } from "../../tables/tuples.ts";
 import { Interned } from "../basics/interned.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
-import { type AnyProtocol, type Surroundings, UNKNOWN } from "./surroundings.ts";
+import { NOTHING, UNKNOWN } from "./layout.ts";
+import type { AnyProtocol, Surroundings } from "./surroundings.ts";
 
 type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Over = AnyProperty["over"];
@@ -20,9 +21,6 @@ interface Question<T = AnyProperty> {
   readonly property: T;
 }
 type QuestionOver<K extends Over> = Question<PropertyOver<K>>;
-
-/** The set of nothing that matters. */
-export const NOTHING = 0;
 
 /** Asks, and remembers the answers. */
 export class Judge {

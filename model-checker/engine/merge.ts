@@ -5,8 +5,7 @@
 import { Tuples } from "../../tables/tuples.ts";
 import type { Behaviour } from "./behaviour.ts";
 import type { Closure } from "./closure.ts";
-import { CHANGE, MATTERS, QUOTES, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./moves.ts";
-import { NO_CHANGE } from "./surroundings.ts";
+import { CHANGE, MATTERS, NO_CHANGE, QUOTES, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./layout.ts";
 
 /** What a move does to others. */
 const NO_EFFECT = 0;

@@ -16,15 +16,12 @@ export class Network {
   readonly components: Components<RankedPacket>;
   /** The position of the receiver, by packet; -1: a liar, who may quote it. */
   readonly receivers = new Int32List();
-  /** How many packets with the same receiver came before, by packet. */
-  readonly places = new Int32List();
   /** Equal for packets from the same sender to the same receiver. */
   readonly links = new Int32List();
   readonly ranks = new Int32List();
   /** What a liar can quote, by packet: a number for its sender and message, or -1. */
   readonly signatures = new Int32List();
   private readonly quotable = new Map<string, number>();
-  private readonly counts: number[];
 
   constructor(
     names: readonly string[],
@@ -32,7 +29,6 @@ export class Network {
     rename: Rename,
     lies: readonly Lie<unknown>[],
   ) {
-    this.counts = names.map(() => 0);
     for (const quoted of lies.flatMap(({ quotes = [] }) => quotes)) {
       const text = signed(quoted);
       if (!this.quotable.has(text)) this.quotable.set(text, this.quotable.size);
@@ -42,9 +38,6 @@ export class Network {
       if (!senders.includes(from)) senders.push(from);
       const receiver = names.indexOf(to);
       this.receivers.push(receiver);
-      const place = this.counts[receiver] ?? 0;
-      this.places.push(place);
-      if (receiver !== -1) this.counts[receiver] = place + 1;
       this.signatures.push(this.quotable.get(signed({ from, message })) ?? -1);
       this.links.push(senders.indexOf(from) * names.length + receiver);
       this.ranks.push(rank);

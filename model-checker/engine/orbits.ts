@@ -3,19 +3,21 @@
  * exchange changes. Only the exchanges that sort processes by signature are tried, all of them
  * where signatures tie. The least of the states they lead to stands for all.
  */
+import { Int32List } from "../../tables/growable.ts";
 import type { Exchange } from "./behaviour.ts";
 import type { KeyedBy } from "./facts.ts";
 
-/** The exchanges to try, by how the signatures of processes compare. */
+/**
+ * The exchanges to try, by a ranking. That is a number with one digit for each position: how many
+ * processes of its class have a smaller signature.
+ */
 export class Orbits {
+  /** For every two positions of one class: each, with the weight of its digit. */
+  readonly pairs = new Int32List();
   private readonly group: readonly Exchange[];
   /** Positions that may change places. */
   private readonly classes: readonly (readonly number[])[];
-  /** By position: the exchanges that lead from it to the first of its class. */
-  private readonly home: readonly (readonly number[])[];
-  private readonly byComparison: (readonly number[] | undefined)[] = [];
-  /** All pairs of positions in one class, end to end. */
-  private readonly pairs: Int32Array;
+  private readonly byRanking = new Map<number, readonly number[]>();
 
   constructor(count: number, group: readonly Exchange[]) {
     this.group = group;
@@ -25,43 +27,45 @@ export class Orbits {
       .map((first) => positions.filter((i) => reach[i] === first))
       .filter((positions) => positions.length > 1);
     const all = classes.reduce((product, { length }) => product * factorial(length), 1);
+    const rankings = classes.reduce((product, { length }) => product * length ** length, 1);
     // Where some exchanges are missing, none of the others may sort: then all are tried.
-    this.classes = group.length === all ? classes : [];
-    this.pairs = Int32Array.from(
-      this.classes.flatMap((positions) =>
-        positions.flatMap((b, i) => positions.slice(0, i).flatMap((a) => [a, b])),
-      ),
-    );
-    this.home = positions.map((i) => [...group.keys()].filter((r) => group[r]?.to[i] === reach[i]));
-  }
-
-  /** Equal for processes that differ only by names. */
-  signatureOf(processes: KeyedBy, id: number, position: number): number {
-    const count = this.group.length;
-    const keys = this.home[position]?.map((r) => processes.keys.data[2 * (id * count + r)] ?? 0);
-    return Math.min(...(keys ?? [0]));
-  }
-
-  /** The exchanges to try where the processes have these signatures, by position. */
-  candidates(signatures: Int32Array): readonly number[] {
-    const { pairs } = this;
-    let comparison = 0;
-    for (let i = 0; i < pairs.length; i += 2) {
-      const a = signatures[pairs[i] as number] as number;
-      const b = signatures[pairs[i + 1] as number] as number;
-      comparison = comparison * 3 + (a === b ? 0 : a < b ? 1 : 2);
+    this.classes = group.length === all && rankings < 2 ** 31 ? classes : [];
+    let weight = 1;
+    for (const alike of this.classes) {
+      const digits = alike.map((position, i) => [position, weight * alike.length ** i]);
+      const pairs = digits.flatMap((b, i) => digits.slice(0, i).flatMap((a) => [...a, ...b]));
+      for (const number of pairs) this.pairs.push(number);
+      weight *= alike.length ** alike.length;
     }
-    const known = this.byComparison[comparison];
+  }
+
+  /** Equal for processes that differ only by names, and never negative. */
+  signatureOf({ keys }: KeyedBy, id: number): number {
+    const width = 2 * this.group.length;
+    return keys.data.subarray(id * width, (id + 1) * width).reduce((a, b) => Math.min(a, b)) >>> 1;
+  }
+
+  /** The exchanges that sort the processes. */
+  exchanges(ranking: number): readonly number[] {
+    const known = this.byRanking.get(ranking);
     if (known !== undefined) return known;
-    const found = [...this.group.keys()].filter((r) => this.isSorted(signatures, r));
-    this.byComparison[comparison] = found;
+    const ranks: number[] = [];
+    let rest = ranking;
+    for (const alike of this.classes) {
+      for (const position of alike) {
+        ranks[position] = rest % alike.length;
+        rest = Math.floor(rest / alike.length);
+      }
+    }
+    const found = [...this.group.keys()].filter((r) => this.isSorted(ranks, r));
+    this.byRanking.set(ranking, found);
     return found;
   }
 
-  private isSorted(signatures: Int32Array, r: number): boolean {
-    const moved = new Int32Array(signatures.length);
+  private isSorted(ranks: readonly number[], r: number): boolean {
+    const moved: number[] = [];
     this.group[r]?.to.forEach((to, from) => {
-      moved[to] = signatures[from] as number;
+      moved[to] = ranks[from] as number;
     });
     return this.classes.every((positions) =>
       positions.every(

@@ -7,21 +7,21 @@ import { Int32List } from "../../tables/growable.ts";
 import type { Behaviour } from "./behaviour.ts";
 import type { Closure } from "./closure.ts";
 import type { KeyedBy } from "./facts.ts";
-import { Classes } from "./merge.ts";
 import {
   CHANGE,
   CHANGE_AGAIN,
   DROPPED,
   MATTERS,
-  Moves,
   NO_MOVE,
   QUOTES,
   SENT_COUNT,
   SENT_FROM,
   TO,
   WIDTH,
-} from "./moves.ts";
-import type { Task } from "./successors.ts";
+} from "./layout.ts";
+import { Classes } from "./merge.ts";
+import { Moves } from "./moves.ts";
+import type { Task } from "./task.ts";
 
 /** The class that a move leads to, and what it does to others. */
 type Act = readonly [to: number, effect: number];
@@ -40,7 +40,7 @@ export function reduced(task: Task, closure: Closure): Task | null {
   };
   const keyed = keysOf(task, closure, leaderOf);
   if (keyed === null) return null;
-  const moves = new Moves(keyed, behaviour.network, task.group.length);
+  const moves = new Moves(keyed, behaviour.network.components, task.group.length);
   moves.mostSent = 0;
   const acts: Act[] = [];
   const add = (slot: number, mover: number, from: number, arrives: number): number => {
@@ -75,10 +75,9 @@ export function reduced(task: Task, closure: Closure): Task | null {
         moves.setOnPacket(leader, packet, own);
         if (isDead) moves.isDropping = true;
       }
-      const own = classes.ownActs(leader).map((act) => {
+      moves.own[leader] = classes.ownActs(leader).map((act) => {
         return add(slotOf(behaviour, classes, leader, act), position, leader, NO_MOVE);
       });
-      moves.setOnItself(leader, own);
     }
   });
   return {

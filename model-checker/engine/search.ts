@@ -9,27 +9,16 @@ import {
 } from "../basics/checkpoint.ts";
 import type { Block, Shelf } from "../basics/shelf.ts";
 import { Trail } from "../basics/trail.ts";
-import { AROUND, Evidence, GENERATED, ORDINAL, PARENT, SET, STEP } from "./evidence.ts";
-import { type Findings, keepNew } from "./findings.ts";
-import { firstRecord } from "./first.ts";
 import { Frontier } from "./frontier.ts";
-import { Level } from "./level.ts";
-import { NONE } from "./records.ts";
-import { Successors, type Task } from "./successors.ts";
+import { AROUND, GENERATED, NONE, ORDINAL, PARENT, PIECE, SET, STEP } from "./layout.ts";
+import { type Findings, type Keys, Loop, type Step } from "./loop.ts";
+import { faultIn, firstRecord, packetsIn, type Task } from "./task.ts";
 
-/** Successors that are probed together: their places in the visited set are in the cache then. */
-const BATCH = 512;
 /** New states that one state is allowed for on average, when room is made ahead. */
 const SUCCESSORS = 16;
-/** Chunks of new states that go to the frontier together. Only the last one is not full. */
-const CHUNKS = 16;
 
 /** One thing that happens between two states. */
-export interface Edge {
-  /** The move, or `LOSS`. */
-  readonly slot: number;
-  /** The packet that leaves the network, or `NONE`. */
-  readonly removed: number;
+export interface Edge extends Pick<Step, "slot" | "removed"> {
   /** What was in flight before. */
   readonly packets: readonly number[];
 }
@@ -51,33 +40,23 @@ export class Search {
   private violation: { property: string; ordinals: readonly number[] } | null = null;
 
   private readonly task: Task;
-  private readonly successors: Successors;
-  private readonly evidence: Evidence;
+  private readonly loop: Loop;
   private visited = new VisitedSet();
   private readonly trail: Trail;
   private readonly first: Int32Array;
-
-  private readonly next = new Level();
-  /** Where the next state to expand is, how many were, and how many of them are in the batch. */
-  private piece: Block = new Int32Array(0);
-  private at = 0;
   private expanded = 0;
-  private batched = 0;
-  private isNew = new Uint8Array(0);
-  private kept = { parents: new Int32Array(0), ordinals: new Int32Array(0) };
 
   constructor(task: Task, shelf: Shelf) {
-    const { behaviour, initial } = task;
     this.task = task;
     this.frontier = new Frontier(shelf);
     this.trail = new Trail(shelf);
-    this.evidence = new Evidence(behaviour, initial.length);
-    this.successors = new Successors(task, this.evidence, "states");
+    this.loop = new Loop(task);
     this.first = firstRecord(task);
-    this.successors.identify(this.first, 0);
-    this.visited.add(this.successors.records.low, this.successors.records.high);
-    this.frontier.putBack(this.first.slice());
-    const property = behaviour.judge.onState(initial, this.first[0] as number);
+    const key = this.loop.keyOf(this.first);
+    this.visited.add(Number(BigInt.asIntN(32, key)), Number(key >> 32n));
+    this.frontier.add([this.first.slice()]);
+    this.frontier.deepen();
+    const property = faultIn(task, this.first);
     if (property !== null) this.violation = { property, ordinals: [] };
   }
 
@@ -92,16 +71,12 @@ export class Search {
 
   /** Bytes needed before `states` more are expanded: 0 if there is room for what they find. */
   bytesToExpand(states: number): number {
-    return this.visited.bytesToGrowFor(states * SUCCESSORS + BATCH);
+    return this.visited.bytesToGrowFor(states * SUCCESSORS);
   }
 
-  /** Puts all that waits into the frontier, and gives away the keys of all states. */
+  /** Gives away the keys of all states. */
   handOver(): Iterable<Block> {
-    if (this.batched > 0) this.flush();
-    const { visited, frontier, piece } = this;
-    frontier.putBack(piece.slice(this.at));
-    frontier.add(this.next.take());
-    this.at = piece.length;
+    const { visited } = this;
     this.visited = new VisitedSet();
     return visited.blocks();
   }
@@ -137,26 +112,15 @@ export class Search {
     for (const block of keys) this.visited.addBlock(block);
   }
 
-  /** Expands up to `count` states; false when nothing is left, or a violation was found. */
+  /** Expands about `count` states; false when nothing is left, or a violation was found. */
   expandSome(count: number): boolean {
-    for (let i = 0; i < count && this.violation === null; i++) {
-      if (this.at === this.piece.length && !this.takePiece()) return false;
-      const { successors, piece } = this;
-      successors.expand(piece, this.at, this.batched++);
-      this.at += successors.headSize + (piece[this.at + successors.headSize - 1] as number);
-      if (successors.size >= BATCH || this.at === piece.length) this.flush();
+    const { frontier, loop } = this;
+    for (const end = this.expanded + count; this.expanded < end && !this.isViolated; ) {
+      if (frontier.remaining === 0 && !this.deepen()) return false;
+      const keys = loop.expand(frontier.take(PIECE / 2));
+      this.settle(loop.keep(lookUp(this.visited, keys)));
     }
-    return this.violation === null;
-  }
-
-  /** Goes on to the next piece of the frontier; false if there is none. */
-  private takePiece(): boolean {
-    const { frontier, next } = this;
-    if (frontier.remaining === 0 || next.chunkCount >= CHUNKS) frontier.add(next.take());
-    if (frontier.remaining === 0 && !this.deepen()) return false;
-    this.piece = frontier.take();
-    this.at = 0;
-    return true;
+    return !this.isViolated;
   }
 
   /** Goes on to the next depth; false if it has no states. */
@@ -166,37 +130,13 @@ export class Search {
     return true;
   }
 
-  /** Looks the batch up: new states are built, judged, and queued. */
-  private flush(): void {
-    const { successors, visited, evidence } = this;
-    const { size, low, high, generated } = successors;
-    if (!visited.reserve(size)) throw new RangeError("the visited set is full");
-    if (this.isNew.length < size) {
-      this.isNew = new Uint8Array(2 * size);
-      this.kept = { parents: new Int32Array(2 * size), ordinals: new Int32Array(2 * size) };
-    }
-    visited.addAll(low, high, size, this.isNew);
-    const found = keepNew(successors, this.isNew, this.next, evidence, this.kept);
-    const { batched: expanded, kept } = this;
-    const { mostUnsent } = successors;
-    this.settle({
-      expanded,
-      generated,
-      mostUnsent,
-      size: found,
-      ...kept,
-      evidence: evidence.take(),
-    });
-    successors.clear();
-    this.batched = 0;
-  }
-
-  /** Counts what was found, up to the first violation. */
-  settle({ expanded, generated, mostUnsent, size, parents, ordinals, evidence }: Findings): void {
+  /** Counts and queues what was found, up to the first violation. */
+  settle({ expanded, generated, mostUnsent, pieces, parents, ordinals, evidence }: Findings): void {
+    this.frontier.add(pieces);
     this.mostUnsent = Math.max(this.mostUnsent, mostUnsent);
     const first = this.expanded;
     const last = this.judge(evidence);
-    for (let k = 0; k < size; k++) {
+    for (let k = 0; k < parents.length; k++) {
       const [parent, ordinal] = [parents[k] as number, ordinals[k] as number];
       if (last !== null && isBefore(last, parent, ordinal)) break;
       this.trail.add(first + parent, ordinal);
@@ -211,8 +151,8 @@ export class Search {
 
   /** The first of these items that violates a property, or null. */
   private judge(items: readonly number[]): Violating | null {
-    const { behaviour } = this.task;
-    const { width } = this.evidence;
+    const { behaviour, initial } = this.task;
+    const width = AROUND + 1 + initial.length;
     let first: Violating | null = null;
     for (let at = 0; at < items.length; at += width) {
       const around = items[at + AROUND] as number;
@@ -236,20 +176,28 @@ export class Search {
 
   /** Follows the successors of these ordinals from the initial state. */
   private follow(ordinals: readonly number[]): readonly Edge[] {
-    const successors = new Successors(this.task, null, "steps");
     let record = this.first;
     return ordinals.map((ordinal) => {
-      successors.clear();
-      successors.expand(record, 0, 0);
-      const k = successors.ordinal.subarray(0, successors.size).indexOf(ordinal);
-      const [slot, removed] = [successors.slot[k] as number, successors.removed[k] as number];
-      const packet = removed === NONE ? NONE : (record[successors.headSize + removed] as number);
-      const packets = [...record.subarray(successors.headSize)];
-      const next = new Int32Array(successors.roomFor(k));
-      record = next.subarray(0, successors.build(k, next, 0));
-      return { slot, removed: packet, packets };
+      const packets = [...packetsIn(this.task, record)];
+      const { slot, removed, next } = this.loop.stepsOf(record)[ordinal] as Step;
+      record = next;
+      return { slot, removed, packets };
     });
   }
+}
+
+/** Adds lists of keys to `visited`, in their order. Says of each key whether it is new. */
+export function lookUp(
+  visited: VisitedSet,
+  lists: readonly Keys[],
+): readonly Uint8Array<ArrayBuffer>[] {
+  return lists.map((keys) => {
+    const count = keys.length / 2;
+    if (!visited.reserve(count)) throw new RangeError("the visited set is full");
+    const isNew = new Uint8Array(count);
+    visited.addAll(keys.subarray(0, count), keys.subarray(count), count, isNew);
+    return isNew;
+  });
 }
 
 /** A step that violates `property`, or leads to a state that does. */

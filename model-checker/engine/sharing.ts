@@ -5,8 +5,17 @@
 
 import type { ProtocolAction } from "../protocol/protocol.ts";
 import type { Behaviour, Exchange } from "./behaviour.ts";
-import { CHANGE, MATTERS, MOVER, NO_MOVE, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./moves.ts";
-import { UNKNOWN } from "./surroundings.ts";
+import {
+  CHANGE,
+  MATTERS,
+  MOVER,
+  NO_MOVE,
+  SENT_COUNT,
+  SENT_FROM,
+  TO,
+  UNKNOWN,
+  WIDTH,
+} from "./layout.ts";
 
 /** Of so many moves that follow by renaming, one is computed as well, and must be the same. */
 const STRIDE = 64;
@@ -39,12 +48,10 @@ export class Sharing {
   /** The images of `process` do by themselves what it does, but for the names. */
   own(process: number): void {
     const { moves, processes } = this.behaviour;
-    const slots = [...this.behaviour.own(process)];
+    const slots = this.behaviour.own(process);
     for (let r = 1; r < this.group.length; r++) {
       const other = processes.image(process, r);
-      if (moves.onItself(other) !== UNKNOWN) continue;
-      const images = slots.map((slot) => this.image(slot, other, NO_MOVE, r));
-      moves.setOnItself(other, images);
+      moves.own[other] ??= slots.map((slot) => this.image(slot, other, NO_MOVE, r));
     }
   }
 

@@ -9,6 +9,7 @@ import { Components, type Rename } from "../basics/components.ts";
 import { Interned } from "../basics/interned.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import type { Renaming } from "../protocol/renaming.ts";
+import { IMPOSSIBLE, NO_CHANGE, UNKNOWN } from "./layout.ts";
 
 /** A protocol whose data the engine only hands through. */
 export type AnyProtocol = Protocol<unknown, unknown, unknown, unknown, unknown, unknown>;
@@ -25,12 +26,6 @@ export interface Change {
   readonly name: string;
   readonly seen: readonly unknown[];
 }
-
-/** What changes nothing. */
-export const NO_CHANGE = 0;
-/** In place of surroundings: the change is not possible in these. */
-export const IMPOSSIBLE = -1;
-export const UNKNOWN = -2;
 
 /** Interned surroundings, and what changes make of them. */
 export class Surroundings {

@@ -4,11 +4,10 @@
  */
 import { encode } from "../basics/canonical.ts";
 import { type FairStep, LivelockSearch } from "../basics/livelock.ts";
-import { firstRecord } from "../engine/first.ts";
-import { ARRIVES, WIDTH } from "../engine/moves.ts";
-import { HEAD, LOSS, NONE } from "../engine/records.ts";
-import { Successors, type Task } from "../engine/successors.ts";
+import { ARRIVES, LOSS, NONE, WIDTH } from "../engine/layout.ts";
+import { Loop, type Step } from "../engine/loop.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
+import { faultIn, firstRecord, packetsIn, processesIn, type Task } from "../engine/task.ts";
 import type { ProtocolState } from "./judge.ts";
 import { kindOf, plainModel } from "./plain.ts";
 import { actionsOf, planOf, replayed } from "./plan.ts";
@@ -51,7 +50,7 @@ export function fateOf(
     const { before, again } = livelock;
     let record = steps.first;
     const path = [...before, ...again].map(({ action, state }) => {
-      const packets = [...steps.packetsIn(record)];
+      const packets = [...packetsIn(steps.task, record)];
       record = state;
       return { ...action, packets };
     });
@@ -62,11 +61,7 @@ export function fateOf(
   return { endless: null, undecided };
 }
 
-/** A move, or `LOSS`, and the packet that leaves the network, or `NONE`. */
-interface Move {
-  readonly slot: number;
-  readonly removed: number;
-}
+type Move = Omit<Step, "next">;
 
 /** The steps of a protocol with one rule: where that holds, the goal is reached. */
 class FairSteps {
@@ -75,7 +70,7 @@ class FairSteps {
   readonly first: Int32Array;
   private readonly protocol: AnyProtocol;
   private readonly bounds: ProtocolBounds;
-  private readonly successors: Successors;
+  private readonly loop: Loop;
   /** By process: what it may do by itself, as duties. */
   private readonly inputs: (readonly string[] | undefined)[] = [];
 
@@ -83,38 +78,24 @@ class FairSteps {
     this.protocol = protocol;
     this.bounds = bounds;
     this.task = planOf(protocol, bounds, { symmetry: false });
-    this.successors = new Successors(this.task, null, "steps");
+    this.loop = new Loop(this.task);
     this.first = firstRecord(this.task);
   }
 
   encode(record: Int32Array): string {
-    this.successors.identify(record, 0);
-    return `${this.successors.records.low} ${this.successors.records.high}`;
+    return String(this.loop.keyOf(record));
   }
 
   isReached(record: Int32Array): boolean {
-    const processes = record.subarray(1, 1 + this.successors.processCount);
-    return this.task.behaviour.judge.onState(processes, record[0] as number) === null;
-  }
-
-  packetsIn(record: Int32Array): Int32Array {
-    return record.subarray(this.successors.processCount + HEAD);
+    return faultIn(this.task, record) === null;
   }
 
   *steps(record: Int32Array): Iterable<FairStep<Int32Array, Move>> {
-    const { successors } = this;
-    successors.clear();
-    successors.expand(record, 0, 0);
     const taken = new Set<string>();
-    for (let k = 0; k < successors.size; k++) {
-      const slot = successors.slot[k] as number;
-      const place = successors.removed[k] as number;
-      const removed = place === NONE ? NONE : (this.packetsIn(record)[place] as number);
-      const next = new Int32Array(successors.roomFor(k));
-      const length = successors.build(k, next, 0);
+    for (const { slot, removed, next } of this.loop.stepsOf(record)) {
       const duty = this.dutyOf(slot, removed);
       if (duty !== null) taken.add(duty);
-      yield { action: { slot, removed }, duty, next: next.subarray(0, length) };
+      yield { action: { slot, removed }, duty, next };
     }
     // What the protocol offers and the bounds do not allow.
     for (const duty of this.offered(record)) {
@@ -139,11 +120,11 @@ class FairSteps {
   /** What would have to happen without bounds. */
   private *offered(record: Int32Array): Iterable<string> {
     const { network } = this.task.behaviour;
-    for (const packet of this.packetsIn(record)) {
+    for (const packet of packetsIn(this.task, record)) {
       const isNext = !this.task.rules.isFifo || network.ranks.data[packet] === 0;
       if (isNext && network.receivers.data[packet] !== -1) yield arrival(packet);
     }
-    for (const process of record.subarray(1, 1 + this.successors.processCount)) {
+    for (const process of processesIn(this.task, record)) {
       this.inputs[process] ??= this.inputsOf(process);
       yield* this.inputs[process];
     }

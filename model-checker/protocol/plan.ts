@@ -2,11 +2,10 @@
 import { encode } from "../basics/canonical.ts";
 import type { Model } from "../basics/explorer.ts";
 import { Behaviour, type Exchange } from "../engine/behaviour.ts";
-import { ARRIVES, MOVER, TO, WIDTH } from "../engine/moves.ts";
-import { LOSS, NONE } from "../engine/records.ts";
+import { ARRIVES, LOSS, MOVER, NONE, TO, WIDTH } from "../engine/layout.ts";
 import type { Edge } from "../engine/search.ts";
-import type { Task } from "../engine/successors.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
+import type { Task } from "../engine/task.ts";
 import type { ProtocolState, Visit } from "./judge.ts";
 import { losesMessages, symmetriesOf } from "./plain.ts";
 import type { Packet, ProtocolAction, ProtocolBounds } from "./protocol.ts";

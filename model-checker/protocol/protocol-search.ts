@@ -8,8 +8,8 @@ import { Shelf } from "../basics/shelf.ts";
 import { Closing, type Closure } from "../engine/closure.ts";
 import { reduced } from "../engine/reduce.ts";
 import { Search } from "../engine/search.ts";
-import type { Task } from "../engine/successors.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
+import type { Task } from "../engine/task.ts";
 import { mostThreads, Team } from "../engine/threads/team.ts";
 import { wander } from "../engine/wander.ts";
 import type { StopReason } from "../result.ts";
@@ -195,9 +195,8 @@ export class ProtocolSearch implements Searching {
       return this.team.started.then(() => true);
     }
     if (!this.team?.isReady) return search.expandSome(count);
-    const keys = search.handOver();
     if (search.isViolated) return false;
-    this.team.takeOver(search, keys);
+    this.team.takeOver(search, search.handOver());
     return true;
   }
 

@@ -6,9 +6,9 @@ import { Int32List } from "../../../tables/growable.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
 import type { Behaviour } from "../behaviour.ts";
 import type { Column, Facts, KeyedBy } from "../facts.ts";
+import { UNKNOWN } from "../layout.ts";
 import { Moves, type MovesData } from "../moves.ts";
-import type { Plan, Task } from "../successors.ts";
-import { IMPOSSIBLE, NO_CHANGE, UNKNOWN } from "../surroundings.ts";
+import type { Plan, Task } from "../task.ts";
 
 /** Surroundings that one thread knows and another does not. */
 export interface News {
@@ -21,23 +21,22 @@ export interface News {
 /** All that a thread is told before it begins. */
 export interface PlanData extends Pick<Plan, "rules" | "group" | "isReduced" | "initial"> {
   readonly moves: MovesData;
-  readonly processKeys: Int32Array;
-  readonly packetKeys: Int32Array;
-  readonly packets: readonly Int32Array[];
-  readonly looks: Int32Array;
+  readonly processKeys: Column;
+  readonly packetKeys: Column;
+  readonly packets: Pick<Facts["network"], "receivers" | "links" | "ranks" | "signatures">;
+  readonly looks: Column;
   readonly quotes: Facts["quotes"];
 }
 
-const COLUMNS = ["receivers", "places", "links", "ranks", "signatures"] as const;
-
 /** What another thread needs for `task`, of which all moves are known. */
 export function dataOf({ behaviour, moves, rules, group, isReduced, initial }: Task): PlanData {
+  const { components, receivers, links, ranks, signatures } = behaviour.network;
   return {
     moves: moves.data(),
-    processKeys: moves.processes.keys.data,
-    packetKeys: behaviour.network.components.keys.toArray(),
-    packets: COLUMNS.map((name) => behaviour.network[name].toArray()),
-    looks: behaviour.looks.toArray(),
+    processKeys: moves.processes.keys,
+    packetKeys: components.keys,
+    packets: { receivers, links, ranks, signatures },
+    looks: behaviour.looks,
     quotes: behaviour.quotes,
     rules,
     group,
@@ -97,11 +96,9 @@ class KnownSurroundings {
   }
 
   after(surroundings: number, change: number): number {
-    if (change === NO_CHANGE) return surroundings;
     const known = this.next.get(surroundings, change, UNKNOWN);
-    if (known !== UNKNOWN) return known;
-    this.asked.push(surroundings, change);
-    return IMPOSSIBLE;
+    if (known === UNKNOWN) this.asked.push(surroundings, change);
+    return known;
   }
 }
 
@@ -112,15 +109,7 @@ export interface ThreadPlan extends Plan {
 
 /** What `data` stands for. */
 export function planFrom(data: PlanData): ThreadPlan {
-  const [receivers, places, links, ranks, signatures] = data.packets.map((it) => ({ data: it }));
-  const network = {
-    ...({ receivers, places, links, ranks, signatures } as Record<
-      (typeof COLUMNS)[number],
-      Column
-    >),
-    components: keyed({ data: data.packetKeys }),
-    atRank: image,
-  };
+  const network = { ...data.packets, components: keyed(data.packetKeys), atRank: image };
   const unmet = (): never => {
     throw new Error("a thread met a move that is not known");
   };
@@ -128,12 +117,12 @@ export function planFrom(data: PlanData): ThreadPlan {
     behaviour: {
       network,
       surroundings: new KnownSurroundings(),
-      looks: { data: data.looks },
+      looks: data.looks,
       quotes: data.quotes,
       onPacket: unmet,
-      onItself: unmet,
+      own: unmet,
     },
-    moves: Moves.from(data.moves, keyed({ data: data.processKeys }), network, data.group.length),
+    moves: Moves.from(data.moves, keyed(data.processKeys), network.components, data.group.length),
     rules: data.rules,
     group: data.group,
     isReduced: data.isReduced,

@@ -1,7 +1,7 @@
 /** What threads send each other. */
 import type { MessagePort, TransferListItem } from "node:worker_threads";
+import type { Findings } from "../loop.ts";
 import type { News, PlanData } from "./facts.ts";
-import type { Built } from "./member.ts";
 
 /** What passes between every two threads at the end of a turn. */
 export interface Exchange {
@@ -20,7 +20,7 @@ export interface Portion {
 }
 
 /** What a turn gave, to the first thread. */
-export interface Result extends Built {
+export interface Result extends Findings {
   readonly kind: "result";
   /** Bytes that the set of visited states needs before the next turns. */
   readonly bytesToGrow: number;

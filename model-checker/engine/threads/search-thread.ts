@@ -16,7 +16,7 @@ async function work(port: MessagePort, { plan: data, index, threads }: Start): P
   const { visited } = member;
   visited.reserve(states);
   const blocks = visited.blocks();
-  let [keys, answers] = [[], []] as [readonly Int32Array[], readonly Uint8Array[]];
+  let received: readonly Exchange[] = [];
   for (;;) {
     const parcel = await first.next("known", "tell", "portion");
     if (parcel.kind === "known") {
@@ -29,24 +29,18 @@ async function work(port: MessagePort, { plan: data, index, threads }: Start): P
     }
     const { pieces, news } = parcel;
     surroundings.learn(news);
-    let found = member.expand(pieces);
+    let keys = member.loop.expand(pieces);
     const asked = surroundings.asked.splice(0);
-    if (asked.length > 0) first.send({ kind: "question", asked });
-    const isNew = member.lookUp(keys);
-    const built = member.build(answers);
     if (asked.length > 0) {
+      first.send({ kind: "question", asked });
       surroundings.learn((await first.next("reply")).news);
-      found = member.expandAgain();
+      keys = member.loop.expandAgain();
     }
-    const { parents, ordinals } = built.findings;
-    const buffers = [parents, ordinals, ...built.pieces].map(({ buffer }) => buffer as ArrayBuffer);
-    first.send({ kind: "result", ...built, bytesToGrow: member.bytesToGrow }, buffers);
-    const own = found.map((it, owner): Exchange => {
-      return { kind: "exchange", keys: it, answers: isNew[owner] ?? new Uint8Array(0) };
-    });
-    const received = await exchanged(lines, own, index);
-    keys = received.map((it) => it.keys);
-    answers = received.map((it) => it.answers);
+    const exchanges = exchanged(lines, member.answer(received, keys), index);
+    const found = member.keep(received);
+    const buffers = [found.parents, found.ordinals, ...found.pieces].map(({ buffer }) => buffer);
+    first.send({ kind: "result", ...found, bytesToGrow: member.bytesToGrow }, buffers);
+    received = await exchanges;
   }
 }
 

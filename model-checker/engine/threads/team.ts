@@ -1,11 +1,12 @@
 /** A search by several threads, of which this is the first: it gives out portions of each level. */
 import type { MessagePort, Worker } from "node:worker_threads";
 import type { Block } from "../../basics/shelf.ts";
+import type { Findings, Loop } from "../loop.ts";
 import type { Search } from "../search.ts";
-import type { Task } from "../successors.ts";
+import type { Task } from "../task.ts";
 import { dataOf, Reporter } from "./facts.ts";
 import { type Exchange, Line, type Result, type Start } from "./line.ts";
-import { type Built, Member, ownerOf, TURNS } from "./member.ts";
+import { Member, TURNS } from "./member.ts";
 
 /** Numbers in a portion at most: enough for some milliseconds. */
 const PORTION = 1 << 17;
@@ -93,7 +94,7 @@ export class Team {
       );
     });
     for (const block of keys) {
-      const [own, ...others] = divided(block, threads);
+      const [own, ...others] = divided(block, member.loop, threads);
       member.visited.addBlock(own as Int32Array);
       colleagues.forEach(({ line }, i) => {
         const part = others[i] as Block;
@@ -148,16 +149,12 @@ export class Team {
     const { member, colleagues, received } = this;
     if (this.own.length === 0) this.giveOut();
     if (this.idle < TURNS - 1) this.giveOut();
-    const keys = member.expand(this.own.shift() ?? []);
-    const isNew = member.lookUp(received.map((it) => it.keys));
-    const built = member.build(received.map((it) => it.answers));
-    const exchanges = keys.map((it, owner): Exchange => {
-      return { kind: "exchange", keys: it, answers: isNew[owner] ?? new Uint8Array(0) };
-    });
+    const exchanges = member.answer(received, member.loop.expand(this.own.shift() ?? []));
     colleagues.forEach(({ line }, i) => {
       const exchange = exchanges[i + 1] as Exchange;
       line.send(exchange, [exchange.keys.buffer, exchange.answers.buffer]);
     });
+    const found = member.keep(received);
     const results: Result[] = [];
     const next = [exchanges[0] as Exchange];
     for (const colleague of colleagues) {
@@ -166,7 +163,7 @@ export class Team {
     }
     this.received = next;
     this.bytesToGrow = results.reduce((sum, it) => sum + it.bytesToGrow, member.bytesToGrow);
-    return this.settle([built, ...results]);
+    return this.settle([found, ...results]);
   }
 
   /** Answers the questions of a thread until it is done with the turn. */
@@ -185,11 +182,12 @@ export class Team {
 
   /** Gives everybody the next portion of the level. */
   private giveOut(): void {
+    const { frontier } = this.search as Search;
     const size = Math.min(PORTION, Math.ceil(this.remaining / this.threads));
     if (this.remaining === 0) this.idle += 1;
-    this.own.push(this.take(size));
+    this.own.push(frontier.take(size));
     for (const { line, reporter } of this.colleagues) {
-      const pieces = this.take(size);
+      const pieces = frontier.take(size);
       const portion = { kind: "portion", pieces, news: reporter.news() } as const;
       line.send(
         portion,
@@ -198,20 +196,12 @@ export class Team {
     }
   }
 
-  private take(size: number): readonly Block[] {
-    const pieces: Block[] = [];
-    const rest = Math.max(0, this.remaining - size);
-    while (this.remaining > rest) pieces.push((this.search as Search).frontier.take());
-    return pieces;
-  }
-
   /** Takes over what everybody found; false when the search is over. */
-  private settle(found: readonly Built[]): boolean {
+  private settle(found: readonly Findings[]): boolean {
     const search = this.search as Search;
-    for (const { findings, pieces } of found) {
+    for (const findings of found) {
       search.settle(findings);
       if (search.isViolated) return false;
-      search.frontier.add(pieces);
     }
     if (this.own.length > 0 || this.isEnding) return true;
     this.idle = 0;
@@ -226,11 +216,11 @@ export class Team {
 }
 
 /** The keys of `block` by owner. */
-function divided(block: Int32Array, threads: number): readonly Block[] {
+function divided(block: Int32Array, loop: Loop, threads: number): readonly Block[] {
   const parts = Array.from({ length: threads }, () => new Int32Array(block.length));
   const ends = new Int32Array(threads);
   for (let at = 0; at < block.length; at += 2) {
-    const owner = ownerOf(block[at] as number, threads);
+    const owner = loop.ownerOf(block[at] as number);
     const part = parts[owner] as Int32Array;
     part[ends[owner]!++] = block[at] as number;
     part[ends[owner]!++] = block[at + 1] as number;

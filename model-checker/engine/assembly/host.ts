@@ -1,0 +1,28 @@
+/** What the loop is given, and what it may ask. `../loop.ts` is the other side. */
+
+export declare const processCount: i32;
+export declare const renamings: i32;
+export declare const threads: i32;
+/** See `Rules`. */
+export declare const capacity: i32;
+export declare const isFifo: bool;
+export declare const isKept: bool;
+export declare const mayRepeat: bool;
+/** A message may be lost where more than so many are in flight. */
+export declare const losesAbove: i32;
+/** Whether some messages are `DROPPED`. */
+export declare const isDropping: bool;
+export declare const isExact: bool;
+
+/** See `Facts`. After each answer, the columns have all ids that it leads to. */
+export declare function onPacket(process: i32, packet: i32): i32;
+export declare function after(surroundings: i32, change: i32): i32;
+export declare function atRank(packet: i32, rank: i32): i32;
+/** These answer with a place in the column `lists`. */
+export declare function own(process: i32): i32;
+export declare function quotes(id: i32): i32;
+export declare function exchanges(ranking: i32): i32;
+/** See `Orbits`. */
+export declare function signature(process: i32): i32;
+/** The exact identity of the record of `length` numbers at `start`. */
+export declare function identity(start: usize, length: i32, ranking: i32): i64;

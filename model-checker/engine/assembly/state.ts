@@ -1,0 +1,105 @@
+/** A state as a record of numbers, and what a step makes of it. */
+import { DROPPED, HEAD, LOSS, NONE } from "../layout.ts";
+import { links, ranks, receivers, sent } from "./columns.ts";
+import { facts, Move } from "./facts.ts";
+import { isDropping, isFifo, processCount } from "./host.ts";
+
+/** The head of a record, in the order of `../layout.ts`. Processes and packets follow. */
+@unmanaged
+export class State {
+  last: i32;
+  added: i32;
+  countBefore: i32;
+  count: i32;
+  surroundings: i32;
+
+  /** Numbers in the record. */
+  @inline get length(): i32 {
+    return HEAD + processCount + this.count;
+  }
+
+  @inline process(position: i32): i32 {
+    return load<i32>(this.part(position));
+  }
+
+  @inline packet(place: i32): i32 {
+    return load<i32>(this.part(processCount + place));
+  }
+
+  @inline private part(i: i32): usize {
+    return changetype<usize>(this) + 4 * usize(HEAD + i);
+  }
+
+  @inline private setPacket(place: i32, packet: i32): void {
+    store<i32>(this.part(processCount + place), packet);
+  }
+
+  /** The place of `packet`, or `NONE`. */
+  @inline placeOf(packet: i32): i32 {
+    let place = NONE;
+    for (let i = 0; i < this.count; i++) place = select(i, place, this.packet(i) === packet);
+    return place;
+  }
+
+  /** Writes what `slot` makes of `parent`, whose packet at place `removed` leaves the network. */
+  @inline follow(parent: State, slot: i32, removed: i32, surroundings: i32): void {
+    this.last = slot;
+    this.added = 0;
+    this.countBefore = parent.count;
+    this.surroundings = surroundings;
+    for (let i = 0; i < processCount; i++) store<i32>(this.part(i), parent.process(i));
+    let count = 0;
+    for (let i = 0; i < parent.count; i++) {
+      this.setPacket(count, parent.packet(i));
+      count += i32(i !== removed);
+    }
+    this.count = count;
+    if (isFifo && removed !== NONE) this.advance(links.at(parent.packet(removed)));
+    if (slot !== LOSS) this.make(Move.of(slot));
+  }
+
+  @inline private make(move: Move): void {
+    if (isDropping && this.process(move.mover) !== move.to) this.dropFor(move);
+    store<i32>(this.part(move.mover), move.to);
+    const kept = this.count;
+    for (let i = 0; i < move.sentCount; i++) {
+      let packet = sent.at(move.sentFrom + i);
+      if (isFifo) packet = this.queued(packet);
+      else if (this.placeOf(packet) !== NONE || (isDropping && this.isDropped(packet))) continue;
+      this.setPacket(this.count++, packet);
+    }
+    this.added = this.count - kept;
+  }
+
+  /** Drops the packets to which the mover will not react any more. */
+  @inline private dropFor(move: Move): void {
+    let count = 0;
+    for (let i = 0; i < this.count; i++) {
+      const packet = this.packet(i);
+      this.setPacket(count++, packet);
+      if (receivers.at(packet) !== move.mover) continue;
+      count -= i32(facts.onPacket(move.to, packet) === DROPPED);
+    }
+    this.count = count;
+  }
+
+  @inline private isDropped(packet: i32): bool {
+    const receiver = receivers.at(packet);
+    return receiver !== NONE && facts.onPacket(this.process(receiver), packet) === DROPPED;
+  }
+
+  /** The first packet of `link` left, so the others move up. */
+  private advance(link: i32): void {
+    for (let i = 0; i < this.count; i++) {
+      const packet = this.packet(i);
+      if (links.at(packet) === link) this.setPacket(i, facts.atRank(packet, ranks.at(packet) - 1));
+    }
+  }
+
+  /** `packet` behind those of its link. */
+  private queued(packet: i32): i32 {
+    let rank = 0;
+    for (let i = 0; i < this.count; i++) rank += i32(links.at(this.packet(i)) === links.at(packet));
+    return facts.atRank(packet, rank);
+  }
+}
