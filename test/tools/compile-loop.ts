@@ -9,7 +9,7 @@ import { ROOT } from "./outcome.ts";
 export const COMPILED_LOOP = join(ROOT, "model-checker/engine/compiled.ts");
 
 const COMPILER = "node_modules/assemblyscript/bin/asc.js";
-const SOURCE = "model-checker/engine/assembly/index.ts";
+const SOURCES = ["index", "columns"].map((it) => `model-checker/engine/assembly/${it}.ts`);
 const OPTIONS = ["-O3", "--runtime", "stub"];
 
 /** What that file should hold. */
@@ -17,7 +17,7 @@ export function compileLoop(): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   try {
     const file = join(folder, "loop.wasm");
-    execFileSync(process.execPath, [COMPILER, SOURCE, ...OPTIONS, "-o", file], { cwd: ROOT });
+    execFileSync(process.execPath, [COMPILER, ...SOURCES, ...OPTIONS, "-o", file], { cwd: ROOT });
     return [
       "/** Written by `npm run build:loop`. A test compiles the sources again, and compares. */",
       "",

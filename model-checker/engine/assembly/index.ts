@@ -3,7 +3,7 @@
  * and the keys of these. The host says which keys are new, and gets their states.
  */
 import { LOSS, NONE, NOTHING, PIECE } from "../layout.ts";
-import { forgetSteps, showState, showStep } from "./evidence.ts";
+import { evidence, forgetSteps, showState, showStep } from "./evidence.ts";
 import { Move } from "./facts.ts";
 import { threads } from "./host.ts";
 import { keyOf } from "./keys.ts";
@@ -11,8 +11,7 @@ import { hashOf, List } from "./lists.ts";
 import { State } from "./state.ts";
 import { isCovered, Step, Steps } from "./steps.ts";
 
-export * from "./columns";
-export { evidence } from "./evidence";
+export { evidence };
 
 /** Records end to end: those that the host gives, and those that it takes. */
 export const input = new List();

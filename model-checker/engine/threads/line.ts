@@ -16,7 +16,11 @@ export interface Exchange {
 export interface Portion {
   readonly kind: "portion";
   readonly pieces: readonly Int32Array<ArrayBuffer>[];
-  readonly news: News;
+}
+
+/** News from the first thread. Each builds on those before, so they are read in their order. */
+export interface Told extends News {
+  readonly kind: "news";
 }
 
 /** What a turn gave, to the first thread. */
@@ -31,9 +35,10 @@ export interface Question {
   readonly kind: "question";
   readonly asked: readonly number[];
 }
+
+/** The news up to here answer the question. */
 export interface Reply {
   readonly kind: "reply";
-  readonly news: News;
 }
 
 /** What a thread begins with. */
@@ -68,9 +73,11 @@ export interface End {
   readonly kind: "end";
 }
 
-type Parcel = Exchange | Portion | Result | Question | Reply | Ports | Known | Tell | End;
-type Kind = Parcel["kind"];
-type Of<K extends Kind> = Extract<Parcel, { kind: K }>;
+type Parcel = Exchange | Portion | Told | Result | Question | Reply | Ports | Known | Tell | End;
+/** What a parcel may be. */
+export type Kind = Parcel["kind"];
+/** A parcel of one of these kinds. */
+export type Of<K extends Kind> = Extract<Parcel, { kind: K }>;
 
 /** A port or a worker. */
 interface Port {

@@ -1,7 +1,7 @@
 /** A thread of a search, but for the first. It ends when it is told so. */
 import { isMainThread, type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { planFrom } from "./facts.ts";
-import { type Exchange, Line, type Start } from "./line.ts";
+import { type Exchange, type Kind, Line, type Of, type Start } from "./line.ts";
 import { Member } from "./member.ts";
 
 async function work(port: MessagePort, { plan: data, index, threads }: Start): Promise<never> {
@@ -17,8 +17,16 @@ async function work(port: MessagePort, { plan: data, index, threads }: Start): P
   visited.reserve(states);
   const blocks = visited.blocks();
   let received: readonly Exchange[] = [];
+  /** The next parcel of these kinds, once all news that came before it are known. */
+  const hear = async <K extends Kind>(...kinds: readonly K[]): Promise<Of<K>> => {
+    for (;;) {
+      const parcel = await first.next<Kind>("news", ...kinds);
+      if (parcel.kind !== "news") return parcel as Of<K>;
+      surroundings.learn(parcel);
+    }
+  };
   for (;;) {
-    const parcel = await first.next("known", "tell", "portion");
+    const parcel = await hear("known", "tell", "portion");
     if (parcel.kind === "known") {
       visited.addBlock(parcel.keys);
       continue;
@@ -27,14 +35,13 @@ async function work(port: MessagePort, { plan: data, index, threads }: Start): P
       first.send({ kind: "known", keys: blocks.next().value ?? new Int32Array(0) });
       continue;
     }
-    const { pieces, news } = parcel;
-    surroundings.learn(news);
-    let keys = member.loop.expand(pieces);
+    let keys = member.loop.expand(parcel.pieces);
     const asked = surroundings.asked.splice(0);
     if (asked.length > 0) {
       first.send({ kind: "question", asked });
-      surroundings.learn((await first.next("reply")).news);
+      await hear("reply");
       keys = member.loop.expandAgain();
+      if (surroundings.asked.length > 0) throw new Error("a thread's question has no answer");
     }
     const exchanges = exchanged(lines, member.answer(received, keys), index);
     const found = member.keep(received);

@@ -176,7 +176,8 @@ export class Team {
       for (let i = 0; i < asked.length; i += 2) {
         surroundings.after(asked[i] as number, asked[i + 1] as number);
       }
-      line.send({ kind: "reply", news: reporter.news() });
+      line.send({ kind: "news", ...reporter.news() });
+      line.send({ kind: "reply" });
     }
   }
 
@@ -188,9 +189,9 @@ export class Team {
     this.own.push(frontier.take(size));
     for (const { line, reporter } of this.colleagues) {
       const pieces = frontier.take(size);
-      const portion = { kind: "portion", pieces, news: reporter.news() } as const;
+      line.send({ kind: "news", ...reporter.news() });
       line.send(
-        portion,
+        { kind: "portion", pieces },
         pieces.map(({ buffer }) => buffer),
       );
     }

@@ -111,6 +111,23 @@ test.each([
   expect(alone.distinct).toBeGreaterThan(50_000);
 });
 
+/** Ten counters from 0 to 3. The history counts the ticks of `a`, `b`, `c`, and of all others. */
+const tallies: Protocol<number, never, string, string, Readonly<Record<string, number>>> = {
+  processes: Object.fromEntries([..."abcdefghij"].map((name) => [name, 0])),
+  inputs: (_name, count) => (count < 3 ? ["tick"] : []),
+  step: (name, count) => ({ next: count + 1, seen: [name < "d" ? name : "others"] }),
+  history: { initial: {}, after: (ticks, who) => ({ ...ticks, [who]: (ticks[who] ?? 0) + 1 }) },
+  view: () => 0,
+  always: { "a ticks three times": { over: "history", holds: ({ a = 0 }) => a <= 3 } },
+};
+
+// A depth takes several turns here, and every thread meets new histories in each of them.
+test.each([2, 3])("%i threads lose no step while they learn of new histories", async (threads) => {
+  const result = await checkProtocol(tallies, {}, { reduce: false, threads, threadsFrom: 0 });
+  const counts = { distinct: 4 ** 10, generated: 1 + 10 * 3 * 4 ** 9 };
+  expect(result).toMatchObject({ verdict: "exhausted", ...counts });
+});
+
 /** Keeps a search in memory. */
 class Kept implements Checkpoint {
   isUsed = false;
