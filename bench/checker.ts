@@ -28,7 +28,7 @@ export interface EngineFigures {
 /** The engine on `thorough`, up to `maxStates`. */
 export async function engineFigures(maxStates: number): Promise<EngineFigures> {
   const scope = scopeNamed("thorough");
-  if (scope === undefined) throw new Error("there is no scope named default");
+  if (scope === undefined) throw new Error("there is no scope named thorough");
   const before = process.memoryUsage.rss();
   const result = await check({ bounds: scope.bounds, maxStates });
   const { verdict, distinct, generated, seconds, kernelCalls, peakMemoryBytes, bounds } = result;

@@ -36,10 +36,14 @@ export async function searchCosts(name: string): Promise<readonly SearchCost[]> 
 }
 
 async function costOf(name: string, reduce: boolean, threads: number): Promise<SearchCost> {
-  const bounds = scopeNamed(name)?.bounds;
+  const { bounds, isReducible } = scopeNamed(name) ?? {};
   if (bounds === undefined) throw new Error(`there is no scope named ${name}`);
   const [before, memory] = [process.cpuUsage(), process.memoryUsage.rss()];
-  const { distinct, seconds, peakMemoryBytes } = await check({ bounds, reduce, threads });
+  const { distinct, seconds, peakMemoryBytes } = await check({
+    bounds,
+    reduce: reduce && isReducible ? "at once" : reduce,
+    threads,
+  });
   const { user, system } = process.cpuUsage(before);
   return {
     reduce,

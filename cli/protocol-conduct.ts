@@ -1,5 +1,7 @@
 /** One check of somebody's own protocol, from its file to the exit code. */
+
 import type { ProtocolResult } from "../model-checker/protocol/check-protocol.ts";
+import { losesMessages } from "../model-checker/protocol/plain.ts";
 import type { ProtocolBounds } from "../model-checker/protocol/protocol.ts";
 import { counted } from "../model-checker/schedule/render/words.ts";
 import { attended } from "./attended.ts";
@@ -100,22 +102,18 @@ function headLines(result: AnyResult, bounds: ProtocolBounds, paint: Paint): rea
   ];
 }
 
-const NETWORKS = {
-  again: "messages arrive in any order, again and again, or never",
-  once: "messages arrive in any order, once or never",
-  fifo: "messages arrive in the order of sending",
-} as const;
+function networkText(bounds: ProtocolBounds): string {
+  if (bounds.network === "again") return "messages arrive in any order, again and again, or never";
+  const mayLose = losesMessages(bounds);
+  return bounds.network === "fifo"
+    ? `messages arrive in the order of sending${mayLose ? ", or never" : ""}`
+    : `messages arrive in any order, ${mayLose ? "once or never" : "and none is lost"}`;
+}
 
-function boundsText({
-  network = "once",
-  messages,
-  duplications,
-  crashes = 0,
-  inputs = {},
-  liars = [],
-}: ProtocolBounds): string {
+function boundsText(bounds: ProtocolBounds): string {
+  const { messages, duplications, crashes = 0, inputs = {}, liars = [] } = bounds;
   return [
-    NETWORKS[network],
+    networkText(bounds),
     ...(messages === undefined ? [] : [`at most ${counted(messages, "message")} in flight`]),
     ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
     counted(crashes, "crash", "crashes"),

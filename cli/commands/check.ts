@@ -1,5 +1,6 @@
 /** `quorate check [SCOPE]`: visits every state within bounds and says what it found. */
 import { availableParallelism, totalmem } from "node:os";
+import { isDeepStrictEqual } from "node:util";
 import * as Argument from "effect/cli/Argument";
 import * as CliError from "effect/cli/CliError";
 import * as Command from "effect/cli/Command";
@@ -35,7 +36,7 @@ const scopeNames = scopes.map(({ name }) => name).join(", ");
 const scope = Argument.String("scope").pipe(
   Argument.withMetavar("SCOPE|FILE.ts"),
   Argument.withDescription(
-    `Bounds to start from: ${scopeNames}; see quorate scopes. Or a protocol of your own, ` +
+    "Bounds to start from: quorate scopes lists them. Or a protocol of your own, " +
       `with ${PROTOCOL_FLAGS}`,
   ),
   Argument.mapEffect((name): Effect.Effect<Scope | string, CliError.InvalidValue> => {
@@ -121,11 +122,12 @@ function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptio
   const { threads, spill, maxStates, maxMemory } = input;
   const maxSeconds = input.maxSeconds ?? named.maxSeconds;
   const maxMemoryBytes = maxMemory === undefined ? named.maxMemoryBytes : maxMemory * GIBIBYTE;
+  const isReducible = named.isReducible === true && isDeepStrictEqual(bounds, named.bounds);
   const options: CheckOptions = {
     bounds,
     exact: input.exact,
     symmetry: !input.noSymmetry,
-    reduce: !input.noReduce,
+    reduce: !input.noReduce && (isReducible ? "at once" : true),
     conform: Option.getOrElse(input.conform, () => named.conform === true),
     progress: Option.getOrElse(input.progress, () => named.progress === true),
     fair: input.fair || named.fair === true,
@@ -196,7 +198,7 @@ function settingsForAll(input: Input, canColor: boolean): AllSettings {
     .filter(({ isLong }) => isLong !== true)
     .map((scope): Task => {
       const options = optionsFor({ ...input, threads: 1 }, scope, null);
-      const reduce = !input.noReduce && scope.isReducible === true && "at once";
+      const reduce = options.reduce === "at once" && options.reduce;
       return { scope: scope.name, options: { ...options, reduce } };
     });
   return { tasks, atOnce: threads, json, quiet, canColor };

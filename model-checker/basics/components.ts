@@ -4,7 +4,7 @@
  */
 
 import { Int32List } from "../../tables/growable.ts";
-import { encode, keyOf } from "./canonical.ts";
+import { encode, type Key, keyOf } from "./canonical.ts";
 
 /** A way to exchange names, and what it does to a value that contains them. */
 export interface Exchange {
@@ -19,6 +19,9 @@ export class Components<T> {
   readonly keys = new Int32List();
   private readonly ids = new Map<string, number>();
   private readonly images = new Int32List();
+  /** By id: an earlier value of which it is an image, and under which renaming. */
+  private readonly origins = new Map<number, readonly [id: number, r: number]>();
+  private readonly products: (readonly number[] | undefined)[] = [];
   private readonly kind: string;
   private readonly group: readonly Exchange[];
   private readonly rename: Rename;
@@ -34,14 +37,20 @@ export class Components<T> {
 
   /** The id of `value`; equal values have equal ids. */
   intern(value: T): number {
+    return this.add(value, (r, text) => {
+      const { names } = this.group[r] as Exchange;
+      return keyOf(`${this.kind} ${r === 0 ? text : encode(this.rename(value, names))}`);
+    });
+  }
+
+  private add(value: T, keyUnder: (r: number, text: string) => Key): number {
     const text = encode(value);
     const known = this.ids.get(text);
     if (known !== undefined) return known;
     const id = this.values.push(value) - 1;
     this.ids.set(text, id);
-    for (const [r, { names }] of this.group.entries()) {
-      const content = r === 0 ? text : encode(this.rename(value, names));
-      const [low, high] = keyOf(`${this.kind} ${content}`);
+    for (const r of this.group.keys()) {
+      const [low, high] = keyUnder(r, text);
       this.keys.push(low);
       this.keys.push(high);
       this.images.push(-1);
@@ -60,9 +69,37 @@ export class Components<T> {
     const at = id * this.group.length + r;
     const known = this.images.data[at] as number;
     if (known !== -1) return known;
-    const { names } = this.group[r] as Exchange;
-    const result = this.intern(this.rename(this.valueOf(id), names));
+    const origin = this.origins.get(id);
+    const result = origin ? this.image(origin[0], this.product(origin[1], r)) : this.renamed(id, r);
     this.images.data[at] = result;
     return result;
   }
+
+  /** An image has the keys and the images of its origin, in another order. */
+  private renamed(id: number, r: number): number {
+    const { names } = this.group[r] as Exchange;
+    const result = this.add(this.rename(this.valueOf(id), names), (next) => {
+      const at = 2 * (id * this.group.length + this.product(r, next));
+      return [this.keys.data[at] as number, this.keys.data[at + 1] as number];
+    });
+    if (result > id) this.origins.set(result, [id, r]);
+    return result;
+  }
+
+  private product(first: number, next: number): number {
+    this.products[first] ??= productsOf((this.group[first] as Exchange).names, this.group);
+    return this.products[first][next] as number;
+  }
+}
+
+/** For each renaming of `group`: the one that does `first` and then it. */
+function productsOf(first: Exchange["names"], group: readonly Exchange[]): readonly number[] {
+  const textOf = (all: Iterable<string>, { names }: Exchange): string =>
+    JSON.stringify(Array.from(all, (name) => names.get(name)));
+  const byText = new Map(group.map((it, r) => [textOf(first.keys(), it), r]));
+  return group.map((next) => {
+    const product = byText.get(textOf(first.values(), next));
+    if (product === undefined) throw new Error("two renamings in turn are not a renaming");
+    return product;
+  });
 }

@@ -54,7 +54,7 @@ export const scopes: readonly Scope[] = [
   },
   {
     name: "thorough",
-    about: "a crash and a new leader, with four messages in flight: some minutes",
+    about: "a crash and a new leader, with four messages in flight",
     isReducible: true,
     bounds: { ...defaultBounds, proposals: 0, log: 2, messages: 4 },
     conform: true,
@@ -346,12 +346,14 @@ export const scopes: readonly Scope[] = [
     name: "two-crashes",
     about: "two crashes and a new leader, with four messages in flight",
     bounds: { ...defaultBounds, proposals: 0, log: 2, messages: 4, crashes: 2 },
+    isReducible: true,
     isLong: true,
   },
   {
     name: "three-crashes",
     about: "three crashes and a new leader: unreduced, more than a thousand million states",
     bounds: { ...defaultBounds, proposals: 0, log: 2, messages: 4, crashes: 3 },
+    isReducible: true,
     isLong: true,
   },
   {
