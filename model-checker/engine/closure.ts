@@ -7,8 +7,11 @@ import { MOVER, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./layout.ts";
 import { Sharing } from "./sharing.ts";
 import type { Task } from "./task.ts";
 
-/** Different processes after which there are too many: of writes that complete later, say. */
-const MAX_PROCESSES = 10_000;
+/** After so many calls of the protocol, or different processes, there is too much to know. */
+export interface Patience {
+  readonly calls: number;
+  readonly processes: number;
+}
 
 /** Processes and messages, by the position of the process that they are or that gets them. */
 export interface Closure {
@@ -26,16 +29,18 @@ export class Closing {
   private readonly behaviour: Behaviour;
   /** Null where no processes are alike, or lies quote them by name. */
   private readonly sharing: Sharing | null;
-  private readonly maxCalls: number;
+  private readonly patience: Patience;
+  /** Processes that were made here. With many renamings, they come long before they are met. */
+  private made = 0;
   /** Calls of the protocol so far. */
   calls = 0;
 
-  /** Everything that follows from the beginning, unless that takes more than `maxCalls` calls. */
-  constructor({ behaviour, initial, packets, group }: Task, maxCalls: number) {
+  /** Everything that follows from the beginning, unless that is more than `patience` allows. */
+  constructor({ behaviour, initial, packets, group }: Task, patience: Patience) {
     this.behaviour = behaviour;
     const isShared = group.length > 1 && !behaviour.hasLies;
     this.sharing = isShared ? new Sharing(behaviour, group) : null;
-    this.maxCalls = maxCalls;
+    this.patience = patience;
     this.processes = initial.map(() => []);
     this.packets = initial.map(() => []);
     this.met = initial.map(() => []);
@@ -52,6 +57,7 @@ export class Closing {
   advance(calls: number): Closure | null | undefined {
     const { behaviour } = this;
     const [start, before] = [behaviour.calls, this.calls];
+    const ofOthers = behaviour.processes.values.length - this.made;
     behaviour.judge.looksAhead = true;
     try {
       for (let isMore = true; isMore; ) {
@@ -60,8 +66,8 @@ export class Closing {
           for (let p = 0; p < processes.length; p++) {
             if (this.meetAll(position, p)) isMore = true;
             this.calls = before + behaviour.calls - start;
-            if (this.calls > this.maxCalls || this.known.processes.size > MAX_PROCESSES)
-              return null;
+            this.made = behaviour.processes.values.length - ofOthers;
+            if (this.isTooMuch) return null;
             if (this.calls > before + calls) return undefined;
           }
         }
@@ -72,6 +78,11 @@ export class Closing {
       behaviour.judge.looksAhead = false;
     }
     return { processes: this.processes, packets: this.packets };
+  }
+
+  private get isTooMuch(): boolean {
+    const { calls, processes } = this.patience;
+    return this.calls > calls || Math.max(this.made, this.known.processes.size) > processes;
   }
 
   /** Lets one process meet the packets that it did not meet yet; false where there are none. */

@@ -5,7 +5,7 @@
 import { type Checkpoint, CheckpointError } from "../basics/checkpoint.ts";
 import type { Run, Searching } from "../basics/drive.ts";
 import { Shelf } from "../basics/shelf.ts";
-import { Closing, type Closure } from "../engine/closure.ts";
+import { Closing, type Closure, type Patience } from "../engine/closure.ts";
 import { reduced } from "../engine/reduce.ts";
 import { Search } from "../engine/search.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
@@ -20,10 +20,10 @@ import type { ProtocolBounds } from "./protocol.ts";
 const MANY_STATES = 100_000;
 /** States that are visited for each call that is made in advance: neither may waste much time. */
 const STATES_PER_CALL = 20;
-/** Calls of the protocol after which there is too much of it to be known in advance. */
-const MAX_CALLS = 200_000;
-/** The same for a search that is to be kept, which is a long one and cannot do without them. */
-const MAX_CALLS_FOR_LATER = 4_000_000;
+/** How much local behaviour is computed in advance at most. */
+const PATIENCE: Patience = { calls: 200_000, processes: 10_000 };
+/** The same for a search that counts on it: one that is reduced at once, or is to be kept. */
+const MORE_PATIENCE: Patience = { calls: 4_000_000, processes: 20_000 };
 /** Calls between two looks at the clock. */
 const SLICE = 2000;
 /** Random steps before the search begins anew. */
@@ -105,8 +105,8 @@ export class ProtocolSearch implements Searching {
     this.shelf = new Shelf(options.spill);
     this.search = new Search(this.task, this.shelf);
     const mustClose = this.isReducing || this.threads > 1 || this.checkpoint !== null;
-    const maxCalls = this.checkpoint === null ? MAX_CALLS : MAX_CALLS_FOR_LATER;
-    this.closing = mustClose ? new Closing(this.task, maxCalls) : null;
+    const patience = reduce === "at once" || this.checkpoint !== null ? MORE_PATIENCE : PATIENCE;
+    this.closing = mustClose ? new Closing(this.task, patience) : null;
   }
 
   get distinct(): number {

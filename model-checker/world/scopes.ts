@@ -63,6 +63,7 @@ export const scopes: readonly Scope[] = [
     name: "deep",
     about: "the main check with a client: as far as an hour or 20 GiB go",
     bounds: { ...defaultBounds, proposals: 1, log: 3, messages: 4 },
+    isReducible: true,
     isLong: true,
     maxSeconds: 3600,
     maxMemoryBytes: 20 * GIB,
