@@ -6,6 +6,11 @@ export function grouped(count: number): string {
   return Math.round(count).toLocaleString("en-US");
 }
 
+/** A count of states: 1 state, 1,200 states. */
+export function statesText(count: number): string {
+  return `${grouped(count)} ${count === 1 ? "state" : "states"}`;
+}
+
 /** A count, rounded: 51.2M. */
 export function rounded(count: number): string {
   if (count < 1e3) return String(Math.round(count));
@@ -35,14 +40,15 @@ export function duration(seconds: number): string {
 
 /** How far a check has come, in one line. */
 export function progressLine(status: CheckStatus): string {
-  const { distinct, depth, queue, seconds, memoryBytes } = status;
+  const { distinct, depth, queue, prepared, seconds, memoryBytes } = status;
+  const cost = `${memory(memoryBytes)}  ${duration(seconds)}`;
+  if (prepared !== undefined) return `preparing: ${grouped(prepared)} local steps  ${cost}`;
   const rate = seconds > 0 ? distinct / seconds : 0;
   return [
-    `${grouped(distinct)} states`,
+    statesText(distinct),
     `depth ${depth}`,
     `${rounded(rate)}/s`,
     `queue ${rounded(queue)}`,
-    memory(memoryBytes),
-    duration(seconds),
+    cost,
   ].join("  ");
 }

@@ -7,7 +7,7 @@ import { counted } from "../model-checker/schedule/render/words.ts";
 import { attended } from "./attended.ts";
 import { EXIT } from "./exit-codes.ts";
 import { jsonText } from "./json.ts";
-import { duration, grouped } from "./progress.ts";
+import { duration, grouped, statesText } from "./progress.ts";
 import type { ProtocolQuest } from "./protocol-thread.ts";
 import { checkOnThread } from "./protocol-threads.ts";
 import { STOPPED } from "./report.ts";
@@ -70,7 +70,7 @@ function sentenceOf(result: AnyResult): string {
   }
   if (verdict === "limit") {
     const why = STOPPED[stoppedBy ?? "interrupted"];
-    return `${why}: every property holds in the ${grouped(distinct)} states visited so far`;
+    return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = "every property holds in every reachable state";
   const never = unreached.length === 0 ? [] : [`this never happened: ${unreached.join(", ")}`];

@@ -8,7 +8,7 @@ import type { Screen } from "../model-checker/schedule/render/sequence.ts";
 import { counted, wrapped } from "../model-checker/schedule/render/words.ts";
 import { FAIR_PROGRESS } from "../spec/index.ts";
 import { EXIT } from "./exit-codes.ts";
-import { duration, grouped, memory, rounded } from "./progress.ts";
+import { duration, grouped, memory, rounded, statesText } from "./progress.ts";
 import { tableLines } from "./table.ts";
 import type { Paint } from "./terminal.ts";
 
@@ -39,7 +39,7 @@ export function verdictSentence(result: CheckResult, hasBug = false): string {
   }
   if (verdict === "limit") {
     const why = STOPPED[stoppedBy ?? "interrupted"];
-    return `${why}: every property holds in the ${grouped(distinct)} states visited so far`;
+    return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = `every property holds in all ${grouped(distinct)} reachable states`;
   const missing = result.unreached.length;

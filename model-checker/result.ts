@@ -75,6 +75,8 @@ export interface CheckStatus {
   readonly depth: number;
   /** States found whose successors are not yet known. */
   readonly queue: number;
+  /** Only while the search waits for all steps of single processes: how many are computed. */
+  readonly prepared?: number | undefined;
   readonly seconds: number;
   readonly memoryBytes: number;
 }

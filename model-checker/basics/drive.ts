@@ -9,12 +9,8 @@ const TURN_SECONDS = 0.1;
 const SPARE_BYTES = 2 ** 28;
 
 /** A search that goes on in slices. */
-export interface Searching {
-  readonly distinct: number;
-  readonly generated: number;
-  readonly depth: number;
-  readonly queue: number;
-  /** Expands up to `count` states; false when the search is over. */
+export interface Searching extends Omit<CheckStatus, "seconds" | "memoryBytes"> {
+  /** Expands about `count` states; false when the search is over. */
   expandSome(count: number): boolean | Promise<boolean>;
   /** Bytes needed before `states` more are expanded. */
   bytesToExpand(states: number): number;
@@ -65,8 +61,8 @@ export class Run {
     this.turn = seconds + TURN_SECONDS;
     const memoryBytes = memoryInUse();
     this.peakMemoryBytes = Math.max(this.peakMemoryBytes, memoryBytes);
-    const { distinct, generated, depth, queue } = search;
-    limits.onProgress?.({ distinct, generated, depth, queue, seconds, memoryBytes });
+    const { distinct, generated, depth, queue, prepared } = search;
+    limits.onProgress?.({ distinct, generated, depth, queue, prepared, seconds, memoryBytes });
     const reason = reasonToStop(limits, seconds, memoryBytes, moreBytes);
     if (reason === null) await nextTurn();
     return reason;

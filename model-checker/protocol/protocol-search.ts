@@ -121,6 +121,9 @@ export class ProtocolSearch implements Searching {
   get queue(): number {
     return this.search.queue;
   }
+  get prepared(): number | undefined {
+    return this.isAtOnce ? this.closing?.calls : undefined;
+  }
   /** The most messages of a step that was left out for lack of room in the network, or -1. */
   get mostUnsent(): number {
     return this.search.mostUnsent;

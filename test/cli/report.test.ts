@@ -179,5 +179,7 @@ describe("figures", () => {
     const line = progressLine({ ...progress, seconds: 2, memoryBytes: 2 ** 30 });
     expect(line).toBe("1,200,000 states  depth 17  600k/s  queue 300k  1.00 GiB  2.0 s");
     expect(progressLine({ ...progress, seconds: 0, memoryBytes: 0 })).toContain("  0/s  ");
+    const waiting = progressLine({ ...progress, prepared: 4000, seconds: 2, memoryBytes: 2 ** 30 });
+    expect(waiting).toBe("preparing: 4,000 local steps  1.00 GiB  2.0 s");
   });
 });
