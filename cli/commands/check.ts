@@ -122,7 +122,7 @@ function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptio
   const { threads, spill, maxStates, maxMemory } = input;
   const maxSeconds = input.maxSeconds ?? named.maxSeconds;
   const maxMemoryBytes = maxMemory === undefined ? named.maxMemoryBytes : maxMemory * GIBIBYTE;
-  const isReducible = named.isReducible === true && isDeepStrictEqual(bounds, named.bounds);
+  const isReducible = scopes.some((it) => it.isReducible && isDeepStrictEqual(it.bounds, bounds));
   const options: CheckOptions = {
     bounds,
     exact: input.exact,
@@ -244,7 +244,7 @@ export const command = Command.make("check", parameters, (input) =>
   Command.withExamples([
     { command: "quorate check", description: "The everyday check, in seconds" },
     { command: "quorate check --bug figure-8", description: "See a known bug break the kernel" },
-    { command: "quorate check thorough", description: "Many more states, in minutes" },
+    { command: "quorate check thorough", description: "Many more states, in about a minute" },
     { command: "quorate check smoke --json", description: "The shortest one, for programs" },
     { command: "quorate check --all", description: "Every scope, in some minutes" },
     {

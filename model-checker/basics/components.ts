@@ -47,15 +47,16 @@ export class Components<T> {
     const text = encode(value);
     const known = this.ids.get(text);
     if (known !== undefined) return known;
+    // What may throw comes first: the search may go on, and all tables must have the same ids.
+    const keys = this.group.map((_, r) => keyUnder(r, text));
+    this.onNew(value);
     const id = this.values.push(value) - 1;
     this.ids.set(text, id);
-    for (const r of this.group.keys()) {
-      const [low, high] = keyUnder(r, text);
+    for (const [low, high] of keys) {
       this.keys.push(low);
       this.keys.push(high);
       this.images.push(-1);
     }
-    this.onNew(value);
     return id;
   }
 

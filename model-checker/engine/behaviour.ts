@@ -12,7 +12,7 @@ import type {
 import { type Renaming, renamed } from "../protocol/renaming.ts";
 import { Judge } from "./judge.ts";
 import { NO_CHANGE, NO_MOVE, NOTHING, UNKNOWN } from "./layout.ts";
-import { Moves } from "./moves.ts";
+import { type Move, Moves } from "./moves.ts";
 import { Network } from "./network.ts";
 import { type AnyProtocol, CRASHES, Surroundings } from "./surroundings.ts";
 
@@ -150,18 +150,20 @@ export class Behaviour {
     this.calls += 1;
     const next = this.protocol.restart?.(name, process) ?? this.protocol.processes[name];
     const to = this.processes.intern({ name, process: next });
-    this.actions.push({ kind: "crash", name });
     const change = this.surroundings.changeOf(CRASHES, name, []);
-    return this.add({
-      mover: this.names.indexOf(name),
-      from,
-      to,
-      arrives: NO_MOVE,
-      sent: [],
-      change,
-      matters: NOTHING,
-      quotes: 0,
-    });
+    return this.add(
+      { kind: "crash", name },
+      {
+        mover: this.names.indexOf(name),
+        from,
+        to,
+        arrives: NO_MOVE,
+        sent: [],
+        change,
+        matters: NOTHING,
+        quotes: 0,
+      },
+    );
   }
 
   private step(
@@ -181,34 +183,33 @@ export class Behaviour {
       step = this.protocol.step(name, before, event);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      this.actions.push(action);
       const change = surroundings.changeOf(pays, name, []);
       const matters = judge.ofThrown(THROWN + why);
-      return this.add({ mover, from, to: from, arrives, sent: [], change, matters, quotes });
+      return this.add(action, {
+        mover,
+        from,
+        to: from,
+        arrives,
+        sent: [],
+        change,
+        matters,
+        quotes,
+      });
     }
     if (step === null) return NO_MOVE;
-    this.actions.push(action);
     const isSame = step.next === before;
     const to = isSame ? from : this.processes.intern({ name, process: step.next });
     const change = surroundings.changeOf(pays, name, step.seen ?? []);
     const matters = judge.ofStep({ ...step, name, before, event });
     const sent = this.packetsOf(name, step.sent ?? []);
-    return this.add({ mover, from, to, arrives, sent, change, matters, quotes });
+    return this.add(action, { mover, from, to, arrives, sent, change, matters, quotes });
   }
 
-  /** A new slot; what leads to it is the last of `actions`. */
-  add(move: {
-    readonly mover: number;
-    readonly from: number;
-    readonly to: number;
-    readonly arrives: number;
-    readonly sent: readonly number[];
-    readonly change: number;
-    readonly matters: number;
-    readonly quotes: number;
-  }): number {
+  /** A new slot. `action` leads to it; null: a message arrives. */
+  add(action: OwnAction | null, move: Omit<Move, "changeAgain">): number {
     const mayRepeat = move.arrives !== NO_MOVE && (this.bounds.duplications ?? 0) > 0;
     const changeAgain = mayRepeat ? this.surroundings.duplicated(move.change) : NO_CHANGE;
+    this.actions.push(action);
     return this.moves.add({ ...move, changeAgain });
   }
 

@@ -28,7 +28,7 @@ export interface Findings {
   /** How many states were expanded, and how many steps they have. */
   readonly expanded: number;
   readonly generated: number;
-  /** The most messages of a step that was left out for lack of room in the network, or `NONE`. */
+  /** The most messages of any step so far that found no room in the network, or `NONE`. */
   readonly mostUnsent: number;
   /** The records of the new states. */
   readonly pieces: readonly Block[];
@@ -198,6 +198,7 @@ export class Loop {
           network.components,
         );
         const [low, high] = exact.identify(parts, initial.length, orbits.exchanges(ranking));
+        // The key 0 marks a free place.
         return (BigInt(high) << 32n) | BigInt(low + 1);
       },
     };

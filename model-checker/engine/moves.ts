@@ -96,6 +96,11 @@ export class Moves {
     return slot;
   }
 
+  /** A hash of all moves with their ids. A search that was kept fits only where it is the same. */
+  get digest(): number {
+    return this.cells.reduce((hash, cell) => Math.imul(hash ^ (hash >>> 15) ^ cell, 0x9e3779b1), 1);
+  }
+
   /** The least hash of the move under any renaming. */
   private orderOf({ from, to, sent, arrives }: Move): number {
     const { processes, packets, renamings } = this;

@@ -29,6 +29,7 @@ export class Orbits {
     const all = classes.reduce((product, { length }) => product * factorial(length), 1);
     const rankings = classes.reduce((product, { length }) => product * length ** length, 1);
     // Where some exchanges are missing, none of the others may sort: then all are tried.
+    // So they are where a ranking would not fit 32 bits.
     this.classes = group.length === all && rankings < 2 ** 31 ? classes : [];
     let weight = 1;
     for (const alike of this.classes) {

@@ -2,6 +2,7 @@
 import { VisitedSet } from "../../tables/visited.ts";
 import {
   type Checkpoint,
+  CheckpointError,
   readBlocks,
   readNumbers,
   writeBlocks,
@@ -85,7 +86,7 @@ export class Search {
   async save(to: Checkpoint, keys: Iterable<Block> | AsyncIterable<Block>): Promise<void> {
     const { distinct, generated, depth, mostUnsent, expanded } = this;
     const { judge, surroundings } = this.task.behaviour;
-    writeNumbers(to, distinct, generated, depth, mostUnsent, expanded);
+    writeNumbers(to, distinct, generated, depth, mostUnsent, expanded, this.task.moves.digest);
     writeNumbers(to, ...judge.seen());
     to.write(surroundings.known.toArray());
     this.trail.save(to);
@@ -96,7 +97,10 @@ export class Search {
 
   /** Goes on where `save` was called, if the task is the same. Returns the keys of all states. */
   load(from: Checkpoint): Iterable<Block> {
-    const [distinct, generated, depth, mostUnsent, expanded] = readNumbers(from);
+    const [distinct, generated, depth, mostUnsent, expanded, digest] = readNumbers(from);
+    if (digest !== this.task.moves.digest) {
+      throw new CheckpointError("the search that is kept had another protocol or other options");
+    }
     Object.assign(this, { distinct, generated, depth, mostUnsent, expanded });
     this.task.behaviour.judge.remember(readNumbers(from));
     this.task.behaviour.surroundings.repeat(from.read());

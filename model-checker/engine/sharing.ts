@@ -3,7 +3,6 @@
  * the protocol is called once, and the moves of all others follow by renaming.
  */
 
-import type { ProtocolAction } from "../protocol/protocol.ts";
 import type { Behaviour, Exchange } from "./behaviour.ts";
 import {
   CHANGE,
@@ -68,8 +67,7 @@ export class Sharing {
     const cell = (column: number): number => moves.cells[slot * WIDTH + column] as number;
     const { names, to } = this.group[r] as Exchange;
     const action = behaviour.actions[slot] ?? null;
-    behaviour.actions.push(action && rename<ProtocolAction<unknown, unknown>>(action, names));
-    return behaviour.add({
+    return behaviour.add(action && rename(action, names), {
       mover: to[cell(MOVER)] as number,
       from,
       to: processes.image(cell(TO), r),

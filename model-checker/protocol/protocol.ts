@@ -150,6 +150,7 @@ export interface Protocol<
   /**
    * `value` with names replaced. Left out: wherever a text is a name, also as a key, and lists keep
    * their order. Give it where equal things would come out unequal, such as a sorted list of names.
+   * Two renamings in turn must give the same as one that does both.
    */
   rename?<T>(value: T, names: ReadonlyMap<string, string>): T;
 }

@@ -5,7 +5,7 @@
 import { NOTHING, STEP } from "../layout.ts";
 import { historyOf, looks } from "./columns.ts";
 import { processCount } from "./host.ts";
-import { GOLDEN, hashOf, List } from "./lists.ts";
+import { allocate, GOLDEN, hashOf, List } from "./lists.ts";
 import { State } from "./state.ts";
 
 /** Items end to end, in the order of `../layout.ts`. The host takes them. */
@@ -15,7 +15,7 @@ const shownSteps = new List();
 /** The cache has 2 to this power looks: the history plus 1, and how each process looks. */
 const BITS = 14;
 const LOOK_BYTES = usize(4 * (1 + processCount));
-const shownLooks = heap.alloc(LOOK_BYTES << BITS);
+const shownLooks = allocate(LOOK_BYTES << BITS);
 
 /** Shows a step of which `set` matters. */
 export function showStep(set: i32, parent: i32, ordinal: i32, generated: i32): void {

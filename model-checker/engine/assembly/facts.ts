@@ -1,4 +1,4 @@
-/** What the loop knows of a protocol. It asks the host each question once. */
+/** What the loop knows of a protocol. It asks the host, and keeps the answers. */
 import { NO_CHANGE, UNKNOWN, WIDTH } from "../layout.ts";
 import { cells } from "./columns.ts";
 import * as host from "./host.ts";

@@ -7,7 +7,7 @@ import { evidence, forgetSteps, showState, showStep } from "./evidence.ts";
 import { Move } from "./facts.ts";
 import { threads } from "./host.ts";
 import { keyOf } from "./keys.ts";
-import { hashOf, List } from "./lists.ts";
+import { allocate, hashOf, List } from "./lists.ts";
 import { State } from "./state.ts";
 import { isCovered, Step, Steps } from "./steps.ts";
 
@@ -55,7 +55,7 @@ while (owners.length < threads) owners.push(changetype<i32>(new Owner()));
 
 /** Keys that were given out lately: 2 to this power. Nobody needs to look them up again. */
 const RECENT_BITS = 13;
-const recent = heap.alloc(8 << RECENT_BITS);
+const recent = allocate(8 << RECENT_BITS);
 
 /** Puts the successors of all states of `input` into `batch`, and their keys to the owners. */
 export function expand(batch: List): void {

@@ -4,7 +4,18 @@
  */
 import { UNKNOWN } from "../layout.ts";
 
-/** A growing list of 32-bit numbers. To read beyond its end stops the search with an error. */
+/** Addresses have 32 bits, and would begin again at 4 GiB. */
+const MAX_BYTES: u64 = u64(3) << 30;
+let allocated: u64 = 0;
+
+/** The address of so many zeros. Ends the search with an error where there is no room. */
+export function allocate(bytes: u64): usize {
+  allocated += bytes;
+  if (allocated > MAX_BYTES) abort();
+  return heap.alloc(usize(bytes));
+}
+
+/** A growing list of 32-bit numbers. An index beyond its end stops the search with an error. */
 @unmanaged
 export class List {
   start: usize = 0;
@@ -50,7 +61,7 @@ export class List {
   private grow(count: i32): void {
     const old = this.start;
     this.room = max(this.length + count, 2 * this.room);
-    this.start = heap.alloc(4 * usize(this.room));
+    this.start = allocate(4 * u64(this.room));
     memory.copy(this.start, old, 4 * usize(this.length));
   }
 }
@@ -67,7 +78,7 @@ class Answer {
 export class Answers {
   private bits: i32 = 4;
   private size: i32 = 0;
-  private start: usize = heap.alloc(offsetof<Answer>() << 4);
+  private start: usize = allocate(offsetof<Answer>() << 4);
 
   /** The answer, or `UNKNOWN`. */
   @inline get(a: i32, b: i32): i32 {
@@ -102,7 +113,7 @@ export class Answers {
   private grow(): void {
     const old = this.start;
     const places = 1 << this.bits++;
-    this.start = heap.alloc(offsetof<Answer>() << this.bits);
+    this.start = allocate(offsetof<Answer>() << this.bits);
     for (let i = 0; i < places; i++) {
       const place = answerAt(old, i);
       if (place.question !== 0) this.put(place.question, place.answer);

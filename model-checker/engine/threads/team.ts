@@ -10,6 +10,8 @@ import { Member, TURNS } from "./member.ts";
 
 /** Numbers in a portion at most: enough for some milliseconds. */
 const PORTION = 1 << 17;
+/** If states have more steps than this, portions are smaller: all successors wait in memory. */
+const MANY_STEPS = 16;
 
 /** Of Node. A browser has one thread for a search. */
 const threading = globalThis.process?.getBuiltinModule?.("node:worker_threads");
@@ -183,8 +185,9 @@ export class Team {
 
   /** Gives everybody the next portion of the level. */
   private giveOut(): void {
-    const { frontier } = this.search as Search;
-    const size = Math.min(PORTION, Math.ceil(this.remaining / this.threads));
+    const { frontier, generated, distinct, queue } = this.search as Search;
+    const share = Math.min(1, (MANY_STEPS * (distinct - queue + 1)) / generated);
+    const size = Math.ceil(Math.min(PORTION * share, this.remaining / this.threads));
     if (this.remaining === 0) this.idle += 1;
     this.own.push(frontier.take(size));
     for (const { line, reporter } of this.colleagues) {

@@ -170,3 +170,28 @@ test.each([
   }
   expect(stops).toBeGreaterThan(2);
 });
+
+test("a search does not go on with options that give its moves other ids", async () => {
+  const options = { threads: 1, maxStates: 50_000, checkpoint: new Kept() };
+  await checkProtocol(tallies, {}, { ...options, reduce: "at once" });
+  const other = checkProtocol(tallies, {}, { ...options, reduce: true, maxStates: 500_000 });
+  await expect(other).rejects.toThrow("another protocol or other options");
+});
+
+test("a view that throws for a process of no run changes no result", async () => {
+  // Only if the one message arrived twice would `b` be 2.
+  const protocol: Protocol<number, string, string> = {
+    processes: { a: 0, b: 0, c: 0 },
+    packets: [{ from: "a", to: "b", message: "once" }],
+    inputs: (name, count) => (name === "c" && count < 5 ? ["tick"] : []),
+    step: (_name, count) => ({ next: count + 1 }),
+    view: (name, count) => {
+      if (name === "b" && count === 2) throw new Error("b cannot be 2");
+      return count;
+    },
+    always: { "nobody counts to 4": { over: "process", holds: (count) => count < 4 } },
+  };
+  const { violation } = await checkProtocol(protocol, {}, { reduce: "at once" });
+  const tick = { kind: "input", name: "c", input: "tick" };
+  expect(violation?.steps.map(({ action }) => action)).toEqual([tick, tick, tick, tick]);
+});
