@@ -213,10 +213,17 @@ export class Judge {
     return set === NOTHING ? null : this.note(set);
   }
 
+  /** Many processes look alike, so each two views are asked once. */
   private pairs(processes: readonly number[]): string | null {
     let fault: string | null = null;
-    for (const one of processes) {
-      for (const other of processes) if (one !== other) fault ??= this.look(this.pair(one, other));
+    const views: number[] = [];
+    for (const process of processes) {
+      const view = this.viewOf.data[process] as number;
+      if (views.includes(view)) fault ??= this.look(this.pair(view, view));
+      else views.push(view);
+    }
+    for (const a of views) {
+      for (const b of views) if (a !== b) fault ??= this.look(this.pair(a, b));
     }
     return fault;
   }
@@ -225,11 +232,12 @@ export class Judge {
     return this.views.values[this.viewOf.data[process] as number];
   }
 
-  private pair(one: number, other: number): number {
-    const [a, b] = [this.viewOf.data[one] as number, this.viewOf.data[other] as number];
+  private pair(a: number, b: number): number {
     const known = this.ofPair.get(a, b, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const set = this.ask(this.overPair, (it) => it.holds(this.viewAt(one), this.viewAt(other)));
+    const set = this.ask(this.overPair, (it) =>
+      it.holds(this.views.values[a], this.views.values[b]),
+    );
     this.ofPair.add(a, b, set);
     return set;
   }
