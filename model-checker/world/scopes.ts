@@ -61,7 +61,7 @@ export const scopes: readonly Scope[] = [
   },
   {
     name: "deep",
-    about: "the main check with a client: as far as an hour or 20 GiB go",
+    about: "the main check with a client: ten minutes, and 5 GiB",
     bounds: { ...defaultBounds, proposals: 1, log: 3, messages: 4 },
     isReducible: true,
     isLong: true,
