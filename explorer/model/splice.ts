@@ -1,24 +1,33 @@
-/** The difference of two texts as one piece: what a bug changes in a module takes a few bytes. */
+/** A text told by another: what a bug changes in a module takes a few bytes. */
 
-/** Between `start` and `end`, counted from the text's end, stands `text` instead. */
+/** The changed text, part by part. A part is new text, or a range of the old one. */
 export interface Splice {
   readonly path: string;
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
+  readonly parts: readonly (string | readonly [start: number, end: number])[];
 }
+
+/** Fewer characters than these are not worth a range. */
+const SHORTEST = 80;
 
 /** What turns `before` into `after`. */
 export function spliceOf(path: string, before: string, after: string): Splice {
-  const shortest = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < shortest && before[start] === after[start]) start += 1;
-  let end = 0;
-  while (end < shortest - start && before.at(-1 - end) === after.at(-1 - end)) end += 1;
-  return { path, start, end, text: after.slice(start, after.length - end) };
+  const parts: Splice["parts"][number][] = [];
+  let text = "";
+  for (let at = 0; at < after.length; ) {
+    const start = before.indexOf(after.slice(at, at + SHORTEST));
+    if (start === -1) {
+      text += after[at++];
+      continue;
+    }
+    let end = start;
+    for (; at < after.length && before[end] === after[at]; at++) end++;
+    parts.push(text, [start, end]);
+    text = "";
+  }
+  return { path, parts: [...parts, text].filter((part) => part !== "") };
 }
 
 /** The text with the change in it. */
-export function spliced(before: string, { start, end, text }: Splice): string {
-  return before.slice(0, start) + text + before.slice(before.length - end);
+export function spliced(before: string, { parts }: Splice): string {
+  return parts.map((part) => (typeof part === "string" ? part : before.slice(...part))).join("");
 }
