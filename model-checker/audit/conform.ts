@@ -1,6 +1,6 @@
 /** Each step is one of `tla/Raft.tla`, and satisfies what must hold of every step and server. */
 
-import { type KernelConfig, recover } from "../../kernel/index.ts";
+import { baseIndex, type KernelConfig, recover } from "../../kernel/index.ts";
 import {
   type Always,
   always,
@@ -141,9 +141,11 @@ export class StepCheck implements Observer {
     const { config, before } = transition;
     const window = this.#wholeLogs ? 0 : windowOf(transition);
     let view = this.#view;
-    const isGood =
+    // A step that was not checked here may have compacted the log beyond the view.
+    const isGone = view !== null && view.window > 0 && view.window <= baseIndex(before.state.log);
+    const isNear =
       view !== null && view.window <= window && window <= view.window + MAX_EXTRA_ENTRIES;
-    if (view === null || !isGood) {
+    if (view === null || isGone || !isNear) {
       view = new View(config.id, before.state, window);
       this.#view = view;
     }

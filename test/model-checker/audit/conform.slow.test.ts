@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import {
   type Entry,
   kernelConfig,
+  step as kernelStep,
   type Message,
   recover,
   type State,
@@ -97,6 +98,30 @@ describe("a window of the log", () => {
       if (!verdict) wrong++;
     }
     expect(wrong).toBeGreaterThan(0);
+  });
+
+  it("moves on after a compaction that another thread has checked", async () => {
+    const check = new StepCheck(new Map([[key, await load()]]), members);
+    const { config, place } = seen[0] as Transition;
+    const configuration = { voters: [...members], outgoingVoters: [], learners: [] };
+    // At first the disk has less, which keeps the window back.
+    for (const [lastIndex, stored] of [
+      [1, 2],
+      [4, 5],
+    ] as const) {
+      const snapshot = { lastIndex, lastTerm: 1, configuration };
+      const entries = [1, 2, 3, 4, 5]
+        .slice(lastIndex)
+        .map((index): Entry => ({ index, term: 1, payload: { kind: "no-op" } }));
+      const durable = { currentTerm: 2, votedFor: null, snapshot, entries };
+      const state = { ...recover(config, durable).state, commitIndex: 5 };
+      const disk = diskOf({ ...durable, entries: entries.slice(0, stored - lastIndex) });
+      const host = { state, disk, writes: [] };
+      const event = { kind: "peer-unreachable", peer: "n2" } as const;
+      const { effects } = kernelStep(config, state, event);
+      check.stepped({ place, config, event, before: host, after: host, effects, sent: [] });
+    }
+    expect(check.tally.conforming).toBe(2);
   });
 
   it("begins before what a late message has, be that before the log", async () => {
