@@ -7,7 +7,7 @@ import { counted } from "../model-checker/schedule/render/words.ts";
 import { attended } from "./attended.ts";
 import { EXIT } from "./exit-codes.ts";
 import { jsonText } from "./json.ts";
-import { duration, grouped, statesText } from "./progress.ts";
+import { duration, statesText } from "./progress.ts";
 import type { ProtocolQuest } from "./protocol-thread.ts";
 import { checkOnThread } from "./protocol-threads.ts";
 import { STOPPED } from "./report.ts";
@@ -85,7 +85,7 @@ function figuresOf(
   isSymmetric: boolean,
 ): string {
   const how = [...(isReduced ? ["--no-reduce"] : []), ...(isSymmetric ? ["--no-symmetry"] : [])];
-  const states = `${grouped(distinct)} state${distinct === 1 ? "" : "s"}, to depth ${depth}`;
+  const states = `${statesText(distinct)}, to depth ${depth}`;
   const visited = `Visited ${states}, in ${duration(seconds)}.`;
   if (violation !== null || how.length === 0) return visited;
   return `${visited} To leave out none: ${how.join(" ")}`;

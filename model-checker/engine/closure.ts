@@ -3,7 +3,7 @@
  * is ever sent may arrive at any time. These are more than there are in any run, and still few.
  */
 import type { Behaviour } from "./behaviour.ts";
-import { MOVER, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./layout.ts";
+import { MOVER, TO, WIDTH } from "./layout.ts";
 import { Sharing } from "./sharing.ts";
 import type { Task } from "./task.ts";
 
@@ -115,11 +115,9 @@ export class Closing {
 
   private follow(slot: number): void {
     if (slot < 0) return;
-    const { cells, sent } = this.behaviour.moves;
+    const { cells } = this.behaviour.moves;
     this.meet(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + MOVER] as number);
-    const from = cells[slot * WIDTH + SENT_FROM] as number;
-    const end = from + (cells[slot * WIDTH + SENT_COUNT] as number);
-    for (let s = from; s < end; s++) this.send(sent.data[s] as number);
+    for (const packet of this.behaviour.moves.sentBy(slot)) this.send(packet);
   }
 
   private send(packet: number): void {

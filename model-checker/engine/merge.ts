@@ -5,7 +5,7 @@
 import { Tuples } from "../../tables/tuples.ts";
 import type { Behaviour } from "./behaviour.ts";
 import type { Closure } from "./closure.ts";
-import { CHANGE, MATTERS, NO_CHANGE, QUOTES, SENT_COUNT, SENT_FROM, TO, WIDTH } from "./layout.ts";
+import { CHANGE, MATTERS, NO_CHANGE, QUOTES, TO, WIDTH } from "./layout.ts";
 
 /** What a move does to others. */
 const NO_EFFECT = 0;
@@ -100,9 +100,8 @@ export class Classes {
   private effectOf(slot: number): number {
     const known = this.effects[slot];
     if (known !== undefined) return known;
-    const { cells, sent } = this.behaviour.moves;
-    const from = cells[slot * WIDTH + SENT_FROM] as number;
-    const packets = sent.data.slice(from, from + (cells[slot * WIDTH + SENT_COUNT] as number));
+    const { cells } = this.behaviour.moves;
+    const packets = this.behaviour.moves.sentBy(slot);
     const [change, matters] = [cells[slot * WIDTH + CHANGE], cells[slot * WIDTH + MATTERS]];
     const quotes = this.behaviour.quotes[cells[slot * WIDTH + QUOTES] as number] ?? [];
     const effect = this.effectIds.intern([
@@ -110,7 +109,7 @@ export class Classes {
       this.stillIn(matters as number),
       ...quotes,
       -1,
-      ...(this.isFifo ? packets : packets.sort()),
+      ...(this.isFifo ? packets : packets.toSorted()),
     ]);
     this.effects[slot] = effect;
     return effect;

@@ -96,6 +96,12 @@ export class Moves {
     return slot;
   }
 
+  /** The packets that the move of `slot` sends. Do not change them. */
+  sentBy(slot: number): Int32Array {
+    const from = this.cells[slot * WIDTH + SENT_FROM] as number;
+    return this.sent.data.subarray(from, from + (this.cells[slot * WIDTH + SENT_COUNT] as number));
+  }
+
   /** A hash of all moves with their ids. A search that was kept fits only where it is the same. */
   get digest(): number {
     return this.cells.reduce((hash, cell) => Math.imul(hash ^ (hash >>> 15) ^ cell, 0x9e3779b1), 1);

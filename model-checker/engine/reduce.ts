@@ -7,18 +7,7 @@ import { Int32List } from "../../tables/growable.ts";
 import type { Behaviour } from "./behaviour.ts";
 import type { Closure } from "./closure.ts";
 import type { KeyedBy } from "./facts.ts";
-import {
-  CHANGE,
-  CHANGE_AGAIN,
-  DROPPED,
-  MATTERS,
-  NO_MOVE,
-  QUOTES,
-  SENT_COUNT,
-  SENT_FROM,
-  TO,
-  WIDTH,
-} from "./layout.ts";
+import { CHANGE, CHANGE_AGAIN, DROPPED, MATTERS, NO_MOVE, QUOTES, TO, WIDTH } from "./layout.ts";
 import { Classes } from "./merge.ts";
 import { Moves } from "./moves.ts";
 import type { Task } from "./task.ts";
@@ -44,17 +33,17 @@ export function reduced(task: Task, closure: Closure): Task | null {
   moves.mostSent = 0;
   const acts: Act[] = [];
   const add = (slot: number, mover: number, from: number, arrives: number): number => {
-    const { cells, sent } = behaviour.moves;
+    const { cells } = behaviour.moves;
     const cell = (column: number): number => cells[slot * WIDTH + column] as number;
-    const [sentFrom, sentCount] = [cell(SENT_FROM), cell(SENT_COUNT)];
-    moves.mostSent = Math.max(moves.mostSent, sentCount);
+    const sent = [...behaviour.moves.sentBy(slot)];
+    moves.mostSent = Math.max(moves.mostSent, sent.length);
     acts.push(classes.actOf(from, slot, arrives === NO_MOVE));
     return moves.add({
       mover,
       from,
       to: leaderOf(cell(TO)) as number,
       arrives,
-      sent: [...sent.data.subarray(sentFrom, sentFrom + sentCount)],
+      sent,
       change: cell(CHANGE),
       changeAgain: cell(CHANGE_AGAIN),
       matters: cell(MATTERS),

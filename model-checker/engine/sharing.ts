@@ -4,17 +4,7 @@
  */
 
 import type { Behaviour, Exchange } from "./behaviour.ts";
-import {
-  CHANGE,
-  MATTERS,
-  MOVER,
-  NO_MOVE,
-  SENT_COUNT,
-  SENT_FROM,
-  TO,
-  UNKNOWN,
-  WIDTH,
-} from "./layout.ts";
+import { CHANGE, MATTERS, MOVER, NO_MOVE, TO, UNKNOWN, WIDTH } from "./layout.ts";
 
 /** Of so many moves that follow by renaming, one is computed as well, and must be the same. */
 const STRIDE = 64;
@@ -81,9 +71,7 @@ export class Sharing {
 
   private sent(slot: number, r: number): readonly number[] {
     const { moves, network } = this.behaviour;
-    const from = moves.cells[slot * WIDTH + SENT_FROM] as number;
-    const end = from + (moves.cells[slot * WIDTH + SENT_COUNT] as number);
-    return [...moves.sent.data.subarray(from, end)].map((it) => network.components.image(it, r));
+    return [...moves.sentBy(slot)].map((it) => network.components.image(it, r));
   }
 
   /** Throws unless `own` does what `slot` does under exchange `r`. */
