@@ -1,0 +1,144 @@
+/**
+ * A checkout of quorate as its users see it: package entries and the command line. The recorder
+ * and the tests import no internal file of the product, so internal files are free to move.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+import { pathToFileURL } from "node:url";
+import type { Ran } from "../cli/run.ts";
+
+export interface Checkout {
+  readonly root: string;
+  readonly run: (args: readonly string[]) => Promise<Ran>;
+}
+
+function launch(root: string, args: readonly string[]) {
+  const main = join(root, "cli/main.ts");
+  return spawn(process.execPath, ["--conditions=quorate-source", main, ...args], {
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+}
+
+/** Runs each command in a process of its own. */
+export function checkoutAt(root: string): Checkout {
+  return {
+    root,
+    run: async (args) => {
+      const child = launch(root, args);
+      const ends = [text(child.stdout), text(child.stderr), once(child, "close")] as const;
+      const [stdout, stderr, [code]] = await Promise.all(ends);
+      return { code, stdout, stderr };
+    },
+  };
+}
+
+/** The output of a command. Throws unless it exits with `code`. */
+export async function output(checkout: Checkout, args: readonly string[], code = 0) {
+  const ran = await checkout.run(args);
+  if (ran.code === code) return ran.stdout;
+  throw new Error(`quorate ${args.join(" ")}: exit code ${ran.code}\n${ran.stderr}${ran.stdout}`);
+}
+
+/** The source file of each package entry, by its specifier, such as `quorate/kernel`. */
+export function entriesOf({ root }: Checkout): ReadonlyMap<string, string> {
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const entries = new Map<string, string>();
+  for (const [path, target] of Object.entries<string | { default: string }>(exports)) {
+    if (typeof target === "string") continue;
+    const source = target.default.replace(/^\.\/dist\/(.*)\.js$/, "$1.ts");
+    entries.set(`quorate${path.slice(1)}`, join(root, source));
+  }
+  return entries;
+}
+
+export function importEntry<Module>(checkout: Checkout, specifier: string): Promise<Module> {
+  return import(pathToFileURL(entriesOf(checkout).get(specifier)!).href);
+}
+
+/** `quorate cluster` listens for peers this far above the port for clients. */
+const PEER_OFFSET = 1000;
+
+/** A free loopback port for clients, whose port for peers is free too. */
+export async function freePort(): Promise<number> {
+  for (;;) {
+    const [client, peer] = [createServer(), createServer()];
+    await once(client.listen(0, "127.0.0.1"), "listening");
+    const { port } = client.address() as AddressInfo;
+    try {
+      await once(peer.listen(port + PEER_OFFSET, "127.0.0.1"), "listening");
+      return port;
+    } catch {
+      // Taken, or beyond the last port: draw again.
+    } finally {
+      await Promise.all([client, peer].map((server) => once(server.close(), "close")));
+    }
+  }
+}
+
+export const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
+
+/** An item of `--members`. */
+export function memberAt(id: string, port: number): string {
+  return `${id}=127.0.0.1:${port + PEER_OFFSET}@${urlOf(port)}`;
+}
+
+export interface Running extends AsyncDisposable {
+  /** The lines of both output streams so far. */
+  readonly lines: readonly string[];
+  readonly stop: (signal?: NodeJS.Signals) => Promise<void>;
+}
+
+/** Starts a command that runs servers, and waits until it prints the URL for clients. */
+export async function start({ root }: Checkout, port: number, args: string[]): Promise<Running> {
+  const child = launch(root, args);
+  const closed = once(child, "close");
+  const lines: string[] = [];
+  await new Promise<void>((resolve, reject) => {
+    for (const stream of [child.stdout, child.stderr]) {
+      createInterface(stream).on("line", (line) => {
+        lines.push(line);
+        if (line.includes(urlOf(port)) && /"event":"(?:ready|serving)"/.test(line)) resolve();
+      });
+    }
+    closed.then(() => reject(new Error(lines.join("\n"))), reject);
+  });
+  const stop = async (signal?: NodeJS.Signals): Promise<void> => {
+    child.kill(signal);
+    await closed;
+  };
+  return { lines, stop, [Symbol.asyncDispose]: stop };
+}
+
+/** The flags with which `quorate serve` prints JSON events. */
+export async function jsonLogFlags(checkout: Checkout): Promise<string[]> {
+  const help = await output(checkout, ["serve", "--help"]);
+  return ["--log-format=json", "--json"].filter((it) => help.includes(`  ${it.split("=")[0]}`));
+}
+
+/** Starts `quorate serve` on plain TCP. */
+export async function serve(checkout: Checkout, id: string, port: number, flags: string[]) {
+  const known = await jsonLogFlags(checkout);
+  const json = flags.some((it) => known.includes(it)) ? [] : known.slice(0, 1);
+  const client = `--client-listen=127.0.0.1:${port}`;
+  const peer = `--peer-listen=127.0.0.1:${port + PEER_OFFSET}`;
+  return start(checkout, port, [
+    "serve",
+    "--id",
+    id,
+    "--insecure",
+    ...json,
+    client,
+    peer,
+    ...flags,
+  ]);
+}
+
+/** The flags of a client command. No busy machine reaches the deadline. */
+export function clientFlags(...ports: readonly number[]): string[] {
+  return ["--endpoints", ports.map(urlOf).join(), "--deadline", "300"];
+}

@@ -1,0 +1,56 @@
+/**
+ * Pins a release: `node test/compatibility/record.ts COMMIT [CHECKOUT]`. Without CHECKOUT it clones
+ * the commit and installs its dependencies. It writes only the sections that are missing.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { checkoutAt } from "./checkout.ts";
+import { jsonFacts } from "./json.ts";
+import { pinned, RELEASES_FOLDER } from "./releases.ts";
+import { commandFacts, exportFacts, nameFacts, routeFacts } from "./surface.ts";
+import { typeFacts } from "./types.ts";
+
+const [revision, given] = process.argv.slice(2);
+if (revision === undefined) {
+  console.error("usage: node test/compatibility/record.ts COMMIT [CHECKOUT]");
+  process.exit(2);
+}
+
+const git = (cwd: string, ...args: string[]): string =>
+  execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
+
+const repository = join(import.meta.dirname, "../..");
+const commit = git(repository, "rev-parse", "--verify", `${revision}^{commit}`);
+using temporary = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+const root = resolve(given ?? temporary.path);
+if (given === undefined) {
+  git(root, "clone", "--quiet", "--no-checkout", repository, ".");
+  git(root, "checkout", "--quiet", commit);
+  execFileSync("npm", ["ci", "--ignore-scripts"], { cwd: root, stdio: "inherit" });
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio: "inherit" });
+}
+if (git(root, "rev-parse", "HEAD") !== commit || git(root, "status", "--porcelain") !== "") {
+  throw new Error(`${root} is not a clean checkout of ${revision}`);
+}
+
+const release = commit.slice(0, 7);
+const folder = join(RELEASES_FOLDER, release);
+const checkout = checkoutAt(root);
+const sections = {
+  exports: exportFacts,
+  types: typeFacts,
+  commands: commandFacts,
+  names: nameFacts,
+  routes: routeFacts,
+  json: () => jsonFacts(checkout, pinned(release, "commands")),
+};
+mkdirSync(folder, { recursive: true });
+for (const [section, factsOf] of Object.entries(sections)) {
+  const file = join(folder, `${section}.txt`);
+  if (existsSync(file)) continue;
+  const facts = [...new Set(await factsOf(checkout))].sort();
+  writeFileSync(file, `${facts.join("\n")}\n`);
+  console.log(`${release} ${section}: ${facts.length} facts`);
+}

@@ -1,0 +1,39 @@
+/** The pinned releases, and the comparison with them. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+export const RELEASES_FOLDER = join(import.meta.dirname, "releases");
+export const RELEASES = readdirSync(RELEASES_FOLDER).filter((name) => !name.startsWith("."));
+
+function linesOf(file: string): string[] {
+  return readFileSync(file, "utf8").match(/^[^#\n].*/gm) ?? [];
+}
+
+/** The facts that `release` has in one section, such as `exports`. */
+export function pinned(release: string, section: string): string[] {
+  return linesOf(join(RELEASES_FOLDER, release, `${section}.txt`));
+}
+
+export const KNOWN_BREAKS = linesOf(join(import.meta.dirname, "known-breaks.txt"));
+
+export function knownBreaks(release: string, section: string): string[] {
+  const prefix = `${release} ${section} `;
+  return KNOWN_BREAKS.filter((it) => it.startsWith(prefix))
+    .map((it) => it.slice(prefix.length))
+    .sort();
+}
+
+/**
+ * The facts of `before` that `now` lacks. A fact is `name` or `name: detail`, and the second
+ * implies the first. A lost name is reported once, without its members.
+ */
+export function lostFacts(before: readonly string[], now: readonly string[]): string[] {
+  const nameOf = (fact: string): string => fact.split(": ")[0]!;
+  const kept = new Set([...now, ...now.map(nameOf)]);
+  const lost = before
+    .filter((it) => !kept.has(it))
+    .map((it) => (kept.has(nameOf(it)) ? it : nameOf(it)));
+  const isMember = (fact: string, of: string): boolean =>
+    fact.startsWith(of) && /^[ .<([]/.test(fact.slice(of.length));
+  return [...new Set(lost)].filter((fact) => !lost.some((it) => isMember(fact, it))).sort();
+}

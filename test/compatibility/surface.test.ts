@@ -1,0 +1,38 @@
+/** A program written against a release keeps working: the quick part. */
+import { describe, expect, it } from "vitest";
+import { KNOWN_BREAKS, lostFacts, RELEASES } from "./releases.ts";
+import { commandFacts, exportFacts, nameFacts } from "./surface.ts";
+import { expectSuperset, today } from "./today.ts";
+
+describe("of every release, the working tree keeps", () => {
+  it("the exported values", async () => {
+    expectSuperset("exports", await exportFacts(today));
+  });
+
+  it("the commands, arguments and flags", async () => {
+    expectSuperset("commands", await commandFacts(today));
+  });
+
+  it("the names of scopes and bugs, and the value of defaultBounds", async () => {
+    expectSuperset("names", await nameFacts(today));
+  });
+});
+
+describe("the comparison with a release", () => {
+  it("accepts new names and new details", () => {
+    expect(lostFacts(["a", "a.b"], ["a", "a.b: optional", "c"])).toEqual([]);
+  });
+
+  it("reports a changed detail", () => {
+    expect(lostFacts(["a: number"], ["a: string"])).toEqual(["a: number"]);
+  });
+
+  it("reports a lost name without its members", () => {
+    expect(lostFacts(["a: object", "a.b", "a(1)", "ab"], [])).toEqual(["a", "ab"]);
+  });
+
+  it("reads every line of known-breaks.txt", () => {
+    const read = new RegExp(`^(${RELEASES.join("|")}) (exports|types|commands|names|json|routes) `);
+    expect(KNOWN_BREAKS.filter((line) => !read.test(line))).toEqual([]);
+  });
+});
