@@ -18,8 +18,10 @@ import { checkWith, input, STALE_READ } from "./inputs.ts";
 const DICTIONARY = /^simulate \$\.counts$/;
 
 /** The path and type of every field. `null` says nothing about the type of its field. */
-export function fieldsOf(path: string, value: unknown): string[] {
+function fieldsOf(path: string, value: unknown): string[] {
   if (value === null) return [path];
+  // Which bounds are infinite depends on the scope, not on the format.
+  if (value === "unlimited") return [`${path}: number`];
   if (typeof value !== "object") return [`${path}: ${typeof value}`];
   if (Array.isArray(value)) {
     return [`${path}: array`, ...value.flatMap((item) => fieldsOf(`${path}[]`, item))];
