@@ -1,6 +1,6 @@
 /**
  * A checkout of quorate as its users see it: package entries and the command line. The recorder
- * and the tests import no internal file of the product, so internal files are free to move.
+ * and the tests go through these two, so internal files are free to move.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { checkoutAt } from "./checkout.ts";
+import { pack, writeFixtures } from "./fixtures.ts";
 import { jsonFacts } from "./json.ts";
 import { pinned, RELEASES_FOLDER } from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts, routeFacts } from "./surface.ts";
@@ -53,4 +54,10 @@ for (const [section, factsOf] of Object.entries(sections)) {
   const facts = [...new Set(await factsOf(checkout))].sort();
   writeFileSync(file, `${facts.join("\n")}\n`);
   console.log(`${release} ${section}: ${facts.length} facts`);
+}
+if (!existsSync(join(folder, "stored"))) {
+  using written = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+  await writeFixtures(checkout, pinned(release, "commands"), written.path);
+  pack(written.path, join(folder, "stored"));
+  console.log(`${release} stored: written`);
 }

@@ -32,7 +32,8 @@ describe("the comparison with a release", () => {
   });
 
   it("reads every line of known-breaks.txt", () => {
-    const read = new RegExp(`^(${RELEASES.join("|")}) (exports|types|commands|names|json|routes) `);
+    const sections = "exports|types|commands|names|json|routes|stored";
+    const read = new RegExp(`^(${RELEASES.join("|")}) (${sections}) `);
     expect(KNOWN_BREAKS.filter((line) => !read.test(line))).toEqual([]);
   });
 });

@@ -11,7 +11,9 @@ const root = join(import.meta.dirname, "../..");
 export const today: Checkout = {
   root,
   run: (args) =>
-    args[0] === "simulate" && !args.includes("--help") ? checkoutAt(root).run(args) : quorate(args),
+    args[0] === "simulate" && !args.includes("--help") && !args.includes("--replay")
+      ? checkoutAt(root).run(args)
+      : quorate(args),
 };
 
 /** Expects `facts` to include those of every release, except for exactly the known breaks. */

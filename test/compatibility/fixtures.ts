@@ -1,0 +1,213 @@
+/** Has a release write every stored format, and its own reading of each for comparison. */
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { pathToFileURL } from "node:url";
+import { gunzipSync, gzipSync } from "node:zlib";
+import type * as ModelChecker from "quorate/model-checker";
+import {
+  type Checkout,
+  clientFlags,
+  freePort,
+  importEntry,
+  memberAt,
+  output,
+  serve,
+  start,
+  urlOf,
+} from "./checkout.ts";
+import { checkWith, input, STALE_READ } from "./inputs.ts";
+import { recordPeers, shellOf } from "./peer-protocol.ts";
+
+/** The keys in every data directory and backup. Revisions up to 4 are in the snapshot. */
+export const ITEMS = [
+  { key: "counter", value: "5", revision: 4 },
+  { key: "in-log", value: "after the snapshot", revision: 7 },
+  { key: "in-snapshot", value: 'grüß "🌍"\n', revision: 1 },
+  { key: "overwritten", value: "new", revision: 5 },
+];
+export const PEER = { directory: "directory-of-n2", run: "first", found: 3, writes: 9 };
+export const QUARANTINE_REASON = "the leader contradicts committed entry 7";
+export const SEARCH = [
+  ...checkWith({
+    servers: 3,
+    terms: 2,
+    messages: 4,
+    crashes: 1,
+    stored: 0,
+    chars: 100,
+    uncommitted: 100,
+    pending: 1,
+  }),
+  "--no-conform",
+
+  "--threads=1",
+];
+export const SIMULATE = ["simulate", "--bug=log-not-written"];
+
+function mapFiles(
+  from: string,
+  to: string,
+  map: (name: string, bytes: Buffer) => [string, Buffer],
+) {
+  for (const entry of readdirSync(from, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const file = join(entry.parentPath, entry.name);
+    const [target, bytes] = map(join(to, relative(from, file)), readFileSync(file));
+    mkdirSync(dirname(target), { recursive: true, mode: 0o700 });
+    writeFileSync(target, bytes, { mode: 0o600 });
+  }
+}
+
+/** Compressed fixtures are small, and no formatter or line-ending conversion touches them. */
+export function pack(from: string, to: string): void {
+  mapFiles(from, to, (name, bytes) => [`${name}.gz`, gzipSync(bytes)]);
+}
+
+export function unpack(from: string, to: string): void {
+  mapFiles(from, to, (name, bytes) => [name.replace(/\.gz$/, ""), gunzipSync(bytes)]);
+}
+
+async function request(port: number, path: string, init: RequestInit = {}): Promise<string> {
+  const response = await fetch(urlOf(port) + path, init);
+  const body = await response.text();
+  assert(response.ok, body);
+  return body;
+}
+
+/** The first command of the session of `client`. A retry must not add again. */
+export function increment(port: number, client: number): Promise<string> {
+  return request(port, "/v1/kv/counter/increment", {
+    method: "POST",
+    headers: { "content-type": "application/json", "idempotency-key": `${client}.1` },
+    body: JSON.stringify({ by: 5 }),
+  });
+}
+
+/** Opens the data directory of n1. */
+export async function storageAt(checkout: Checkout, directory: string) {
+  const { Effect, ManagedRuntime, sqliteStorage, Storage } = await shellOf(checkout);
+  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const runtime = ManagedRuntime.make(
+    sqliteStorage({ directory, cluster: "quorate", server: "n1", founding }),
+  );
+  const storage = await runtime.runPromise(Effect.service(Storage));
+  return { ...storage, run: Effect.runPromise, [Symbol.asyncDispose]: () => runtime.dispose() };
+}
+
+/**
+ * The command writes and loads the states of a checkpoint only after millions of them. For a small
+ * file, this drives the command's checkpoint file directly: the one import of an internal module.
+ */
+export async function searchWithCheckpoint(
+  checkout: Checkout,
+  bounds: ModelChecker.Bounds,
+  file: string,
+  maxStates = 10_000_000,
+) {
+  const { check } = await importEntry<typeof ModelChecker>(checkout, "quorate/model-checker");
+  const module = pathToFileURL(join(checkout.root, "cli/search-file.ts"));
+  const { SearchFile, aboutSearch } = await import(module.href);
+  const options = { bounds, conform: false, reduce: "at once", threads: 1, maxStates } as const;
+  const checkpoint = new SearchFile(file, aboutSearch(options, null));
+  const result = await check({ ...options, checkpoint });
+  checkpoint.finish(result);
+  return result;
+}
+
+/** `commands` are the checkout's `commandFacts`: an early release lacks some formats. */
+export async function writeFixtures(checkout: Checkout, commands: string[], folder: string) {
+  const at = (name: string): string => join(folder, name);
+  const save = async (name: string, args: string[], code = 0): Promise<void> =>
+    writeFileSync(at(`${name}.json`), await output(checkout, [...args, "--json"], code));
+
+  await writeServerFiles(checkout, at);
+  await writeStorageFiles(checkout, at);
+  await writeClusterJournal(checkout, at("cluster-journal"));
+  for (const name of ["journal", "cluster-journal"]) await save(name, ["audit", at(name)]);
+  writeFileSync(at("peer-protocol.json"), JSON.stringify(await recordPeers(checkout)));
+  await output(
+    checkout,
+    [...STALE_READ, "--from", input("stale-read.txt"), "--trace", at("trace")],
+    1,
+  );
+  await save("trace", ["replay", at("trace")], 1);
+  if (commands.includes("quorate check --checkpoint: value")) {
+    const { bounds } = JSON.parse(await output(checkout, [...SEARCH, "--json"]));
+    await searchWithCheckpoint(checkout, bounds, at("checkpoint"), 500);
+    cpSync(at("checkpoint"), at("resumed"));
+    const { verdict, distinct, depth } = await searchWithCheckpoint(
+      checkout,
+      bounds,
+      at("resumed"),
+    );
+    writeFileSync(at("checkpoint.json"), JSON.stringify({ bounds, verdict, distinct, depth }));
+  }
+  if (commands.includes("quorate simulate")) await save("token", [...SIMULATE, "--seed=1"], 1);
+  if (commands.includes("quorate tla prove")) {
+    // This proof needs no hint, but the prover saves a given hint that worked.
+    cpSync(input("Counter.tla"), at("Counter.tla"));
+    writeFileSync(at("Counter.hints.json"), JSON.stringify({ "Next/Bounded": ["TypeOK"] }));
+    await output(checkout, ["tla", "prove", at("Counter.tla"), "--save-hints"]);
+  }
+}
+
+/** One server that is killed, started again and stopped. */
+async function writeServerFiles(checkout: Checkout, at: (name: string) => string) {
+  const port = await freePort();
+  const flags = [
+    "--data-dir",
+    at("stopped"),
+    "--journal",
+    at("journal"),
+    "--members",
+    memberAt("n1", port),
+  ];
+  const client = (...args: string[]) => output(checkout, [...args, ...clientFlags(port)]);
+  await using first = await serve(checkout, "n1", port, flags);
+  await client("put", "in-snapshot", 'grüß "🌍"\n');
+  await client("put", "overwritten", "old");
+  await client("put", "deleted", "old");
+  const session = await request(port, "/v1/sessions", { method: "POST" });
+  writeFileSync(at("session.json"), session);
+  await increment(port, JSON.parse(session).client);
+  await client("snapshot");
+  await client("put", "overwritten", "new");
+  await client("delete", "deleted");
+  await client("put", "in-log", "after the snapshot");
+  await client("backup", at("backup"));
+  writeFileSync(at("http-backup"), await request(port, "/v1/backup"));
+  await first.stop("SIGKILL");
+  cpSync(at("stopped"), at("crashed"), { recursive: true });
+  await using _second = await serve(checkout, "n1", port, flags);
+  assert.deepEqual(JSON.parse(await client("list", "--json")), ITEMS);
+}
+
+async function writeStorageFiles(checkout: Checkout, at: (name: string) => string) {
+  {
+    await using storage = await storageAt(checkout, at("stopped"));
+    writeFileSync(at("durable.json"), JSON.stringify(await storage.run(storage.load)));
+    const { acquaintances: peers } = storage;
+    if (peers === undefined) return;
+    peers.meet("n2", PEER);
+    peers.remove(["n3"]);
+    writeFileSync(at("identity.json"), JSON.stringify(peers.own().directory));
+  }
+  await using storage = await storageAt(checkout, at("quarantined"));
+  await storage.run(storage.condemn!(QUARANTINE_REASON));
+}
+
+/** Two servers replicate a write, and each serves a read. */
+async function writeClusterJournal(checkout: Checkout, journal: string) {
+  const port = await freePort();
+  await using _cluster = await start(checkout, port, [
+    "cluster",
+    "--servers=2",
+    `--port=${port}`,
+    "--journal",
+    journal,
+    "--json",
+  ]);
+  await output(checkout, ["put", "a", "1", ...clientFlags(port, port + 1)]);
+  for (const server of [port, port + 1]) await request(server, "/v1/kv/a");
+}

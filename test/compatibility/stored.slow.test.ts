@@ -1,0 +1,175 @@
+/** The files that a release stored open whole in the working tree. */
+
+import { once } from "node:events";
+import {
+  appendFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+} from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { PRODUCT } from "../tools/tidy.ts";
+import { checkoutAt, clientFlags, freePort, memberAt, output, serve } from "./checkout.ts";
+import {
+  ITEMS,
+  increment,
+  PEER,
+  QUARANTINE_REASON,
+  SEARCH,
+  SIMULATE,
+  searchWithCheckpoint,
+  storageAt,
+  unpack,
+} from "./fixtures.ts";
+import { playPeers } from "./peer-protocol.ts";
+import { knownBreaks, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+import { today } from "./today.ts";
+
+/** The path of a fixture, in a copy that the test may change. */
+type At = (name: string) => string;
+
+const read = (file: string) => JSON.parse(readFileSync(file, "utf8"));
+
+async function json(args: string[], code = 0) {
+  return JSON.parse(await output(today, [...args, "--json"], code));
+}
+
+async function expectKeys(port: number): Promise<void> {
+  expect(await json(["list", ...clientFlags(port)])).toMatchObject(ITEMS);
+}
+
+async function expectRestored(at: At, backup: string): Promise<void> {
+  const port = await freePort();
+  const flags = ["--cluster=next", "--data-dir", at("next"), "--members", memberAt("n1", port)];
+  await output(today, ["restore", at(backup), "--id=n1", ...flags]);
+  await using _server = await serve(today, "n1", port, flags);
+  await expectKeys(port);
+}
+
+async function expectAudited(at: At, journal: string): Promise<void> {
+  const { verdict, servers, counts } = read(at(`${journal}.json`));
+  const { steps, committed, elections } = counts;
+  const report = await json(["audit", at(journal), "--threads=1"]);
+  expect(report).toMatchObject({ verdict, servers, counts: { steps, committed, elections } });
+}
+
+const FORMATS: Record<string, (at: At) => Promise<void>> = {
+  database: async (at) => {
+    await using storage = await storageAt(today, at("stopped"));
+    expect(await storage.run(storage.load)).toMatchObject(read(at("durable.json")));
+  },
+  "snapshot and log after a crash": async (at) => {
+    const port = await freePort();
+    const flags = ["--data-dir", at("crashed"), "--members", memberAt("n1", port)];
+    await using _server = await serve(today, "n1", port, flags);
+    await expectKeys(port);
+    const retried = await increment(port, read(at("session.json")).client);
+    expect(JSON.parse(retried)).toMatchObject({ value: 5, revision: 4 });
+  },
+  mark: async (at) => {
+    // Only the later mark shows that the earlier database lacks writes.
+    const { writes } = await json(["inspect", at("stopped")]);
+    cpSync(at("stopped/mark"), at("crashed/mark"));
+    const { faults } = await json(["inspect", at("crashed")], 1);
+    expect(faults).toEqual([expect.stringMatching(new RegExp(` ${writes}\\b`))]);
+  },
+  "peers.json": async (at) => {
+    await using storage = await storageAt(today, at("stopped"));
+    const peers = storage.acquaintances!;
+    expect(peers.own().directory).toBe(read(at("identity.json")));
+    expect(peers.removed()).toEqual(["n3"]);
+    expect(peers.meet("n2", { ...PEER, directory: "another" })).not.toBeNull();
+    expect(peers.meet("n2", { ...PEER, run: "second", found: PEER.writes - 1 })).not.toBeNull();
+    expect(peers.meet("n2", { ...PEER, run: "second", found: PEER.writes })).toBeNull();
+  },
+  condemned: async (at) => {
+    await expect(storageAt(today, at("quarantined"))).rejects.toThrow(QUARANTINE_REASON);
+  },
+  "backup file": (at) => expectRestored(at, "backup"),
+  "HTTP backup": (at) => expectRestored(at, "http-backup"),
+  "HTTP backup through quorate backup": async (at) => {
+    // `quorate backup` converts the response of a server of that release.
+    await using server = createServer((_, response) => {
+      response.writeHead(200, { "content-type": "text/plain", connection: "close" });
+      response.end(readFileSync(at("http-backup")));
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const { port } = server.address() as AddressInfo;
+    await output(today, ["backup", at("converted"), ...clientFlags(port)]);
+    await expectRestored(at, "converted");
+  },
+  "journal of one server": (at) => expectAudited(at, "journal"),
+  "journal of a cluster": (at) => expectAudited(at, "cluster-journal"),
+  trace: async (at) => {
+    const { violation, property, steps } = read(at("trace.json"));
+    const actions = steps.map(({ action }: { action: string }) => ({ action }));
+    expect(await json(["replay", at("trace")], 1)).toMatchObject({
+      violation,
+      property,
+      steps: actions,
+    });
+  },
+  "peer protocol": async (at) => {
+    const recorded = read(at("peer-protocol.json"));
+    expect(await playPeers(today, recorded)).toEqual(recorded);
+  },
+  checkpoint: async (at) => {
+    // A checkpoint holds a hash of the sources. One more comment makes them a later release.
+    const copied = new Set<string>([...PRODUCT, "tla", "package.json"]);
+    mkdirSync(at("later"));
+    for (const name of readdirSync(today.root)) {
+      const [from, to] = [join(today.root, name), at(`later/${name}`)];
+      if (copied.has(name)) cpSync(from, to, { recursive: true });
+      else symlinkSync(from, to);
+    }
+    appendFileSync(at("later/kernel/index.ts"), "// A later release.\n");
+    const later = checkoutAt(at("later"));
+    cpSync(at("checkpoint"), at("copy"));
+    await output(later, [...SEARCH, "--checkpoint", at("copy")]);
+    const { bounds, ...result } = read(at("checkpoint.json"));
+    expect(await searchWithCheckpoint(later, bounds, at("checkpoint"))).toMatchObject(result);
+  },
+  "simulator token": async (at) => {
+    const { rule, replay } = read(at("token.json")).found.block.failure;
+    expect((await json([...SIMULATE, "--replay", replay], 1)).failure).toMatchObject({
+      rule,
+      replay,
+    });
+  },
+  "proof hints": async (at) => {
+    // The prover saves this hint only if it has read and used it.
+    await output(today, ["tla", "prove", at("Counter.tla"), "--save-hints"]);
+    expect(read(at("Counter.hints.json"))).toEqual({ "Next/Bounded": ["TypeOK"] });
+  },
+};
+
+/** The formats that came after a release. */
+const ABSENT: Record<string, string[]> = {
+  beb1454: ["peers.json", "condemned", "checkpoint", "simulator token", "proof hints"],
+};
+
+describe.each(RELEASES)("of release %s", (release) => {
+  const formats = Object.keys(FORMATS).filter((name) => !ABSENT[release]?.includes(name));
+  const breaks = knownBreaks(release, "stored");
+
+  for (const format of formats) {
+    const symptom = breaks.find((line) => line.startsWith(`${format}: `))?.slice(format.length + 2);
+    it(`the ${format} ${symptom ? "fails as known-breaks.txt says" : "opens whole"}`, async () => {
+      using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+      unpack(join(RELEASES_FOLDER, release, "stored"), folder.path);
+      const opened = FORMATS[format]!((name) => join(folder.path, name));
+      await (symptom ? expect(opened).rejects.toThrow(symptom) : opened);
+    });
+  }
+
+  it("every known break names a format", () => {
+    expect(breaks.filter((line) => !formats.includes(line.split(": ")[0]!))).toEqual([]);
+  });
+});
