@@ -33,7 +33,8 @@ function* exported(checker: Checker, entry: string, name: TsSymbol): Generator<s
   }
   if (symbol.flags & SymbolFlags.Value) {
     const [path, type] = [`${entry} typeof ${name.name}`, checker.getTypeOfSymbol(symbol)!];
-    yield* shape(checker, path, type);
+    // A value has only one variant of its union, so a narrower type is no break.
+    yield* type.isUnionType() ? [path] : shape(checker, path, type);
     // The key of an Effect service carries the interface that users implement.
     const service = checker.getPropertyOfType(type, "Service");
     if (service) yield* shape(checker, `${path}.Service`, checker.getTypeOfSymbol(service)!);
@@ -81,6 +82,11 @@ function* calls(checker: Checker, path: string, type: Type): Generator<string> {
   for (const kind of [SignatureKind.Call, SignatureKind.Construct]) {
     for (const signature of checker.getSignaturesOfType(type, kind)) {
       const parameters = signature.getParameters();
+      const rest = signature.hasRestParameter ? checker.getTypeOfSymbol(parameters.at(-1)!) : null;
+      if (rest?.isTypeReference() && checker.isTupleType(rest)) {
+        yield `${path}(${parameters.length - 1 + checker.getTypeArguments(rest).length})`;
+        continue;
+      }
       const least = parameters.findLastIndex(isRequired) + 1;
       for (let count = least; count <= parameters.length; count++) yield `${path}(${count})`;
     }
