@@ -20,6 +20,7 @@ import { jsonText } from "./json.ts";
 import { progressLine } from "./progress.ts";
 import { detailLines, exitCodeOf, reportLines, verdictSentence } from "./report.ts";
 import type { SearchFile } from "./search-file.ts";
+import { quoted } from "./shell-word.ts";
 import { pictureOf, storyLines } from "./story.ts";
 import { paint, printLines, screen } from "./terminal.ts";
 
@@ -134,8 +135,4 @@ function humanLines(
 /** How to see a run in the browser: by its file, or by its address. */
 export function exploreLine(run: string): string {
   return `watch it:  npx quorate explore ${quoted(run)}`;
-}
-
-function quoted(word: string): string {
-  return /^[\w./@%+:,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

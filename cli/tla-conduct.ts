@@ -5,17 +5,29 @@ import {
   explore,
   type TlaResult,
 } from "../tla-checker/exploration/explore.ts";
+import {
+  type SimulateOptions,
+  type SimulationResult,
+  simulate,
+} from "../tla-checker/exploration/simulate.ts";
 import { configFileOf, loadFile } from "../tla-checker/load.ts";
 import { setPrintSink } from "../tla-checker/standard/index.ts";
 import { loadParser } from "../tla-checker/syntax/parser.ts";
 import { TlaError } from "../tla-checker/syntax/tree.ts";
 import { EvaluationError } from "../tla-checker/values/index.ts";
-import { attended } from "./attended.ts";
+import { type Attendance, attended } from "./attended.ts";
 import { EXIT, UsageError } from "./exit-codes.ts";
 import { progressLine } from "./progress.ts";
+import { quoted } from "./shell-word.ts";
 import { paint, printLines } from "./terminal.ts";
 import { faultLines } from "./tla-fault.ts";
 import { jsonOf, sentenceOf, type TlaRun, tlaLines } from "./tla-report.ts";
+import {
+  simulationJson,
+  simulationLines,
+  simulationProgressLine,
+  simulationSentence,
+} from "./tla-simulation-report.ts";
 
 /** What to check and how to show it. */
 export interface TlaSettings {
@@ -26,13 +38,23 @@ export interface TlaSettings {
   readonly withoutLiveness: boolean;
   readonly noDeadlock: boolean;
   readonly limits: Pick<ExploreOptions, "maxStates" | "maxSeconds">;
+  /** The random walks to take; null for an exhaustive search. */
+  readonly simulation: Pick<SimulateOptions, "seed" | "walks" | "depth"> | null;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly verbose: boolean;
   readonly canColor: boolean;
 }
 
-const EXIT_CODES: Readonly<Record<TlaResult["verdict"], number>> = {
+type Loaded = Omit<TlaRun, "result">;
+
+interface Report {
+  readonly result: TlaResult | SimulationResult;
+  readonly lines: readonly string[];
+}
+
+const EXIT_CODES: Readonly<Record<Report["result"]["verdict"], number>> = {
+  simulated: EXIT.ok,
   exhausted: EXIT.ok,
   violated: EXIT.violated,
   limit: EXIT.limit,
@@ -44,7 +66,7 @@ const EXIT_CODES: Readonly<Record<TlaResult["verdict"], number>> = {
  * @throws UsageError for files that cannot be read or are wrong, and for what has no value.
  */
 export async function conductTla(settings: TlaSettings): Promise<void> {
-  const { json, quiet, verbose, canColor } = settings;
+  const { json, quiet } = settings;
   const module = moduleFile(settings.module);
   const config = settings.config ?? configFileOf(module);
   if (!existsSync(config)) {
@@ -57,23 +79,57 @@ export async function conductTla(settings: TlaSettings): Promise<void> {
   try {
     const loaded = await loadFile(module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
-    const { result, signalCode } = await attended(quiet, async ({ signal, exitCode, show }) => {
-      const onProgress: ExploreOptions["onProgress"] = (progress) =>
-        show(progressLine({ ...progress, memoryBytes: process.memoryUsage.rss() }));
-      const result = await explore(model, { ...settings.limits, signal, onProgress });
-      return { result, signalCode: result.stoppedBy === "interrupted" ? exitCode() : null };
+    const check = settings.simulation === null ? runSearch : runSimulation;
+    const { result, lines, signalCode } = await attended(quiet, async (attendance) => {
+      const report = await check({ file: module, config, model }, settings, attendance);
+      const isInterrupted = report.result.stoppedBy === "interrupted";
+      return { ...report, signalCode: isInterrupted ? attendance.exitCode() : null };
     });
     const error = result.violation?.error ?? null;
     // Without a behaviour to show, it is like any other fault of the module.
     if (!json && result.verdict === "error" && result.violation?.trace.length === 0) throw error;
     process.exitCode = signalCode ?? EXIT_CODES[result.verdict];
-    const run: TlaRun = { file: module, config, model, result };
-    if (json) printLines([JSON.stringify(jsonOf(run), null, 2)]);
-    else if (quiet) printLines([sentenceOf(run)]);
-    else printLines(tlaLines(run, paint(canColor), verbose));
+    printLines(lines);
   } catch (error) {
     throw inputFault(error) ?? error;
   }
+}
+
+async function runSearch(
+  loaded: Loaded,
+  settings: TlaSettings,
+  { signal, show }: Attendance,
+): Promise<Report> {
+  const { limits, json, quiet, verbose, canColor } = settings;
+  const onProgress: ExploreOptions["onProgress"] = (progress) =>
+    show(progressLine({ ...progress, memoryBytes: process.memoryUsage.rss() }));
+  const result = await explore(loaded.model, { ...limits, signal, onProgress });
+  const run = { ...loaded, result };
+  if (json) return { result, lines: [JSON.stringify(jsonOf(run), null, 2)] };
+  return { result, lines: quiet ? [sentenceOf(run)] : tlaLines(run, paint(canColor), verbose) };
+}
+
+async function runSimulation(
+  loaded: Loaded,
+  settings: TlaSettings,
+  { signal, show }: Attendance,
+): Promise<Report> {
+  const { simulation, limits, json, quiet, verbose, canColor } = settings;
+  const onProgress: SimulateOptions["onProgress"] = (progress) =>
+    show(simulationProgressLine(progress));
+  const result = await simulate(loaded.model, { ...simulation, ...limits, signal, onProgress });
+  const { seed, walks, depth } = result.repeat;
+  const reproduce = [
+    `npx quorate tla check ${quoted(loaded.file)} --config ${quoted(loaded.config)}`,
+    ...settings.libraries.map((folder) => `--library ${quoted(folder)}`),
+    ...(settings.withoutLiveness ? ["--without-liveness"] : []),
+    ...(settings.noDeadlock ? ["--no-deadlock"] : []),
+    `--simulate --seed ${seed} --walks ${walks} --depth ${depth}`,
+  ].join(" ");
+  const run = { ...loaded, result, reproduce };
+  if (json) return { result, lines: [JSON.stringify(simulationJson(run), null, 2)] };
+  if (quiet) return { result, lines: [simulationSentence(run)] };
+  return { result, lines: simulationLines(run, paint(canColor), verbose) };
 }
 
 /** The module's file: the ending may be left out. */

@@ -5,6 +5,7 @@ import { counted } from "../model-checker/schedule/render/words.ts";
 import { expectedCollisions } from "../tables/visited.ts";
 import type { TlaResult, TlaViolation } from "../tla-checker/exploration/explore.ts";
 import type { LeftOut, TlaModel } from "../tla-checker/exploration/model.ts";
+import type { SimulationResult } from "../tla-checker/exploration/simulate.ts";
 import type { TraceStep } from "../tla-checker/exploration/trail.ts";
 import type { Span } from "../tla-checker/syntax/tree.ts";
 import { RecordValue, show, type Value } from "../tla-checker/values/index.ts";
@@ -15,14 +16,16 @@ import { faultLines } from "./tla-fault.ts";
 import { laidOut } from "./tla-value.ts";
 
 /** A finished check with what it was of. */
-export interface TlaRun {
+export interface TlaRun<Result = TlaResult> {
   readonly file: string;
   readonly config: string;
   readonly model: TlaModel;
-  readonly result: TlaResult;
+  readonly result: Result;
 }
 
-const STOPPED: Readonly<Record<StopReason, string>> = {
+type AnyRun = TlaRun<TlaResult | SimulationResult>;
+
+export const STOPPED: Readonly<Record<StopReason, string>> = {
   states: "Stopped at the limit of states (--max-states)",
   seconds: "Stopped at the limit of time (--max-seconds)",
   memory: "Stopped at the limit of memory",
@@ -32,14 +35,7 @@ const STOPPED: Readonly<Record<StopReason, string>> = {
 /** The verdict in one sentence. */
 export function sentenceOf({ model, result }: TlaRun): string {
   const { verdict, distinct, stoppedBy, violation } = result;
-  if (violation !== null) {
-    const { kind, name, trace } = violation;
-    if (kind === "assumption" || kind === "postcondition") return `Violated: ${kind} ${name}`;
-    const way = counted(trace.length, "state");
-    if (kind === "error") return `Error: an expression has no value, after ${way}`;
-    const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
-    return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
-  }
+  if (violation !== null) return violationSentence(violation);
   if (verdict === "exhausted" && model.leftOut.length > 0) {
     const notChecked = model.leftOut.map(leftOutText).join("; ");
     const all = `all ${grouped(distinct)} reachable states`;
@@ -50,6 +46,15 @@ export function sentenceOf({ model, result }: TlaRun): string {
   }
   const why = STOPPED[stoppedBy ?? "interrupted"];
   return `${why}: no violation in the ${grouped(distinct)} states visited so far`;
+}
+
+export function violationSentence({ kind, name, trace }: TlaViolation): string {
+  if (kind === "assumption" || kind === "postcondition") return `Violated: ${kind} ${name}`;
+  if (kind === "witness") return `Not reached: witness ${name}`;
+  const way = counted(trace.length, "state");
+  if (kind === "error") return `Error: an expression has no value, after ${way}`;
+  const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
+  return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
 }
 
 function leftOutText({ name, what }: LeftOut): string {
@@ -65,7 +70,7 @@ interface Asked {
 }
 
 /** Everything that is asked for; `holds` means as far as the check went. */
-function askedOf({ model, result: { verdict, violation } }: TlaRun): readonly Asked[] {
+function askedOf({ model, result: { verdict, violation } }: AnyRun): readonly Asked[] {
   const { initialGoals, stepGoals, lastingGoals, leftOut } = model;
   const names = (goals: readonly { readonly name: string }[]) => goals.map(({ name }) => name);
   const invariants = names(model.invariants);
@@ -91,8 +96,8 @@ function askedOf({ model, result: { verdict, violation } }: TlaRun): readonly As
 
 /** What `--json` prints: the names that `quorate check --json` has, where they mean the same. */
 export function jsonOf(run: TlaRun): object {
-  const { file, config, model, result } = run;
-  const { verdict, stoppedBy, distinct, generated, depth, queue, seconds, violation } = result;
+  const { file, config, result } = run;
+  const { verdict, stoppedBy, distinct, generated, depth, queue, seconds } = result;
   return {
     verdict,
     stoppedBy,
@@ -106,6 +111,16 @@ export function jsonOf(run: TlaRun): object {
     expectedCollisions: expectedCollisions(distinct),
     peakMemoryBytes: peakMemory(),
     actions: result.actions,
+    ...findingsOf(run),
+  };
+}
+
+/** The fields of `--json` that a search and a simulation share. */
+export function findingsOf(run: AnyRun): object {
+  const { model } = run;
+  const { violation, witnesses } = run.result;
+  return {
+    witnesses,
     properties: askedOf(run),
     leftOut: model.leftOut.map(leftOutText),
     violation: violation === null ? null : violationData(violation),
@@ -134,22 +149,45 @@ function traceData({ trace }: TlaViolation, model: TlaModel): readonly object[] 
 
 /** The whole outcome in lines. */
 export function tlaLines(run: TlaRun, paint: Paint, verbose: boolean): readonly string[] {
+  const figures = figureLines(run.result);
+  const parts = { sentence: sentenceOf(run), figures, actions: actionLines(run) };
+  return reportLines(run, parts, paint, verbose);
+}
+
+/** The parts in which the reports of a search and of a simulation differ. */
+interface ReportParts {
+  readonly sentence: string;
+  readonly figures: readonly string[];
+  readonly actions: readonly string[];
+}
+
+export function reportLines(
+  run: AnyRun,
+  { sentence, figures, actions }: ReportParts,
+  paint: Paint,
+  verbose: boolean,
+): readonly string[] {
   const { file, config, model, result } = run;
-  const colour = { exhausted: "green", violated: "red", limit: "yellow", error: "red" } as const;
-  const sentence = sentenceOf(run);
+  const colour = {
+    exhausted: "green",
+    simulated: "green",
+    violated: "red",
+    limit: "yellow",
+    error: "red",
+  } as const;
   const colon = sentence.indexOf(":");
   const head = paint(sentence.slice(0, colon), colour[result.verdict]);
   const { violation } = result;
-  const asked = askedLines(run, verbose);
+  const asked = [...askedLines(run, verbose), ...witnessLines(run)];
   return [
     `${head}${sentence.slice(colon)}`,
     `  module ${model.module} (${file}), configuration ${config}`,
     ...(violation?.error ? ["", ...faultLines(violation.error)] : []),
     "",
-    ...figureLines(result),
+    ...figures,
     ...(asked.length > 0 ? ["", ...asked] : []),
     ...model.leftOut.map((part) => `  left out (--without-liveness): ${leftOutText(part)}`),
-    ...(verbose ? ["", ...actionLines(run)] : []),
+    ...(verbose ? ["", ...actions] : []),
     ...(violation === null || violation.trace.length === 0
       ? []
       : ["", ...traceLines(violation, model)]),
@@ -177,7 +215,7 @@ const PLURALS = {
   postcondition: "postconditions",
 } as const;
 
-function askedLines(run: TlaRun, verbose: boolean): readonly string[] {
+function askedLines(run: AnyRun, verbose: boolean): readonly string[] {
   const soFar = run.result.verdict === "exhausted" ? "" : " as far as the check went";
   const asked = askedOf(run);
   return (Object.keys(PLURALS) as Asked["kind"][]).flatMap((kind) => {
@@ -191,6 +229,14 @@ function askedLines(run: TlaRun, verbose: boolean): readonly string[] {
         : `${violated.length} of ${all.length} violated: ${violated.map((p) => p.name).join(", ")}`;
     const listed = verbose ? all.map(({ result, name }) => `    ${result.padEnd(9)}  ${name}`) : [];
     return [`  ${PLURALS[kind]}: ${summary}`, ...listed];
+  });
+}
+
+function witnessLines({ result: { witnesses } }: AnyRun): readonly string[] {
+  return [true, false].flatMap((reached) => {
+    const names = witnesses.filter((it) => it.reached === reached).map(({ name }) => name);
+    if (names.length === 0) return [];
+    return [`  witnesses ${reached ? "reached" : "not reached"}: ${names.join(", ")}`];
   });
 }
 

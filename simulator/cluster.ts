@@ -25,8 +25,8 @@ import type { SnapshotPolicy } from "../shell/driver/snapshots.ts";
 import { defaultTiming, type Timing } from "../shell/driver/timers.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
+import { randomNumbers } from "../tables/random-numbers.ts";
 import { Agreement, type Finding } from "./agreement.ts";
-import { randomNumbers } from "./random-numbers.ts";
 import type { DiskBugs, KernelCode } from "./subject.ts";
 
 type Sent = { readonly barrier: number; readonly early: boolean };

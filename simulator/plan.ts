@@ -4,7 +4,7 @@
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { pure } from "../state-machine/outside.ts";
-import { randomNumbers } from "./random-numbers.ts";
+import { randomNumbers } from "../tables/random-numbers.ts";
 
 /** What can go wrong, and what it means. */
 export const faultKinds = {

@@ -1,7 +1,7 @@
 /** The faults of a plan while they last: what they do to messages, writes and clocks. */
 import type { ServerId } from "../kernel/index.ts";
+import { randomNumbers } from "../tables/random-numbers.ts";
 import type { Fault, FaultKind } from "./plan.ts";
-import { randomNumbers } from "./random-numbers.ts";
 
 /** A fault that has begun, and the server that it hits. */
 export interface Active {

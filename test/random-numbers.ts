@@ -1,1 +1,1 @@
-export { randomNumbers } from "../simulator/random-numbers.ts";
+export { randomNumbers } from "../tables/random-numbers.ts";

@@ -10,11 +10,12 @@
  * for (const { state } of violation?.trace ?? []) console.log(state.map(show));
  * ```
  *
+ * `simulate` takes seeded random walks through a model that is too large for that.
  * `loadParser` gives the syntax tree alone, for tools that read TLA+ and evaluate nothing.
  * Whatever is wrong with a text or cannot be evaluated is a `TlaError` with its place.
  * @module quorate/tla-checker
  */
-export type { TlaState } from "./evaluator/machine.ts";
+export type { BranchOrder, TlaState } from "./evaluator/machine.ts";
 export {
   type ActionCount,
   type ExploreOptions,
@@ -28,8 +29,15 @@ export {
 export type { LastingGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
 export type { Fingerprint } from "./exploration/identity.ts";
 export type { LeftOut, TlaAction, TlaModel } from "./exploration/model.ts";
+export {
+  type SimulateOptions,
+  type SimulationProgress,
+  type SimulationResult,
+  simulate,
+} from "./exploration/simulate.ts";
 export type { Demand } from "./exploration/temporal.ts";
 export type { TraceStep } from "./exploration/trail.ts";
+export type { Witness, WitnessResult } from "./exploration/witnesses.ts";
 export { configFileOf, type LoadOptions, loadFile } from "./load.ts";
 export { loadParser, type TlaParser } from "./syntax/parser.ts";
 export type * from "./syntax/tree.ts";

@@ -2,6 +2,12 @@
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
+import {
+  DEFAULT_DEPTH,
+  DEFAULT_WALKS,
+  validateSimulateOptions,
+} from "../../tla-checker/exploration/simulate.ts";
+import { UsageError } from "../exit-codes.ts";
 import { limitFlag, switchFlag, textFlag } from "../flags.ts";
 import { conductProof } from "../prove-conduct.ts";
 import { conductTla, type TlaSettings } from "../tla-conduct.ts";
@@ -23,6 +29,10 @@ const parameters = {
     "Leave out what properties say of the future; else such a property is refused",
   ),
   noDeadlock: switchFlag("no-deadlock", "Let behaviours end: a state may have no successor"),
+  simulate: switchFlag("simulate", "Take random walks, and do not visit every state"),
+  walks: limitFlag("walks", "N", `With --simulate: how many walks (default: ${DEFAULT_WALKS})`),
+  depth: limitFlag("depth", "N", `With --simulate: states in a walk (default: ${DEFAULT_DEPTH})`),
+  seed: textFlag("seed", "S", "With --simulate: the seed of the first walk (default: random)"),
   maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   json: switchFlag("json", "Print the outcome as one JSON object"),
@@ -30,16 +40,34 @@ const parameters = {
   verbose: switchFlag("verbose", "List how often each action was taken, and every property"),
 };
 
-function settingsFor(
-  input: Command.Command.Config.Infer<typeof parameters>,
-  canColor: boolean,
-): TlaSettings {
+type Input = Command.Command.Config.Infer<typeof parameters>;
+
+function simulationFor(input: Input): TlaSettings["simulation"] {
+  const { simulate, seed, walks, depth, maxStates } = input;
+  if (!simulate) {
+    const stray = (["seed", "walks", "depth"] as const).find((name) => input[name] !== undefined);
+    if (stray !== undefined) throw new UsageError(`--${stray} needs --simulate`);
+    return null;
+  }
+  if (maxStates !== undefined) {
+    throw new UsageError("--max-states: a simulation counts no distinct states; use --walks");
+  }
+  if (seed !== undefined && !/^\d+$/.test(seed)) {
+    throw new UsageError(`--seed must be a whole number, not "${seed}"`);
+  }
+  const options = { seed: seed === undefined ? undefined : Number(seed), walks, depth };
+  const invalid = validateSimulateOptions(options);
+  if (invalid !== null) throw new UsageError(`--${invalid}`);
+  return options;
+}
+
+function settingsFor(input: Input, canColor: boolean): TlaSettings {
   const { config = null, maxStates, maxSeconds, ...rest } = input;
   const limits = {
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(maxSeconds === undefined ? {} : { maxSeconds }),
   };
-  return { ...rest, config, limits, canColor };
+  return { ...rest, config, limits, simulation: simulationFor(input), canColor };
 }
 
 const check = Command.make("check", parameters, (input) =>
@@ -55,6 +83,10 @@ const check = Command.make("check", parameters, (input) =>
     {
       command: "quorate tla check MC.tla --config Small.cfg --verbose",
       description: "With a configuration of another name, and the actions counted",
+    },
+    {
+      command: "quorate tla check MC.tla --simulate --walks 1000 --seed 1",
+      description: "Random walks through a model that is too large to exhaust",
     },
   ]),
 );

@@ -2,27 +2,17 @@
  * Behaviours that break a temporal property, or lead to what has no value. Each row has TLC's
  * verdict, and the number of states that TLC prints.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { explore, type TlaResult } from "../../tla-checker/exploration/explore.ts";
 import type { ModelOptions } from "../../tla-checker/exploration/model.ts";
-import { loadFile } from "../../tla-checker/load.ts";
-
-const folder = mkdtempSync(join(tmpdir(), "quorate-behaviours-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+import { inlineModel } from "./inline-model.ts";
 
 async function run(
   lines: readonly string[],
   config: string,
   options: ModelOptions = {},
 ): Promise<TlaResult> {
-  const [module, configuration] = [join(folder, "M.tla"), join(folder, "M.cfg")];
-  const text = ["---- MODULE M ----", "EXTENDS Naturals, TLC", ...lines, "===="].join("\n");
-  writeFileSync(module, text);
-  writeFileSync(configuration, config);
-  return explore(await loadFile(module, configuration, options));
+  return explore(await inlineModel(lines, config, options));
 }
 
 /** Two ways that never meet: 0 to 3, and 10 to 13. */

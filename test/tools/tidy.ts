@@ -41,7 +41,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
     "kernel",
   ],
   shell: ["shell", "state-machine", "kernel"],
-  simulator: ["simulator", "shell", "linearizability", "state-machine", "kernel"],
+  simulator: ["simulator", "shell", "linearizability", "tables", "state-machine", "kernel"],
   service: ["service", "shell", "state-machine", "kernel"],
   cli: PRODUCT,
   explorer: ["explorer", "examples", "model-checker", "spec", "state-machine", "kernel"],

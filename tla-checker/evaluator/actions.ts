@@ -123,7 +123,9 @@ function branch(
   then: Continue,
 ): Act {
   const acts = alternatives.map((each) => compileAction(each, c, then));
+  const { machine } = c;
   return unlessAssigned(e, c, then, (frame) => {
+    if (machine.order !== null) return machine.order.disjuncts(acts).some((act) => act(frame));
     for (let i = 0; i < acts.length; i++) {
       if ((acts[i] as Act)(frame)) return true;
     }
@@ -135,18 +137,26 @@ function compileExists(e: Quantifier, c: Context, then: Continue): Act {
   const { inside, all } = generators(e.bounds, c);
   const body = compileAction(e.body, inside, then);
   const [only] = all as [Generator];
-  if (all.length === 1) return compileAny(only, "\\E", body);
+  const { machine } = c;
   const descend = (sets: readonly SetValue[], level: number, frame: Frame): boolean =>
-    (sets[level] as SetValue).forEachUntil((value) => {
+    anyElement(machine, sets[level] as SetValue, (value) => {
       assign(all[level] as Generator, value, frame);
       return level + 1 === all.length ? body(frame) : descend(sets, level + 1, frame);
     });
-  return (frame) =>
+  const general: Act = (frame) =>
     descend(
       all.map(({ set }) => asSet(set(frame), "\\E")),
       0,
       frame,
     );
+  if (all.length > 1) return general;
+  const fast = compileAny(only, "\\E", body);
+  return (frame) => (machine.order === null ? fast(frame) : general(frame));
+}
+
+/** Whether `visit` says true for some element, in the machine's order. */
+function anyElement({ order }: Machine, set: SetValue, visit: (value: Value) => boolean): boolean {
+  return order === null ? set.forEachUntil(visit) : order.elements(set.elements()).some(visit);
 }
 
 /** `\A`: the conjunction of its body for every element, each free to assign. */
@@ -314,7 +324,7 @@ function assignAny(
     if (values[variable] !== undefined) return test(frame);
     const set = setOf(frame);
     machine.unassigned -= 1;
-    const stopped = set.forEachUntil((value) => {
+    const stopped = anyElement(machine, set, (value) => {
       values[variable] = settled(value);
       return then(frame);
     });

@@ -71,8 +71,15 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
       const { value } = meaning;
       return () => value;
     }
-    case "local":
-      return readSlot(c, meaning.routine, meaning.slot, at);
+    case "local": {
+      const read = readSlot(c, meaning.routine, meaning.slot, at);
+      const { usage } = meaning;
+      if (usage === undefined) return read;
+      return (frame) => {
+        usage.reads += 1;
+        return read(frame);
+      };
+    }
     case "local-thunk": {
       const slot = readSlot(c, meaning.routine, meaning.slot, at);
       return (frame) => force(slot(frame));

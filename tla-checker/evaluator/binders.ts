@@ -1,7 +1,7 @@
 /** Forms that bind names: quantifiers, CHOOSE, set and function constructors. */
 import { type Frame, Routine, snapshot } from "../scopes/frames.ts";
 import { boundNames, namesOf, usesOf } from "../syntax/parts.ts";
-import type { Bound, Expression, Pattern, Quantifier } from "../syntax/tree.ts";
+import type { Bound, Expression, Pattern } from "../syntax/tree.ts";
 import {
   asSet,
   EvaluationError,
@@ -100,19 +100,6 @@ function anyCombination(
     });
   };
   return descend(0);
-}
-
-export function compileQuantifier(e: Quantifier, c: Context): Evaluate {
-  const { inside, all } = generators(e.bounds, c);
-  const body = compile(e.body, inside);
-  const wanted = e.kind === "exists";
-  const what = `the body of ${wanted ? "\\E" : "\\A"}`;
-  const [only] = all as [Generator];
-  if (all.length === 1) {
-    const isFound = compileAny(only, "a bound", (frame) => truth(body(frame), what) === wanted);
-    return wanted ? isFound : (frame) => !isFound(frame);
-  }
-  return (frame) => anyCombination(all, frame, (f) => truth(body(f), what) === wanted) === wanted;
 }
 
 function generatorOf(pattern: Pattern, set: Expression, c: Context) {

@@ -25,13 +25,7 @@ import {
   type Value,
 } from "../values/index.ts";
 import { compileApply } from "./apply.ts";
-import {
-  compileChoose,
-  compileFilter,
-  compileFunction,
-  compileMap,
-  compileQuantifier,
-} from "./binders.ts";
+import { compileChoose, compileFilter, compileFunction, compileMap } from "./binders.ts";
 import {
   type Context,
   compile,
@@ -43,6 +37,7 @@ import {
 } from "./context.ts";
 import { compileExcept, compileField, compileIndex } from "./functions.ts";
 import type { Evaluate } from "./machine.ts";
+import { compileQuantifier } from "./quantifiers.ts";
 import { compileLet } from "./substitution.ts";
 
 /** Forms whose evaluation is worth remembering where nothing can change it. */

@@ -13,6 +13,13 @@ export type Act = (frame: Frame) => boolean;
 /** The values of all variables, in the order in which they are declared. */
 export type TlaState = readonly Value[];
 
+/** The order in which an action tries its alternatives. Both functions return a permutation. */
+export interface BranchOrder {
+  /** A disjunct is the same object in every state. */
+  disjuncts<T extends object>(all: readonly T[]): readonly T[];
+  elements<T>(all: readonly T[]): readonly T[];
+}
+
 /** The two states that a formula speaks of; undefined where a variable has no value yet. */
 export class Machine {
   readonly variables: readonly string[];
@@ -22,6 +29,8 @@ export class Machine {
   before: readonly Value[] = [];
   /** Variables of the state in the making that have no value yet. */
   unassigned: number;
+  /** Null: the order of TLC. */
+  order: BranchOrder | null = null;
 
   private readonly blank: (Value | undefined)[];
 
@@ -37,6 +46,17 @@ export class Machine {
   startNext(): void {
     this.next = this.blank.fill(undefined);
     this.unassigned = this.blank.length;
+  }
+
+  /** Lets `evaluate` look at other states in the middle of an action, which can then go on. */
+  suspended<T>(evaluate: () => T): T {
+    const { current, next, unassigned, order } = this;
+    this.order = null;
+    try {
+      return evaluate();
+    } finally {
+      Object.assign(this, { current, next, unassigned, order });
+    }
   }
 
   /** Forgets the next state, so that an action can make one. */

@@ -10,6 +10,7 @@ import { EvaluationError } from "../values/index.ts";
 import { LastingSearch } from "./lasting.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import { allInitial, type TraceStep, Trail } from "./trail.ts";
+import { type WitnessResult, WitnessTracker } from "./witnesses.ts";
 
 /**
  * `exhausted`: every state was visited; `limit`: not all were; `error`: something that the model
@@ -22,12 +23,13 @@ export type StopReason = "states" | "seconds" | "memory" | "interrupted";
 
 /** What was found wrong. */
 export interface TlaViolation {
-  /** `assertion`: an Assert failed; `error`: an expression has no value. */
+  /** `assertion`: an Assert failed; `error`: an expression has no value; `witness`: not reached. */
   readonly kind:
     | "assumption"
     | "invariant"
     | "property"
     | "postcondition"
+    | "witness"
     | "deadlock"
     | "assertion"
     | "error";
@@ -56,6 +58,7 @@ export interface TlaResult {
   readonly queue: number;
   readonly seconds: number;
   readonly actions: readonly ActionCount[];
+  readonly witnesses: readonly WitnessResult[];
   readonly violation: TlaViolation | null;
 }
 
@@ -78,12 +81,21 @@ export interface ExploreOptions {
 }
 
 /** Seconds between two calls of `onProgress`, when signals are let in too. */
-const TURN_SECONDS = 0.2;
+export const TURN_SECONDS = 0.2;
 
 /** Visits every state of `model`. What cannot be evaluated there is a violation like others. */
 export async function explore(model: TlaModel, options: ExploreOptions = {}): Promise<TlaResult> {
   const exploration = new Exploration(model, options);
   return exploration.run();
+}
+
+/** A failed Assert or an expression without a value, as a violation. Rethrows anything else. */
+export function violationOfError(thrown: unknown, trace: () => readonly TraceStep[]): TlaViolation {
+  const error = thrown instanceof EvaluationError ? new TlaError(thrown.message, null) : thrown;
+  if (!(error instanceof TlaError)) throw error;
+  return error.cause instanceof FailedAssertion
+    ? { kind: "assertion", name: "Assert", trace: trace(), error }
+    : { kind: "error", name: "error", trace: trace(), error };
 }
 
 class Exploration {
@@ -97,6 +109,7 @@ class Exploration {
   private frontier: TlaState[] = [];
   private following: TlaState[] = [];
   private readonly trail: Trail;
+  private readonly witnesses: WitnessTracker;
   /** One for each property that needs its own, advanced in turn with the search of the states. */
   private lasting: readonly LastingSearch[] = [];
   /** The successors by one action. */
@@ -117,6 +130,7 @@ class Exploration {
     this.model = model;
     this.options = options;
     this.trail = new Trail(model);
+    this.witnesses = new WitnessTracker(model.witnesses);
     this.taken = model.actions.map(() => 0);
     this.found = model.actions.map(() => 0);
   }
@@ -125,23 +139,20 @@ class Exploration {
     try {
       return await this.search();
     } catch (thrown) {
-      const error = thrown instanceof EvaluationError ? new TlaError(thrown.message, null) : thrown;
-      if (!(error instanceof TlaError)) throw error;
-      const isAssertion = error.cause instanceof FailedAssertion;
       const trail = this.lasting.find(({ isAdvancing }) => isAdvancing)?.trail ?? this.trail;
-      this.violation = {
-        kind: isAssertion ? "assertion" : "error",
-        name: isAssertion ? "Assert" : "error",
-        trace: trail.soFar(),
-        error,
-      };
-      return this.result(isAssertion ? "violated" : "error", null);
+      this.violation = violationOfError(thrown, () => trail.soFar());
+      return this.result(this.violation.kind === "error" ? "error" : "violated", null);
     }
   }
 
   private async search(): Promise<TlaResult> {
     const { model } = this;
-    Object.assign(run, { level: 0, checksDeadlock: model.checksDeadlock, figures: null });
+    Object.assign(run, {
+      mode: "bfs",
+      level: 0,
+      checksDeadlock: model.checksDeadlock,
+      figures: null,
+    });
     for (const { name, holds } of model.assumptions) {
       if (!holds()) return this.violated({ kind: "assumption", name, trace: [], error: null });
     }
@@ -169,10 +180,12 @@ class Exploration {
     Object.assign(run, { level: 0, figures: { distinct, generated, diameter, queue, duration } });
     this.trail.parent = -1;
     this.trail.checked = null;
+    const unreached = this.witnesses.results().find(({ reached }) => !reached);
     const broken = this.model.postconditions.find(({ holds }) => !holds());
-    if (broken === undefined) return this.result("exhausted", null);
-    const { name } = broken;
-    return this.violated({ kind: "postcondition", name, trace: [], error: null });
+    const name = (broken ?? unreached)?.name;
+    if (name === undefined) return this.result("exhausted", null);
+    const kind = broken === undefined ? "witness" : "postcondition";
+    return this.violated({ kind, name, trace: [], error: null });
   }
 
   private isGoingOn(): boolean {
@@ -229,6 +242,8 @@ class Exploration {
       seconds: this.seconds(),
     });
     await new Promise(setImmediate);
+    // A simulation may have run meanwhile.
+    run.mode = "bfs";
   }
 
   /** One initial state; true stops. */
@@ -248,6 +263,7 @@ class Exploration {
         if (!holds(state, null)) return this.fail("invariant", name);
       }
     }
+    if (inside) this.witnesses.observe(null, state);
     if (isNew && inside) {
       this.following.push(state);
       const broken = this.lasting.find((search) => search.begin(state));
@@ -293,6 +309,7 @@ class Exploration {
     for (const { name, holds } of model.stepGoals) {
       if (!holds(before, after)) return this.fail("property", name);
     }
+    if (inside) this.witnesses.observe(before, after);
     if (isNew && inside) {
       this.found[index] = (this.found[index] as number) + 1;
       this.following.push(after);
@@ -337,6 +354,7 @@ class Exploration {
       queue: this.queue(),
       seconds: this.seconds(),
       actions: this.actionCounts(),
+      witnesses: this.witnesses.results(),
       violation,
     };
   }

@@ -7,6 +7,8 @@ import type { Scope } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError, truth, type Value } from "../values/index.ts";
+import { GoalCache } from "./memoise.ts";
+import { soleVariableOf } from "./reads.ts";
 import { compileRecheck } from "./recheck.ts";
 import type { Condition, Demand, Goal } from "./temporal.ts";
 
@@ -111,6 +113,34 @@ export class GoalCompiler {
       return result;
     };
     return { name, holds };
+  }
+
+  /** As `state`, memoised where that pays. */
+  invariant(name: string, goal: Goal, wanted = true): StateGoal {
+    const { holds } = this.state(name, goal, wanted);
+    const cache = this.cacheFor(goal);
+    if (cache === null) return { name, holds };
+    return {
+      name,
+      holds: (state, before) => cache.holds(state, state, () => holds(state, before)),
+    };
+  }
+
+  /** As `step`, memoised where that pays. */
+  actionProperty(name: string, goal: Goal, wanted: boolean): StepGoal {
+    const { holds } = this.step(name, goal, wanted);
+    const cache = this.cacheFor(goal);
+    if (cache === null) return { name, holds };
+    return {
+      name,
+      holds: (before, after) => cache.holds(before, after, () => holds(before, after)),
+    };
+  }
+
+  private cacheFor({ expression, scope }: Goal): GoalCache | null {
+    if (this.machine.variables.length < 2) return null;
+    const variable = soleVariableOf(expression, this.context(scope));
+    return variable === null ? null : new GoalCache(variable);
   }
 
   /** Compiles the conditions of a demand. */

@@ -4,8 +4,8 @@
  */
 
 import { compileAction } from "../evaluator/context.ts";
-import { type Act, Machine, type TlaState } from "../evaluator/machine.ts";
-import { ACTION, dependence } from "../scopes/dependence.ts";
+import { type Act, type BranchOrder, Machine, type TlaState } from "../evaluator/machine.ts";
+import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { link } from "../scopes/link.ts";
 import type { Linker } from "../scopes/linker.ts";
@@ -24,6 +24,7 @@ import {
 import { type Fingerprint, fingerprinting, permutationsIn } from "./identity.ts";
 import { type ActionName, choicesOf, splitAction } from "./split.ts";
 import { type Condition, type Goal, type Reader, type SafetyPart, safetyPart } from "./temporal.ts";
+import type { Witness } from "./witnesses.ts";
 
 /** What an action without a name goes by, in TLC's traces too. */
 export const UNNAMED = "Action";
@@ -32,8 +33,15 @@ export const UNNAMED = "Action";
 export interface TlaAction extends ActionName {
   /** Where the part itself stands. */
   readonly body: Span;
-  /** Calls `visit` for every successor, in TLC's order, until it says true. */
-  readonly successors: (state: TlaState, visit: (after: TlaState) => boolean) => boolean;
+  /**
+   * Calls `visit` for every successor until it says true, in TLC's order unless `order` is given.
+   * Only with an `order` may `visit` evaluate goals.
+   */
+  readonly successors: (
+    state: TlaState,
+    visit: (after: TlaState) => boolean,
+    order?: BranchOrder,
+  ) => boolean;
 }
 
 /** What to leave out knowingly. */
@@ -64,6 +72,8 @@ export interface TlaModel {
   readonly stepGoals: readonly StepGoal[];
   /** What properties ask of behaviours, though no state or step alone shows it. */
   readonly lastingGoals: readonly LastingGoal[];
+  /** Situations that a check must reach: `_POSSIBLE` in the configuration. */
+  readonly witnesses?: readonly Witness[];
   /** Whether the constraints let the search go on from `after`; `before` is null at first. */
   readonly isInside: (before: TlaState | null, after: TlaState) => boolean;
   /** The two lanes of the state's identity: of its VIEW, least among its SYMMETRY. */
@@ -122,7 +132,7 @@ class Assembler {
     const parts = <T>(pick: (part: SafetyPart) => readonly T[]) =>
       properties.flatMap(({ name, part }) => pick(part).map((goal) => ({ name, goal })));
     const state = ({ name, goal }: { name: string; goal: Condition }): StateGoal =>
-      this.goals.state(name, goal, goal.wanted);
+      this.goals.invariant(name, goal, goal.wanted);
     return {
       module: this.root,
       variables: this.linker.variables,
@@ -134,16 +144,17 @@ class Assembler {
       })),
       postconditions: config.postconditions.map((named) => this.postcondition(named)),
       invariants: [
-        ...config.invariants.map((named) => this.goals.state(named.name, this.named(named))),
+        ...config.invariants.map((named) => this.goals.invariant(named.name, this.named(named))),
         ...parts(({ always }) => always).map(state),
       ],
       initialGoals: parts(({ initial }) => initial).map(state),
       stepGoals: parts(({ steps }) => steps).map(({ name, goal }) =>
-        this.goals.step(name, goal, goal.wanted),
+        this.goals.actionProperty(name, goal, goal.wanted),
       ),
       lastingGoals: parts(({ lasting }) => lasting).map(({ name, goal }) => {
         return { name, demand: this.goals.lasting(name, goal) };
       }),
+      witnesses: config.witnesses.map((named) => this.witness(named)),
       isInside: this.constraints(),
       ...this.fingerprints(),
       alias: this.alias(),
@@ -184,6 +195,21 @@ class Assembler {
       return test();
     };
     return { name: named.name, holds };
+  }
+
+  private witness(named: ConfigName): Witness {
+    const { name, at } = named;
+    const goal = this.named(named);
+    const level = dependence(goal.expression, goal.scope);
+    if ((level & TEMPORAL) !== 0) {
+      throw new TlaError(`the witness ${name} should be a state predicate or an action`, at);
+    }
+    if ((level & ACTION) === 0) {
+      const { holds } = this.goals.state(name, goal);
+      return { name, holds: (_, after) => holds(after, null) };
+    }
+    const { holds } = this.goals.step(name, goal);
+    return { name, holds: (before, after) => before !== null && holds(before, after) };
   }
 
   private constraints(): TlaModel["isInside"] {
@@ -277,11 +303,16 @@ class Assembler {
         const traced = { ...part.context, traced: true, routine: new Routine(null) };
         compileAction(part.expression, traced, () => false)(traced.routine.frame(null));
       };
-      const successors: TlaAction["successors"] = (state, visit) => {
+      const successors: TlaAction["successors"] = (state, visit, order) => {
         this.machine.current = state as Value[];
         this.machine.startNext();
-        emit.visit = visit;
-        return this.run(act, frame, explain);
+        emit.visit = order ? (after) => this.machine.suspended(() => visit(after)) : visit;
+        this.machine.order = order ?? null;
+        try {
+          return this.run(act, frame, explain);
+        } finally {
+          this.machine.order = null;
+        }
       };
       const { name, label, at } = part;
       return { name, label, at, body: bodyOf(part.expression).at, successors };

@@ -16,19 +16,28 @@ export interface Reads {
 
 /** What `e` reads; null where that cannot be told: it is recursive, or more than a predicate. */
 export function readsOf(e: Expression, c: Context): Reads | null {
-  const reader = new Reader(c);
+  const reader = new Reader(c, false);
   if (!reader.read(e, c.scope)) return null;
   const { variables } = reader;
   const parts = [...reader.parts.values()].filter(({ variable }) => !variables.has(variable));
   return { variables: [...variables], parts };
 }
 
+/** The variable that a predicate or an action reads, primed or not; null unless it is just one. */
+export function soleVariableOf(e: Expression, c: Context): number | null {
+  const reader = new Reader(c, true);
+  if (!reader.read(e, c.scope) || reader.parts.size > 0 || reader.variables.size !== 1) return null;
+  return [...reader.variables][0] as number;
+}
+
 class Reader {
   readonly variables = new Set<number>();
   readonly parts = new Map<string, Reads["parts"][0]>();
   private readonly c: Context;
+  private readonly allowsPrimes: boolean;
 
-  constructor(c: Context) {
+  constructor(c: Context, allowsPrimes: boolean) {
+    this.allowsPrimes = allowsPrimes;
     this.c = c;
   }
 
@@ -52,9 +61,11 @@ class Reader {
       }
       case "prime":
       case "unchanged":
-      case "enabled":
       case "square-action":
       case "angle-action":
+        if (this.allowsPrimes) break;
+        return false;
+      case "enabled":
       case "always":
       case "eventually":
       case "leads-to":

@@ -6,7 +6,7 @@
 import { partsOf, partsOfUnits } from "../syntax/parts.ts";
 import type { Expression } from "../syntax/tree.ts";
 import type { Apply } from "./resolve.ts";
-import type { Definition, Meaning, Scope } from "./scope.ts";
+import type { Definition, Lazy, Meaning, Scope } from "./scope.ts";
 
 /** It reads variables. */
 export const STATE = 1;
@@ -33,7 +33,7 @@ function withPlaceholders(scope: Scope, names: readonly string[]): Scope {
   return scope.with(names.map((name) => [name, { kind: "placeholder" }] as const));
 }
 
-const known = new WeakMap<Definition, number>();
+const known = new WeakMap<Definition | Lazy, number>();
 
 /** What `e` depends on in `scope`: `STATE`, `ACTION`, `LOCAL` and `TEMPORAL`, added up. */
 export function dependence(e: Expression, scope: Scope): number {
@@ -109,7 +109,8 @@ function dependenceOfName(e: Apply, scope: Scope): number {
     case "local-operator":
       return LOCAL;
     case "lazy": {
-      const bits = dependence(meaning.expression, meaning.scope);
+      const bits = known.get(meaning) ?? dependence(meaning.expression, meaning.scope);
+      known.set(meaning, bits);
       const isPrimed = meaning.primed && (bits & STATE) !== 0;
       return bits | (isPrimed ? ACTION : 0);
     }

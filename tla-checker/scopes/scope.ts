@@ -42,12 +42,22 @@ export interface InstanceMeaning {
   readonly scope: Scope;
 }
 
+/** How often a bound name was read: see `evaluator/quantifiers.ts`. */
+export interface Usage {
+  reads: number;
+}
+
 export type Meaning =
   | { readonly kind: "variable"; readonly index: number; readonly name: string }
   /** A constant that no configuration gave a value. */
   | { readonly kind: "constant"; readonly name: string; readonly arity: number }
   | { readonly kind: "value"; readonly value: Value }
-  | { readonly kind: "local"; readonly routine: Routine; readonly slot: number }
+  | {
+      readonly kind: "local";
+      readonly routine: Routine;
+      readonly slot: number;
+      readonly usage?: Usage;
+    }
   /** A parameter that may still have to be evaluated, of an operator with its own frame. */
   | { readonly kind: "local-thunk"; readonly routine: Routine; readonly slot: number }
   /** A parameter that is an operator, of an operator with its own frame: a JavaScript function. */

@@ -12,12 +12,16 @@ interface Figures {
 
 /** Set by the search before it evaluates anything. */
 export const run = {
+  mode: "bfs" as "bfs" | "simulate",
   /**
    * The number of the current state in the shortest behaviour to it, from 1; 0 before there is a
-   * state. NaN where the search takes other ways than the shortest.
+   * state. NaN where the search takes other ways than the shortest. In a simulation, its number
+   * in the walk.
    */
   level: 0,
   checksDeadlock: true,
+  /** Calls of Print and PrintT. An evaluation that prints is never skipped. */
+  printed: 0,
   /** Null while the search goes on. */
   figures: null as Figures | null,
 };
@@ -32,7 +36,7 @@ export function tlcGet(key: Value): Value {
   const { level, checksDeadlock, figures } = run;
   if (name === "level" && !Number.isNaN(level)) return level;
   if (name === "config") {
-    return recordOf({ mode: tlaString("bfs"), worker: 1, deadlock: checksDeadlock });
+    return recordOf({ mode: tlaString(run.mode), worker: 1, deadlock: checksDeadlock });
   }
   if (name !== null && figures !== null) {
     if (name === "stats") return recordOf({ ...figures });

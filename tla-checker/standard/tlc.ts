@@ -23,7 +23,7 @@ import {
   sequenceArgument,
   standardModule,
 } from "./operator.ts";
-import { tlcGet } from "./run.ts";
+import { run, tlcGet } from "./run.ts";
 
 let printSink: (text: string) => void = () => {};
 
@@ -34,12 +34,14 @@ export function setPrintSink(sink: (text: string) => void): void {
 
 /** `Print(out, value)`. */
 export function print(out: Value, value: Value): Value {
+  run.printed += 1;
   printSink(`${show(out)}  ${show(value)}`);
   return value;
 }
 
 /** `PrintT(out)`. */
 export function printT(out: Value): boolean {
+  run.printed += 1;
   printSink(show(out));
   return true;
 }

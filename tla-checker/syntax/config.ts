@@ -46,6 +46,8 @@ export interface ModelConfig {
   readonly view: ConfigName | null;
   readonly alias: ConfigName | null;
   readonly postconditions: readonly ConfigName[];
+  /** Predicates that some state or step must satisfy. */
+  readonly witnesses: readonly ConfigName[];
   /** Null where the file does not say. */
   readonly checkDeadlock: boolean | null;
 }
@@ -57,6 +59,7 @@ type Draft = Mutable<ModelConfig> & {
   constraints: ConfigName[];
   actionConstraints: ConfigName[];
   postconditions: ConfigName[];
+  witnesses: ConfigName[];
   constants: ConfigAssignment[];
   replacements: ConfigReplacement[];
 };
@@ -81,6 +84,7 @@ const LISTS = {
   ACTION_CONSTRAINTS: "actionConstraints",
   POSTCONDITION: "postconditions",
   POSTCONDITIONS: "postconditions",
+  _POSSIBLE: "witnesses",
 } as const;
 
 const CONSTANTS = ["CONSTANT", "CONSTANTS"];
@@ -125,6 +129,7 @@ export function emptyConfig(): Draft {
     view: null,
     alias: null,
     postconditions: [],
+    witnesses: [],
     checkDeadlock: null,
   };
 }
