@@ -248,10 +248,10 @@ Next ==
     \/ \E t \in Term, v \in Value, c \in Config, n \in Index : ProposeConfiguration(t, v, c, n)
     \/ \E s \in Server, t \in Term, i, j, k \in Index : AppendEntries(s, t, i, j, k)
     \/ \E s \in Server, t \in Term, n \in Index, Q \in Quorum : AdvanceCommitIndex(s, t, n, Q)
-    \/ \E s \in Server, t \in Term, i, j, n \in Index, Q \in Quorum :
-         StoreAndCommit(s, t, i, j, n, Q)
     \/ \E s \in Server, t \in Term, n, m \in Index : Apply(s, t, n, m)
     \/ \E s \in Server : Restart(s)
+    \/ \E s \in Server, t \in Term, i, j, n \in Index, Q \in Quorum :
+         StoreAndCommit(s, t, i, j, n, Q)
 
 Spec == Init /\ [][Next]_vars
 

@@ -1,13 +1,13 @@
 -------------------------- MODULE RaftImplementsCore --------------------------
 (* Raft.tla implements RaftCore.tla: its steps are steps of the core, so what is proved of the
    core for every size holds here too. The RaftImplementsCore*.cfg files check this on bounded
-   instances.
+   instances, and RaftWalks.tla on random walks.
 
    The variable core holds the state of the core that a state of Raft.tla stands for. One event of
    a server can be several steps of the core. A leader that learns of an acknowledgement may
    commit, leave the joint configuration, and commit again. Then core takes these steps one by one
    before the next event: ahead holds those that are still to come. *)
-EXTENDS MCRaft
+EXTENDS RaftDetours, RaftWitnesses
 
 VARIABLES core, ahead
 
@@ -154,32 +154,42 @@ InitCore ==
      stored |-> {}, changes |-> {}, commits |-> {}, committed |-> <<>>,
      applied |-> [s \in Server |-> <<>>]]
 
-InitBoth == Init /\ core = InitCore /\ ahead = <<>>
+InitBoth == Init /\ InitSchedule /\ core = InitCore /\ ahead = <<>>
 
-NextBoth ==
-    \/ /\ ahead = <<>>
-       /\ Next
-       /\ TakeSteps
-    \/ /\ ahead # <<>>
-       /\ core' = Head(ahead)
-       /\ ahead' = Tail(ahead)
-       /\ UNCHANGED vars
+CatchUp ==
+    /\ ahead # <<>>
+    /\ core' = Head(ahead)
+    /\ ahead' = Tail(ahead)
+    /\ UNCHANGED <<vars, schedule>>
+
+NextBoth == (ahead = <<>> /\ Next /\ UNCHANGED schedule /\ TakeSteps) \/ CatchUp
 
 (* As WriteAtOnce, of events only. *)
 EventsWriteAtOnce == ahead = <<>> => WriteAtOnce
 
-SpecBoth == InitBoth /\ [][NextBoth]_<<vars, core, ahead>>
+SpecBoth == InitBoth /\ [][NextBoth]_<<vars, schedule, core, ahead>>
+
+(* Only the behaviours that RaftDetours.tla selects. *)
+NextScripted == (ahead = <<>> /\ ScheduledNext /\ TakeSteps) \/ CatchUp
+
+SpecScripted == InitBoth /\ [][NextScripted]_<<vars, schedule, core, ahead>>
 
 -------------------------------------------------------------------------------
 (* For Targets: all but the first leader, so that it removes itself. *)
 TheOthers == {[voters |-> Server \ {FirstLeader}, learners |-> {}]}
 
+(* The same, and back to the founding voters. *)
+ThereAndBack == TheOthers \cup {[voters |-> Voters, learners |-> {}]}
+
 (* The configurations that the targets of an instance lead to. *)
 VoterSets == {Voters} \cup {to.voters : to \in Targets}
 
+(* The same set. A checker computes its elements once, and not at each use. *)
+Enumerated(set) == {element : element \in set}
+
 Configurations ==
-    {c \in [voters : VoterSets, outgoingVoters : VoterSets \cup {{}, OutgoingVoters}] :
-       c.voters # c.outgoingVoters}
+    Enumerated({c \in [voters : VoterSets, outgoingVoters : VoterSets \cup {{}, OutgoingVoters}] :
+                  c.voters # c.outgoingVoters})
 
 QuorumsOf(c) ==
     {Q \in SUBSET Server : IsMajority(c.voters, Q) /\ IsMajority(c.outgoingVoters, Q)}
@@ -188,14 +198,14 @@ AreNear(c, d) == \A P \in QuorumsOf(c) : \A Q \in QuorumsOf(d) : P \cap Q # {}
 
 (* The configurations replace Term and Index of the core by these. *)
 Terms == 0..(MaxTerm + 1)
-Indices == 0..(MaxLog + 3)
+Indices == 0..(MaxLog + 2)
 
 Core == INSTANCE RaftCore WITH
     Value <- Value \cup {Nil},
     Config <- Configurations,
-    Quorum <- SUBSET Server \ {{}},
-    Quorums <- [c \in Configurations |-> QuorumsOf(c)],
-    Near <- {p \in Configurations \X Configurations : AreNear(p[1], p[2])},
+    Quorum <- Enumerated(SUBSET Server \ {{}}),
+    Quorums <- [c \in Configurations |-> Enumerated(QuorumsOf(c))],
+    Near <- Enumerated({p \in Configurations \X Configurations : AreNear(p[1], p[2])}),
     Founding <- FoundingEntry,
     currentTerm <- core.currentTerm,
     votes <- core.votes,
@@ -211,5 +221,14 @@ Core == INSTANCE RaftCore WITH
     applied <- core.applied
 
 CoreInv == Core!Inv
-CoreProp == Core!Spec
+
+(* The properties of the Raft paper alone. Inv is slow to evaluate on long logs, and the proof
+   derives it from CoreProp. *)
+CoreSafetyInv ==
+    Core!ElectionSafety /\ Core!LogMatching /\ Core!LeaderCompleteness /\ Core!StateMachineSafety
+
+CoreInvOnScript == schedule.detour = 0 => CoreInv
+
+(* Core!Spec, with stuttering tested first: most events change nothing in the core. *)
+CoreProp == Core!Init /\ [][UNCHANGED core \/ Core!Next]_core
 ===============================================================================

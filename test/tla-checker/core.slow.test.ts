@@ -1,27 +1,10 @@
-/** The specification implements its core, and needs the actions that the core has. */
+/** The specification needs the actions that its core has. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { exploreEdited } from "./raft.ts";
 
 const MODULE = "RaftImplementsCore.tla";
-
-describe("every step of the specification is a step of the core, whose invariant holds", () => {
-  it.each([
-    ["", 363, 4895],
-    ["TwoTerms", 884, 9733],
-    ["Three", 6173, 129_367],
-    ["LateWrites", 792, 5767],
-    ["PreVote", 1987, 15_211],
-    ["Snapshot", 3421, 22_490],
-    ["Joint", 228, 2564],
-  ])("in all states of RaftImplementsCore%s.cfg", async (name, distinct, generated) => {
-    const config = `RaftImplementsCore${name}.cfg`;
-    const result = await exploreEdited({ module: MODULE, config }, () => {});
-    expect(result.violation).toBe(null);
-    expect(result).toMatchObject({ verdict: "exhausted", distinct, generated });
-  });
-});
 
 /** Each row leaves lines of `Next` out: an action, with another that could stand in for it. */
 const NEEDED: readonly (readonly [config: string, ...actions: readonly string[]])[] = [

@@ -1,0 +1,103 @@
+----------------------------- MODULE RaftScripts -----------------------------
+(* Long runs of Raft.tla, as sequences of events. RaftDetours.tla follows one from Init, and
+   searches from every state on the way. A script only selects among the steps of Next. *)
+EXTENDS MCRaft
+
+Outbox(s) == UNION {pending[s][i].messages : i \in DOMAIN pending[s]}
+
+Acknowledges(s, leader, index) ==
+    LET m == [kind |-> "append-entries-accepted", from |-> s, to |-> leader,
+              term |-> currentTerm[leader], matchIndex |-> index]
+    IN  m \notin messages \cup Outbox(s) /\ m \in (messages \cup Outbox(s))'
+
+(* Whether a step of Next is the event e: <<kind, server, arguments...>>. *)
+IsEvent(e) ==
+    LET s == e[2] IN
+    CASE e[1] = "campaign" -> Timeout(s)
+      [] e[1] = "vote" -> /\ votedFor'[s] = e[3] /\ currentTerm'[s] = currentTerm[e[3]]
+                          /\ pending'[s] # pending[s] /\ HandleRequestVoteRequest
+      [] e[1] = "learn term" -> /\ currentTerm[s] < e[3] /\ currentTerm'[s] = e[3]
+                                /\ HandleRequestVoteRequest
+      [] e[1] = "count" -> /\ votesGranted'[s] # votesGranted[s] /\ role'[s] # "follower"
+                           /\ HandleRequestVoteResponse
+      [] e[1] = "command" -> ClientRequest(s, CHOOSE v \in Value : TRUE)
+      [] e[1] = "change" -> ProposeConfiguration(s, e[3], {})
+      [] e[1] = "send" -> AppendEntries(s, e[3], e[4], e[5], commitIndex[s])
+      [] e[1] = "accept" -> Acknowledges(s, e[3], e[4])
+      [] e[1] = "match" -> matchIndex'[s][e[3]] > matchIndex[s][e[3]]
+      [] e[1] = "snapshot" -> SnapshotTaken(s, e[3])
+      [] e[1] = "send snapshot" -> SendInstallSnapshot(s, e[3])
+      [] e[1] = "write" -> Persisted(s)
+      [] e[1] = "crash" -> Crash(s)
+      [] e[1] = "restart" -> Restart(s)
+
+Does(s, kind) == << <<kind, s>> >>
+
+DoesWith(s, kind, argument) == << <<kind, s, argument>> >>
+
+GetsVote(s, voter) == DoesWith(voter, "vote", s) \o Does(s, "count")
+
+Campaigns(s, voter) == Does(s, "campaign") \o GetsVote(s, voter)
+
+(* The follower t takes the entries after prev up to last. Its answer is still in flight. *)
+Delivers(s, t, prev, last) == << <<"send", s, t, prev, last>>, <<"accept", t, s, last>> >>
+
+Replicates(s, t, prev, last) == Delivers(s, t, prev, last) \o DoesWith(s, "match", t)
+
+S1 == FirstLeader
+S2 == CHOOSE s \in Server \ {S1} : TRUE
+S3 == CHOOSE s \in Server \ {S1, S2} : TRUE
+S4 == CHOOSE s \in Server \ {S1, S2, S3} : TRUE
+S5 == CHOOSE s \in Server \ {S1, S2, S3, S4} : TRUE
+
+-------------------------------------------------------------------------------
+(* Figure 8 of the Raft paper, with three servers. In term 3 a quorum has the command of term 1.
+   The leader of term 4 still overwrites it. Term 1 has two candidates. *)
+Figure8Script ==
+    Campaigns(S1, S2) \o Does(S1, "command")
+    \o Does(S3, "campaign") \o Campaigns(S3, S2)
+    \o DoesWith(S1, "learn term", 2) \o Campaigns(S1, S2) \o Replicates(S1, S2, 0, 2)
+    \o DoesWith(S3, "learn term", 3) \o Campaigns(S3, S2) \o Replicates(S3, S2, 0, 2)
+
+(* Three terms commit. S2 inherits one command and overwrites another. Then S1 leads again, while
+   the messages of its first term are still in flight. *)
+FailoverScript ==
+    Campaigns(S1, S2) \o Replicates(S1, S3, 0, 1)
+    \o Does(S1, "command") \o Delivers(S1, S2, 0, 2) \o Does(S1, "command")
+    \o Campaigns(S2, S3) \o Replicates(S2, S3, 1, 3) \o Delivers(S2, S1, 2, 3)
+    \o Campaigns(S1, S3) \o Replicates(S1, S3, 3, 4)
+
+(* Two of five servers store a command, and S1 loses it again. S1 then leads with another entry at
+   that index, while the old acknowledgement is still in flight. *)
+MinorityScript ==
+    Campaigns(S1, S2) \o GetsVote(S1, S3) \o Does(S1, "command") \o Delivers(S1, S2, 0, 2)
+    \o Campaigns(S3, S4) \o GetsVote(S3, S5) \o Delivers(S3, S1, 0, 1)
+    \o Campaigns(S1, S4) \o GetsVote(S1, S5) \o Replicates(S1, S4, 0, 2)
+
+(* The voters change from {S1, S2, S3} to {S2, S3, S4}. S2 is elected in the joint configuration
+   and completes the change. Then the new server leads. *)
+MembershipScript ==
+    Campaigns(S1, S2) \o Replicates(S1, S2, 0, 1)
+    \o DoesWith(S1, "change", {S2, S3, S4}) \o Replicates(S1, S2, 1, 2)
+    \o Campaigns(S2, S4) \o GetsVote(S2, S1)
+    \o Replicates(S2, S4, 0, 3) \o Replicates(S2, S3, 0, 3) \o Replicates(S2, S4, 3, 4)
+    \o Campaigns(S4, S3)
+
+(* S1 has a slow disk. It commits what only its followers have stored, and votes and takes entries
+   in term 2 while writes of term 1 are queued. A crash loses the last write. *)
+SlowDiskScript ==
+    Does(S1, "campaign") \o Does(S1, "write") \o GetsVote(S1, S2) \o Does(S1, "command")
+    \o Replicates(S1, S2, 0, 2) \o Replicates(S1, S3, 0, 1) \o Does(S1, "write")
+    \o Campaigns(S2, S3) \o DoesWith(S1, "vote", S2) \o Delivers(S2, S1, 2, 3)
+    \o Does(S1, "write") \o Does(S1, "write") \o Does(S1, "crash") \o Does(S1, "restart")
+
+FirstDisk == {S1}
+
+(* A snapshot of term 2 replaces the conflicting log of S1, which then leads term 3. *)
+CompactionScript ==
+    Campaigns(S1, S2) \o Does(S1, "command")
+    \o Campaigns(S2, S3) \o Does(S2, "command") \o Replicates(S2, S3, 0, 2)
+    \o DoesWith(S2, "snapshot", 1) \o DoesWith(S2, "send snapshot", S1)
+    \o << <<"accept", S1, S2, 1>> >> \o Delivers(S2, S1, 1, 2)
+    \o Campaigns(S1, S3) \o Replicates(S1, S3, 2, 3)
+===============================================================================
