@@ -5,7 +5,11 @@ import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.ts";
 import { type Judged, type JudgeOptions, judgeAll } from "./run.ts";
 
-const SAMPLE = 6;
+/**
+ * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets the
+ * same sample. A changed kernel gets another, so the threshold leaves three standard deviations.
+ */
+const SAMPLE = { size: 60, seed: 1, threshold: 30 };
 const sources = kernelSources();
 const all = allMutations(sources);
 
@@ -53,7 +57,7 @@ describe("a judge", () => {
 });
 
 describe("the trials of mutants", () => {
-  const drawn = sampled(all, SAMPLE);
+  const drawn = sampled(all, SAMPLE.size, SAMPLE.seed);
   const verdicts = new Map<Mutation, Judged["answer"]>();
   const options = { threads: 1, isThorough: false };
   const judged = judgeAll([wrongMajority, equivalent, ...drawn], options, (it) => {
@@ -66,9 +70,10 @@ describe("the trials of mutants", () => {
     expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
   });
 
-  it("notice mutants drawn at random", async () => {
+  it("notice at least half of the mutants drawn at random", async () => {
     await judged;
-    const killed = drawn.filter((it) => verdicts.get(it)?.killedBy);
-    expect(killed.length, drawn.map((it) => diffOf(sources, it)).join("\n")).toBeGreaterThan(0);
+    const survivors = drawn.filter((it) => !verdicts.get(it)?.killedBy);
+    const diffs = survivors.map((it) => diffOf(sources, it)).join("\n");
+    expect(drawn.length - survivors.length, diffs).toBeGreaterThanOrEqual(SAMPLE.threshold);
   });
 });
