@@ -5,70 +5,29 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { explore, type TlaResult } from "../../tla-checker/exploration/explore.ts";
 import { loadFile, readModules } from "../../tla-checker/load.ts";
-import {
-  type Condition,
-  obligationsOf,
-  type Statement,
-} from "../../tla-checker/proof/conditions.ts";
-import { findCounterexample } from "../../tla-checker/proof/counterexample.ts";
-import { type Hints, prove, STEPS } from "../../tla-checker/proof/prove.ts";
+import { type Hints, prove } from "../../tla-checker/proof/prove.ts";
 import { openSolver } from "../../tla-checker/proof/solver.ts";
-import { Sorts } from "../../tla-checker/proof/vocabulary.ts";
 import { linkOpen } from "../../tla-checker/scopes/link.ts";
+import { sampled } from "../tools/seed.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
+import {
+  CORE,
+  type Run,
+  refutedAction,
+  STATEMENT,
+  weakened,
+  weakenings,
+} from "./core-weakenings.ts";
 
-const CORE = join(FOLDERS.raft, "RaftCore.tla");
-const STATEMENT: Statement = {
-  init: "Init",
-  next: "Next",
-  invariants: ["TypeOK", "Inv"],
-  lemmas: "Lemmas",
-};
-
-/** A bug in the text of the core, and the part of the invariant that it breaks first. */
-interface Weakening {
-  readonly name: string;
-  readonly old: string;
-  readonly new: string;
-  readonly action: string;
-  readonly breaks: string;
-  /** A run that ends in the loss of committed data. */
-  readonly harm?: Run;
-}
-
-interface Run {
-  readonly servers: readonly string[];
-  readonly founding: string;
-  readonly maxTerm: number;
-  readonly maxLog: number;
-  readonly steps: readonly string[];
-}
-
-function read<T>(file: string): T {
-  return JSON.parse(readFileSync(join(FOLDERS.raft, file), "utf8")) as T;
-}
-
-const weakenings = read<readonly Weakening[]>("coreWeakenings.json");
 const folder = mkdtempSync(join(tmpdir(), "quorate-core-"));
-const solver = await openSolver("package");
-afterAll(async () => {
-  rmSync(folder, { recursive: true, force: true });
-  await solver.close();
-});
-
-/** The core with a bug, in a file of its own. */
-function weakened({ old, new: wrong }: Weakening): string {
-  const parts = readFileSync(CORE, "utf8").split(old);
-  expect(parts).toHaveLength(2);
-  const file = join(folder, "RaftCore.tla");
-  writeFileSync(file, parts.join(wrong));
-  return file;
-}
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the core of Raft", () => {
   it("is proved to be safe for any size", async () => {
     const { root, find } = await readModules(CORE);
-    const hints = read<Hints>("RaftCore.hints.json");
+    const hints: Hints = JSON.parse(
+      readFileSync(join(FOLDERS.raft, "RaftCore.hints.json"), "utf8"),
+    );
     const open = () => openSolver("package");
     const { outcomes, count } = await prove(linkOpen(root, find), STATEMENT, open, { hints });
     expect(outcomes.filter(({ verdict }) => verdict !== "proved")).toEqual([]);
@@ -93,16 +52,9 @@ describe("the core of Raft", () => {
 });
 
 describe("the proof fails, with a step that shows why, if", () => {
-  it.each(weakenings)("$name", async (weakening) => {
-    const { root, find } = await readModules(weakened(weakening));
-    const subject = { linked: linkOpen(root, find), statement: STATEMENT, sorts: new Sorts() };
-    const { action, breaks } = weakening;
-    const isIt = (own: string, goal: string) => own === action && goal === breaks;
-    const { linked, sorts } = subject;
-    const { conditions } = obligationsOf(linked, STATEMENT, sorts, null, isIt);
-    const [condition] = conditions as [Condition];
-    const found = await findCounterexample(subject, condition, solver, STEPS);
-    expect(found?.step?.action).toBe(action);
+  // The solver needs minutes for all of them: see core-weakenings.nightly.test.ts.
+  it.each(sampled(weakenings, 2))("$name", async (weakening) => {
+    expect(await refutedAction(weakening)).toBe(weakening.action);
   });
 });
 
@@ -149,7 +101,7 @@ describe("a leader lacks what was committed, and the right core does not permit 
 
   it.each(harmful)("$name", async (weakening) => {
     const { harm } = weakening;
-    weakened(weakening);
+    weakened(weakening, folder);
     const wrong = await follow(harm);
     expect(wrong.violation?.name).toBe("LeaderCompleteness");
     expect(wrong.violation?.trace).toHaveLength(harm.steps.length + 1);

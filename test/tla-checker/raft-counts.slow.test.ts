@@ -8,6 +8,8 @@ import { loadFile } from "../../tla-checker/load.ts";
 import { FOLDERS, pathsOf, raftCases, readGraphs } from "../tools/tla-cases.ts";
 
 const cases = raftCases();
+/** The others take up to minutes each: see raft-counts.nightly.test.ts. */
+const small = cases.filter(({ generated }) => (generated ?? 0) <= 60_000);
 
 describe("the instances of the specification", () => {
   it("are all counted", () => {
@@ -28,7 +30,7 @@ describe("the instances of the specification", () => {
     expect(readFileSync(join(model.folder, model.config), "utf8")).toContain(line);
   });
 
-  it.each(cases)("$config: TLC's counts, and nothing violated", async (model) => {
+  it.each(small)("$config: TLC's counts, and nothing violated", async (model) => {
     const { module, config } = pathsOf(model);
     const result = await explore(await loadFile(module, config));
     expect(result.violation).toBe(null);

@@ -1,10 +1,8 @@
 /** What a test run counts as passed and as failed: above all, that nothing fails in silence. */
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, readFileSync } from "node:fs";
 import { join, matchesGlob } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import config from "../../vitest.config.ts";
-import { type Evidence, isUnchanged, keep } from "./evidence.ts";
 import { judgeCommand, ROOT } from "./outcome.ts";
 import { type FileReport, judgeTests } from "./run-tests.ts";
 import { sampled } from "./seed.ts";
@@ -82,31 +80,6 @@ describe("a command", () => {
     [0, "0 passed, 0 failed\n", 0, 1],
   ])("that exits with %i and says %j", (code, stdout, passed, failed) => {
     expect(judgeCommand("it", { code, stdout })).toMatchObject({ passed, failed });
-  });
-});
-
-describe("evidence that can change only with certain files", () => {
-  test("is unchanged until one of them is another, is new or has another name", () => {
-    const root = mkdtempSync(join(tmpdir(), "quorate-evidence-"));
-    onTestFinished(() => rmSync(root, { recursive: true }));
-    const evidence: Evidence = { tests: "test/", inputs: ["in", "one"], kept: "in/kept.json" };
-    mkdirSync(join(root, "in"));
-    const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
-    write("in/a", "a");
-    write("one", "1");
-    expect(isUnchanged(evidence, root)).toBe(false);
-    const changes: readonly (() => void)[] = [
-      () => write("in/a", "b"),
-      () => write("one", "2"),
-      () => write("in/b", ""),
-      () => rmSync(join(root, "in/b")),
-    ];
-    for (const change of changes) {
-      keep(evidence, root);
-      expect(isUnchanged(evidence, root)).toBe(true);
-      change();
-      expect(isUnchanged(evidence, root)).toBe(false);
-    }
   });
 });
 

@@ -4,7 +4,6 @@
  */
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { isUnchanged, keep, TLA } from "./evidence.ts";
 import { finish, judgeCommand, type Outcome } from "./outcome.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
 
@@ -17,7 +16,7 @@ interface Step {
 const SLOWEST = 10;
 const HOW = `npm test [-- --seed N]       minutes: before every commit
 npm run test:all             half an hour: what npm test leaves out
-npm run test:nightly         hours: everything, and nothing is skipped
+npm run test:nightly         hours: everything, with *.nightly.test.ts
 
   --seed N   draw the same samples as a run that printed this seed
 `;
@@ -41,29 +40,6 @@ function tests(name: string, ...projects: readonly string[]): Step {
   };
 }
 
-/** The slow tests; those of evidence that cannot have changed only if `isSkipping` is false. */
-function slowTests(isSkipping: boolean): Step {
-  return {
-    name: "slow tests",
-    run: async (files) => {
-      const isOfTla = (file: string): boolean => file.includes(`/${TLA.tests}`);
-      const isSkipped = isSkipping && isUnchanged(TLA);
-      if (isSkipped) {
-        console.log(`${TLA.tests} is skipped: ${TLA.kept} says that it passed with these files`);
-      }
-      const ran = await runTests(["slow"], (file) => isSkipped && isOfTla(file));
-      files.push(...ran.files);
-      const ofTla = ran.files.filter(({ file }) => file.startsWith(TLA.tests));
-      const isPassed = ofTla.every((it) => it.failed.length === 0 && !it.isBroken);
-      if (ofTla.length > 0 && isPassed && !isUnchanged(TLA)) {
-        keep(TLA);
-        console.log(`${TLA.kept} is new: commit it, and ${TLA.tests} is skipped until it changes`);
-      }
-      return ran.outcome;
-    },
-  };
-}
-
 const quick: readonly Step[] = [
   command("types", "tsc -p tsconfig.json"),
   command("types of the kernel alone", "tsc -p kernel/tsconfig.json"),
@@ -81,21 +57,21 @@ const COVERING = [
   "test/model-checker/schedules",
   "test/model-checker/simulate.test.ts",
 ];
-const slow = (isSkipping: boolean): readonly Step[] => [
+const slow: readonly Step[] = [
   command(
     "coverage",
     `c8 vitest run --project quick --reporter dot ${COVERING.join(" ")}`,
     // Whether enough is covered must not be a matter of luck.
     "1",
   ),
-  slowTests(isSkipping),
+  tests("slow tests", "slow"),
 ];
 const TIERS: Readonly<Record<string, readonly Step[]>> = {
   quick,
-  all: slow(true),
+  all: slow,
   nightly: [
     ...quick,
-    ...slow(false),
+    ...slow,
     tests("nightly tests", "nightly"),
     command("every scope", "node cli/main.ts check --all"),
   ],

@@ -29,18 +29,14 @@ export interface TestRun {
 }
 
 /**
- * Runs the tests of the projects of `vitest.config.ts` that are named, but for the files that
- * `isLeftOut` picks. Vitest prints how far it is, and what failed.
+ * Runs the tests of the projects of `vitest.config.ts` that are named. Vitest prints how far it
+ * is, and what failed.
  */
-export async function runTests(
-  projects: readonly string[],
-  isLeftOut: (file: string) => boolean = () => false,
-): Promise<TestRun> {
+export async function runTests(projects: readonly string[]): Promise<TestRun> {
   const vitest = await createVitest("test", { project: [...projects], silent: "passed-only" });
   try {
     await vitest.standalone();
-    const all = await vitest.globTestSpecifications();
-    const chosen = all.filter(({ moduleId }) => !isLeftOut(moduleId));
+    const chosen = await vitest.globTestSpecifications();
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications(chosen, true);
     const files = testModules.map(reportOf);
     const missing = chosen.length - files.length;
