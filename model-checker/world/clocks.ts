@@ -13,7 +13,7 @@
  * the lease timer had started, so all of them are bound. Leases on which no leader relies any more
  * bind nobody. That allows more runs than there are, and so hides nothing.
  */
-import type { Effect, ServerId, Timer } from "../../kernel/index.ts";
+import type { Effect, Event, ServerId, Timer } from "../../kernel/index.ts";
 import { reliesOnLease, startedTimers } from "../../spec/index.ts";
 import type { Process, ServerEvent } from "./process.ts";
 
@@ -33,11 +33,15 @@ function hasLease(process: Process): boolean {
   return process.kind === "up" && reliesOnLease(process.state.role);
 }
 
-/** What a step with these effects did to clocks. */
+/**
+ * What a step with these effects did to clocks. A lease timer that has fired binds nobody, even if
+ * the leader still believes in its lease.
+ */
 export function clockObservations(
   before: Process,
   after: Process,
   effects: readonly Effect[],
+  event: Pick<ServerEvent | Event, "kind">,
 ): readonly ClockObservation[] {
   const { id } = after;
   const starts = (timer: Timer): boolean => startedTimers(effects).includes(timer);
@@ -47,6 +51,8 @@ export function clockObservations(
     if (hasLease(before)) result.push({ kind: "lease-over", id });
   } else if (starts("lease")) {
     result.push({ kind: "lease-started", id });
+  } else if (event.kind === "lease-timeout") {
+    result.push({ kind: "lease-over", id });
   }
   return result;
 }

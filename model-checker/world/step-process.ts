@@ -123,11 +123,11 @@ function carryOutEvent(draft: Draft, event: ServerEvent): void {
   const { id, durable } = process;
   if (event.kind === "crash") {
     draft.process = { kind: "down", id, durable };
-    observeClocks(draft, process, []);
+    observeClocks(draft, process, [], event);
   } else if (event.kind === "restart") {
     const started = start(kernel, config, durable);
     draft.process = started.process;
-    observeClocks(draft, process, started.effects);
+    observeClocks(draft, process, started.effects, event);
   } else if (event.kind === "flush") {
     flush(draft);
   } else {
@@ -155,7 +155,7 @@ function callKernel(draft: Draft, event: Event): void {
   const state = withoutUnread(config, draft.bounds, after);
   const stepped = { ...process, state, host: hostAfter(step) };
   draft.process = { ...stepped, stream: inCanonicalOrder(stream) };
-  observeClocks(draft, process, effects);
+  observeClocks(draft, process, effects, event);
 }
 
 /**
@@ -177,9 +177,14 @@ export function withoutUnread(
 }
 
 /** Clocks matter only where leases are used: elsewhere they would split equal states. */
-function observeClocks(draft: Draft, before: Process, effects: readonly Effect[]): void {
+function observeClocks(
+  draft: Draft,
+  before: Process,
+  effects: readonly Effect[],
+  event: ServerEvent | Event,
+): void {
   const { config, process, observations } = draft;
-  if (config.leaseReads) observations.push(...clockObservations(before, process, effects));
+  if (config.leaseReads) observations.push(...clockObservations(before, process, effects, event));
 }
 
 /** What an effect puts on the network: here a snapshot's bytes take no time. */
