@@ -6,10 +6,10 @@ import type { CheckResult } from "../model-checker/result.ts";
 import type { Bounds } from "../model-checker/world/bounds.ts";
 import { defaultBounds } from "../model-checker/world/bounds.ts";
 import { clusterModel } from "../model-checker/world/cluster-model.ts";
-import { scopeNamed } from "../model-checker/world/scopes.ts";
 import { median } from "./measure.ts";
+import { workloads } from "./workloads.ts";
 
-/** The rate and the needs of the engine on the scope `thorough`. */
+/** The rate and the needs of the engine on the workload `four messages`. */
 export interface EngineFigures {
   readonly verdict: CheckResult["verdict"];
   readonly distinct: number;
@@ -25,12 +25,10 @@ export interface EngineFigures {
   readonly bounds: Bounds;
 }
 
-/** The engine on `thorough`, up to `maxStates`. */
+/** The engine on `four messages`, up to `maxStates`. */
 export async function engineFigures(maxStates: number): Promise<EngineFigures> {
-  const scope = scopeNamed("thorough");
-  if (scope === undefined) throw new Error("there is no scope named thorough");
   const before = process.memoryUsage.rss();
-  const result = await check({ bounds: scope.bounds, maxStates });
+  const result = await check({ bounds: workloads["four messages"].bounds, maxStates });
   const { verdict, distinct, generated, seconds, kernelCalls, peakMemoryBytes, bounds } = result;
   return {
     verdict,

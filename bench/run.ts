@@ -3,7 +3,7 @@
  * is, against its oracle, and what it needs; how fast histories are decided. Figures of one
  * machine mean little: read the ratios.
  *
- *   npm run bench               the engine on the first ten million states of `thorough`
+ *   npm run bench               the engine on the first ten million states of `four messages`
  *   npm run bench -- --full     on all of them
  *   npm run bench -- --json     as data
  *
@@ -120,13 +120,13 @@ function engineLines(it: EngineFigures): readonly string[] {
     ["transitions served by a call", grouped(it.transitionsPerCall)],
   ];
   return [
-    "engine on the scope thorough, symmetry on",
+    "engine on the workload four messages, symmetry on",
     `  ${boundsLine(it.bounds)}`,
     ...table(rows),
   ];
 }
 
-function costLines(scope: string, costs: readonly SearchCost[]): readonly string[] {
+function costLines(workload: string, costs: readonly SearchCost[]): readonly string[] {
   const rows = costs.map(({ reduce, threads, distinct, seconds, processorSeconds, ...it }) => [
     `${reduce ? "reduced" : "every state"}, ${threads} ${threads === 1 ? "thread" : "threads"}`,
     grouped(distinct),
@@ -135,7 +135,7 @@ function costLines(scope: string, costs: readonly SearchCost[]): readonly string
     it.bytesPerState.toFixed(0),
   ]);
   const head = ["", "states", "time", "processor time", "bytes a state"];
-  return [`searches of the whole scope ${scope}`, ...table([head, ...rows])];
+  return [`searches of the whole workload ${workload}`, ...table([head, ...rows])];
 }
 
 function conformanceLines(it: ConformanceFigures): readonly string[] {
@@ -216,9 +216,9 @@ async function main(words: readonly string[]): Promise<void> {
   print(comparisonLines(comparisons));
   const engine = await engineFigures(words.includes("--full") ? Infinity : MAX_STATES);
   print(engineLines(engine));
-  const scope = words.includes("--full") ? "thorough" : "smoke";
-  const searches = await searchCosts(scope);
-  print(costLines(scope, searches));
+  const workload = words.includes("--full") ? "four messages" : "three messages";
+  const searches = await searchCosts(workload);
+  print(costLines(workload, searches));
   const conformance = await conformanceFigures();
   print(conformanceLines(conformance));
   const linearizability = linearizabilityFigures();

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { check } from "../model-checker/check.ts";
-import { scopeNamed } from "../model-checker/world/scopes.ts";
+import { type Workload, workloads } from "./workloads.ts";
 
 /** What one of them needed. */
 export interface SearchCost {
@@ -22,8 +22,8 @@ export interface SearchCost {
 
 const file = fileURLToPath(import.meta.url);
 
-/** All of them on the whole scope `name`. */
-export async function searchCosts(name: string): Promise<readonly SearchCost[]> {
+/** All of them on the whole workload `name`. */
+export async function searchCosts(name: Workload): Promise<readonly SearchCost[]> {
   const costs: SearchCost[] = [];
   for (const reduce of [false, true]) {
     for (const threads of new Set([1, availableParallelism()])) {
@@ -35,9 +35,8 @@ export async function searchCosts(name: string): Promise<readonly SearchCost[]> 
   return costs;
 }
 
-async function costOf(name: string, reduce: boolean, threads: number): Promise<SearchCost> {
-  const { bounds, isReducible } = scopeNamed(name) ?? {};
-  if (bounds === undefined) throw new Error(`there is no scope named ${name}`);
+async function costOf(name: Workload, reduce: boolean, threads: number): Promise<SearchCost> {
+  const { bounds, isReducible } = workloads[name];
   const [before, memory] = [process.cpuUsage(), process.memoryUsage.rss()];
   const { distinct, seconds, peakMemoryBytes } = await check({
     bounds,
@@ -57,6 +56,6 @@ async function costOf(name: string, reduce: boolean, threads: number): Promise<S
 
 if (process.argv[1] === file) {
   const [name = "", reduce, threads] = process.argv.slice(2);
-  process.send?.(await costOf(name, reduce === "true", Number(threads)));
+  process.send?.(await costOf(name as Workload, reduce === "true", Number(threads)));
   process.disconnect();
 }

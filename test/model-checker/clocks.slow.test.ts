@@ -4,9 +4,17 @@ import { explore } from "../../model-checker/basics/explorer.ts";
 import { check } from "../../model-checker/check.ts";
 import { type Bounds, defaultBounds } from "../../model-checker/world/bounds.ts";
 import { clusterModel } from "../../model-checker/world/cluster-model.ts";
-import { scopeNamed } from "../../model-checker/world/scopes.ts";
 
-const lease = scopeNamed("lease")?.bounds ?? defaultBounds;
+const lease: Bounds = {
+  ...defaultBounds,
+  proposals: 0,
+  log: 2,
+  messages: 3,
+  crashes: 0,
+  preVote: false,
+  reads: 2,
+  leaseReads: true,
+};
 
 describe.each([false, true])(
   "the engine agrees with the oracle on leases, symmetry %s",

@@ -9,11 +9,19 @@ import {
   leasesAfter,
   type RunningLease,
 } from "../../model-checker/world/clocks.ts";
-import { scopeNamed } from "../../model-checker/world/scopes.ts";
 import { initialWorld, perform, type World } from "../../model-checker/world/world.ts";
 import { readsAreLinearizable } from "../../spec/index.ts";
 
-const lease = scopeNamed("lease")?.bounds ?? defaultBounds;
+const lease: Bounds = {
+  ...defaultBounds,
+  proposals: 0,
+  log: 2,
+  messages: 3,
+  crashes: 0,
+  preVote: false,
+  reads: 2,
+  leaseReads: true,
+};
 /** What the README shows. */
 const small: Bounds = { ...lease, messages: 2 };
 

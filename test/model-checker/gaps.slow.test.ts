@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Bounds, defaultBounds } from "../../model-checker/world/bounds.ts";
-import { scopeNamed } from "../../model-checker/world/scopes.ts";
 import { classOf, gapClasses } from "./gaps/classes.ts";
 import { type Gap, gapsOf, kernel, type Stepper } from "./gaps/gaps.ts";
 import { type LocalSpecification, loadSpecification } from "./gaps/local-specification.ts";
@@ -11,7 +10,7 @@ import { type Reached, reachedWithin } from "./gaps/reached.ts";
 
 /** The bounds by their names on the page, in the order of its columns. */
 const BOUNDS = {
-  "`smoke`": scopeNamed("smoke")?.bounds ?? defaultBounds,
+  "two terms": { ...defaultBounds, proposals: 0, log: 2, messages: 3 },
   "slow disk": {
     ...defaultBounds,
     servers: 2,

@@ -1,0 +1,11 @@
+/** The bounds that benchmarks search. Unlike scopes they are fixed, so commits can be compared. */
+import { type Bounds, defaultBounds } from "../model-checker/world/bounds.ts";
+
+const elections: Bounds = { ...defaultBounds, proposals: 0, log: 2 };
+
+export const workloads = {
+  "three messages": { bounds: { ...elections, messages: 3 }, isReducible: false },
+  "four messages": { bounds: { ...elections, messages: 4 }, isReducible: true },
+} as const;
+
+export type Workload = keyof typeof workloads;
