@@ -134,9 +134,10 @@ function humanLines(
     const verdict = verdictOf(result);
     return (lines[row] as string).replace(verdict, paint(verdict, colour));
   });
-  const stories = outcomes.flatMap(({ scope, result }) =>
-    result.trace === null ? [] : [`To see the way to it: npx quorate check ${scope}`],
-  );
+  const stories = outcomes.flatMap(({ scope, result: { trace, selection } }) => {
+    const flag = selection === "all" ? "" : ` --properties ${selection}`;
+    return trace === null ? [] : [`To see the way to it: npx quorate check ${scope}${flag}`];
+  });
   return [head as string, ...painted, "", summary, ...stories];
 }
 
@@ -147,6 +148,8 @@ function summaryOf(outcomes: readonly Outcome[], left: readonly string[], second
   const named = bad.map(({ scope, result }) => `; ${scope}: ${verdictOf(result)}`).join("");
   const rest = left.length === 0 ? "" : `; not checked: ${left.join(", ")}`;
   const share = `${good.length} of ${counted(outcomes.length, "scope")}`;
-  const head = `${share} verified, in ${duration(seconds)}`;
+  const isEndToEnd = outcomes.some(({ result }) => result.selection === "end-to-end");
+  const against = isEndToEnd ? " for the end-to-end properties" : "";
+  const head = `${share} verified${against}, in ${duration(seconds)}`;
   return head + named + rest;
 }

@@ -1,8 +1,9 @@
 /** Known bugs on the command line: their list, and the kernel that has one of them. */
 import type { Bug } from "../model-checker/bugs/bug.ts";
 import { bugGroups, bugNamed } from "../model-checker/bugs/index.ts";
-import { kernelWith } from "../model-checker/bugs/load.ts";
+import { kernelSources, kernelWith, switchableKernel } from "../model-checker/bugs/load.ts";
 import { type Kernel, realKernel } from "../model-checker/world/kernel.ts";
+import type { PropertySelection } from "../model-checker/world/property-selection.ts";
 import { UsageError } from "./exit-codes.ts";
 import { jsonText } from "./json.ts";
 import { tableLines } from "./table.ts";
@@ -21,16 +22,21 @@ export function bugGiven(name: string): Bug {
 }
 
 /** The kernel with the bug of that name, or the real one for `undefined`. */
-export async function kernelFor(name: string | undefined): Promise<Kernel> {
-  return name === undefined ? realKernel : kernelWith(bugGiven(name));
+export async function kernelFor(
+  name: string | undefined,
+  properties?: PropertySelection,
+): Promise<Kernel> {
+  if (name !== undefined) return kernelWith(bugGiven(name));
+  // Only a kernel that is loaded from its sources can turn its assertions off.
+  return properties === "end-to-end" ? switchableKernel(kernelSources(), "real") : realKernel;
 }
 
 /** Prints every bug in a line, or all as JSON. */
 export function printBugs(isJson: boolean): void {
   if (isJson) {
     const data = bugGroups.flatMap(({ title, bugs }) =>
-      bugs.map(({ name, about, breaks, source = null }) => {
-        return { name, group: title, about, breaks, source };
+      bugs.map(({ name, about, breaks, harms, source = null }) => {
+        return { name, group: title, about, breaks, harms, source };
       }),
     );
     return printLines([jsonText(data)]);

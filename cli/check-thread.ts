@@ -2,6 +2,7 @@
 import { isMainThread, parentPort } from "node:worker_threads";
 import { check } from "../model-checker/check.ts";
 import type { CheckOptions, CheckResult, CheckStatus } from "../model-checker/result.ts";
+import { kernelFor } from "./check-bug.ts";
 
 /** What the thread is told. `stop` ends the check in progress, and `end` the thread, too. */
 export type ScopeOrder =
@@ -26,9 +27,12 @@ if (!isMainThread && parentPort !== null) {
     if (order.kind === "end") port.close();
     if (order.kind !== "check") return;
     const onProgress = (status: CheckStatus): void => tell({ kind: "progress", status });
-    check({ ...order.options, signal: controller.signal, onProgress }).then(
-      (result) => tell({ kind: "result", result }),
-      (error: unknown) => tell({ kind: "failed", error }),
-    );
+    const { options } = order;
+    kernelFor(undefined, options.properties)
+      .then((kernel) => check({ ...options, kernel, signal: controller.signal, onProgress }))
+      .then(
+        (result) => tell({ kind: "result", result }),
+        (error: unknown) => tell({ kind: "failed", error }),
+      );
   });
 }

@@ -32,6 +32,7 @@ export function exitCodeOf(result: CheckResult): number {
 /** The verdict in one sentence, without its bounds. `hasBug`: the kernel was given one. */
 export function verdictSentence(result: CheckResult, hasBug = false): string {
   const { verdict, distinct, stoppedBy, trace } = result;
+  const every = result.selection === "end-to-end" ? "every end-to-end property" : "every property";
   if (verdict === "violated") {
     const violated = result.properties.find((property) => property.result === "violated");
     const length = counted(trace?.schedule.length ?? 0, "action");
@@ -39,9 +40,9 @@ export function verdictSentence(result: CheckResult, hasBug = false): string {
   }
   if (verdict === "limit") {
     const why = STOPPED[stoppedBy ?? "interrupted"];
-    return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
+    return `${why}: ${every} holds in the ${statesText(distinct)} visited so far`;
   }
-  const holds = `every property holds in all ${grouped(distinct)} reachable states`;
+  const holds = `${every} holds in all ${grouped(distinct)} reachable states`;
   const missing = result.unreached.length;
   if (missing > 0) {
     const things = counted(missing, "thing that must happen", "things that must happen");
@@ -74,15 +75,33 @@ export function reportLines(result: CheckResult, style: ReportStyle): readonly s
     `${head}${sentence.slice(colon)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
-    ...neverLines(result, style),
+    ...reachLines(result, style),
   ];
 }
 
-/** What must happen, and never did. */
-function neverLines(result: CheckResult, { screen }: ReportStyle): readonly string[] {
-  const missing = result.verdict === "exhausted" ? result.unreached : [];
-  if (missing.length === 0) return [];
-  return ["", ...wrapped(`Never happened: ${missing.join(", ")}`, 0, screen.width, 2)];
+/** What an exhausted search reached, what it missed, and where its bounds stopped it. */
+function reachLines(result: CheckResult, { screen }: ReportStyle): readonly string[] {
+  const { verdict, witnesses, unreached, cutOff, distinct } = result;
+  if (verdict !== "exhausted") return [];
+  const cuts = Object.entries(cutOff ?? {})
+    .filter(([, states]) => states > 0)
+    .sort(([, a], [, b]) => b - a)
+    .map(([bound, states]) => `${bound} ${percent(states / distinct)}`);
+  const lists = {
+    "Never happened": unreached,
+    Reached: witnesses.filter((name) => !unreached.includes(name)),
+    "States in which a bound cut a step off": cuts,
+  };
+  const lines = Object.entries(lists).flatMap(([label, items]) =>
+    items.length === 0 ? [] : wrapped(`${label}: ${items.join(", ")}`, 0, screen.width, 2),
+  );
+  return ["", ...lines, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
+}
+
+const NO_WITNESSES = "No witnesses were required: only named scopes have them (quorate scopes).";
+
+function percent(share: number): string {
+  return share < 0.01 ? "<1%" : `${Math.round(100 * share)}%`;
 }
 
 /** What was checked, in a few words; all figures and properties if they are asked for. */

@@ -23,7 +23,10 @@ import type { CheckOptions, CheckResult } from "../model-checker/result.ts";
 import { boundLabel, boundNames } from "../model-checker/schedule/trace.ts";
 
 /** How each file begins. */
-const MAGIC = "quorate search 1\n";
+const MAGIC = "quorate search 2\n";
+/** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
+const MAGIC_1 = "quorate search 1\n";
+const IMPLIED_IN_1: About = { "--properties": "all", witnesses: "none" };
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 
@@ -32,7 +35,7 @@ type About = Readonly<Record<string, string>>;
 
 /** What a search must have in common with the one that is kept. */
 export function aboutSearch(
-  { bounds, symmetry, reduce, conform, from }: CheckOptions,
+  { bounds, symmetry, reduce, conform, from, properties = "all", witnesses = [] }: CheckOptions,
   bug: string | null,
 ): About {
   const flags = boundNames.map((name) => [`--${boundLabel(name)}`, String(bounds[name])]);
@@ -44,6 +47,8 @@ export function aboutSearch(
     "--no-reduce": reduce === false ? "on" : "off",
     "--conform": conform ? "on" : "off",
     "--from": from === undefined ? "nothing" : digestOf([JSON.stringify(from)]),
+    "--properties": properties,
+    witnesses: witnesses.join(", ") || "none",
   };
 }
 
@@ -89,18 +94,23 @@ export class SearchFile implements Checkpoint {
     this.source = openSync(file, "r");
     const magic = Buffer.alloc(MAGIC.length);
     readSync(this.source, magic, 0, magic.length, 0);
-    if (magic.toString() !== MAGIC) throw new CheckpointError(`${file} keeps no search`);
+    const isVersion1 = magic.toString() === MAGIC_1;
+    if (magic.toString() !== MAGIC && !isVersion1)
+      throw new CheckpointError(`${file} keeps no search`);
     this.at = magic.length;
-    const kept: About = JSON.parse(this.block().toString());
+    // The sources of version 1 differ from ours, but not in their properties of states. All else
+    // is in the digest of the local transitions, which the engine compares when it resumes.
+    const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.about["version"] } : {};
+    const kept: About = { ...JSON.parse(this.block().toString()), ...migration };
     if (kept["version"] !== this.about["version"]) {
       const why = "was written by another version of quorate. Delete it to begin anew";
       throw new CheckpointError(`${file} ${why}`);
     }
-    for (const [name, value] of Object.entries(this.about)) {
-      if (kept[name] === value) continue;
-      const difference = `${name} is ${kept[name]} there, and ${value} here`;
-      throw new CheckpointError(`${file} keeps another search: ${difference}`);
-    }
+    const differences = Object.entries(this.about)
+      .filter(([name, value]) => kept[name] !== value)
+      .map(([name, value]) => `${name} is ${kept[name]} there, and ${value} here`);
+    if (differences.length === 0) return;
+    throw new CheckpointError(`${file} keeps another search: ${differences.join("; ")}`);
   }
 
   private block(): Buffer<ArrayBuffer> {

@@ -1,4 +1,5 @@
 import type { Message } from "../kernel/index.ts";
+import { situations } from "../spec/index.ts";
 import { expectedCollisions } from "../tables/visited.ts";
 import { CheckpointError } from "./basics/checkpoint.ts";
 import { Run } from "./basics/drive.ts";
@@ -20,9 +21,16 @@ import { type Start, startAfter, startOf } from "./schedule/prefix.ts";
 import { formatAction } from "./schedule/schedule.ts";
 import type { Counterexample } from "./schedule/trace.ts";
 import { type Bounds, boundsFault, defaultBounds } from "./world/bounds.ts";
-import { clusterProtocol, networkBounds } from "./world/cluster-protocol.ts";
+import { clusterProtocol, networkBounds, propertyOfKey } from "./world/cluster-protocol.ts";
+import { cutOffRules } from "./world/cut-off-rules.ts";
 import { KERNEL_INVARIANTS } from "./world/evaluate.ts";
+import { realKernel } from "./world/kernel.ts";
 import type { PossibleEvent } from "./world/possible-events.ts";
+import {
+  type PropertySelection,
+  propertySelections,
+  selectedKernel,
+} from "./world/property-selection.ts";
 import { permutations } from "./world/symmetry.ts";
 import { type Action, perform, serverActionOf } from "./world/world.ts";
 
@@ -35,7 +43,7 @@ const MAX_RENAMINGS = 120;
 /** Why these options cannot be checked exhaustively, or null. */
 export function checkFault(options: CheckOptions): string | null {
   const { bounds, symmetry = true, progress = false, fair = false } = options;
-  const fault = boundsFault(bounds);
+  const fault = boundsFault(bounds) ?? validateProperties(options);
   if (fault !== null) return fault;
   // What these limit is limited by the proposals and the reads in any case.
   const unbounded = Object.entries({ ...bounds, uncommitted: 0, chars: 0, pending: 0 }).find(
@@ -49,6 +57,23 @@ export function checkFault(options: CheckOptions): string | null {
     return `symmetry works for at most ${MAX_RENAMINGS} renamings of servers: turn it off`;
   }
   return null;
+}
+
+/** What is wrong with the selection of properties or with the witnesses, or null. */
+export function validateProperties(options: CheckOptions): string | null {
+  const { properties = "all", witnesses = [] } = options;
+  if (!propertySelections.includes(properties)) {
+    const choices = propertySelections.join(" or ");
+    return `properties must be ${choices}, not ${JSON.stringify(properties)}`;
+  }
+  const other = (["conform", "progress", "fair"] as const).find((name) => options[name]);
+  if (properties === "end-to-end" && other !== undefined) {
+    return `the end-to-end properties are checked alone: turn ${other} off`;
+  }
+  if (!Array.isArray(witnesses)) return 'witnesses must be a list like ["leader elected"]';
+  const unknown = witnesses.filter((name) => !situations.some((it) => it.name === name));
+  if (unknown.length === 0) return null;
+  return `there is no witness "${unknown[0]}": see \`situations\` of quorate/spec`;
 }
 
 /**
@@ -69,9 +94,10 @@ export async function check(request: CheckRequest): Promise<CheckResult> {
 }
 
 /** Where the exploration starts. Throws `RangeError` where the schedule before it has a fault. */
-function begin({ bounds, kernel, from }: CheckOptions, conformance: Conformance | null): Start {
-  if (from === undefined) return startOf(bounds, kernel);
-  const begun = startAfter(from, bounds, kernel, conformance);
+function begin(options: CheckOptions, conformance: Conformance | null): Start {
+  const { bounds, kernel = realKernel, from, properties } = options;
+  if (from === undefined) return startOf(bounds, selectedKernel(kernel, properties));
+  const begun = startAfter(from, bounds, kernel, conformance, properties);
   if ("fault" in begun) throw new RangeError(`line ${begun.line}: ${begun.fault}`);
   return begun;
 }
@@ -95,17 +121,18 @@ async function searchFrom(
   const recovery = progress === false ? null : recoveryOf(begun, options);
   const { world } = begun;
   const inevitable = fair ? new InevitableRecovery(world.kernel, bounds, options.maxStates) : null;
-  const demands = { conformance, recovery, inevitable, safety: progress !== "only" };
+  const { properties: selection = "all", witnesses = [] } = options;
+  const demands = { ...options, conformance, recovery, inevitable, safety: progress !== "only" };
   const protocol = clusterProtocol(world, demands) as AnyProtocol;
-  const network = networkBounds(bounds);
-  const search = new ProtocolSearch(protocol, network, { ...options, ...CALLS, isGenerous: true });
+  const tuned = { ...options, ...CALLS, isGenerous: true };
+  const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
   const isFull = (): boolean => (recovery?.isFull || inevitable?.isFull) ?? false;
   if (begun.violation !== null) await search.end();
   const reason = begun.violation === null ? await driven(search, run, isFull) : null;
   const stoppedBy = isFull() ? "recovery" : reason;
   const found = begun.violation === null ? search.found() : { property: begun.violation, path: [] };
-  const trace = found && counterexample(begun, found);
+  const trace = found && counterexample(begun, found, selection);
   if (found !== null && trace === null) {
     if (!search.isReduced) throw new Error("engine and world differ on a violation");
     // It needs more room in the network than there is. Only a search of every state can tell.
@@ -118,7 +145,7 @@ async function searchFrom(
   const figures = conformance && figuresOf(conformance, missed, search.looksAhead ? strays : null);
   const properties = propertyResults(
     options,
-    new Set([...begun.reached, ...reached]),
+    new Set([...begun.reached.filter((name) => !witnesses.includes(name)), ...reached]),
     trace?.property ?? null,
     figures,
   );
@@ -139,7 +166,10 @@ async function searchFrom(
     isReduced: search.isReduced,
     bounds,
     prefix: begun.schedule.length,
+    selection,
     properties,
+    witnesses,
+    cutOff: trace === null && stoppedBy === null ? search.cutOff : null,
     unreached: properties.filter((it) => it.result === "unreached").map(({ name }) => name),
     conformance: figures,
     progress: recovery?.figures ?? null,
@@ -180,6 +210,7 @@ function figuresOf(
 function counterexample(
   begun: Start,
   { property, path }: NonNullable<ReturnType<ProtocolSearch["found"]>>,
+  properties: PropertySelection,
 ): Counterexample | null {
   let { world } = begun;
   const schedule = [...begun.schedule];
@@ -192,7 +223,8 @@ function counterexample(
   }
   return {
     bounds: begun.replayBounds,
-    property: property.startsWith(THROWN) ? KERNEL_INVARIANTS : property,
+    property: property.startsWith(THROWN) ? KERNEL_INVARIANTS : propertyOfKey(property),
+    ...(properties === "all" ? {} : { properties }),
     schedule,
   };
 }

@@ -1,5 +1,5 @@
 /** What a check says of every property that was asked. */
-import { always, FAIR_PROGRESS, PROGRESS, sometimes } from "../spec/index.ts";
+import { FAIR_PROGRESS, PROGRESS, sometimes } from "../spec/index.ts";
 import {
   actionProperty,
   CONFORMANCE,
@@ -8,17 +8,33 @@ import {
 } from "./conformance/contract.ts";
 import type { CheckOptions, PropertyResult } from "./result.ts";
 import { meets } from "./world/bounds.ts";
+import { KERNEL_THROWS } from "./world/cluster-protocol.ts";
 import { KERNEL_INVARIANTS } from "./world/evaluate.ts";
+import { selectedProperties } from "./world/property-selection.ts";
+
+/** Unreached in an end-to-end check of a kernel that throws: the search cannot go on there. */
+export const BEYOND_A_THROW = "the end of a step in which the kernel throws";
 
 /** `reached`: names of "sometimes" properties; `violated`: the name of an "always", or null. */
 export function propertyResults(
-  { bounds, progress = false, fair = false, from }: CheckOptions,
+  {
+    bounds,
+    progress = false,
+    fair = false,
+    from,
+    properties = "all",
+    witnesses = [],
+  }: CheckOptions,
   reached: ReadonlySet<string>,
   violated: string | null,
   conformance: ConformanceFigures | null,
 ): readonly PropertyResult[] {
+  const safety = [
+    ...new Set(selectedProperties(properties).map(({ name }) => name)),
+    ...(properties === "all" ? [KERNEL_INVARIANTS] : []),
+  ];
   const names = [
-    ...(progress === "only" ? [] : [...always.map(({ name }) => name), KERNEL_INVARIANTS]),
+    ...(progress === "only" ? [] : safety),
     ...(conformance === null ? [] : [CONFORMANCE]),
     ...(progress === false ? [] : [PROGRESS]),
     ...(fair ? [FAIR_PROGRESS] : []),
@@ -26,11 +42,13 @@ export function propertyResults(
   const ofAlways = names.map((name): PropertyResult => {
     return { name, kind: "always", result: violated === name ? "violated" : "holds" };
   });
-  // A check that starts after a schedule sees only a part, so nothing must be reached.
+  // A check that starts after a schedule sees only a part, so only witnesses must be reached.
   const demanded = sometimes.filter(({ name, needs }) =>
     from === undefined ? meets(bounds, needs) : reached.has(name),
   );
-  const ofSometimes = demanded.map(({ name }): PropertyResult => {
+  const hidden = reached.has(KERNEL_THROWS) ? [BEYOND_A_THROW] : [];
+  const wanted = new Set([...witnesses, ...demanded.map(({ name }) => name), ...hidden]);
+  const ofSometimes = [...wanted].map((name): PropertyResult => {
     return { name, kind: "sometimes", result: reached.has(name) ? "reached" : "unreached" };
   });
   const never = conformance?.actionsNeverExercised ?? [];

@@ -7,6 +7,7 @@ import type { Prefix } from "./schedule/prefix.ts";
 import type { Counterexample } from "./schedule/trace.ts";
 import type { Bounds } from "./world/bounds.ts";
 import type { Kernel } from "./world/kernel.ts";
+import type { PropertySelection } from "./world/property-selection.ts";
 
 /**
  * `exhausted`: every state within the bounds was visited; `limit`: not all were. If the bounds are
@@ -55,7 +56,16 @@ export interface CheckResult {
   readonly bounds: Bounds;
   /** Actions of the schedule that the exploration started from; 0: it started at the beginning. */
   readonly prefix: number;
+  /** Which safety properties were evaluated. */
+  readonly selection: PropertySelection;
   readonly properties: readonly PropertyResult[];
+  /** The situations that the check had to reach. Those that it missed are in `unreached`. */
+  readonly witnesses: readonly string[];
+  /**
+   * By bound: in how many of the `distinct` states it cut a step off. Null unless the search was
+   * exhausted, and if it resumed a checkpoint of version 1.
+   */
+  readonly cutOff: Readonly<Partial<Record<keyof Bounds, number>>> | null;
   /**
    * What should happen somewhere within such bounds, such as an election, and never did. If this is
    * not empty, the check is incomplete: make the bounds wider.
@@ -91,6 +101,13 @@ export interface CheckOptions {
    * `check` throws a `RangeError` that names the line.
    */
   readonly from?: Prefix;
+  /** Which safety properties to evaluate: `all`, unless given. */
+  readonly properties?: PropertySelection;
+  /**
+   * Names of `situations` of `quorate/spec` that the search must reach. No bound excuses one, and
+   * the steps of `from` do not count.
+   */
+  readonly witnesses?: readonly string[];
   /** Know states by themselves, not by a fingerprint: slower, and certain. */
   readonly exact?: boolean;
   /**

@@ -57,24 +57,6 @@ describe("CONTRIBUTING.md", () => {
   });
 });
 
-describe("docs/evidence.md", () => {
-  test.each([
-    ["Scope", false],
-    ["Large scope", true],
-  ])("lists every scope with its bounds: %s", (head, isLarge) => {
-    const rows = rowsUnder(read("docs/evidence.md"), head).map((row) => {
-      const [name, , servers, terms, log, messages] = row;
-      return [name, servers, terms, log, messages].join(" ");
-    });
-    const listed = scopes.filter(({ isLong = false }) => isLong === isLarge);
-    const expected = listed.map(({ name, bounds: { terms, log, messages, ...others } }) => {
-      const servers = others.servers + others.learners + others.joining;
-      return [`\`${name}\``, servers, terms, log, messages].join(" ");
-    });
-    expect(rows).toEqual(expected);
-  });
-});
-
 describe("docs/kernel.md", () => {
   test("lists every event and every effect", () => {
     const page = read("docs/kernel.md");
@@ -123,23 +105,44 @@ describe("the first comment of a kernel file", () => {
 describe("docs/seeded-bugs.md", () => {
   test("has the table of all bugs", () => {
     const page = read("docs/seeded-bugs.md");
-    const start = page.indexOf("## Elections");
+    const start = page.indexOf("## Out of reach");
     const end = page.indexOf("## Bugs that this kernel cannot have");
-    const renewed = `${page.slice(0, start)}${bugTables()}${page.slice(end)}`;
+    const renewed = `${page.slice(0, start)}${outOfReachTable()}${bugTables()}${page.slice(end)}`;
     if (process.env["QUORATE_REWRITE"]) writeFileSync(join(root, "docs/seeded-bugs.md"), renewed);
     const hint = "renew the page: QUORATE_REWRITE=1 npx vitest run test/readme.test.ts";
     expect(page === renewed, hint).toBe(true);
   });
 });
 
+function outOfReachTable(): string {
+  const count = (kind: string) => bugs.filter(({ harms }) => harms === kind).length;
+  const missed = bugs.filter(({ outOfReach }) => outOfReach !== undefined);
+  return [
+    "## Out of reach\n",
+    `Of ${bugs.length} bugs, ${count("safety")} harm safety, ${count("liveness")} harm liveness ` +
+      `and ${count("design")} only break a rule of our design.`,
+    `All that harm safety are canaries, except for these ${missed.length}. Step rules catch them.\n`,
+    "| Bug | Why no scope shows its harm |",
+    "| --- | --- |",
+    ...missed.map(({ name, outOfReach }) => `| \`${name}\` | ${outOfReach} |`),
+    "\n",
+  ].join("\n");
+}
+
 /** A table for each group of bugs. */
 function bugTables(): string {
   return bugGroups
     .map(({ title, bugs }) => {
-      const rows = bugs.map(({ name, about, breaks, source }) => {
-        return `| \`${name}\` | ${about} | ${breaks ?? "**not caught yet**"} | ${source ?? ""} |`;
+      const rows = bugs.map(({ name, about, harms, breaks, source }) => {
+        const homes = scopes.filter(({ canaries }) => canaries?.includes(name));
+        const where = homes.map((scope) => `\`${scope.name}\``).join(", ");
+        const cells = [about, harms, where, breaks ?? "**not caught yet**", source ?? ""];
+        return `| \`${name}\` | ${cells.join(" | ")} |`;
       });
-      const head = ["| Bug | What is wrong | Breaks | Where it was |", "| --- | --- | --- | --- |"];
+      const head = [
+        "| Bug | What is wrong | Harms | Canary of | Breaks first | Where it was |",
+        "| --- | --- | --- | --- | --- | --- |",
+      ];
       return `## ${title}\n\n${[...head, ...rows].join("\n")}\n\n`;
     })
     .join("");

@@ -9,13 +9,17 @@ import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
 import { Shelf } from "../../model-checker/basics/shelf.ts";
 import { bugs, scopeOf } from "../../model-checker/bugs/index.ts";
-import { check, checkFault } from "../../model-checker/check.ts";
+import { check, checkFault, validateProperties } from "../../model-checker/check.ts";
 import type { CheckOptions } from "../../model-checker/result.ts";
 import { type Prefix, parsePrefix, startAfter } from "../../model-checker/schedule/prefix.ts";
 import { boundLabel, boundNames } from "../../model-checker/schedule/trace.ts";
+import { scopeOptions } from "../../model-checker/scope-options.ts";
+import { propertySelections } from "../../model-checker/world/property-selection.ts";
+import { customScope, reducibleBounds } from "../../model-checker/world/scopes/custom.ts";
 import { type Scope, scopeNamed, scopes } from "../../model-checker/world/scopes.ts";
 import { type AllSettings, conductAll, type Task } from "../check-all.ts";
 import { bugGiven, kernelFor, printBugs } from "../check-bug.ts";
+import { runCanaries } from "../check-canaries.ts";
 import { CheckThreads } from "../check-threads.ts";
 import { conduct, type Settings } from "../conduct.ts";
 import { UsageError } from "../exit-codes.ts";
@@ -68,6 +72,13 @@ const parameters = {
     Flag.optional,
     Flag.map(Option.getOrUndefined),
   ),
+  properties: Flag.Literals("properties", propertySelections).pipe(
+    Flag.withMetavar("WHICH"),
+    Flag.withDescription("end-to-end: no step rules, conformance or kernel assertions"),
+    Flag.optional,
+    Flag.map(Option.getOrUndefined),
+  ),
+  canaries: switchFlag("canaries", "Run the scope's canaries: each bug must show end-to-end harm"),
   bounds: boundFlags,
   all: switchFlag("all", "Check every scope but the large ones, several at once"),
   from: textFlag(
@@ -119,25 +130,29 @@ function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptio
   const isScopeGiven = Option.isSome(input.scope);
   const base = isScopeGiven ? named.bounds : (from?.bounds ?? named.bounds);
   const bounds = withFlags(base, input.bounds);
-  const { threads, spill, maxStates, maxMemory } = input;
-  const maxSeconds = input.maxSeconds ?? named.maxSeconds;
-  const maxMemoryBytes = maxMemory === undefined ? named.maxMemoryBytes : maxMemory * GIBIBYTE;
-  const isReducible = scopes.some((it) => it.isReducible && isDeepStrictEqual(it.bounds, bounds));
+  const { threads, spill, maxStates, maxSeconds, maxMemory } = input;
+  const usual = scopeOptions(named, input.properties ?? from?.properties);
+  const reducible = [...reducibleBounds, ...(named.isReducible ? [named.bounds] : [])];
+  const isReducible = reducible.some((it) => isDeepStrictEqual(it, bounds));
   const options: CheckOptions = {
+    ...usual,
     bounds,
     exact: input.exact,
     symmetry: !input.noSymmetry,
     reduce: !input.noReduce && (isReducible ? "at once" : true),
-    conform: Option.getOrElse(input.conform, () => named.conform === true),
-    progress: Option.getOrElse(input.progress, () => named.progress === true),
-    fair: input.fair || named.fair === true,
-    ...(from === null ? {} : { from }),
+    conform: Option.getOrElse(input.conform, () => usual.conform === true),
+    progress: Option.getOrElse(input.progress, () => usual.progress === true),
+    fair: input.fair || usual.fair === true,
+    // A scope's witnesses belong to the state from which it starts.
+    ...(from === null ? {} : { from, witnesses: [] }),
     ...(threads === undefined ? {} : { threads }),
     ...(spill === undefined ? {} : { spill }),
     ...(maxStates === undefined ? {} : { maxStates }),
     ...(maxSeconds === undefined ? {} : { maxSeconds }),
-    ...(maxMemoryBytes === undefined ? {} : { maxMemoryBytes }),
+    ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),
   };
+  const conflict = validateProperties(options);
+  if (conflict !== null) throw new UsageError(conflict);
   const fault = checkFault(options);
   if (fault !== null) {
     const isSymmetryAtFault = checkFault({ ...options, symmetry: false }) === null;
@@ -153,15 +168,12 @@ async function settingsFor(input: Input, canColor: boolean): Promise<Settings> {
   const from = file === undefined ? null : readPrefix(file);
   const bugName = input.bug ?? from?.bug;
   const bug = bugName === undefined ? null : bugGiven(bugName);
-  const usual = bug === null ? scopeNamed("default") : scopeOf(bug);
+  const isCustom = from !== null || boundFlagsIn(input).length > 0;
+  const usual = bug !== null ? scopeOf(bug) : isCustom ? customScope : defaultScope();
   const named = Option.getOrUndefined(input.scope) ?? usual;
-  if (named === undefined) throw new Error("there is a scope named default");
-  const kernel = await kernelFor(bugName);
-  const options = { ...optionsFor(input, named, from), kernel };
-  const start = from === null ? null : startAfter(from, options.bounds, kernel);
-  if (start !== null && "fault" in start) {
-    throw new UsageError(`${file}:${start.line}: ${start.fault}`);
-  }
+  const asked = optionsFor(input, named, from);
+  const options = { ...asked, kernel: await kernelFor(bugName, asked.properties) };
+  demandStart({ scope: named.name, options }, file);
   const { json, quiet, verbose, checkpoint } = input;
   if (checkpoint !== undefined) demandWritable(checkpoint);
   const searchFile =
@@ -177,18 +189,54 @@ function readPrefix(file: string): Prefix {
   return prefix;
 }
 
+function defaultScope(): Scope {
+  return scopeNamed("default") as Scope;
+}
+
+/** @throws UsageError where the schedule in `file`, or else the scope's prefix, cannot happen. */
+function demandStart({ scope, options }: Task, file?: string): void {
+  const { from, bounds, kernel, properties } = options;
+  const start = from && startAfter(from, bounds, kernel, null, properties);
+  if (start === undefined || !("fault" in start)) return;
+  const { line, fault } = start;
+  if (file !== undefined) throw new UsageError(`${file}:${line}: ${fault}`);
+  const action = from?.actions[line - 1]?.text;
+  throw new UsageError(`the prefix of scope ${scope} fails at line ${line}, "${action}": ${fault}`);
+}
+
+function boundFlagsIn({ bounds }: Input): readonly string[] {
+  return boundNames.filter((it) => Option.isSome(bounds[it])).map((it) => `--${boundLabel(it)}`);
+}
+
+/** Those of the flags `names` that are given. */
+function flagsIn(input: Input, names: readonly (keyof Input)[]): readonly string[] {
+  const isGiven = (value: unknown): boolean => value !== undefined && value !== false;
+  return names.filter((name) => isGiven(input[name])).map((name) => `--${name}`);
+}
+
+/** Flags that are about one search. */
+const OF_ONE_SEARCH = ["bug", "from", "checkpoint", "trace", "svg", "verbose"] as const;
+
+/** @throws UsageError where a flag contradicts `--canaries`. */
+function canaryTasks(given: Input): readonly Task[] {
+  const others = flagsIn(given, OF_ONE_SEARCH).concat(
+    given.properties === "all" ? ["--properties all"] : [],
+  );
+  if (others.length > 0) throw new UsageError(`--canaries does not go with ${others.join(", ")}`);
+  const input = { ...given, properties: "end-to-end" } as const;
+  if (input.all) return settingsForAll(input, false).tasks;
+  const scope = Option.getOrElse(input.scope, defaultScope);
+  const task = { scope: scope.name, options: optionsFor(input, scope, null) };
+  demandStart(task);
+  return [task];
+}
+
 /** @throws UsageError where something else is asked for that means one scope. */
 function settingsForAll(input: Input, canColor: boolean): AllSettings {
-  const given = boundNames.filter((name) => Option.isSome(input.bounds[name]));
   const single = [
     ...(Option.isSome(input.scope) ? [input.scope.value.name] : []),
-    ...given.map((name) => `--${boundLabel(name)}`),
-    ...(input.bug !== undefined ? ["--bug"] : []),
-    ...(input.from !== undefined ? ["--from"] : []),
-    ...(input.checkpoint !== undefined ? ["--checkpoint"] : []),
-    ...(input.trace !== undefined ? ["--trace"] : []),
-    ...(input.svg !== undefined ? ["--svg"] : []),
-    ...(input.verbose ? ["--verbose"] : []),
+    ...boundFlagsIn(input),
+    ...flagsIn(input, OF_ONE_SEARCH),
   ];
   if (single.length > 0) {
     throw new UsageError(`--all checks the scopes as they are, without ${single.join(", ")}`);
@@ -232,6 +280,7 @@ async function run({ scope, ...given }: Given, canColor: boolean): Promise<void>
   }
   const input = { ...given, scope: Option.fromNullishOr(named) };
   if (input.bug === "") printBugs(input.json);
+  else if (input.canaries) await runCanaries({ ...input, tasks: canaryTasks(input) });
   else if (input.all) await runAll(input, canColor);
   else await conduct(check, await settingsFor(input, canColor));
 }
@@ -242,10 +291,14 @@ export const command = Command.make("check", parameters, (input) =>
 ).pipe(
   Command.withDescription("Visit every state of a cluster within bounds and check every property"),
   Command.withExamples([
-    { command: "quorate check", description: "The everyday check, in seconds" },
-    { command: "quorate check --bug figure-8", description: "See a known bug break the kernel" },
-    { command: "quorate check thorough", description: "Many more states, in about a minute" },
-    { command: "quorate check smoke --json", description: "The shortest one, for programs" },
+    { command: "quorate check", description: "The main check, in seconds" },
+    { command: "quorate check --canaries", description: "The seeded bugs that it must catch" },
+    {
+      command: "quorate check figure-8 --bug figure-8 --properties end-to-end",
+      description: "See a known bug lose a command",
+    },
+    { command: "quorate check default --crashes 2", description: "A scope with a wider bound" },
+    { command: "quorate check smoke --json", description: "A short one, for programs" },
     { command: "quorate check --all", description: "Every scope, in some minutes" },
     {
       command: "quorate check two-phase-commit.ts --crashes 1",

@@ -14,8 +14,7 @@ import {
   type TraceAction,
   type TraceFault,
 } from "../../model-checker/schedule/trace.ts";
-import { defaultBounds } from "../../model-checker/world/bounds.ts";
-import { scopeNamed } from "../../model-checker/world/scopes.ts";
+import { customScope } from "../../model-checker/world/scopes/custom.ts";
 import { kernelFor } from "../check-bug.ts";
 import { conformanceOf, exploreLine } from "../conduct.ts";
 import { EXIT, UsageError } from "../exit-codes.ts";
@@ -38,7 +37,7 @@ interface Input {
   readonly svg?: string | undefined;
 }
 
-/** The trace in `file`. Actions without a head happen to the cluster of `quorate check`. */
+/** The trace in `file`. Actions without a head happen to the cluster of `check --from`. */
 function readTrace(file: string): Trace {
   const text = readGiven(file);
   const demand = <T extends object>(found: T | TraceFault): T => {
@@ -50,7 +49,7 @@ function readTrace(file: string): Trace {
 }
 
 function traceWith(actions: readonly TraceAction[]): Trace {
-  const bounds = scopeNamed("default")?.bounds ?? defaultBounds;
+  const { bounds } = customScope;
   const changes = actions.flatMap(({ text }) => {
     const [kind, , target = ""] = text.split(/\s+/);
     return kind === "configure" ? [target] : [];
@@ -79,13 +78,19 @@ function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
   return jsonText(data);
 }
 
-function sentenceOf({ violation, steps }: Replayed, { claim }: Trace, paint: Paint): string {
+function sentenceOf(
+  { violation, steps }: Replayed,
+  { claim, properties }: Trace,
+  paint: Paint,
+): string {
+  const nothing = properties === "end-to-end" ? "no end-to-end property" : "nothing";
   const count = counted(steps.length, "action");
   if (violation === null && claim !== undefined) {
     const found = `An audit found then: ${claim.rule}: ${claim.what}`;
     return `${paint("Replayed", "green")}: ${count}. The kernel does nothing wrong. ${found}`;
   }
-  if (violation === null) return `${paint("Replayed", "green")}: ${count}, and nothing is violated`;
+  if (violation === null)
+    return `${paint("Replayed", "green")}: ${count}, and ${nothing} is violated`;
   return `${paint("Violated", "red")}: ${violation}, by ${count}`;
 }
 
@@ -99,7 +104,11 @@ function faultText(file: string, trace: Trace, { line, why, possible }: NotRepla
 
 async function run({ file, json, quiet, verbose, svg }: Input, canColor: boolean): Promise<void> {
   const trace = readTrace(file);
-  const outcome = replay(trace, await kernelFor(trace.bug), await conformanceOf(trace));
+  const outcome = replay(
+    trace,
+    await kernelFor(trace.bug, trace.properties),
+    await conformanceOf(trace),
+  );
   if (json) printLines([jsonOf(trace, outcome)]);
   if (!outcome.ok) throw new UsageError(faultText(file, trace, outcome));
   if (svg !== undefined) writeGiven(svg, pictureOf(outcome));

@@ -2,15 +2,21 @@
 import * as Command from "effect/cli/Command";
 import * as Effect from "effect/Effect";
 import { boundsPhrases } from "../../model-checker/schedule/render/bounds.ts";
+import { wrapped } from "../../model-checker/schedule/render/words.ts";
 import { scopes } from "../../model-checker/world/scopes.ts";
 import { switchFlag } from "../flags.ts";
 import { jsonText } from "../json.ts";
-import { printLines } from "../terminal.ts";
+import { printLines, screen } from "../terminal.ts";
 
 function scopesLines(): readonly string[] {
-  return scopes.flatMap(({ name, about, bounds, isLong }) => [
+  return scopes.flatMap(({ name, about, bounds, isLong, prefix, witnesses, canaries }) => [
     `${name}${isLong ? " (large)" : ""}: ${about}`,
     ...boundsPhrases(bounds).map((phrase) => `  ${phrase}`),
+    ...Object.entries({ prefix, witnesses, canaries }).flatMap(([label, items]) =>
+      items === undefined
+        ? []
+        : wrapped(`${label}: ${items.join("; ")}`, 2, screen(false).width, 2),
+    ),
   ]);
 }
 
@@ -19,4 +25,4 @@ const parameters = { json: switchFlag("json", "Print them as one JSON array") };
 /** The subcommand. */
 export const command = Command.make("scopes", parameters, ({ json }) =>
   Effect.sync(() => printLines(json ? [jsonText(scopes)] : scopesLines())),
-).pipe(Command.withDescription("List the named scopes with their bounds"));
+).pipe(Command.withDescription("List the named scopes with their bounds, witnesses and canaries"));

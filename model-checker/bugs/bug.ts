@@ -19,6 +19,14 @@ export interface Patch extends Change {
 export interface Bug extends Patch {
   /** What is wrong, in a line. */
   readonly about: string;
+  /**
+   * The worst that it does to this kernel, with the assertions off. `safety`: a client can get a
+   * wrong result. `liveness`: a server stops, or work stalls or is disrupted. `design`: it only
+   * breaks a rule of our design.
+   */
+  readonly harms: "safety" | "liveness" | "design";
+  /** Why a bug that harms safety is the canary of no scope. */
+  readonly outOfReach?: string;
   /** Projects that had this bug, each with an issue or a commit. Absent: it is our own. */
   readonly source?: string;
   /** The bounds in which a check shows it. */

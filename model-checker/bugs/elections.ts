@@ -7,6 +7,7 @@ export const elections: readonly Bug[] = [
     about: "a server sends its vote before it has stored it",
     find: `send(t, { kind: "request-vote-response", ...envelope(`,
     replace: `sendEarly(t, { kind: "request-vote-response", ...envelope(`,
+    harms: "safety",
     within: "two terms",
     breaks: "Promises Wait For The Disk",
     source: "hashicorp/raft 901ac15; PySyncObj#202",
@@ -16,6 +17,7 @@ export const elections: readonly Bug[] = [
     about: "a candidate counts its own vote before it has stored it",
     find: `becomeCandidate(t, { kind: "candidate", votesGranted: [] });`,
     replace: `becomeCandidate(t, { kind: "candidate", votesGranted: [config.id] });`,
+    harms: "design",
     within: "two terms",
     breaks: "A Campaign Starts With No Votes",
     source: "sofa-jraft electSelf",
@@ -34,6 +36,7 @@ export const elections: readonly Bug[] = [
         replace: "",
       },
     ],
+    harms: "safety",
     within: "two terms",
     breaks: "One Vote Per Term",
   },
@@ -43,6 +46,7 @@ export const elections: readonly Bug[] = [
     find: `    (votedFor === null || votedFor === message.from) &&
     isLogUpToDate(log, message.lastLogIndex, message.lastLogTerm);`,
     replace: `    votedFor === null || votedFor === message.from;`,
+    harms: "safety",
     within: "two terms",
     breaks: "Votes Follow The Election Restriction",
   },
@@ -51,6 +55,7 @@ export const elections: readonly Bug[] = [
     about: "in a new term a server keeps the vote of the old one",
     find: `update(t, { currentTerm: message.term, votedFor: null });`,
     replace: `update(t, { currentTerm: message.term });`,
+    harms: "liveness",
     within: "two terms",
     breaks: "Votes Follow The Election Restriction",
   },
@@ -60,6 +65,7 @@ export const elections: readonly Bug[] = [
     find: `if (message.term >= t.state.currentTerm ||`,
     replace: `if (message.kind === "request-vote-response") return false;
   if (message.term >= t.state.currentTerm ||`,
+    harms: "safety",
     within: "pre-votes",
     breaks: "Election Safety",
     source: "xraft#33; little-raft#44",
@@ -73,6 +79,7 @@ export const elections: readonly Bug[] = [
     replace: `  const votesGranted = [...role.votesGranted, voter];
   update(t, { role: { kind: "candidate", votesGranted } });
   if (votesGranted.length * 2 > configurationOf(t.state).voters.length) becomeLeader(t);`,
+    harms: "safety",
     within: "five servers",
     breaks: "A Majority Of Each Half Elects",
     source: "xraft#27; coyote-samples#8; liferaft",
@@ -82,6 +89,7 @@ export const elections: readonly Bug[] = [
     about: "one server less than a majority is enough",
     find: `return present * 2 > voters.length || voters.length === 0;`,
     replace: `return present * 2 >= voters.length - 1 || voters.length === 0;`,
+    harms: "safety",
     within: "a duplicate",
     breaks: "A Majority Of Each Half Elects",
     source: "openraft d60f1e85, there for reads",
@@ -91,6 +99,7 @@ export const elections: readonly Bug[] = [
     about: "a log with a later last term must also be at least as long to win a vote",
     find: `return term > ownTerm || (term === ownTerm && index >= lastIndex(log));`,
     replace: `return term >= ownTerm && index >= lastIndex(log);`,
+    harms: "liveness",
     within: "three terms",
     breaks: "Votes Follow The Election Restriction",
     source: "openraft a48a3282",
@@ -104,6 +113,7 @@ export const elections: readonly Bug[] = [
     return false;
   }
   ignore(t, "stale-term", \`\${message.kind} of term \${message.term}\`);`,
+    harms: "safety",
     within: "two terms",
     breaks: "Monotonic Term",
     source: "NATS#5671, #5684; WRaft#118",
@@ -115,6 +125,7 @@ export const elections: readonly Bug[] = [
   update(t,`,
     replace: `  if (t.state.role.kind !== "leader") becomeFollower(t, null);
   update(t,`,
+    harms: "safety",
     within: "two terms",
     breaks: "Kernel Invariants",
   },
@@ -124,6 +135,7 @@ export const elections: readonly Bug[] = [
     find: `  if (known !== null && known !== leaderId) {`,
     replace: `  if (t.state.role.kind === "candidate") return false;
   if (known !== null && known !== leaderId) {`,
+    harms: "liveness",
     within: "two terms",
     breaks: "A Current Leader Is Followed",
     source: "etcd TestCandidateFallback; nebula#1769",
@@ -134,6 +146,7 @@ export const elections: readonly Bug[] = [
     find: `  appendAsLeader(t, { kind: "no-op" });
 `,
     replace: "",
+    harms: "liveness",
     within: "a proposal",
     breaks: "Progress",
   },
@@ -142,6 +155,7 @@ export const elections: readonly Bug[] = [
     about: "a server refuses a repeated RequestVote of the candidate that it voted for",
     find: `    (votedFor === null || votedFor === message.from) &&`,
     replace: `    votedFor === null &&`,
+    harms: "design",
     within: "a duplicate",
     breaks: "Conformance To The Specification",
   },
@@ -153,6 +167,7 @@ export const elections: readonly Bug[] = [
     replace: `    const { term } = message;
     send(t, { kind: "request-vote-response", ...reply, term, voteGranted: false });
   } else if`,
+    harms: "liveness",
     within: "two terms",
     breaks: "Conformance To The Specification",
   },
@@ -161,6 +176,7 @@ export const elections: readonly Bug[] = [
     about: "a stale leader is told of a term that is not stored yet",
     find: `send(t, { kind: "heartbeat-response", ...reply,`,
     replace: `sendEarly(t, { kind: "heartbeat-response", ...reply,`,
+    harms: "design",
     within: "late writes",
     breaks: "Conformance To The Specification",
   },
@@ -170,6 +186,7 @@ export const elections: readonly Bug[] = [
     find: `  becomeFollower(t, leaderId);`,
     replace: `  becomeFollower(t, leaderId);
   update(t, { votedFor: t.state.votedFor ?? leaderId });`,
+    harms: "design",
     within: "two terms",
     breaks: "Conformance To The Specification",
   },
@@ -181,6 +198,7 @@ export const elections: readonly Bug[] = [
   appendAsLeader(`,
     replace: `  resetTimer(t, "election");
   appendAsLeader(`,
+    harms: "liveness",
     within: "heartbeats",
     breaks: "Timers Start When They Must",
     unspecified: "when a timer is started",
@@ -191,6 +209,7 @@ export const elections: readonly Bug[] = [
     find: `  sendHeartbeats(t);
   resetTimer(t, "heartbeat");`,
     replace: `  sendHeartbeats(t);`,
+    harms: "liveness",
     within: "heartbeats",
     breaks: "Timers Start When They Must",
     unspecified: "when a timer is started",

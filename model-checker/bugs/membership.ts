@@ -9,6 +9,7 @@ export const membership: readonly Bug[] = [
     find: `isSameSet(voters, inForce.voters) ? [] : inForce.voters,`,
     replace: `Math.abs(voters.length - inForce.voters.length) === 1 ? [] : inForce.voters,`,
     also: [{ find: `  if (!hasCommittedInTerm(state)) return "not-ready";\n`, replace: "" }],
+    harms: "safety",
     within: "one member more",
     breaks: "Changes Start In A Committed Term",
     source: "Ongaro, raft-dev, 2015",
@@ -19,6 +20,7 @@ export const membership: readonly Bug[] = [
     find: `  if (!hasCommittedInTerm(state)) return "not-ready";
 `,
     replace: "",
+    harms: "design",
     within: "one member more",
     breaks: "Changes Start In A Committed Term",
     source: "Ongaro, raft-dev, 2015; hydro#3192",
@@ -29,6 +31,7 @@ export const membership: readonly Bug[] = [
     find: `  if (index > state.commitIndex) return "change-in-progress";
   assert(!isJoint(inForce), "a joint configuration is left once it is committed");`,
     replace: "",
+    harms: "safety",
     within: "one member more, then less",
     breaks: "Changes Start In A Committed Term",
     source: "etcd-raft#80, #81",
@@ -38,6 +41,7 @@ export const membership: readonly Bug[] = [
     about: "a leader never forgets the first change, so it refuses all others",
     find: `(index > state.commitIndex) return "change-in-progress"`,
     replace: `(index > 0) return "change-in-progress"`,
+    harms: "liveness",
     within: "one member more, then less",
     breaks: "A Change Is Refused For A Reason",
     source: "etcd 141a265",
@@ -47,6 +51,7 @@ export const membership: readonly Bug[] = [
     about: "voters change in one step, without a joint configuration",
     find: `isSameSet(voters, inForce.voters) ? [] : inForce.voters,`,
     replace: `[],`,
+    harms: "safety",
     within: "one member more",
     breaks: "Voters Change By Joint Consensus",
   },
@@ -57,6 +62,7 @@ export const membership: readonly Bug[] = [
     replace: `  appendAsLeader(t, { kind: "configuration", configuration });
   const next = { ...configuration, outgoingVoters: [] };
   appendAsLeader(t, { kind: "configuration", configuration: next });`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "A Joint Configuration Is Left Once Committed",
   },
@@ -65,6 +71,7 @@ export const membership: readonly Bug[] = [
     about: "a leader leaves the joint configuration before it is committed",
     find: `  if (index > state.commitIndex) return;`,
     replace: `  if (!isJoint(configuration) && index > state.commitIndex) return;`,
+    harms: "safety",
     within: "all members replaced, a proposal",
     breaks: "A Joint Configuration Is Left Once Committed",
   },
@@ -74,6 +81,7 @@ export const membership: readonly Bug[] = [
     find: `  if (isJoint(configuration)) {`,
     replace: `  if (isJoint(configuration) && termAt(state.log, index) < state.currentTerm) return;
   if (isJoint(configuration)) {`,
+    harms: "liveness",
     within: "one member more",
     breaks: "A Joint Configuration Is Left Once Committed",
     source: "etcd#12137",
@@ -84,6 +92,7 @@ export const membership: readonly Bug[] = [
     find: `const { index, configuration } = latestConfiguration(state);
   if (index > state.commitIndex) return;`,
     replace: `const { configuration } = configurationAt(state.configurations, state.commitIndex);`,
+    harms: "design",
     within: "all members replaced, a proposal",
     breaks: "One Change At A Time",
     source: "etcd bd3c759",
@@ -93,6 +102,7 @@ export const membership: readonly Bug[] = [
     about: "a configuration takes effect only when it is committed",
     find: `  const latest = state.configurations.at(-1);`,
     replace: `  const latest = configurationAt(state.configurations, state.commitIndex);`,
+    harms: "safety",
     within: "a learner promoted",
     breaks: "Changes Start In A Committed Term",
     source: "etcd#7280, #7625, #11284; raft-rs#226",
@@ -103,6 +113,7 @@ export const membership: readonly Bug[] = [
     find: `  if (isQuorumOf(t.state, votesGranted)) becomeLeader(t);`,
     replace: `  const committed = configurationAt(t.state.configurations, t.state.commitIndex);
   if (isQuorum(committed.configuration, votesGranted)) becomeLeader(t);`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "A Majority Of Each Half Elects",
     source: "etcd#11284; the TLA+ specification, etcd-raft#456",
@@ -112,6 +123,7 @@ export const membership: readonly Bug[] = [
     about: "a configuration stays in force after its entry was truncated",
     find: `while ((result.at(-1) as ConfigurationAt).index >= first.index)`,
     replace: `while (false)`,
+    harms: "safety",
     within: "one member more",
     breaks: "Latest Configuration In Force",
     unspecified: "how the configuration in force is kept",
@@ -121,6 +133,7 @@ export const membership: readonly Bug[] = [
     about: "a server that restarts uses its snapshot's configuration, not the latest in its log",
     find: `configurationsAfter(configurationsOfSnapshot(snapshot), entries),`,
     replace: `configurationsAfter(configurationsOfSnapshot(snapshot), []),`,
+    harms: "safety",
     within: "the leader removed",
     breaks: "Latest Configuration In Force",
     unspecified: "how the configuration in force is kept",
@@ -130,6 +143,7 @@ export const membership: readonly Bug[] = [
     about: "a majority of old and new voters together elects a leader",
     find: `isMajority(configuration.voters, members) && isMajority(configuration.outgoingVoters,`,
     replace: `isMajority([...new Set([...configuration.voters, ...configuration.outgoingVoters])],`,
+    harms: "safety",
     within: "two members replaced by one",
     breaks: "A Majority Of Each Half Elects",
     source: "CCF#3948, #4018; openraft 6c0ccaf3",
@@ -139,6 +153,7 @@ export const membership: readonly Bug[] = [
     about: "a majority of the new voters alone elects a leader",
     find: `isMajority(configuration.voters, members) && isMajority(configuration.outgoingVoters,`,
     replace: `isMajority(configuration.voters,`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "A Majority Of Each Half Elects",
     source: "openraft d882e743",
@@ -148,6 +163,7 @@ export const membership: readonly Bug[] = [
     about: "a majority of the old voters alone elects a leader",
     find: `isMajority(configuration.voters, members) &&`,
     replace: `(isJoint(configuration) || isMajority(configuration.voters, members)) &&`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "A Majority Of Each Half Elects",
     source: "camunda#57387",
@@ -161,6 +177,7 @@ export const membership: readonly Bug[] = [
   );`,
     replace: `  const { voters, outgoingVoters } = configuration;
   return majorityMatchIndex([...new Set([...voters, ...outgoingVoters])], matchIndexOf);`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "Durability",
     source: "CCF#3948; openraft beb0302b",
@@ -173,6 +190,7 @@ export const membership: readonly Bug[] = [
     majorityMatchIndex(configuration.outgoingVoters, matchIndexOf),
   );`,
     replace: `  return majorityMatchIndex(configuration.voters, matchIndexOf);`,
+    harms: "safety",
     within: "two members replaced by one",
     breaks: "Leader Completeness",
     source: "openraft d882e743",
@@ -186,6 +204,7 @@ export const membership: readonly Bug[] = [
   );`,
     replace: `  const { voters, outgoingVoters } = configuration;
   return majorityMatchIndex(outgoingVoters.length > 0 ? outgoingVoters : voters, matchIndexOf);`,
+    harms: "safety",
     within: "all members replaced",
     breaks: "Durability",
     source: "camunda#57387",
@@ -195,6 +214,7 @@ export const membership: readonly Bug[] = [
     about: "learners count towards a commit",
     find: `majorityMatchIndex(configuration.voters,`,
     replace: `majorityMatchIndex([...configuration.voters, ...configuration.learners],`,
+    harms: "safety",
     within: "a learner promoted",
     breaks: "Durability",
   },
@@ -203,6 +223,7 @@ export const membership: readonly Bug[] = [
     about: "learners keep a leader in office",
     find: `!isQuorumOf(t.state, [t.config.id, ...heard])`,
     replace: `(heard.length + 1) * 2 <= leader.peers.length + 1`,
+    harms: "liveness",
     within: "learners and quorum checks",
     breaks: "A Majority Of Each Half Keeps A Leader",
     unspecified: "who was heard by a quorum check",
@@ -215,6 +236,7 @@ export const membership: readonly Bug[] = [
     replace: `  const { voters, outgoingVoters } = configurationOf(t.state);
   const halves = [voters, outgoingVoters].filter((half) => half.length > 0);
   if (t.config.checkQuorum && !halves.some((half) => isMajority(half, [t.config.id, ...heard]))) {`,
+    harms: "liveness",
     within: "learners and quorum checks",
     breaks: "A Majority Of Each Half Keeps A Leader",
     unspecified: "who was heard by a quorum check",
@@ -226,6 +248,7 @@ export const membership: readonly Bug[] = [
     find: `    (votedFor === null || votedFor === message.from) &&`,
     replace: `    isVoter(configurationOf(t.state), t.config.id) &&
     (votedFor === null || votedFor === message.from) &&`,
+    harms: "liveness",
     within: "a learner promoted",
     breaks: "Votes Follow The Election Restriction",
     source: "etcd#10998; raft-rs#58",
@@ -238,6 +261,7 @@ export const membership: readonly Bug[] = [
     replace: `    isVoter(configurationOf(t.state), t.config.id) &&
     message.term > currentTerm &&
     isLogUpToDate`,
+    harms: "liveness",
     within: "a new member and pre-votes",
     breaks: "Votes Follow The Election Restriction",
     source: "etcd#10998",
@@ -247,6 +271,7 @@ export const membership: readonly Bug[] = [
     about: "a learner campaigns",
     find: `if (isVoter(configuration, id)) return true;`,
     replace: `if (isMember(configuration, id)) return true;`,
+    harms: "liveness",
     within: "a learner promoted",
     breaks: "Only Voters Campaign",
     source: "etcd db54973; hashicorp/raft#483",
@@ -256,6 +281,7 @@ export const membership: readonly Bug[] = [
     about: "a learner becomes a voter before it has caught up",
     find: `if (!hasCaughtUp(t, voters))`,
     replace: `if (false)`,
+    harms: "liveness",
     within: "a learner promoted",
     breaks: "Only Caught-Up Learners Are Promoted",
     unspecified: "whether new voters have caught up",
@@ -265,6 +291,7 @@ export const membership: readonly Bug[] = [
     about: "a leader starts a change whose majority is silent, and the cluster never leads again",
     find: `if (silent.length > 0)`,
     replace: `if (false)`,
+    harms: "liveness",
     within: "a learner that is asked for too soon",
     breaks: "A Change Needs Servers That Answer",
     unspecified: "who has answered lately",
@@ -275,6 +302,7 @@ export const membership: readonly Bug[] = [
     find: `  if (isRemoved(t.state, t.config.id)) return becomeFollower(t, null);
 `,
     replace: "",
+    harms: "liveness",
     within: "the leader removed",
     breaks: "A Removed Leader Leaves In Time",
   },
@@ -284,6 +312,7 @@ export const membership: readonly Bug[] = [
       "a server that was removed while it was away campaigns for ever, and nobody tells it why",
     find: `return index === 0 || isMember(configuration, id) ? {} : { removedAt: index };`,
     replace: `return {};`,
+    harms: "design",
     within: "a removed server that campaigns",
     breaks: "Every Candidate Is Answered",
   },
@@ -292,6 +321,7 @@ export const membership: readonly Bug[] = [
     about: "a removed server that asks for votes gets no answer from those who hear a leader",
     find: `if (removalOf(t.state, from).removedAt !== undefined) answerCandidate(t, from, false);`,
     replace: ``,
+    harms: "design",
     within: "a removed server that campaigns",
     breaks: "Every Candidate Is Answered",
   },
@@ -301,6 +331,7 @@ export const membership: readonly Bug[] = [
     find: `  sendPreVoteRequests(t);
   resetTimer(t, "election");`,
     replace: `  sendPreVoteRequests(t);`,
+    harms: "design",
     within: "a learner and pre-votes",
     breaks: "Timers Start When They Must",
     unspecified: "timers",
@@ -312,6 +343,7 @@ export const membership: readonly Bug[] = [
   return index === 0`,
     replace: `configurationAt(configurations, Number.POSITIVE_INFINITY);
   return index === 0`,
+    harms: "liveness",
     within: "a removed server that campaigns",
     breaks: "A Removed Server Is Told",
   },
@@ -320,6 +352,7 @@ export const membership: readonly Bug[] = [
     about: "a server campaigns although it knows that it was removed",
     find: `before !== undefined && index > state.commitIndex &&`,
     replace: `before !== undefined &&`,
+    harms: "liveness",
     within: "the leader removed",
     breaks: "Only Voters Campaign",
     source: "hashicorp/raft#483",
@@ -330,6 +363,7 @@ export const membership: readonly Bug[] = [
     find: `    (votedFor === null || votedFor === message.from) &&`,
     replace: `    isVoter(configurationOf(t.state), message.from) &&
     (votedFor === null || votedFor === message.from) &&`,
+    harms: "liveness",
     within: "one member more",
     breaks: "Votes Follow The Election Restriction",
     source: "hashicorp/raft#477, #526; logcabin#205",
@@ -341,6 +375,7 @@ export const membership: readonly Bug[] = [
     replace: `  const { voters, outgoingVoters } = configurationOf(t.state);
   if (![...voters, ...outgoingVoters].includes(message.from)) return ignore(t, "not-a-voter");
   if (ignoreStaleTerm(t, message)) return;`,
+    harms: "liveness",
     within: "one member more",
     breaks: "Higher Terms Are Adopted",
     source: "logcabin#56",
@@ -350,6 +385,7 @@ export const membership: readonly Bug[] = [
     about: "a server never campaigns once its log removes it, even if that is not committed",
     find: `return before !== undefined && index > state.commitIndex &&`,
     replace: `return false &&`,
+    harms: "liveness",
     within: "the leader removed",
     breaks: "Progress",
     unspecified: "that somebody campaigns",
@@ -359,6 +395,7 @@ export const membership: readonly Bug[] = [
     about: "a candidate asks only the new voters",
     find: `  return otherMembers({ ...configuration, learners: [] }, self);`,
     replace: `  return otherMembers({ ...configuration, outgoingVoters: [], learners: [] }, self);`,
+    harms: "liveness",
     within: "all members replaced",
     breaks: "Every Other Voter Is Asked",
   },
@@ -367,6 +404,7 @@ export const membership: readonly Bug[] = [
     about: "a removed leader goes on leading",
     find: "!isVoter(configuration, transferTo)) beginTransfer(t, from);",
     replace: "!isVoter(configuration, transferTo)) return;",
+    harms: "liveness",
     within: "the leader removed",
     breaks: "A Removed Leader Hands Over",
     source: "etcd#11038, #10563, #1759; hashicorp/raft#79",
@@ -377,6 +415,7 @@ export const membership: readonly Bug[] = [
     find: `    advanceCommitIndex(t);
 `,
     replace: "",
+    harms: "liveness",
     within: "one member less, late writes",
     breaks: "Commits What A Quorum Stored",
     source: "etcd#10563",
@@ -390,6 +429,7 @@ export const membership: readonly Bug[] = [
   const isRemoved = !isVoter(configurationOf(t.state), config.id);
   if (t.state.role.kind === "leader" && isRemoved) becomeFollower(t, null);
 `,
+    harms: "liveness",
     within: "the leader removed",
     breaks: "A Leader Leads Until Its Removal Is Committed",
     source: "CCF#5919, fixed by #5973",
@@ -400,6 +440,7 @@ export const membership: readonly Bug[] = [
     find: `    updateLeader(t, { peers: trackPeers(t, leader.peers, entry.index) });
 `,
     replace: "",
+    harms: "liveness",
     within: "one member more",
     breaks: "Kernel Invariants",
     unspecified: "whom a leader sends to",
@@ -410,6 +451,7 @@ export const membership: readonly Bug[] = [
     find: `  return peers.map((id) => known.find((peer) => peer.id === id)`,
     replace: `  const removed = known.map(({ id }) => id).filter((id) => !peers.includes(id));
   return [...peers, ...removed].map((id) => known.find((peer) => peer.id === id)`,
+    harms: "design",
     within: "all members replaced",
     breaks: "A Leader Tracks Every Peer",
   },
@@ -418,6 +460,7 @@ export const membership: readonly Bug[] = [
     about: "with a new configuration a leader forgets what its peers have acknowledged",
     find: `known.find((peer) => peer.id === id) ?? newPeer(id, nextIndex)`,
     replace: `newPeer(id, nextIndex)`,
+    harms: "design",
     within: "one member more",
     breaks: "Only A Rejection Moves Back",
   },

@@ -9,6 +9,7 @@ export const preVotes: readonly Bug[] = [
     find: `  becomeCandidate(t, { kind: "pre-candidate", votesGranted: [config.id] });`,
     replace: `  becomeCandidate(t, { kind: "pre-candidate", votesGranted: [config.id] });
   update(t, { votedFor: null });`,
+    harms: "safety",
     within: "pre-votes",
     breaks: "One Vote Per Term",
     source: "canonical/raft 9c70d96, fixed by 98d8f51",
@@ -20,6 +21,7 @@ export const preVotes: readonly Bug[] = [
     replace: `      if (t.state.role.kind === "candidate" && message.term === t.state.currentTerm)
         return handleRequestVoteResponse(t, { ...message, kind: "request-vote-response" });
       return handlePreVoteResponse(t, message);`,
+    harms: "safety",
     within: "pre-votes",
     breaks: "A Majority Of Each Half Elects",
     source: "canonical/raft 0ed4553",
@@ -29,6 +31,7 @@ export const preVotes: readonly Bug[] = [
     about: "a pre-candidate counts pre-votes from an earlier campaign",
     find: `if (message.term < campaign) return`,
     replace: `if (message.term < 0) return`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Elections Start By Timeout Or Pre-Vote",
     source: "cockroach#123297",
@@ -39,6 +42,7 @@ export const preVotes: readonly Bug[] = [
     find: `{ kind: "pre-candidate", votesGranted: [config.id] }`,
     replace: `{ kind: "pre-candidate", votesGranted:
       withServer("votesGranted" in t.state.role ? t.state.role.votesGranted : [], config.id) }`,
+    harms: "liveness",
     within: "five servers, pre-votes",
     breaks: "A Campaign Starts With No Votes",
     source: "etcd#8346; raft-rs#83",
@@ -48,6 +52,7 @@ export const preVotes: readonly Bug[] = [
     about: "a granted pre-vote carries the voter's lower term, so the candidate ignores it",
     find: `const term = voteGranted ? message.term : currentTerm;`,
     replace: `const term = currentTerm;`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Pre-Vote Grants Can Be Counted",
     source: "etcd#8243; canonical/raft da1ee05; raft-rs#30",
@@ -57,6 +62,7 @@ export const preVotes: readonly Bug[] = [
     about: "a pre-candidate ignores the higher term of a refusal",
     find: `return !(message.kind === "pre-vote-response" && message.voteGranted);`,
     replace: `return message.kind !== "pre-vote-response";`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Higher Terms Are Adopted",
     source: "openraft#1796; canonical/raft#279",
@@ -69,6 +75,7 @@ export const preVotes: readonly Bug[] = [
   if (t.config.preVote)`,
     replace: `  resetTimer(t, "election");
   if (t.config.preVote)`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Kernel Invariants",
     source: "raft-rs#84",
@@ -80,6 +87,7 @@ export const preVotes: readonly Bug[] = [
     replace: `  const { leaderId } = t.state;
   becomeCandidate(t, { kind: "pre-candidate", votesGranted: [config.id] });
   update(t, { leaderId });`,
+    harms: "design",
     within: "pre-votes",
     breaks: "Kernel Invariants",
     unspecified: "whom a server takes for its leader",
@@ -91,6 +99,7 @@ export const preVotes: readonly Bug[] = [
     find: `  const term = voteGranted ? message.term : currentTerm;`,
     replace: `  const term = voteGranted ? message.term : currentTerm;
   if (voteGranted) update(t, { leaderContact: true });`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Pre-Vote Promises Nothing",
     source: "hashicorp/raft#605, #609",
@@ -104,6 +113,7 @@ export const preVotes: readonly Bug[] = [
     update(t, { leaderContact: true });
     resetTimer(t, "minimum-election");
   }`,
+    harms: "liveness",
     within: "pre-votes and quorum checks",
     breaks: FAIR_PROGRESS,
     source: "hashicorp/raft#605, #609",
@@ -123,6 +133,7 @@ export const preVotes: readonly Bug[] = [
         replace: `withServer(role.votesGranted ?? [t.config.id], message.from);`,
       },
     ],
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Elections Start By Timeout Or Pre-Vote",
     source: "openraft 511f33c7, 4490c678",
@@ -132,6 +143,7 @@ export const preVotes: readonly Bug[] = [
     about: "a leader grants pre-votes to others",
     find: `return t.state.role.kind === "leader" || t.state.leaderContact;`,
     replace: `return t.state.leaderContact;`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "No Pre-Vote Under A Leader",
     source: "DaosRaft#70",
@@ -142,6 +154,7 @@ export const preVotes: readonly Bug[] = [
     find: `    (votedFor === null || votedFor === message.from) &&`,
     replace: `    t.state.role.kind !== "pre-candidate" &&
     (votedFor === null || votedFor === message.from) &&`,
+    harms: "liveness",
     within: "pre-votes",
     breaks: "Conformance To The Specification",
   },
@@ -161,6 +174,7 @@ export const preVotes: readonly Bug[] = [
     send(t, {`,
       },
     ],
+    harms: "design",
     within: "pre-votes",
     breaks: "Every Other Voter Is Asked",
   },
@@ -169,6 +183,7 @@ export const preVotes: readonly Bug[] = [
     about: "a follower counts only the first message of its leader as contact",
     find: `  if (t.config.preVote || t.config.checkQuorum) {`,
     replace: `  if ((t.config.preVote || t.config.checkQuorum) && known === null) {`,
+    harms: "safety",
     within: "quorum checks",
     breaks: "Timers Start When They Must",
     unspecified: "when a timer is started",
@@ -178,6 +193,7 @@ export const preVotes: readonly Bug[] = [
     about: "a server that sees a higher term forgets that it hears a leader",
     find: `update(t, { currentTerm: message.term, votedFor: null });`,
     replace: `update(t, { currentTerm: message.term, votedFor: null, leaderContact: false });`,
+    harms: "safety",
     within: "pre-votes",
     breaks: "Conformance To The Specification",
   },
@@ -186,6 +202,7 @@ export const preVotes: readonly Bug[] = [
     about: "a leader counts every peer that ever answered, not only since the last check",
     find: `silentFor: peer.silentFor === 0 ? 1 : 2`,
     replace: `silentFor: peer.silentFor`,
+    harms: "liveness",
     within: "quorum checks",
     breaks: "A Leader Counts Silence",
     unspecified: "who was heard by a quorum check",
@@ -195,6 +212,7 @@ export const preVotes: readonly Bug[] = [
     about: "a leader stays although no quorum answered since its last quorum check",
     find: `leader.peers.filter((peer) => peer.silentFor === 0)`,
     replace: `leader.peers.filter((peer) => peer.silentFor < 2)`,
+    harms: "design",
     within: "a change and quorum checks",
     breaks: "A Majority Of Each Half Keeps A Leader",
     unspecified: "who was heard by a quorum check",
@@ -205,6 +223,7 @@ export const preVotes: readonly Bug[] = [
     find: `  setPeer(t, heard);`,
     replace: `  const { peers } = leaderRole(t.state)!;
   updateLeader(t, { peers: peers.map((it): Peer => ({ ...it, silentFor: 0 })) });`,
+    harms: "liveness",
     within: "quorum checks of five",
     breaks: "A Leader Counts Silence",
     unspecified: "who was heard by a quorum check",

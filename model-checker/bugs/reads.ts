@@ -7,6 +7,7 @@ export const reads: readonly Bug[] = [
     about: "a leader answers a read without asking anybody",
     find: `  if (!isQuorumOf(t.state, [t.config.id, ...round.acknowledgedBy])) return;`,
     replace: "",
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Confirmed By A Quorum",
     source: "d-engine#383; Xraft-KV#1",
@@ -18,6 +19,7 @@ export const reads: readonly Bug[] = [
   update(t, { role: { ...role, reads: [...role.reads, read] } });
   forward(t, leaderId, read);`,
     replace: `  t.effects.push({ kind: "read-ready", read, index: t.state.commitIndex });`,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Linearizable",
     unspecified: "what a client is told",
@@ -31,6 +33,7 @@ export const reads: readonly Bug[] = [
   );
   const spare = silent === undefined ? [] : [silent.id];
   if (!isQuorumOf(t.state, [t.config.id, ...spare, ...round.acknowledgedBy])) return;`,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Confirmed By A Quorum",
     source: "openraft d60f1e85",
@@ -41,6 +44,7 @@ export const reads: readonly Bug[] = [
     find: `  if (!isQuorumOf(t.state, [t.config.id, ...round.acknowledgedBy])) return;`,
     replace: `  const peers = leaderRole(t.state)?.peers.length ?? 0;
   if ((round.acknowledgedBy.length + 1) * 2 <= peers + 1) return;`,
+    harms: "safety",
     within: "reads of a learner",
     breaks: "Reads Are Confirmed By A Quorum",
     source: "CCF#7375; hashicorp/raft 6e41709",
@@ -51,6 +55,7 @@ export const reads: readonly Bug[] = [
     find: `  if (!isQuorumOf(t.state, [t.config.id, ...round.acknowledgedBy])) return;`,
     replace: `  const { voters } = configurationOf(t.state);
   if (!isMajority(voters, [t.config.id, ...round.acknowledgedBy])) return;`,
+    harms: "safety",
     within: "reads and one member less",
     breaks: "Reads Are Confirmed By A Quorum",
     source: "CCF#7375; MicroRaft c768342",
@@ -60,6 +65,7 @@ export const reads: readonly Bug[] = [
     about: "a leader answers reads before it has committed an entry of its term",
     find: `reads.waiting.length === 0 || !hasCommittedInTerm(t.state)) return;`,
     replace: `reads.waiting.length === 0) return;`,
+    harms: "safety",
     within: "reads of a learner",
     breaks: "Reads Wait For A Commit In The Term",
     source: "etcd#7331; tikv#6340; redisraft#18",
@@ -69,6 +75,7 @@ export const reads: readonly Bug[] = [
     about: "an answer to any round of heartbeats confirms the current reads",
     find: `  if (reads.round === null || !isSameContext(reads.round.context, context)) return;`,
     replace: `  if (reads.round === null) return;`,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Confirmed By A Quorum",
   },
@@ -78,6 +85,7 @@ export const reads: readonly Bug[] = [
     find: `  if (reads.round === null || !isSameContext(reads.round.context, context)) return;`,
     replace: `  if (reads.round === null) return;
   if (context.length > 0 && !isSameContext(reads.round.context, context)) return;`,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Confirmed By A Quorum",
   },
@@ -90,6 +98,7 @@ export const reads: readonly Bug[] = [
     return updateLeader(t, { reads: { ...reads, round } });
   }
   updateLeader(t, { reads: { ...reads, waiting: [...reads.waiting, name] } });`,
+    harms: "safety",
     within: "reads",
     breaks: "A Round Is Told From Others",
   },
@@ -98,6 +107,7 @@ export const reads: readonly Bug[] = [
     about: "a round has the name of its first read, although a follower may send that read again",
     find: `  return own === undefined ? reads : [own];`,
     replace: `  return reads.slice(0, 1);`,
+    harms: "safety",
     within: "reads",
     breaks: "A Round Is Told From Others",
   },
@@ -106,6 +116,7 @@ export const reads: readonly Bug[] = [
     about: "a read is answered without the latest committed entry",
     find: `  const { commitIndex: index } = t.state;`,
     replace: `  const index = Math.max(0, t.state.commitIndex - 1);`,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Linearizable",
   },
@@ -118,6 +129,7 @@ export const reads: readonly Bug[] = [
     replace: `"read-ready", read, index: t.state.commitIndex });
 }
 `,
+    harms: "safety",
     within: "reads",
     breaks: "Reads Are Linearizable",
     unspecified: "what a client is told",
@@ -128,6 +140,7 @@ export const reads: readonly Bug[] = [
     find: `    endLease(t);
     confirmReads(t);`,
     replace: `    endLease(t);`,
+    harms: "liveness",
     within: "reads and one member less",
     breaks: "Confirmed Reads Are Answered",
     source: "raft-rs#363, #169",
@@ -137,6 +150,7 @@ export const reads: readonly Bug[] = [
     about: "a leader that steps down drops its reads without an answer",
     find: `      if (origin === t.config.id) reject(`,
     replace: `      if (origin !== t.config.id) reject(`,
+    harms: "liveness",
     within: "reads of a learner",
     breaks: "Every Read Is Answered Or Rejected",
     unspecified: "what a client is told",
@@ -148,6 +162,7 @@ export const reads: readonly Bug[] = [
     find: `    for (const read of role.reads) reject(t, "read", "leader-lost", { read });
 `,
     replace: "",
+    harms: "liveness",
     within: "reads",
     breaks: "Every Read Is Answered Or Rejected",
     unspecified: "what a client is told",
@@ -160,6 +175,7 @@ export const reads: readonly Bug[] = [
     replace: `  const reads = role.kind === "follower" ? role.reads : [];
   update(t, { role: { kind: "follower", reads }, leaderId });
   if (role.kind !== "follower") abandonReads(t, role);`,
+    harms: "liveness",
     within: "reads",
     breaks: "Kernel Invariants",
   },
@@ -169,6 +185,7 @@ export const reads: readonly Bug[] = [
     find: `  for (const read of reads) forward(t, leaderId, read);
 `,
     replace: "",
+    harms: "liveness",
     within: "reads",
     breaks: "A Read Is Taken To The Leader",
     unspecified: "when a server sends what it may",
@@ -181,6 +198,7 @@ export const reads: readonly Bug[] = [
     replace: `  forwardReadsAgain(t);
   const { from, context } = message;
   send(`,
+    harms: "design",
     within: "reads",
     breaks: "A Read Is Taken To The Leader",
     unspecified: "when a server sends what it may",
@@ -190,6 +208,7 @@ export const reads: readonly Bug[] = [
     about: "a follower takes reads without a limit while its leader does not answer",
     find: `if (role.reads.length >= t.config.maxPendingReads) {`,
     replace: `if (false) {`,
+    harms: "design",
     within: "more reads than may be pending",
     breaks: "Reads Are Taken Within Limits",
     unspecified: "how much is taken",
@@ -200,6 +219,7 @@ export const reads: readonly Bug[] = [
     find: `  for (const name of round.reads) answer(t, name, round.index);
   serveReads(t);`,
     replace: `  for (const name of round.reads) answer(t, name, round.index);`,
+    harms: "liveness",
     within: "reads",
     breaks: "Reads Wait For A Reason",
   },
@@ -209,6 +229,7 @@ export const reads: readonly Bug[] = [
     find: `  continueMembershipChange(t, from);
   serveReads(t);`,
     replace: `  continueMembershipChange(t, from);`,
+    harms: "liveness",
     within: "reads",
     breaks: "Reads Wait For A Reason",
   },

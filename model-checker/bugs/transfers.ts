@@ -8,6 +8,7 @@ export const transfers: readonly Bug[] = [
     find: `    if (leader.transferTo !== null) giveUpTransfer(t);
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers",
     breaks: "A Transfer Ends In Time",
     unspecified: "what a client is told",
@@ -19,6 +20,7 @@ export const transfers: readonly Bug[] = [
     find: `  if (leader.transferTo !== null) return reject(t, "propose", "transferring");
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers and proposals",
     breaks: "No Proposal While Handing Over",
     source: "hashicorp/raft 62eaa1c (#581)",
@@ -29,6 +31,7 @@ export const transfers: readonly Bug[] = [
     find: `  if (leader.transferTo !== null) return "transferring";
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers and a learner",
     breaks: "No Proposal While Handing Over",
     source: "hashicorp/raft 62eaa1c (#581)",
@@ -38,6 +41,7 @@ export const transfers: readonly Bug[] = [
     about: "the target of a transfer asks for pre-votes, which are refused",
     find: `  startElection(t, true);`,
     replace: `  startPreVote(t);`,
+    harms: "liveness",
     within: "transfers",
     breaks: "A Leader's Wish Is Obeyed",
     source: "canonical/raft 14d32e1, ac53ca3; dragonboat 1c7ebd3",
@@ -47,6 +51,7 @@ export const transfers: readonly Bug[] = [
     about: "the target of a transfer does not say that its leader chose it, so it is refused",
     find: `  startElection(t, true);`,
     replace: `  startElection(t, false);`,
+    harms: "liveness",
     within: "transfers",
     breaks: "A Leader's Wish Is Obeyed",
     source: "dragonboat 1c7ebd3",
@@ -56,6 +61,7 @@ export const transfers: readonly Bug[] = [
     about: "servers that hear the leader refuse their vote to the target that it chose",
     find: `!hasLeader(t) || message.leadershipTransfer) return false;`,
     replace: `!hasLeader(t)) return false;`,
+    harms: "liveness",
     within: "transfers",
     breaks: "Conformance To The Specification",
     source: "canonical/raft ac53ca3",
@@ -67,6 +73,7 @@ export const transfers: readonly Bug[] = [
 `,
     replace: `      leadershipTransfer: true,
 `,
+    harms: "safety",
     within: "transfers",
     breaks: "A Leader's Wish Is Obeyed",
   },
@@ -75,6 +82,7 @@ export const transfers: readonly Bug[] = [
     about: "a leader hands over before the target has its whole log",
     find: `  if (peerOf(t, to)?.matchIndex !== lastIndex(t.state.log)) return;`,
     replace: "",
+    harms: "liveness",
     within: "transfers",
     breaks: "Only A Full Log Takes Over",
   },
@@ -84,6 +92,7 @@ export const transfers: readonly Bug[] = [
     find: `  sendTimeoutNow(t, from);
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers",
     breaks: "A Full Log Is Told",
     unspecified: "when a server sends what it may",
@@ -94,6 +103,7 @@ export const transfers: readonly Bug[] = [
     find: `  else sendTimeoutNow(t, message.from);
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers",
     breaks: "A Full Log Is Told",
     unspecified: "when a server sends what it may",
@@ -104,6 +114,7 @@ export const transfers: readonly Bug[] = [
     find: `  if (!isVoter(configurationOf(t.state), t.config.id)) return ignore(t, "not-a-voter");
 `,
     replace: "",
+    harms: "liveness",
     within: "transfers and a learner",
     breaks: "Only Voters Campaign",
   },
@@ -115,6 +126,10 @@ export const transfers: readonly Bug[] = [
     resetTimer(t, "election");
     reject(t, "propose", "not-leader");
   }`,
+    harms: "safety",
+    outOfReach:
+      "The harm is a client that is told of a failure although its command commits. The model " +
+      "records no answers to proposals.",
     within: "transfers",
     breaks: "What Is Rejected Is Not Taken",
     unspecified: "what a client is told",

@@ -44,6 +44,7 @@ export const LOSS = -1;
  * had, how many there are, the surroundings, then all processes, then all packets.
  */
 export const LAST = 0;
+export const COUNT = 3;
 export const SURROUNDINGS = 4;
 export const HEAD = 5;
 /** Numbers in a piece of the frontier. Threads share a depth piece by piece. */

@@ -30,6 +30,8 @@ export interface Findings {
   readonly generated: number;
   /** The most messages of any step so far that found no room in the network, or `NONE`. */
   readonly mostUnsent: number;
+  /** How many of the expanded states have such a step. */
+  readonly congested: number;
   /** The records of the new states. */
   readonly pieces: readonly Block[];
   /** By new state: how many were expanded before its parent, and which step of that it is. */
@@ -91,9 +93,9 @@ export class Loop {
   private expandInto(list: List): readonly Keys[] {
     const { memory } = this;
     memory.exports.expand(list);
-    const [expanded = 0, generated = 0, mostUnsent = 0] = this.take("counts");
+    const [expanded = 0, generated = 0, mostUnsent = 0, congested = 0] = this.take("counts");
     const evidence = [...this.take("evidence")];
-    this.batches.push({ list, expanded, generated, mostUnsent, evidence });
+    this.batches.push({ list, expanded, generated, mostUnsent, congested, evidence });
     return this.owners.map(({ lows, highs }) => {
       const keys = new Int32Array(2 * memory.lengthOf(lows));
       keys.set(memory.take(lows));

@@ -10,6 +10,7 @@ import {
 } from "../basics/checkpoint.ts";
 import type { Block, Shelf } from "../basics/shelf.ts";
 import { Trail } from "../basics/trail.ts";
+import { CutOffCounter } from "./cut-off-counter.ts";
 import { Frontier } from "./frontier.ts";
 import { AROUND, GENERATED, NONE, ORDINAL, PARENT, PIECE, SET, STEP } from "./layout.ts";
 import { type Findings, type Keys, Loop, type Step } from "./loop.ts";
@@ -46,6 +47,8 @@ export class Search {
   private readonly trail: Trail;
   private readonly first: Int32Array;
   private expanded = 0;
+  private congested = 0;
+  private cutOffCounter: CutOffCounter | null;
 
   constructor(task: Task, shelf: Shelf) {
     this.task = task;
@@ -53,12 +56,14 @@ export class Search {
     this.trail = new Trail(shelf);
     this.loop = new Loop(task);
     this.first = firstRecord(task);
+    this.cutOffCounter = task.cutOffRules && new CutOffCounter(task, task.cutOffRules);
     const key = this.loop.keyOf(this.first);
     this.visited.add(Number(BigInt.asIntN(32, key)), Number(key >> 32n));
     this.frontier.add([this.first.slice()]);
     this.frontier.deepen();
     const property = faultIn(task, this.first);
     if (property !== null) this.violation = { property, ordinals: [] };
+    else this.cutOffCounter?.add(this.first);
   }
 
   get isViolated(): boolean {
@@ -68,6 +73,17 @@ export class Search {
   /** States found whose successors are not yet known. */
   get queue(): number {
     return this.distinct - this.expanded;
+  }
+
+  /** By bound, the states in which it cuts a step off; null if they were not counted. */
+  get cutOff(): Readonly<Record<string, number>> | null {
+    const names = ["messages", ...(this.task.cutOffRules?.bounds ?? [])];
+    const entries = this.cutOffCounts().map((states, i) => [names[i], states]);
+    return entries.length === 0 ? null : Object.fromEntries(entries);
+  }
+
+  private cutOffCounts(): readonly number[] {
+    return this.cutOffCounter === null ? [] : [this.congested, ...this.cutOffCounter.counts()];
   }
 
   /** Bytes needed before `states` more are expanded: 0 if there is room for what they find. */
@@ -86,7 +102,8 @@ export class Search {
   async save(to: Checkpoint, keys: Iterable<Block> | AsyncIterable<Block>): Promise<void> {
     const { distinct, generated, depth, mostUnsent, expanded } = this;
     const { judge, surroundings } = this.task.behaviour;
-    writeNumbers(to, distinct, generated, depth, mostUnsent, expanded, this.task.moves.digest);
+    const head = [distinct, generated, depth, mostUnsent, expanded, this.task.moves.digest];
+    writeNumbers(to, ...head, ...this.cutOffCounts());
     writeNumbers(to, ...judge.seen());
     to.write(surroundings.known.toArray());
     this.trail.save(to);
@@ -97,11 +114,16 @@ export class Search {
 
   /** Goes on where `save` was called, if the task is the same. Returns the keys of all states. */
   load(from: Checkpoint): Iterable<Block> {
-    const [distinct, generated, depth, mostUnsent, expanded, digest] = readNumbers(from);
+    const [distinct, generated, depth, mostUnsent, expanded, digest, congested, ...cutOff] =
+      readNumbers(from);
     if (digest !== this.task.moves.digest) {
       throw new CheckpointError("the search that is kept had another protocol or other options");
     }
     Object.assign(this, { distinct, generated, depth, mostUnsent, expanded });
+    // A checkpoint of version 1 has no such counts, and a part of them would mislead.
+    if (congested === undefined) this.cutOffCounter = null;
+    this.congested = congested ?? 0;
+    this.cutOffCounter?.restore(cutOff);
     this.task.behaviour.judge.remember(readNumbers(from));
     this.task.behaviour.surroundings.repeat(from.read());
     this.trail.load(from);
@@ -135,11 +157,14 @@ export class Search {
   }
 
   /** Counts and queues what was found, up to the first violation. */
-  settle({ expanded, generated, mostUnsent, pieces, parents, ordinals, evidence }: Findings): void {
-    this.frontier.add(pieces);
+  settle(findings: Findings): void {
+    const { expanded, generated, mostUnsent, pieces, parents, ordinals, evidence } = findings;
+    this.congested += findings.congested;
     this.mostUnsent = Math.max(this.mostUnsent, mostUnsent);
     const first = this.expanded;
     const last = this.judge(evidence);
+    if (last === null) for (const piece of pieces) this.cutOffCounter?.add(piece);
+    this.frontier.add(pieces);
     for (let k = 0; k < parents.length; k++) {
       const [parent, ordinal] = [parents[k] as number, ordinals[k] as number];
       if (last !== null && isBefore(last, parent, ordinal)) break;

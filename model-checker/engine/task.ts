@@ -3,6 +3,7 @@ import type { Behaviour, Exchange } from "./behaviour.ts";
 import type { Facts } from "./facts.ts";
 import { DROPPED, HEAD, NONE, SURROUNDINGS } from "./layout.ts";
 import type { Moves } from "./moves.ts";
+import type { Surrounding } from "./surroundings.ts";
 
 /** How the network treats messages. */
 export interface Rules {
@@ -15,6 +16,16 @@ export interface Rules {
   readonly mayLose: boolean;
   /** What nobody will react to any more takes no room. */
   readonly mayDrop: boolean;
+}
+
+/** The bounds of a protocol. One cuts a step off where it both limits the step and is binding. */
+export interface CutOffRules {
+  /** Their names: a dozen at most, since every combination has a counter. */
+  readonly bounds: readonly string[];
+  limitingInputs(process: unknown): readonly string[];
+  limitingDelivery(process: unknown, message: unknown): readonly string[];
+  /** All bounds but the budgets that are not yet used up. */
+  binding(surrounding: Surrounding): readonly string[];
 }
 
 /** What the loop of a search reads. */
@@ -36,6 +47,8 @@ export interface Task extends Plan {
   readonly behaviour: Behaviour;
   /** What is in flight at the beginning. */
   readonly packets: readonly number[];
+  /** Null: nobody asks which bounds cut steps off. */
+  readonly cutOffRules: CutOffRules | null;
   /** The slot of `behaviour` that does to `process` what `slot` of `moves` stands for. */
   slotFor(process: number, slot: number): number;
 }

@@ -56,6 +56,7 @@ export function planOf(
     group,
     exact,
     isReduced: false,
+    cutOffRules: null,
     slotFor: (_process, slot) => slot,
   };
 }

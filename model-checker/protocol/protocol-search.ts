@@ -9,7 +9,7 @@ import { Closing, type Closure, type Patience } from "../engine/closure.ts";
 import { reduced } from "../engine/reduce.ts";
 import { Search } from "../engine/search.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
-import type { Task } from "../engine/task.ts";
+import type { CutOffRules, Task } from "../engine/task.ts";
 import { mostThreads, Team } from "../engine/threads/team.ts";
 import { wander } from "../engine/wander.ts";
 import type { StopReason } from "../result.ts";
@@ -89,11 +89,16 @@ export class ProtocolSearch implements Searching {
   /** Whether steps were computed that may be in no run. */
   looksAhead = false;
 
-  constructor(protocol: AnyProtocol, bounds: ProtocolBounds, options: SearchOptions) {
+  constructor(
+    protocol: AnyProtocol,
+    bounds: ProtocolBounds,
+    options: SearchOptions,
+    cutOffRules: CutOffRules | null = null,
+  ) {
     const { reduce = true, exact = false, threads = mostThreads() } = options;
     this.manyStates = options.manyStates ?? MANY_STATES;
     this.statesPerCall = options.statesPerCall ?? STATES_PER_CALL;
-    this.task = planOf(protocol, bounds, options);
+    this.task = { ...planOf(protocol, bounds, options), cutOffRules };
     this.isReducing = reduce !== false;
     this.threads = exact || this.task.rules.isFifo ? 1 : threads;
     this.threadsFrom = options.threadsFrom ?? 1_000_000;
@@ -127,6 +132,9 @@ export class ProtocolSearch implements Searching {
   /** The most messages of a step that was left out for lack of room in the network, or -1. */
   get mostUnsent(): number {
     return this.search.mostUnsent;
+  }
+  get cutOff(): Search["cutOff"] {
+    return this.search.cutOff;
   }
   /** Calls of the protocol. */
   get calls(): number {

@@ -1,5 +1,5 @@
 /** Why a run ends with a violation, whatever kind of rule was broken. */
-import { always, FAIR_PROGRESS, PROGRESS, type Witness } from "../../spec/index.ts";
+import { always, endToEnd, FAIR_PROGRESS, PROGRESS, type Witness } from "../../spec/index.ts";
 import { CONFORMANCE, type Conformance, faultLines, firstFault } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS, witnessIn } from "../world/evaluate.ts";
 import { FAULTS_STOP, missingGoals, missingLines } from "../world/progress.ts";
@@ -44,9 +44,9 @@ export function explain(
     const details = run === null ? [] : [FAULTS_STOP, ...endlessLines(run)];
     return told("From here the cluster may never get back to work, even without faults.", details);
   }
-  const broken = always.find(({ name }) => name === property);
-  const witness = broken === undefined ? null : witnessIn(broken, run);
-  return witness === null
+  const clauses = [...new Set([...always, ...endToEnd])].filter(({ name }) => name === property);
+  const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);
+  return witness === undefined
     ? told(`Nothing violates ${property} here.`)
     : { ...witness, details: [] };
 }

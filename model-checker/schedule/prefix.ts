@@ -14,9 +14,15 @@ import { type Budget, limitOf } from "../world/environment.ts";
 import { reachedBy, violationOf } from "../world/evaluate.ts";
 import { type Kernel, realKernel } from "../world/kernel.ts";
 import type { Process } from "../world/process.ts";
+import {
+  type PropertySelection,
+  selectedKernel,
+  selectedProperties,
+} from "../world/property-selection.ts";
 import { withoutUnread } from "../world/step-process.ts";
 import { initialWorld, perform, type World } from "../world/world.ts";
 import { formatAction, parseAction } from "./schedule.ts";
+import { expandStabilize } from "./stabilize.ts";
 import {
   boundLabel,
   boundText,
@@ -55,6 +61,8 @@ export interface Prefix {
   readonly bounds: Bounds | null;
   /** The known bug that the kernel had then. */
   readonly bug?: string;
+  /** The properties that were evaluated then; absent: all. */
+  readonly properties?: PropertySelection;
   readonly claim?: Claim;
   readonly actions: readonly TraceAction[];
   /** Where the schedule starts: a cluster with logs, say. Absent: nothing happened before it. */
@@ -99,11 +107,13 @@ export function startAfter(
   bounds: Bounds,
   kernel = realKernel,
   conformance: Conformance | null = null,
+  properties: PropertySelection = "all",
 ): Start | TraceFault {
   const fault = shapeFault(prefix, bounds);
   if (fault !== null) return { line: 1, fault };
   const { begin = (kernel) => initialWorld(bounds, kernel) } = prefix;
-  let world: World = { ...begin(kernel), bounds: unlimited(bounds, prefix.actions.length) };
+  const first = begin(selectedKernel(kernel, properties));
+  let world: World = { ...first, bounds: unlimited(bounds, prefix.actions.length) };
   const changes: string[] = [];
   const worlds = [world];
   const schedule: string[] = [];
@@ -118,11 +128,16 @@ export function startAfter(
       violation,
     };
   };
-  for (const { line, text, digest } of prefix.actions) {
+  for (const next of expandStabilize(prefix.actions, () => world)) {
+    if ("fault" in next) return next;
+    const { line, text, digest } = next;
     const action = parseAction(world, text);
     if ("fault" in action) return { line, fault: action.fault };
     const outcome = perform(world, action);
     if ("refused" in outcome) return { line, fault: `not possible here: ${outcome.refused}` };
+    if (outcome.broken !== null && properties === "end-to-end") {
+      return { line, fault: `the kernel throws: ${outcome.broken}` };
+    }
     const asRecorded = (): World => seenWithin(outcome.world, prefix.bounds ?? bounds);
     const found = digest === null ? null : digestOfWorld(asRecorded());
     if (found !== digest) return { line, fault: `leads to the state ${found}, not ${digest}` };
@@ -132,7 +147,8 @@ export function startAfter(
     world = outcome.world;
     worlds.push(world);
     const strays = firstFault(conformance, outcome.serverSteps) !== null;
-    const violation = violationOf(outcome) ?? (strays ? CONFORMANCE : null);
+    const violation =
+      violationOf(outcome, selectedProperties(properties)) ?? (strays ? CONFORMANCE : null);
     if (violation !== null) return ended(violation);
   }
   const excess = excessOf(world, bounds);

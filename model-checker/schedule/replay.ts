@@ -2,11 +2,12 @@
  * Runs a trace again. It replays exactly when every action is possible, leads to the state that
  * was recorded, and nothing is violated but, by the last action, what the trace says.
  */
-import { always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
+import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { CONFORMANCE, type Conformance, firstFault } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../world/evaluate.ts";
 import { realKernel } from "../world/kernel.ts";
 import { missingGoals } from "../world/progress.ts";
+import { selectedKernel, selectedProperties } from "../world/property-selection.ts";
 import {
   type Action,
   enabledActions,
@@ -70,7 +71,7 @@ export function replay(
 ): Replayed | NotReplayed {
   const trace = "schedule" in given ? traceOf(given) : given;
   const steps: ReplayStep[] = [];
-  let world = initialWorld(trace.bounds, kernel);
+  let world = initialWorld(trace.bounds, selectedKernel(kernel, trace.properties));
   const fail = (line: number, why: string, possible: readonly string[] = []): NotReplayed => {
     return { ok: false, steps, line, why, possible };
   };
@@ -133,13 +134,14 @@ function verdictOn(
   conformance: Conformance | null,
 ): string | null {
   const { property, actions } = trace;
+  const selected = selectedProperties(trace.properties);
   const isLast = count === actions.length;
   const strays = firstFault(conformance, outcome.serverSteps) !== null;
   if (isLast && property === CONFORMANCE && strays) return null;
   if (isLast && property === PROGRESS && missingGoals(outcome.world) !== null) return null;
   if (isLast && property === FAIR_PROGRESS && endlessRunFrom(outcome.world) !== null) return null;
-  if (isLast && property !== null && violates(outcome, property)) return null;
-  const violated = firstViolation(outcome) ?? (strays ? CONFORMANCE : null);
+  if (isLast && property !== null && violates(outcome, property, selected)) return null;
+  const violated = firstViolation(outcome, selected) ?? (strays ? CONFORMANCE : null);
   if (violated === null) {
     return isLast && property !== null
       ? `the trace says that its end violates ${property}, but nothing is violated`
@@ -152,9 +154,9 @@ function verdictOn(
 }
 
 /** Whether the outcome violates this very property, whatever else it violates. */
-function violates(outcome: WorldStep, property: string): boolean {
-  if (firstViolation(outcome) === property) return true;
-  const only = always.filter(({ name }) => name === property);
+function violates(outcome: WorldStep, property: string, selected: readonly Always[]): boolean {
+  if (firstViolation(outcome, selected) === property) return true;
+  const only = selected.filter(({ name }) => name === property);
   return outcome.broken === null && firstViolation(outcome, only) === property;
 }
 

@@ -3,11 +3,12 @@
  * allow few messages in flight: many steps only deliver a message to make room. What matters shows
  * better without them.
  */
-import { always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
+import { FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { scheduleOf, violationAfter } from "../adversary/simulate.ts";
 import { CONFORMANCE, type Conformance, firstFault } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../world/evaluate.ts";
 import { type Kernel, realKernel } from "../world/kernel.ts";
+import { selectedKernel, selectedProperties } from "../world/property-selection.ts";
 import { type Action, initialWorld, perform, type World, type WorldStep } from "../world/world.ts";
 import { parseAction } from "./schedule.ts";
 import type { Counterexample } from "./trace.ts";
@@ -21,16 +22,17 @@ export type Rerun = (actions: readonly Action[]) => readonly Action[] | null;
  */
 export function shortened(
   counterexample: Counterexample,
-  kernel: Kernel = realKernel,
+  given: Kernel = realKernel,
   conformance: Conformance | null = null,
 ): Counterexample {
-  const { property, schedule } = counterexample;
+  const { property, properties, schedule } = counterexample;
+  const kernel = selectedKernel(given, properties);
   if (property === PROGRESS || property === FAIR_PROGRESS) return counterexample;
   const bounds = { ...counterexample.bounds, messages: Number.POSITIVE_INFINITY };
   const start = initialWorld(bounds, kernel);
   const rerun: Rerun = (actions) => {
     const done = happening(start, actions, (before, outcome) =>
-      violationIn(before, outcome, property, conformance),
+      violationIn(before, outcome, counterexample, conformance),
     );
     return done.violation === property ? done.actions : null;
   };
@@ -79,15 +81,16 @@ function happening(
 function violationIn(
   before: World,
   outcome: WorldStep,
-  wanted: string,
+  { property: wanted, properties }: Counterexample,
   conformance: Conformance | null,
 ): string | null {
   const strays = firstFault(conformance, outcome.serverSteps) !== null;
   if (strays && wanted === CONFORMANCE) return CONFORMANCE;
   try {
-    const first = violationAfter(before, outcome);
+    const selected = selectedProperties(properties);
+    const first = violationAfter(before, outcome, selected);
     if (first === null) return strays ? CONFORMANCE : null;
-    const named = always.filter(({ name }) => name === wanted);
+    const named = selected.filter(({ name }) => name === wanted);
     return violationAfter(before, outcome, named) ?? first;
   } catch {
     // A state that a property cannot even read is no state of a correct kernel.

@@ -12,6 +12,9 @@
  * `bug` names a known bug that the kernel had; without it, the real kernel runs. `claim RULE: WHAT`
  * tells what an audit found at the end. A bound that is left out has its default; `= DIGEST` may be
  * left out; `#` starts a comment.
+ *
+ * Version 2 adds the line `properties end-to-end` after `property`: a replay evaluates only these.
+ * A trace without it is written as version 1.
  */
 import { always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { digestOf } from "../basics/canonical.ts";
@@ -19,12 +22,15 @@ import { CONFORMANCE } from "../conformance/contract.ts";
 import { type Bounds, boundChoices, boundsFault, defaultBounds } from "../world/bounds.ts";
 import { canonicalWorld } from "../world/canonical-world.ts";
 import { KERNEL_INVARIANTS } from "../world/evaluate.ts";
+import { type PropertySelection, propertySelections } from "../world/property-selection.ts";
 import type { World } from "../world/world.ts";
 
 /** A way to a violation: a schedule that `replay` runs again under the same bounds. */
 export interface Counterexample {
   readonly bounds: Bounds;
   readonly property: string;
+  /** The properties that were evaluated; absent: all. Others may fail on the way. */
+  readonly properties?: PropertySelection;
   /** One action a line, in the schedule syntax. */
   readonly schedule: readonly string[];
 }
@@ -49,6 +55,8 @@ export interface TraceAction {
 export interface Trace {
   /** The always property that the last action violates, or null. */
   readonly property: string | null;
+  /** The properties to evaluate; absent: all. */
+  readonly properties?: PropertySelection;
   /** The known bug that the kernel had; absent for the real kernel. */
   readonly bug?: string;
   readonly claim?: Claim;
@@ -64,6 +72,7 @@ export interface TraceFault {
 }
 
 const HEADER = "quorate trace 1";
+const HEADER_2 = "quorate trace 2";
 const UNLIMITED = "unlimited";
 const NO_CHANGES = "none";
 const DIGEST = /^[0-9a-f]{12}$/;
@@ -117,7 +126,7 @@ export function digestOfWorld(world: World): string {
 }
 
 /** A counterexample, or a schedule that is not known to violate anything. */
-export type Schedule = Pick<Counterexample, "bounds" | "schedule"> & {
+export type Schedule = Pick<Counterexample, "bounds" | "schedule" | "properties"> & {
   readonly property: string | null;
   readonly bug?: string;
   readonly claim?: Claim;
@@ -125,25 +134,32 @@ export type Schedule = Pick<Counterexample, "bounds" | "schedule"> & {
 
 /** A schedule as a trace, each action at the line where it will be written. */
 export function traceOf(
-  { property, bug, claim, bounds, schedule }: Schedule,
+  { property, properties, bug, claim, bounds, schedule }: Schedule,
   digests: readonly string[] = [],
 ): Trace {
-  const head = [bug, claim].filter((it) => it !== undefined).length;
+  const head = [properties, bug, claim].filter((it) => it !== undefined).length;
   const firstLine = boundNames.length + 4 + head;
   const actions = schedule.map((text, i) => ({
     line: firstLine + i,
     text,
     digest: digests[i] ?? null,
   }));
-  return { property, ...(bug && { bug }), ...(claim && { claim }), bounds, actions };
+  const optional = {
+    ...(properties && { properties }),
+    ...(bug && { bug }),
+    ...(claim && { claim }),
+  };
+  return { property, ...optional, bounds, actions };
 }
 
 /** The text of a trace, or of what `check` found. */
 export function formatTrace(trace: Trace | Schedule): string {
-  const { property, bug, claim, bounds, actions } = "schedule" in trace ? traceOf(trace) : trace;
+  const { property, properties, bug, claim, bounds, actions } =
+    "schedule" in trace ? traceOf(trace) : trace;
   const lines = [
-    HEADER,
+    properties === undefined ? HEADER : HEADER_2,
     `property ${property ?? "none"}`,
+    ...(properties === undefined ? [] : [`properties ${properties}`]),
     ...(bug === undefined ? [] : [`bug ${bug}`]),
     ...(claim === undefined ? [] : [`claim ${claim.rule}: ${claim.what}`]),
     ...boundNames.map((name) => `bound ${boundLabel(name)} ${boundText(bounds[name])}`),
@@ -167,7 +183,7 @@ function linesOf(text: string): readonly Line[] {
 
 /** Whether `text` has the head of a trace; else it may be a schedule, actions alone. */
 export function isTrace(text: string): boolean {
-  return linesOf(text).find((line) => line.text !== "")?.text === HEADER;
+  return /^quorate trace \d+$/.test(linesOf(text).find((line) => line.text !== "")?.text ?? "");
 }
 
 /** The actions that `text` lists, one a line, or the first fault in it. Never throws. */
@@ -185,7 +201,7 @@ export function parseSchedule(text: string): readonly TraceAction[] | TraceFault
 export function parseTrace(text: string): Trace | TraceFault {
   const lines = linesOf(text).filter((line) => line.text !== "");
   const [first, second] = lines;
-  if (first?.text !== HEADER) {
+  if (first?.text !== HEADER && first?.text !== HEADER_2) {
     const found = first === undefined ? "nothing" : `"${first.text}"`;
     return { line: first?.number ?? 1, fault: `expected "${HEADER}", found ${found}` };
   }
@@ -195,6 +211,8 @@ export function parseTrace(text: string): Trace | TraceFault {
   const seen = new Set<string>();
   const actions: TraceAction[] = [];
   const rest = lines.slice(2);
+  const selection = first.text === HEADER ? {} : parseSelection(rest.shift(), first.number + 2);
+  if ("fault" in selection) return selection;
   const [, bug] = /^bug\s+(\S+)$/.exec(rest[0]?.text ?? "") ?? [];
   if (bug !== undefined) rest.shift();
   const claim = claimOf(rest[0]?.text ?? "");
@@ -213,7 +231,19 @@ export function parseTrace(text: string): Trace | TraceFault {
       actions.push(action);
     }
   }
-  return { property, ...(bug && { bug }), ...(claim && { claim }), bounds, actions };
+  return { property, ...selection, ...(bug && { bug }), ...(claim && { claim }), bounds, actions };
+}
+
+function parseSelection(
+  line: Line | undefined,
+  expectedAt: number,
+): Pick<Trace, "properties"> | TraceFault {
+  const [, name] = /^properties\s+(\S+)$/.exec(line?.text ?? "") ?? [];
+  const properties = propertySelections.find((it) => it === name);
+  if (properties !== undefined) return { properties };
+  const expected = propertySelections.map((it) => `"properties ${it}"`).join(" or ");
+  const found = line === undefined ? "the end" : `"${line.text}"`;
+  return { line: line?.number ?? expectedAt, fault: `expected ${expected}, found ${found}` };
 }
 
 /** What a line `claim RULE: WHAT` says, or null where it is none. */

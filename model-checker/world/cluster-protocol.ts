@@ -5,7 +5,6 @@
 import type { Message, ServerId } from "../../kernel/index.ts";
 import {
   type Always,
-  always,
   type CommittedHistory,
   FAIR_PROGRESS,
   isMajorityOfCommitted,
@@ -13,7 +12,8 @@ import {
   logViewOf,
   PROGRESS,
   type ServerView,
-  type Sometimes,
+  type Situation,
+  situations,
   sometimes,
 } from "../../spec/index.ts";
 import {
@@ -38,6 +38,7 @@ import { type Budget, type Environment, type Observation, record, spend } from "
 import type { Kernel } from "./kernel.ts";
 import { exceeds, type PossibleEvent, possibleEvents } from "./possible-events.ts";
 import type { Process, ServerEvent } from "./process.ts";
+import { type PropertySelection, selectedProperties } from "./property-selection.ts";
 import { type ServerOutcome, stepProcess, viewOf } from "./step-process.ts";
 import { interchangeable, renamed } from "./symmetry.ts";
 import type { World } from "./world.ts";
@@ -57,7 +58,7 @@ type ClusterStep = TakenStep<Process, Message, PossibleEvent, Fact>;
 export type ClusterProtocol = Protocol<Process, Message, PossibleEvent, Fact, Environment, LogView>;
 
 /** What properties over steps see of one. */
-interface Detail extends Pick<ServerOutcome, "steps"> {
+interface Detail extends Pick<ServerOutcome, "steps" | "broken"> {
   /** Whether the specification does not allow it. */
   readonly strays: boolean;
   /** The actions of the specification that it takes. */
@@ -74,13 +75,30 @@ export interface Demands {
   readonly inevitable?: InevitableRecovery | null;
   /** Whether to ask the safety properties. They are, unless false. */
   readonly safety?: boolean;
+  readonly properties?: PropertySelection | undefined;
+  /** Names of situations to look for, whatever the bounds. */
+  readonly witnesses?: readonly string[] | undefined;
+}
+
+/** A `sometimes` of end-to-end checks, where a throw violates nothing but hides what follows. */
+export const KERNEL_THROWS = "the kernel throws";
+
+/** Stands between the name of a property and the number of a further clause. */
+const CLAUSE = "\0";
+
+/** The name of the property that has `key` in the protocol. */
+export function propertyOfKey(key: string): string {
+  return key.split(CLAUSE)[0] as string;
 }
 
 /** The cluster from `world` on. */
 export function clusterProtocol(
   { kernel, bounds, processes, network, environment }: World,
-  { conformance = null, recovery = null, inevitable = null, safety = true }: Demands = {},
+  demands: Demands = {},
 ): ClusterProtocol {
+  const { conformance = null, recovery = null, inevitable = null, safety = true } = demands;
+  const { properties, witnesses = [] } = demands;
+  const isEndToEnd = properties === "end-to-end";
   const names = serverNames(bounds);
   const configs = new Map(names.map((name) => [name, kernelConfigOf(bounds, name)]));
   const configOf = (id: ServerId) => configs.get(id) ?? kernelConfigOf(bounds, id);
@@ -94,17 +112,23 @@ export function clusterProtocol(
       if (isMessage && process.kind === "down") return null;
       const outcome = stepProcess(kernel, configOf(name), process, eventOf(event), bounds);
       if (exceeds(outcome.process, bounds) !== null) return null;
+      const cost = isMessage ? [] : costOf(event.input, name, bounds);
+      if (outcome.broken !== null && isEndToEnd) {
+        return { next: process, seen: cost, detail: detailOf({ ...outcome, steps: [] }, null) };
+      }
       if (outcome.broken !== null && safety) throw new Error(outcome.broken);
       return {
         next: outcome.process,
         sent: outcome.sent.map((message) => ({ to: message.to, message })),
-        seen: [...(isMessage ? [] : costOf(event.input, name, bounds)), ...outcome.observations],
+        seen: [...cost, ...outcome.observations],
         detail: detailOf(outcome, conformance),
       };
     },
     history: { initial: environment, after: (it, fact) => after(it, fact, bounds) },
     always: {
-      ...named(safety ? always : [], (property) => alwaysOf(property, see, kernel)),
+      ...named(safety ? selectedProperties(properties) : [], (property) =>
+        alwaysOf(property, see, kernel),
+      ),
       ...(conformance === null ? {} : { [CONFORMANCE]: conforming }),
       ...(recovery === null
         ? {}
@@ -116,10 +140,16 @@ export function clusterProtocol(
     sometimes: {
       ...named(
         // What the bounds rule out would only tell processes apart.
-        sometimes.filter(({ needs }) => meets(bounds, needs)),
+        [
+          ...new Set([
+            ...sometimes.filter(({ needs }) => meets(bounds, needs)),
+            ...situations.filter(({ name }) => witnesses.includes(name)),
+          ]),
+        ],
         (property) => sometimesOf(property, see),
       ),
       ...(conformance === null ? {} : exercised(conformance, bounds)),
+      ...(isEndToEnd ? { [KERNEL_THROWS]: throwing } : {}),
     },
     view: (_name, process) => logViewOf(see(process)),
     alike: interchangeable(bounds).map((positions) => positions.map((i) => names[i] as ServerId)),
@@ -151,14 +181,19 @@ function costOf(
   ];
 }
 
-function detailOf({ steps, serverSteps }: ServerOutcome, conformance: Conformance | null): Detail {
+function detailOf(
+  { steps, serverSteps, broken }: ServerOutcome,
+  conformance: Conformance | null,
+): Detail {
   const actions = new Set<string>();
   const take = (action: string) => actions.add(action);
   const strays = serverSteps.some((step) => (conformance?.check(step, take) ?? null) !== null);
-  return { steps, strays, actions };
+  return { steps, broken, strays, actions };
 }
 
 const conforming: ClusterProperty = { over: "step", holds: (step) => !seenIn(step).strays };
+
+const throwing: ClusterProperty = { over: "step", holds: (step) => seenIn(step).broken !== null };
 
 function recovering(
   isRight: (processes: readonly Process[]) => boolean,
@@ -199,7 +234,9 @@ function named<T extends { readonly name: string }>(
   properties: readonly T[],
   translate: (property: T) => ClusterProperty,
 ): Properties<Process, Message, PossibleEvent, Fact, Environment, LogView> {
-  return Object.fromEntries(properties.map((property) => [property.name, translate(property)]));
+  const keyOf = ({ name }: T, i: number): string =>
+    properties.findIndex((it) => it.name === name) === i ? name : name + CLAUSE + i;
+  return Object.fromEntries(properties.map((it, i) => [keyOf(it, i), translate(it)]));
 }
 
 function seenIn({ detail }: ClusterStep): Detail {
@@ -241,7 +278,16 @@ function committedOf({ founding, committed }: CommittedHistory): CommittedHistor
   return { founding, committed };
 }
 
-function sometimesOf(property: Sometimes, see: (process: Process) => ServerView): ClusterProperty {
+function sometimesOf(property: Situation, see: (process: Process) => ServerView): ClusterProperty {
+  if (property.over === "pair") {
+    return { over: "pair", holds: (one, other) => property.reached(one.log, other.log) };
+  }
+  if (property.over === "server-history") {
+    return {
+      over: "process-history",
+      holds: (view, { history }) => property.reached(view, committedOf(history)),
+    };
+  }
   return {
     over: "step",
     holds: (step) => {

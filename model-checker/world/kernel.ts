@@ -12,6 +12,11 @@ export interface Kernel {
   readonly durableAfter: typeof durableAfter;
   /** The sessions of clients, which every replica keeps around its state machine. */
   readonly withSessions: typeof withSessions;
+  /**
+   * The same code with its assertions off, for `properties: "end-to-end"`. Define it as not
+   * enumerable: else `{ ...kernel, step }` would carry it along, and that `step` would not run.
+   */
+  readonly withoutAssertions?: Kernel;
 }
 
 /** The kernel of this project, as it is. */

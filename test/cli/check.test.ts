@@ -6,7 +6,21 @@ import { defaultBounds } from "../../model-checker/world/bounds.ts";
 import { file, moduleOf, quorate } from "./run.ts";
 
 /** Bounds that are exhausted at once, and too small for most that is demanded. */
-const TINY = ["check", "smoke", "--terms", "1", "--log", "1", "--messages", "2"];
+const TINY = [
+  "check",
+  "smoke",
+  "--terms",
+  "1",
+  "--log",
+  "1",
+  "--messages",
+  "2",
+  "--no-loss",
+  "--window",
+  "1",
+  "--batch",
+  "2",
+];
 /** Bounds that no test waits for. */
 const HUGE = ["check", "--terms", "9", "--log", "9", "--messages", "20"];
 /** Standard error as a terminal, so that progress is shown. */
@@ -34,6 +48,9 @@ describe("a check that ends", () => {
     expect(code).toBe(1);
     expect(JSON.parse(stdout)).toEqual({
       bug: null,
+      selection: "all",
+      witnesses: ["leader elected", "entry committed", "recovered with a log"],
+      cutOff: { crashes: 76, heartbeats: 0, log: 0, messages: 84, terms: 0 },
       verdict: "exhausted",
       stoppedBy: null,
       distinct: expect.any(Number),

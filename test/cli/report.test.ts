@@ -30,6 +30,9 @@ const exhausted: CheckResult = {
   conformance: null,
   progress: null,
   prefix: 0,
+  selection: "all",
+  witnesses: [],
+  cutOff: null,
   trace: null,
 };
 const unreached: CheckResult = {
@@ -130,7 +133,7 @@ describe("the report", () => {
       "progress             demanded of 51,234,567 states, 40,168 with nothing in flight; " +
         "658 are at rest, for the others 127,512 were visited",
     );
-    expect(reportLines({ ...exhausted, prefix: 3 }, style).at(-1)).toBe(
+    expect(reportLines({ ...exhausted, prefix: 3 }, style)).toContain(
       "  after a schedule of 3 actions, which uses up none of these",
     );
   });

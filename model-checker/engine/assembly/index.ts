@@ -61,10 +61,12 @@ const recent = allocate(8 << RECENT_BITS);
 export function expand(batch: List): void {
   let parent = 0;
   let generated = 0;
+  let congested = 0;
   batch.length = 0;
   for (let at = 0; at < input.length; parent++) {
     const state = changetype<State>(input.address(at));
     steps.find(state);
+    congested += i32(steps.isCongested);
     for (let ordinal = 0; ordinal < steps.count; ordinal++) {
       const step = steps.at(ordinal);
       generated++;
@@ -83,6 +85,7 @@ export function expand(batch: List): void {
   counts.push(parent);
   counts.push(generated);
   counts.push(steps.mostUnsent);
+  counts.push(congested);
 }
 
 /** The most numbers in the record of what `step` makes of `state`. */

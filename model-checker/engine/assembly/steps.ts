@@ -26,6 +26,8 @@ export class Steps {
   count: i32 = 0;
   /** The most messages of any step so far that found no room in the network, or `NONE`. */
   mostUnsent: i32 = NONE;
+  /** Whether a step of this state found none. */
+  isCongested: bool = false;
   private all: List = new List();
   /** A bit for each packet of the state. */
   private bits: i32 = 0;
@@ -37,6 +39,7 @@ export class Steps {
   /** Finds the steps of `state`. */
   find(state: State): void {
     this.count = this.all.length = this.bits = 0;
+    this.isCongested = false;
     for (let i = 0; i < state.count; i++) this.bits |= 1 << state.packet(i);
     for (let i = 0; i < state.count; i++) this.ofPacket(state, i);
     for (let i = 0; i < processCount; i++) this.ofProcess(state, i);
@@ -73,6 +76,7 @@ export class Steps {
     const excess = state.count - i32(removed !== NONE) + sentCount - capacity;
     if (excess > 0 && (slot === LOSS || excess > this.resent(state, Move.of(slot), removed))) {
       this.mostUnsent = max(this.mostUnsent, sentCount);
+      this.isCongested = true;
       return;
     }
     const step = changetype<Step>(this.all.extend(STEP_LENGTH));

@@ -5,7 +5,7 @@ import {
   FAIR_PROGRESS_RULE,
   PROGRESS,
   PROGRESS_RULE,
-  sometimes,
+  situations,
 } from "../../../spec/index.ts";
 import { CONFORMANCE } from "../../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../../world/evaluate.ts";
@@ -22,7 +22,7 @@ export function ruleOf(name: string): string {
   }
   if (name === PROGRESS) return PROGRESS_RULE;
   if (name === FAIR_PROGRESS) return FAIR_PROGRESS_RULE;
-  return [...always, ...sometimes].find((property) => property.name === name)?.rule ?? "";
+  return [...always, ...situations].find((property) => property.name === name)?.rule ?? "";
 }
 
 /** The schedule, action by action, with all that each changed. */

@@ -1,0 +1,90 @@
+/** The slowest scopes: `check --all` leaves them out. */
+import { basic, N1_LEADS, type Scope, shipped } from "./scope.ts";
+
+export const largeScopes: readonly Scope[] = [
+  {
+    name: "deep",
+    about: "a command, two crashes and a new leader, with PreVote, CheckQuorum and heartbeats",
+    bounds: { ...shipped, window: 1, batch: 2, crashes: 2, heartbeats: true },
+    witnesses: ["restart with a command", "inherited command committed", "command overwritten"],
+    canaries: ["vote-for-outdated-log", "keep-conflicting-entry"],
+    conform: false,
+    isReducible: true,
+    isLong: true,
+    maxSeconds: 3600,
+    maxMemoryBytes: 20 * 2 ** 30,
+  },
+  {
+    name: "clients-heartbeats",
+    about: "the situations of the main check, with the settings that ship and heartbeats",
+    bounds: { ...shipped, proposals: 2, crashes: 1, heartbeats: true },
+    witnesses: [
+      "commands compete for an index",
+      "restart with a command",
+      "inherited command committed",
+      "command overwritten",
+      "leader after a committed command",
+    ],
+    canaries: ["vote-for-outdated-log", "keep-conflicting-entry"],
+    isLong: true,
+  },
+  {
+    name: "two-crashes",
+    about: "competing commands and two crashes, with a delayed message",
+    bounds: { ...basic, proposals: 2, crashes: 2, messages: 3 },
+    witnesses: [
+      "commands compete for an index",
+      "restart with a command",
+      "inherited command committed",
+    ],
+    canaries: ["vote-twice", "log-not-written"],
+    isLong: true,
+  },
+  {
+    name: "three-crashes",
+    about: "competing commands and a crash of every server",
+    bounds: { ...shipped, proposals: 2, crashes: 3 },
+    witnesses: [
+      "commands compete for an index",
+      "restart with a command",
+      "inherited command committed",
+    ],
+    canaries: ["vote-for-outdated-log", "log-not-written"],
+    isLong: true,
+  },
+  {
+    name: "four-terms",
+    about: "Figure 8 of the Raft paper with PreVote, CheckQuorum and a crash",
+    bounds: { ...shipped, terms: 4, batch: 1, crashes: 1 },
+    prefix: N1_LEADS,
+    witnesses: [
+      "old command on a majority stays uncommitted",
+      "command overwritten",
+      "restart with a command",
+    ],
+    canaries: ["figure-8"],
+    isLong: true,
+  },
+  {
+    name: "eight-messages",
+    about: "two commands, a crash and a new leader, with eight messages in flight",
+    bounds: { ...basic, proposals: 2, log: 4, crashes: 1, messages: 8 },
+    prefix: N1_LEADS,
+    witnesses: ["inherited command committed", "command overwritten"],
+    canaries: ["vote-twice", "vote-for-outdated-log"],
+    isLong: true,
+  },
+  {
+    name: "five-servers",
+    about: "five servers replace a leader that has a command, and one crashes",
+    bounds: { ...basic, servers: 5, messages: 4, crashes: 1 },
+    prefix: N1_LEADS,
+    witnesses: [
+      "inherited command committed",
+      "command overwritten",
+      "leader after a committed command",
+    ],
+    canaries: ["vote-for-outdated-log", "commit-one-too-far"],
+    isLong: true,
+  },
+];

@@ -1,0 +1,106 @@
+/** Scopes of log compaction and InstallSnapshot. */
+import { basic, COMMAND_COMMITTED, N1_LEADS, type Scope, shipped } from "./scope.ts";
+
+export const snapshotScopes: readonly Scope[] = [
+  {
+    name: "snapshot",
+    about: "a command is compacted, and a follower that lags gets the snapshot; two leaders",
+    bounds: { ...shipped, snapshots: 1 },
+    witnesses: [
+      "command compacted",
+      "snapshot sent",
+      "snapshot installed",
+      "transfer failed",
+      "campaign by the snapshot's term",
+      "leader after a committed command",
+    ],
+    canaries: ["compaction-drops-too-much", "term-taken-from-snapshot"],
+  },
+  {
+    name: "snapshot-crash",
+    about: "two snapshots and a crash, and whether work can go on from everywhere",
+    bounds: { ...shipped, snapshots: 2, crashes: 1 },
+    prefix: N1_LEADS,
+    witnesses: ["command compacted", "snapshot installed", "restarted from a snapshot"],
+    canaries: ["restart-loads-no-snapshot"],
+    progress: true,
+  },
+  {
+    name: "snapshot-conflict",
+    about: "a leader returns with entries that nobody else has, and gets a snapshot",
+    bounds: { ...basic, heartbeats: true, snapshots: 1 },
+    witnesses: [
+      "snapshot meets a conflicting entry",
+      "snapshot replaces entries",
+      "command compacted",
+    ],
+    canaries: ["term-taken-from-snapshot", "install-snapshot-again"],
+  },
+  {
+    name: "snapshot-repeated",
+    about: "snapshots and entries for a follower that lags overtake each other",
+    bounds: { ...shipped, terms: 1, messages: 3, heartbeats: true, snapshots: 1 },
+    prefix: ["partition n1 n2 | n3", ...COMMAND_COMMITTED, "heal"],
+    witnesses: [
+      "snapshot that brings nothing",
+      "snapshot of a known prefix",
+      "entries from before the snapshot",
+      "transfer ended by entries",
+    ],
+    canaries: ["install-snapshot-again"],
+  },
+  {
+    name: "snapshot-members",
+    about: "a snapshot in the midst of a change of the members; one who joins by it",
+    bounds: {
+      ...shipped,
+      servers: 1,
+      joining: 1,
+      log: 4,
+      heartbeats: true,
+      snapshots: 1,
+      changes: ["n1,n2!"],
+    },
+    witnesses: [
+      "snapshot of a joint configuration",
+      "joined by a snapshot",
+      "command committed during a change",
+    ],
+    canaries: ["install-mixes-configurations"],
+  },
+  {
+    name: "snapshot-members-crash",
+    about: "a snapshot and a crash in the midst of a change of the members",
+    bounds: {
+      ...shipped,
+      servers: 1,
+      joining: 1,
+      log: 5,
+      snapshots: 1,
+      crashes: 1,
+      changes: ["n1,n2!"],
+    },
+    witnesses: [
+      "snapshot during a change",
+      "restarted from a snapshot",
+      "command committed during a change",
+    ],
+    canaries: ["snapshot-with-old-configuration", "restart-forgets-configuration"],
+  },
+  {
+    name: "snapshot-demotion",
+    about: "a voter that missed its demotion gets a snapshot",
+    bounds: { ...shipped, log: 5, heartbeats: true, snapshots: 1 },
+    prefix: [...N1_LEADS, "partition n1 n2 | n3", "configure n1 n1+n2,n3!", "stabilize", "heal"],
+    witnesses: ["snapshot installed", "command compacted"],
+    canaries: ["install-keeps-old-configuration"],
+  },
+  {
+    name: "long-logs",
+    about: "logs grow, shrink and are compacted where their vector begins its third leaf",
+    bounds: { ...basic, stored: 63, terms: 3, log: 66, heartbeats: true, snapshots: 1 },
+    witnesses: ["command acknowledged", "command overwritten", "command compacted"],
+    canaries: ["check-index-only"],
+    conform: false,
+  },
+];

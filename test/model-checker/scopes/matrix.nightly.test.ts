@@ -1,0 +1,4 @@
+/** The large scopes. */
+import { testScopes } from "./matrix.ts";
+
+testScopes(({ isLong }) => isLong === true);
