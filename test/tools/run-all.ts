@@ -46,7 +46,7 @@ const quick: readonly Step[] = [
   command("types of the explorer", "tsc -p explorer/tsconfig.json"),
   command("lint", "biome check --error-on-warnings ."),
   tests("tests", "quick", "tla"),
-  command("exhaustive check", "node cli/main.ts check smoke"),
+  command("exhaustive check", "node cli/main.ts check"),
 ];
 /** The tests of kernel and spec, and runs of clusters: only these reach what must be reachable. */
 const COVERING = [
