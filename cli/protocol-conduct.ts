@@ -114,6 +114,7 @@ function boundsText(bounds: ProtocolBounds): string {
   const { messages, duplications, crashes = 0, inputs = {}, liars = [] } = bounds;
   return [
     networkText(bounds),
+    ...((bounds.network ?? "once") === "once" ? ["equal messages in flight count as one"] : []),
     ...(messages === undefined ? [] : [`at most ${counted(messages, "message")} in flight`]),
     ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
     counted(crashes, "crash", "crashes"),

@@ -1,8 +1,8 @@
 import type { Message } from "../kernel/index.ts";
-import { situations } from "../spec/index.ts";
 import { expectedCollisions } from "../tables/visited.ts";
 import { CheckpointError } from "./basics/checkpoint.ts";
 import { Run } from "./basics/drive.ts";
+import { optionsOf } from "./check-options.ts";
 import {
   actionProperty,
   CONFORMANCE,
@@ -10,6 +10,7 @@ import {
   type ConformanceFigures,
 } from "./conformance/contract.ts";
 import type { AnyProtocol } from "./engine/surroundings.ts";
+import { KernelContract } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import { THROWN } from "./protocol/plain.ts";
 import type { Planned } from "./protocol/plan.ts";
@@ -20,77 +21,47 @@ import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
 import { type Start, startAfter, startOf } from "./schedule/prefix.ts";
 import { formatAction } from "./schedule/schedule.ts";
 import type { Counterexample } from "./schedule/trace.ts";
-import { type Bounds, boundsFault, defaultBounds } from "./world/bounds.ts";
+import type { Bounds } from "./world/bounds.ts";
 import { clusterProtocol, networkBounds, propertyOfKey } from "./world/cluster-protocol.ts";
 import { cutOffRules } from "./world/cut-off-rules.ts";
 import { KERNEL_INVARIANTS } from "./world/evaluate.ts";
 import { realKernel } from "./world/kernel.ts";
 import type { PossibleEvent } from "./world/possible-events.ts";
-import {
-  type PropertySelection,
-  propertySelections,
-  selectedKernel,
-} from "./world/property-selection.ts";
+import { type PropertySelection, selectedKernel } from "./world/property-selection.ts";
 import { permutations } from "./world/symmetry.ts";
 import { type Action, perform, serverActionOf } from "./world/world.ts";
 
 /** The kernel takes longer than most protocols, above all where each step is compared. */
 const CALLS = { manyStates: 3_000_000, statesPerCall: 100 };
 
-/** More renamings than those of five servers cost more than they save. */
-const MAX_RENAMINGS = 120;
-
-/** Why these options cannot be checked exhaustively, or null. */
-export function checkFault(options: CheckOptions): string | null {
-  const { bounds, symmetry = true, progress = false, fair = false } = options;
-  const fault = boundsFault(bounds) ?? validateProperties(options);
-  if (fault !== null) return fault;
-  // What these limit is limited by the proposals and the reads in any case.
-  const unbounded = Object.entries({ ...bounds, uncommitted: 0, chars: 0, pending: 0 }).find(
-    ([, value]) => value === Number.POSITIVE_INFINITY,
-  );
-  if (unbounded !== undefined) return `${unbounded[0]} must be finite to be exhausted`;
-  if ((progress !== false || fair) && bounds.network === "fifo") {
-    return "progress is demanded on an unordered network only: on FIFO links what is lost shows";
-  }
-  if (symmetry && permutations(bounds).length > MAX_RENAMINGS) {
-    return `symmetry works for at most ${MAX_RENAMINGS} renamings of servers: turn it off`;
-  }
-  return null;
-}
-
-/** What is wrong with the selection of properties or with the witnesses, or null. */
-export function validateProperties(options: CheckOptions): string | null {
-  const { properties = "all", witnesses = [] } = options;
-  if (!propertySelections.includes(properties)) {
-    const choices = propertySelections.join(" or ");
-    return `properties must be ${choices}, not ${JSON.stringify(properties)}`;
-  }
-  const other = (["conform", "progress", "fair"] as const).find((name) => options[name]);
-  if (properties === "end-to-end" && other !== undefined) {
-    return `the end-to-end properties are checked alone: turn ${other} off`;
-  }
-  if (!Array.isArray(witnesses)) return 'witnesses must be a list like ["leader elected"]';
-  const unknown = witnesses.filter((name) => !situations.some((it) => it.name === name));
-  if (unknown.length === 0) return null;
-  return `there is no witness "${unknown[0]}": see \`situations\` of quorate/spec`;
-}
+export { checkFault, validateProperties } from "./check-options.ts";
 
 /**
  * Visits what is within the bounds and evaluates every property of `spec/`. Throws `RangeError` for
- * options that make no sense, or cannot be checked exhaustively.
+ * options that make no sense, or cannot be checked exhaustively, and `ProtocolError` for a kernel
+ * that is not deterministic. One that tells servers apart by name is checked without symmetry.
  */
 export async function check(request: CheckRequest): Promise<CheckResult> {
-  // Programs in JavaScript forget it.
-  if (typeof request?.bounds !== "object") {
-    throw new RangeError("check needs bounds: check({ bounds: { servers: 3, terms: 2 } })");
-  }
-  const options = { ...request, bounds: { ...defaultBounds, ...request.bounds } };
-  const fault = checkFault(options);
-  if (fault !== null) throw new RangeError(fault);
+  const options = optionsOf(request);
   const { bounds, conform = false } = options;
   const conformance = conform === true ? await conformanceFor(bounds) : conform || null;
-  return searchFrom(begin(options, conformance), options, conformance);
+  return guardedSearch(begin(options, conformance), options, conformance);
+}
+
+/** A counterexample is replayed, but `exhausted` is worth only as much as the kernel's contract. */
+async function guardedSearch(
+  begun: Start,
+  options: CheckOptions,
+  conformance: Conformance | null,
+): Promise<CheckResult> {
+  const { checkpoint: _, ...others } = options;
+  const contract = begun.world.kernel === realKernel ? null : new KernelContract();
+  const result = await searchFrom(begun, options, conformance, contract);
+  if (contract === null || result.verdict !== "exhausted") return result;
+  const breach = await contract.breach(begun.world, result.symmetry);
+  if (breach === null) return result;
+  if (!result.symmetry) throw breach;
+  return guardedSearch(begun, { ...others, symmetry: false }, conformance);
 }
 
 /** Where the exploration starts. Throws `RangeError` where the schedule before it has a fault. */
@@ -113,6 +84,7 @@ async function searchFrom(
   begun: Start,
   options: CheckOptions,
   conformance: Conformance | null,
+  contract: KernelContract | null,
 ): Promise<CheckResult> {
   const { bounds, symmetry = true, exact = false, progress = false, fair = false } = options;
   if ((progress !== false || fair) && options.checkpoint !== undefined) {
@@ -123,7 +95,8 @@ async function searchFrom(
   const inevitable = fair ? new InevitableRecovery(world.kernel, bounds, options.maxStates) : null;
   const { properties: selection = "all", witnesses = [] } = options;
   const demands = { ...options, conformance, recovery, inevitable, safety: progress !== "only" };
-  const protocol = clusterProtocol(world, demands) as AnyProtocol;
+  const cluster = clusterProtocol(world, demands) as AnyProtocol;
+  const protocol = contract?.recording(cluster) ?? cluster;
   const tuned = { ...options, ...CALLS, isGenerous: true };
   const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
@@ -137,7 +110,7 @@ async function searchFrom(
     if (!search.isReduced) throw new Error("engine and world differ on a violation");
     // It needs more room in the network than there is. Only a search of every state can tell.
     const { checkpoint: _, ...others } = options;
-    return searchFrom(begun, { ...others, reduce: false }, conformance);
+    return searchFrom(begun, { ...others, reduce: false }, conformance, contract);
   }
   const missed = new Set(search.unreached());
   const reached = Object.keys(protocol.sometimes ?? {}).filter((name) => !missed.has(name));

@@ -151,7 +151,11 @@ function holdsAfter(property: Exclude<Always, { over: "step" }>, change: Change)
     case "server":
       return property.holds(view);
     case "pair":
-      return logs.every((other) => other === log || property.holds(log.log, other.log));
+      return logs.every(
+        (other) =>
+          other === log ||
+          (property.holds(log.log, other.log) && property.holds(other.log, log.log)),
+      );
     case "history":
       return isSameHistory || property.holds(history, world.kernel.withSessions);
     case "server-history":

@@ -45,6 +45,7 @@ function longer(shape: Shape, name: string): Shape {
 export function encode(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (value === null || value === undefined) return String(value);
+  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   let text = "";
   if (Array.isArray(value)) {

@@ -41,8 +41,21 @@ export interface Step<S, A> {
 
 interface Visited<S, A> {
   readonly state: S;
+  /** Its encoding when it was found. */
+  readonly text: string;
   readonly parent: Visited<S, A> | null;
   readonly action: A | null;
+}
+
+const CHANGED = "the model changes a state in place, where it must make a new one";
+
+function violationAt<S, A>(
+  model: Model<S, A>,
+  { state, parent, action }: Visited<S, A>,
+): string | null {
+  const property = model.violation(state, parent === null ? null : parent.state, action) ?? null;
+  if (property === null || typeof property === "string") return property;
+  throw new TypeError(`violation must answer the name of a property or null, not ${property}`);
 }
 
 function pathTo<S, A>(end: Visited<S, A>): readonly Step<S, A>[] {
@@ -55,7 +68,8 @@ function pathTo<S, A>(end: Visited<S, A>): readonly Step<S, A>[] {
 
 /**
  * Explores `model` breadth first, up to `maxStates` distinct states.
- * @throws TypeError where a state is no plain data, and the model has no `encode`.
+ * @throws TypeError where a state is no plain data, and the model has no `encode`; where the
+ * model changes a state in place; and where `violation` answers neither a name nor nothing.
  */
 export function explore<S, A = string>(
   model: Model<S, A>,
@@ -73,27 +87,28 @@ export function explore<S, A = string>(
   ): Exploration<S, A> => {
     return { verdict, distinct: seen.size, generated, depth, unreached: [...unreached], violation };
   };
-  const isNew = (state: S): boolean => {
+  const isNew = ({ state, text }: Visited<S, A>): boolean => {
     generated += 1;
     // Also of a state seen before: a model may keep in it what the step into it was.
     for (const name of unreached) if (sometimes[name]?.(state)) unreached.delete(name);
-    return seen.size !== seen.add(encode(state)).size;
+    return seen.size !== seen.add(text).size;
   };
 
   for (const state of model.initial) {
-    if (!isNew(state)) continue;
-    level.push({ state, parent: null, action: null });
-    const property = model.violation(state, null, null);
+    const first = { state, text: encode(state), parent: null, action: null };
+    if (!isNew(first)) continue;
+    level.push(first);
+    const property = violationAt(model, first);
     if (property !== null) return result("violated", { property, steps: [] });
   }
   while (level.length > 0) {
     const nextLevel: Visited<S, A>[] = [];
     for (const at of level) {
       for (const [action, state] of model.steps(at.state)) {
-        const reached = { state, parent: at, action };
-        if (isNew(state)) nextLevel.push(reached);
+        const reached = { state, text: encode(state), parent: at, action };
+        if (isNew(reached)) nextLevel.push(reached);
         // A step may violate a property even where it leads to a state seen before.
-        const property = model.violation(state, at.state, action);
+        const property = violationAt(model, reached);
         if (property !== null) {
           const steps = pathTo(reached);
           depth = steps.length;
@@ -101,6 +116,7 @@ export function explore<S, A = string>(
         }
         if (seen.size >= maxStates) return result("limit");
       }
+      if (encode(at.state) !== at.text) throw new TypeError(`${CHANGED}: it was ${at.text}`);
     }
     level = nextLevel;
     if (level.length > 0) depth += 1;

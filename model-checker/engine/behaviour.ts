@@ -1,7 +1,7 @@
 /** What every single process can do: equal arguments call the protocol once. */
 import type { Int32List } from "../../tables/growable.ts";
 import { Components, type Rename } from "../basics/components.ts";
-import { kindOf, THROWN } from "../protocol/plain.ts";
+import { crashStep, kindOf, THROWN } from "../protocol/plain.ts";
 import type {
   Lie,
   ProtocolAction,
@@ -11,7 +11,7 @@ import type {
 } from "../protocol/protocol.ts";
 import { type Renaming, renamed } from "../protocol/renaming.ts";
 import { Judge } from "./judge.ts";
-import { NO_CHANGE, NO_MOVE, NOTHING, UNKNOWN } from "./layout.ts";
+import { NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
 import { type Move, Moves } from "./moves.ts";
 import { Network } from "./network.ts";
 import { type AnyProtocol, CRASHES, Surroundings } from "./surroundings.ts";
@@ -160,7 +160,7 @@ export class Behaviour {
         arrives: NO_MOVE,
         sent: [],
         change,
-        matters: NOTHING,
+        matters: this.judge.ofStep(crashStep(name, process, next)),
         quotes: 0,
       },
     );
@@ -197,7 +197,7 @@ export class Behaviour {
       });
     }
     if (step === null) return NO_MOVE;
-    const isSame = step.next === before;
+    const isSame = Object.is(step.next, before);
     const to = isSame ? from : this.processes.intern({ name, process: step.next });
     const change = surroundings.changeOf(pays, name, step.seen ?? []);
     const matters = judge.ofStep({ ...step, name, before, event });

@@ -11,8 +11,7 @@ import { ProtocolError } from "./plain-data.ts";
 import { type Planned, type Replayed, replayed } from "./plan.ts";
 import type { Protocol, ProtocolAction, ProtocolBounds } from "./protocol.ts";
 import { driven, ProtocolSearch, type SearchOptions } from "./protocol-search.ts";
-import { growingIn, remarksOn } from "./remarks.ts";
-import type { Watch } from "./watch.ts";
+import { growingIn, noteOnReductions, remarksOn } from "./remarks.ts";
 import { Watched } from "./watched.ts";
 
 /** Seconds until a search is long enough to wonder why. */
@@ -70,7 +69,8 @@ export async function checkProtocol<P, M, I, F, H, V>(
   const run = new Run({
     ...options,
     onProgress: (status) => {
-      const hint = status.seconds < HINT_SECONDS ? null : growingIn(watched);
+      const hint =
+        status.seconds < HINT_SECONDS ? null : (search.reductionNote ?? growingIn(watched));
       options.onProgress?.({ ...status, hint });
     },
   });
@@ -78,6 +78,8 @@ export async function checkProtocol<P, M, I, F, H, V>(
   const search = new WatchedSearch(watched, bounds, options);
   const stoppedBy = await driven(search, run);
   const found = search.found();
+  const malformed = found && watched.watch.malformed.get(found.property);
+  if (malformed) throw malformed;
   const violation = found && (await repeated(watched, model, found.path));
   await watched.watch.askAgain();
   if (found !== null && violation !== null && violation.steps.length > found.path.length) {
@@ -100,8 +102,11 @@ export async function checkProtocol<P, M, I, F, H, V>(
     violation: violation as ProtocolResult<P, M, I, H>["violation"],
   };
   if (result.verdict !== "exhausted") return result;
-  const { endless, undecided } = fateOf(watched.protocol, bounds);
-  const gaps = undecided.map((name) => `"${name}" needs smaller bounds to be decided`);
+  const { endless, undecided, cutOff } = fateOf(watched.protocol, bounds);
+  const gaps = [
+    ...undecided.map((name) => `"${name}" needs smaller bounds to be decided`),
+    ...cutOff.map((name) => `"${name}" is undecided: a bound cuts a fair run off before it`),
+  ];
   if (endless === null) return { ...result, gaps: [...result.gaps, ...gaps] };
   return {
     ...result,
@@ -132,16 +137,20 @@ async function repeated(
 
 /** A search that ends where a function of the protocol is not what it must be. */
 class WatchedSearch extends ProtocolSearch {
-  private readonly watch: Watch;
+  /** Why reductions are off, as it looked when they were given up; or null. */
+  reductionNote: string | null = null;
+  private readonly watched: Watched;
 
-  constructor({ protocol, watch }: Watched, bounds: ProtocolBounds, options: SearchOptions) {
-    super(protocol, bounds, options);
-    this.watch = watch;
+  constructor(watched: Watched, bounds: ProtocolBounds, options: SearchOptions) {
+    super(watched.protocol, bounds, options);
+    this.watched = watched;
   }
 
   override expandSome(count: number): boolean | Promise<boolean> {
     const isMore = super.expandSome(count);
-    if (this.watch.fault !== null) throw this.watch.fault;
+    const { fault } = this.watched.watch;
+    if (fault !== null) throw fault;
+    if (this.isClosureAbandoned) this.reductionNote ??= noteOnReductions(this.watched);
     return isMore;
   }
 }

@@ -3,7 +3,7 @@
  * leaves nothing out. All states and steps are kept, so this is for small scopes.
  */
 import { encode } from "../basics/canonical.ts";
-import { type FairStep, LivelockSearch } from "../basics/livelock.ts";
+import { type FairStep, type Livelock, LivelockSearch } from "../basics/livelock.ts";
 import { ARRIVES, LOSS, NONE, WIDTH } from "../engine/layout.ts";
 import { Loop, type Step } from "../engine/loop.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
@@ -31,6 +31,8 @@ export interface Endless {
 export interface Fate {
   readonly endless: Endless | null;
   readonly undecided: readonly string[];
+  /** Goals that a run misses which is fair as far as the bounds let it go. */
+  readonly cutOff: readonly string[];
 }
 
 /** Decides all that `protocol` says of every fair run, up to the first that is not so. */
@@ -39,26 +41,88 @@ export function fateOf(
   bounds: ProtocolBounds,
   maxStates = MAX_STATES,
 ): Fate {
-  const undecided: string[] = [];
+  const names = Object.keys(protocol.processes).filter((it) => !bounds.liars?.includes(it));
+  const [undecided, cutOff]: [string[], string[]] = [[], []];
   for (const [property, rule] of Object.entries(protocol.eventually ?? {})) {
-    const asked = { ...protocol, always: { [property]: rule }, sometimes: {} };
-    const steps = new FairSteps(asked, bounds);
-    const search = new LivelockSearch(steps, maxStates);
-    const livelock = search.from(steps.first);
-    if (search.isFull) undecided.push(property);
-    if (livelock === null) continue;
-    const { before, again } = livelock;
-    let record = steps.first;
-    const path = [...before, ...again].map(({ action, state }) => {
-      const packets = [...packetsIn(steps.task, record)];
-      record = state;
-      return { ...action, packets };
-    });
-    const plan = actionsOf(steps.task, path);
-    const told = plan.length === 0 ? [] : replayed(plainModel(asked, bounds, false), plan).steps;
-    return { endless: { property, steps: told, again: before.length }, undecided };
+    const decideGoal = (goal: Goal): Decision => {
+      const asked = { ...protocol, always: { [property]: goal }, sometimes: {} };
+      return decide(property, new FairSteps(asked, bounds), maxStates);
+    };
+    // What all reach together, each reaches: mostly one search is enough.
+    const together = decideGoal(rule);
+    const isOpen = together !== "holds" && together !== "too large";
+    const decisions = (isOpen ? instancesOf(rule, names)?.map(decideGoal) : null) ?? [together];
+    const endless = decisions.find((it) => typeof it === "object");
+    if (endless !== undefined) return { endless, undecided, cutOff };
+    if (decisions.includes("too large")) undecided.push(property);
+    else if (decisions.includes("cut off")) cutOff.push(property);
   }
-  return { endless: null, undecided };
+  return { endless: null, undecided, cutOff };
+}
+
+type Goal = AnyProtocol["always"][string];
+type Decision = "holds" | "too large" | "cut off" | Endless;
+
+/** A goal for each process or pair, which may reach it in turn. Null: `goal` is about all. */
+function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | null {
+  switch (goal.over) {
+    case "process":
+      return names.map(
+        (own): Goal => ({
+          over: "process",
+          holds: (process, name) => name !== own || goal.holds(process, name),
+        }),
+      );
+    case "process-history":
+      return names.map(
+        (own): Goal => ({
+          over: "all",
+          holds: (views, history) => goal.holds(views[own], history),
+        }),
+      );
+    case "pair":
+      return names.flatMap((one, i) =>
+        names.toSpliced(i, 1).map(
+          (other): Goal => ({
+            over: "all",
+            holds: (views) => goal.holds(views[one], views[other]),
+          }),
+        ),
+      );
+    default:
+      return null;
+  }
+}
+
+function decide(property: string, steps: FairSteps, maxStates: number): Decision {
+  const search = new LivelockSearch(steps, maxStates);
+  const livelock = search.from(steps.first);
+  if (livelock !== null) return lassoOf(property, steps, livelock);
+  if (search.isFull) return "too large";
+  if (!steps.isCut) return "holds";
+  // Runs were excused because they leave the bounds. Does the verdict rest on that?
+  steps.excusesCutRuns = false;
+  return new LivelockSearch(steps, maxStates).from(steps.first) === null ? "holds" : "cut off";
+}
+
+function lassoOf(
+  property: string,
+  steps: FairSteps,
+  { before, again }: Livelock<Int32Array, Move>,
+): Endless {
+  let record = steps.first;
+  const path = [...before, ...again].map(({ action, state }) => {
+    const packets = [...packetsIn(steps.task, record)];
+    record = state;
+    return { ...action, packets };
+  });
+  const plan = actionsOf(steps.task, path);
+  const model = plainModel(steps.protocol, steps.bounds, false);
+  return {
+    property,
+    steps: plan.length === 0 ? [] : replayed(model, plan).steps,
+    again: before.length,
+  };
 }
 
 type Move = Omit<Step, "next">;
@@ -68,8 +132,12 @@ class FairSteps {
   readonly isRecurrent = true;
   readonly task: Task;
   readonly first: Int32Array;
-  private readonly protocol: AnyProtocol;
-  private readonly bounds: ProtocolBounds;
+  readonly protocol: AnyProtocol;
+  /** Whether a bound has withheld a step that fairness demands. */
+  isCut = false;
+  /** Whether a run that needs such a step is excused. */
+  excusesCutRuns = true;
+  readonly bounds: ProtocolBounds;
   private readonly loop: Loop;
   /** By process: what it may do by itself, as duties. */
   private readonly inputs: (readonly string[] | undefined)[] = [];
@@ -99,7 +167,9 @@ class FairSteps {
     }
     // What the protocol offers and the bounds do not allow.
     for (const duty of this.offered(record)) {
-      if (!taken.has(duty)) yield { action: { slot: LOSS, removed: NONE }, duty, next: null };
+      if (taken.has(duty)) continue;
+      this.isCut = true;
+      if (this.excusesCutRuns) yield { action: { slot: LOSS, removed: NONE }, duty, next: null };
     }
   }
 

@@ -6,6 +6,9 @@ import type { ProtocolBounds } from "./protocol.ts";
 /** @throws ProtocolError unless the value at `where` is as it must be. */
 type Shape = (value: unknown, where: string) => void;
 
+/** The engine keeps the members of a quorum as the bits of one number. */
+const MOST_IN_QUORUM = 31;
+
 const anything: Shape = () => {};
 const someFunction = typed("a function", (value) => typeof value === "function");
 const someText = typed("a text", (value) => typeof value === "string");
@@ -100,6 +103,10 @@ export function checkGiven(protocol: AnyProtocol, bounds: ProtocolBounds): void 
           `${where}: \`enough\` belongs to rules over "quorum", and only there`,
         );
       }
+      if (over === "quorum" && names.length > MOST_IN_QUORUM) {
+        const advice = `at most ${MOST_IN_QUORUM} processes: write it over "all"`;
+        throw new ProtocolError(`${where} is over "quorum", which counts ${advice}`);
+      }
       if (over === "step" && part === "eventually") {
         throw new ProtocolError(`${where} is over "step", but a run comes to states, not to steps`);
       }
@@ -156,6 +163,12 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 function recordOf(shape: Shape): Shape {
   return (value, where) => {
     typed("an object", isRecord)(value, where);
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype !== Object.prototype && prototype !== null) {
+      throw new ProtocolError(
+        `${where}: expected a plain object, found a ${prototype.constructor?.name}`,
+      );
+    }
     for (const [name, field] of Object.entries(value as object)) {
       shape(field, /^\w+$/.test(name) ? `${where}.${name}` : `${where}[${JSON.stringify(name)}]`);
     }

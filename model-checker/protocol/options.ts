@@ -18,7 +18,8 @@ export interface ProtocolOptions extends Omit<Limits, "onProgress">, Omit<Search
   readonly onCall?: (what: string | null) => void;
 }
 
-const OPTIONS: Readonly<Record<keyof ProtocolOptions, true>> = {
+/** The options that `check` takes, too. */
+export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onCall">, true>> = {
   reduce: true,
   symmetry: true,
   exact: true,
@@ -31,10 +32,9 @@ const OPTIONS: Readonly<Record<keyof ProtocolOptions, true>> = {
   maxMemoryBytes: true,
   onProgress: true,
   signal: true,
-  onCall: true,
 };
 
 /** Throws RangeError if an option is given that does not exist. */
 export function demandOptions(options: object): void {
-  demandNames("options", options, OPTIONS);
+  demandNames("options", options, { ...SEARCH_OPTIONS, onCall: true });
 }

@@ -13,6 +13,7 @@ import type {
   ProtocolBounds,
   ProtocolEvent,
   Sending,
+  TakenStep,
 } from "./protocol.ts";
 import { type Renaming, renamings, textAfter } from "./renaming.ts";
 
@@ -23,6 +24,12 @@ export const THROWN = "a step throws: ";
 export function kindOf(input: unknown): string {
   const kind = typeof input === "object" && input !== null && "kind" in input ? input.kind : input;
   return typeof kind === "string" ? kind : encode(kind);
+}
+
+/** A crash and its restart, as properties over steps see it. */
+export function crashStep<P, M, I, F>(name: string, before: P, next: P): TakenStep<P, M, I, F> {
+  const event = { kind: "input", input: "crash" as I } as const;
+  return { name, before, event, next, sent: [], seen: [], isCrash: true };
 }
 
 /** All behaviours of `protocol`; with `symmetry`, up to the names of those alike. */
@@ -84,7 +91,7 @@ function textOfState<P, M, H>(
   return [...named.sort(), textOf(history), textOf(spent), ...inFlight].join();
 }
 
-/** The ways to exchange processes that are alike and leave the beginning as it is. */
+/** The ways to exchange processes that are alike and leave beginning and budgets as they are. */
 export function symmetriesOf<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   bounds: ProtocolBounds,
@@ -95,7 +102,13 @@ export function symmetriesOf<P, M, I, F, H, V>(
     textOfState(beginning, bounds.network, textAfter(names, protocol.rename?.bind(protocol)));
   const all = renamings(symmetry ? (protocol.alike ?? []) : [], bounds.liars);
   const text = textAs(new Map());
-  return all.filter((names) => textAs(names) === text);
+  // A budget for an input that is, or holds, a name sets that process apart.
+  const budgets = Object.keys(bounds.inputs ?? {});
+  const isLimited = (name: string): boolean =>
+    budgets.some((kind) => kind === name || kind.includes(encode(name)));
+  const keepsBudgets = (names: Renaming): boolean =>
+    [...names].every(([from, to]) => from === to || !isLimited(from));
+  return all.filter((names) => keepsBudgets(names) && textAs(names) === text);
 }
 
 /** Whether messages may be lost. */
@@ -186,7 +199,8 @@ function* processesAct<P, M, I, F, H, V>(
     if (crashed === null) continue;
     const next = protocol.restart?.(name, process) ?? (protocol.processes[name] as P);
     const processes = { ...state.processes, [name]: next };
-    yield [{ kind: "crash", name }, judge(protocol, honest, { ...crashed, processes }, null)];
+    const step = crashStep<P, M, I, F>(name, process, next);
+    yield [{ kind: "crash", name }, judge(protocol, honest, { ...crashed, processes }, step)];
   }
 }
 

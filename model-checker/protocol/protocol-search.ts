@@ -86,6 +86,8 @@ export class ProtocolSearch implements Searching {
   private readonly checkpoint: Checkpoint | null;
   /** Whether something was left out. */
   isReduced = false;
+  /** Whether the local transitions were too many for reductions and threads. */
+  isClosureAbandoned = false;
   /** Whether steps were computed that may be in no run. */
   looksAhead = false;
 
@@ -165,6 +167,7 @@ export class ProtocolSearch implements Searching {
     if (closure === undefined) return true;
     this.closing = null;
     this.isClosed = closure !== null;
+    this.isClosureAbandoned = closure === null;
     if (closure !== null && this.isReducing) this.reduce(closure);
     if (this.checkpoint === null) return true;
     if (closure === null) {

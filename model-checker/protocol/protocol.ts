@@ -44,6 +44,8 @@ export interface TakenStep<Process, Message, Input = string, Fact = never>
   readonly name: string;
   readonly before: Process;
   readonly event: ProtocolEvent<Message, Input>;
+  /** A crash with its restart. Its `event` is the input `"crash"`, and it has no `detail`. */
+  readonly isCrash?: true;
 }
 
 /**
@@ -134,7 +136,8 @@ export interface Protocol<
   /**
    * What every fair run must come to, from each state on. A run is fair if what can happen again
    * and again does: so a message that is sent again and again arrives. Faults, lies and limited
-   * inputs need not happen. The check visits all states for this, so keep the bounds small.
+   * inputs need not happen. A goal over processes or pairs is one for each of them. The check
+   * visits all states for this, so keep the bounds small.
    */
   readonly eventually?: Properties<Process, Message, Input, Fact, History, View>;
 

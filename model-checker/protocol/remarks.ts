@@ -19,16 +19,18 @@ const MANY = 20;
 export function remarksOn(
   watched: Watched,
   bounds: ProtocolBounds,
-  search: ProtocolSearch,
+  search: ProtocolSearch & { readonly reductionNote: string | null },
   stoppedBy: StopReason | null,
 ): Remarks {
-  const { rules, protocol, inputs, answered } = watched;
+  const { rules, protocol, inputs, answered, ruledOut } = watched;
   const { mostUnsent } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
   const unasked = Object.keys(protocol.always).filter((name) => !rules.asked.has(name));
   const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
   const refused = [...answered].filter(([, { refusals }]) => refusals > 0);
+  const all = { ...protocol.always, ...protocol.sometimes, ...protocol.eventually };
   const gaps = [
+    ...(Object.keys(all).length === 0 ? ["there is no property"] : []),
     ...(search.generated === 1 ? ["nothing ever happens"] : []),
     ...unasked.map((name) => `"${name}" was asked of nothing`),
     ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
@@ -43,12 +45,25 @@ export function remarksOn(
       ...(kinds.length > 0
         ? [`Beyond the search, because step answers null: ${listed(kinds)}`]
         : []),
+      ...(ruledOut.size > 0
+        ? [`Beyond the search, because history.after answers null: ${listed([...ruledOut])}`]
+        : []),
+      ...(search.reductionNote === null ? [] : [search.reductionNote]),
       ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
       ...(stoppedBy === null ? [] : notesOnStop(watched, bounds, search)),
     ],
   };
+}
+
+/** Reductions need all local transitions, also those of messages that no run repeats. */
+export function noteOnReductions({ recent }: Watched): string {
+  const { where, size } = greatest(Object.fromEntries(recent), "processes");
+  return (
+    "Reductions are off: the local transitions could not be computed in advance. If any message " +
+    `may arrive at any time, ${where} reaches ${size}. If it grows, let step answer null at a cap`
+  );
 }
 
 /** Why a search may not have ended, and what its count means. */

@@ -5,6 +5,8 @@
  */
 import { encode } from "../basics/canonical.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
+import { KeyOrders } from "./key-orders.ts";
+import { THROWN } from "./plain.ts";
 import { copyOf, ProtocolError } from "./plain-data.ts";
 import type { ProtocolEvent } from "./protocol.ts";
 import { type Renaming, renamed } from "./renaming.ts";
@@ -36,6 +38,8 @@ const MANY = 50_000;
 const ONE_IN = 16;
 /** So many are asked once more at the end. */
 const MOST_KEPT = 1000;
+/** The first `MANY` are then asked with so many of the orders of keys that the search merged. */
+const MOST_ORDERS = 6;
 
 const CHANGES =
   "it changes what it is given. Make a new object instead, such as { ...process, count: 1 }";
@@ -43,7 +47,7 @@ const IMPURE =
   "it answers the same question in different ways. It uses chance, a clock, or a variable " +
   "outside of its arguments";
 const ORDER =
-  "its answer depends on the order in which names were added to an object. Sort what " +
+  "its answer depends on the order in which keys were added to an object. Sort what " +
   "Object.keys gives";
 
 const same: Rename = (value) => value;
@@ -52,6 +56,11 @@ const same: Rename = (value) => value;
 export class Watch {
   /** The first mistake that was found: the search may have caught it when it was thrown. */
   fault: ProtocolError | null = null;
+  /** Answers that are no plain data, by the violation that the search takes them for. */
+  readonly malformed = new Map<string, ProtocolError>();
+  /** Its user notes here all data that becomes part of a state. */
+  readonly keyOrders = new KeyOrders();
+  private readonly reorderings: (() => void)[] = [];
   private readonly names: readonly string[];
   private readonly exchanges: readonly Renaming[];
   private readonly rename: <T>(value: T, names: Renaming) => T;
@@ -90,6 +99,7 @@ export class Watch {
     this.calls.set(asked.title, calls + 1);
     const isDrawn = this.draw(ONE_IN) === 0;
     if (calls < FIRST || isDrawn) this.repeat(asked, question, answer);
+    if (calls < MANY) this.reorderings.push(() => this.reorder(asked, question, answer));
     const exchanges = calls < FIRST ? MOST_EXCHANGES : calls < MANY || isDrawn ? 1 : 0;
     for (let i = 0; i < Math.min(this.exchanges.length, exchanges); i++) {
       this.turn = (this.turn + 1) % this.exchanges.length;
@@ -103,6 +113,25 @@ export class Watch {
     await new Promise((resolve) => setTimeout(resolve, 2));
     // In another order: else a variable could take the same values again.
     for (const ask of this.kept.toReversed()) ask();
+    // And in a random one, for a variable that one function writes and another reads.
+    const { length } = this.kept;
+    for (let i = 0; i < 2 * MOST_KEPT && length > 0; i++) this.kept[this.draw(length)]?.();
+    if (this.keyOrders.most > 1) for (const ask of this.reorderings) ask();
+  }
+
+  /** Asks the same with the keys of one argument in other orders. */
+  private reorder<Q extends object, A>(asked: Asked<Q, A>, question: Q, answer: A): void {
+    const orders = Math.min(this.keyOrders.most, MOST_ORDERS);
+    for (const [part, value] of Object.entries(question)) {
+      const tried = new Set([JSON.stringify(value)]);
+      for (let nth = 0; nth < orders; nth++) {
+        const other = this.keyOrders.reordered(value, nth);
+        if (tried.size === tried.add(JSON.stringify(other)).size) continue;
+        const text = asked.textOf(answer, same);
+        const again = answerText(asked, { ...question, [part]: other });
+        if (again !== text) this.blame(asked.title, question, `${ORDER}: ${text}, or ${again}`);
+      }
+    }
   }
 
   /** A number below `count`, the same ones in each search. */
@@ -122,8 +151,12 @@ export class Watch {
       if (/read.only|not extensible|Cannot (delete|redefine)/i.test(why)) {
         this.blame(asked.title, question, `${CHANGES} (${why})`, error);
       }
-      if (asked.mayThrow) throw error;
-      throw new ProtocolError(`${describe(asked.title, question)}: ${why}`, { cause: error });
+      if (asked.mayThrow && !(error instanceof ProtocolError)) throw error;
+      const mistake = new ProtocolError(`${describe(asked.title, question)}: ${why}`, {
+        cause: error,
+      });
+      if (asked.mayThrow) this.malformed.set(THROWN + mistake.message, mistake);
+      throw mistake;
     }
   }
 

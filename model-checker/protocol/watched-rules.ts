@@ -96,6 +96,7 @@ export class WatchedRules {
     }
     if (part !== "step" || !this.hasDetail) return value;
     const step = value as TakenStep<unknown, unknown, unknown, unknown>;
+    if (step.isCrash) return step;
     return { ...step, detail: this.given.step(step.name, step.before, step.event)?.detail };
   }
 
@@ -104,7 +105,10 @@ export class WatchedRules {
     const asked: Asked<{ readonly name: string; readonly process: unknown }, unknown> = {
       title: "view",
       call: ({ name, process }) => given.view?.(name, process),
-      demand: (answer) => settle(answer, "its answer"),
+      demand(answer) {
+        settle(answer, "its answer");
+        watch.keyOrders.note(answer);
+      },
       textOf: (answer, rename) => encode(rename(answer)),
     };
     return (name, process) => watch.ask(asked, { name, process });

@@ -36,6 +36,10 @@ export class Watched {
   readonly inputs = new Set<string>();
   /** By kind of input or message: how often `step` let it happen, and how often not. */
   readonly answered = new Map<string, { steps: number; refusals: number }>();
+  /** The kinds of facts for which `history.after` ruled a step out. */
+  readonly ruledOut = new Set<string>();
+  /** By name: the state that the process was last given by a step. */
+  readonly recent = new Map<string, unknown>();
   /** The last state of a process that was new. */
   latest: Local | null = null;
 
@@ -58,13 +62,18 @@ export class Watched {
   private functions(): Partial<AnyProtocol> {
     const { given, watch } = this;
     const { inputs, lies, history } = given;
+    const noted = (data: unknown): unknown => {
+      watch.keyOrders.note(data);
+      return data;
+    };
+    noted([Object.values(given.processes), given.packets, history?.initial]);
     const step = this.step();
     const told = this.lies();
     const restart = value("restart", ({ name, process }: Local) => given.restart?.(name, process));
     const after = value(
       "history.after",
       ({ name, history, fact }: Seen) => given.history?.after(history, fact, name),
-      true,
+      history?.initial === null ? AMBIGUOUS_NULL : null,
     );
     return {
       step: (name, process, event) => {
@@ -73,12 +82,18 @@ export class Watched {
         return answer;
       },
       ...(inputs && { inputs: this.watchedInputs() }),
-      ...(given.restart && { restart: (name, process) => watch.ask(restart, { name, process }) }),
+      ...(given.restart && {
+        restart: (name, process) => noted(watch.ask(restart, { name, process })),
+      }),
       ...(lies && { lies: (name) => watch.ask(told, { name }) }),
       ...(history && {
         history: {
           initial: history.initial,
-          after: (before, fact, name) => watch.ask(after, { name, history: before, fact }),
+          after: (before, fact, name) => {
+            const later = noted(watch.ask(after, { name, history: before, fact }));
+            if (later === null) this.ruledOut.add(kindOf(fact));
+            return later;
+          },
         },
       }),
     };
@@ -93,6 +108,8 @@ export class Watched {
       return;
     }
     counts.steps += 1;
+    this.watch.keyOrders.note([answer.next, answer.seen, answer.sent?.map((it) => it.message)]);
+    this.recent.set(name, answer.next);
     this.latest = { name, process: answer.next };
   }
 
@@ -114,19 +131,8 @@ export class Watched {
           settle(message, `the message to ${to}`);
         }
       },
-      textOf: (answer, rename) => {
-        if (answer === null) return "null";
-        const { next, sent = [], seen = [] } = answer;
-        const parts = { next: rename(next), sent: this.inOrder(rename(sent)), seen: rename(seen) };
-        return encode(parts);
-      },
+      textOf: (answer, rename) => reactionText(answer, rename, this.isFifo),
     };
-  }
-
-  /** Only on `fifo` links does it matter what is sent first. */
-  private inOrder(sent: readonly Sending<unknown>[]): readonly Sending<unknown>[] {
-    const keyOf = (it: Sending<unknown>): string => (this.isFifo ? it.to : encode(it));
-    return sorted(sent, keyOf);
   }
 
   private watchedInputs(): NonNullable<AnyProtocol["inputs"]> {
@@ -172,6 +178,18 @@ export class Watched {
   }
 }
 
+/** Equal for answers of `step` that mean the same: only `fifo` links show what is sent first. */
+export function reactionText(answer: Answer, rename: Rename, isFifo: boolean): string {
+  if (answer === null) return "null";
+  const { next, sent = [], seen = [] } = answer;
+  const keyOf = (it: Sending<unknown>): string => (isFifo ? it.to : encode(it));
+  return encode({ next: rename(next), sent: sorted(rename(sent), keyOf), seen: rename(seen) });
+}
+
+const AMBIGUOUS_NULL =
+  "its answer is null, which rules the step out, but null is also history.initial. Begin with " +
+  "another value, such as { first: null }";
+
 /** Counted beside the inputs. */
 const RESERVED = ["crashes", "duplications"];
 
@@ -179,14 +197,14 @@ const RESERVED = ["crashes", "duplications"];
 function value<Q extends object>(
   title: string,
   call: (question: Q) => unknown,
-  mayBeNull = false,
+  whyNotNull: string | null = "its answer is null",
 ): Asked<Q, unknown> {
   return {
     title,
     call,
     demand(answer) {
       settle(answer, "its answer");
-      if (answer === null && !mayBeNull) throw new TypeError("its answer is null");
+      if (answer === null && whyNotNull !== null) throw new TypeError(whyNotNull);
     },
     textOf: (answer, rename: Rename) => encode(rename(answer)),
   };

@@ -54,7 +54,7 @@ function holdsIn(property: Always, { world, steps, server }: WorldStep, judge: J
     case "pair": {
       const logs = views.map((view) => ({ id: view.id, log: logViewOf(view).log }));
       return logs.every((a, i) =>
-        logs.slice(i + 1).every((b) => judge(property, [a.id, b.id], a.log, b.log)),
+        logs.toSpliced(i, 1).every((b) => judge(property, [a.id, b.id], a.log, b.log)),
       );
     }
     case "server-history":

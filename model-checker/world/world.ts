@@ -336,7 +336,8 @@ function stepServer(world: World, id: ServerId, event: ServerEvent): WorldStep |
     return refuse(excess === "log" ? "the log would be too long" : "no term is left", true);
   }
   const network = withSent(world.network, sent);
-  if (network.messages.length > bounds.messages) {
+  // A kernel that throws is reported, whether or not what it sent before has room.
+  if (broken === null && network.messages.length > bounds.messages) {
     return refuse("too many messages would be in flight", true);
   }
   const environment = record(world.environment, outcome.observations);

@@ -52,7 +52,14 @@ test("what must come about is decided as in the plain model", async () => {
       });
       const isEndless = search.from(model.initial[0] as (typeof model.initial)[number]) !== null;
       seen[isEndless ? "endless" : "fine"] += 1;
-      const { endless } = fateOf({ ...asked, always: {}, eventually: { rule } } as never, bounds);
+      const together = {
+        over: "processes",
+        holds: (all: object) => Object.values(all).every(rule.holds),
+      };
+      const { endless } = fateOf(
+        { ...asked, always: {}, eventually: { together } } as never,
+        bounds,
+      );
       expect(endless !== null).toBe(isEndless);
     }),
     { numRuns: 400 },
