@@ -71,6 +71,18 @@ describe("a simulation", () => {
     expect([violation?.kind ?? null, depth]).toEqual([kind, 3]);
   });
 
+  it.each([
+    ["x # 9", "violated"],
+    ["x # 8", "simulated"],
+  ])("checks %s in an initial state outside the constraint: %s", async (invariant, verdict) => {
+    const lines = ["VARIABLE x", "Init == x \\in {0, 9}", "Next == x' = x", "Small == x < 5"];
+    const model = await inlineModel(
+      [...lines, `Inv == ${invariant}`],
+      `${NEXT} CONSTRAINT Small INVARIANT Inv`,
+    );
+    expect((await simulate(model, FEW)).verdict).toBe(verdict);
+  });
+
   it("answers TLCGet with its mode and the position in the walk", async () => {
     const model = await counter(
       `TLCGet("config").mode = "simulate" /\\ x' = TLCGet("level") /\\ x' = x + 1`,

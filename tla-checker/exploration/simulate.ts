@@ -121,7 +121,15 @@ class Simulation {
     for (const { name, holds } of model.assumptions) {
       if (!holds()) return { kind: "assumption", name, trace: [], error: null };
     }
-    const initial = this.initialStates();
+    const all = allInitial(model);
+    // As in a search, an initial state outside the constraints is checked, and not left.
+    for (const state of all) {
+      this.current = new Walk(model, state, randomNumbers(this.seedOf(0)));
+      run.level = 1;
+      if (!model.isInside(null, state)) this.current.begin();
+      if (this.current.violation !== null) return this.current.violation;
+    }
+    const initial = this.startingStates(all);
     while (this.walks < this.plan.walks && (await this.mayGoOn())) {
       const random = randomNumbers(this.seedOf(this.walks));
       const state = initial[Math.floor(random() * initial.length)] as TlaState;
@@ -140,8 +148,7 @@ class Simulation {
     Object.assign(run, { mode: "simulate", level: 0, checksDeadlock, figures: null });
   }
 
-  private initialStates(): readonly TlaState[] {
-    const all = allInitial(this.model);
+  private startingStates(all: readonly TlaState[]): readonly TlaState[] {
     run.level = 1;
     const inside = all.filter((state) => this.model.isInside(null, state));
     if (inside.length > 0) return inside;
