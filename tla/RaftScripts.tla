@@ -15,7 +15,8 @@ IsEvent(e) ==
     LET s == e[2] IN
     CASE e[1] = "campaign" -> Timeout(s)
       [] e[1] = "vote" -> /\ votedFor'[s] = e[3] /\ currentTerm'[s] = currentTerm[e[3]]
-                          /\ pending'[s] # pending[s] /\ HandleRequestVoteRequest
+                          /\ (votedFor[s] # e[3] \/ currentTerm[s] # currentTerm[e[3]])
+                          /\ HandleRequestVoteRequest
       [] e[1] = "learn term" -> /\ currentTerm[s] < e[3] /\ currentTerm'[s] = e[3]
                                 /\ HandleRequestVoteRequest
       [] e[1] = "count" -> /\ votesGranted'[s] # votesGranted[s] /\ role'[s] # "follower"
@@ -66,6 +67,13 @@ FailoverScript ==
     \o Does(S1, "command") \o Delivers(S1, S2, 0, 2) \o Does(S1, "command")
     \o Campaigns(S2, S3) \o Replicates(S2, S3, 1, 3) \o Delivers(S2, S1, 2, 3)
     \o Campaigns(S1, S3) \o Replicates(S1, S3, 3, 4)
+
+(* S2 learns of term 2 from a candidate that it refuses. Its later vote in that term changes nothing
+   but the vote, and must survive a crash. *)
+LateVoteScript ==
+    Campaigns(S1, S2) \o Replicates(S1, S2, 0, 1) \o Does(S1, "crash") \o Does(S1, "restart")
+    \o Does(S3, "campaign") \o Does(S3, "campaign") \o DoesWith(S2, "learn term", 2)
+    \o Campaigns(S1, S2) \o Does(S2, "crash") \o Does(S2, "restart")
 
 (* Two of five servers store a command, and S1 loses it again. S1 then leads with another entry at
    that index, while the old acknowledgement is still in flight. *)

@@ -89,4 +89,7 @@ CommitsAheadOfDisk ==
     \E s \in Server : role[s] = "leader" /\ commitIndex[s] > LastIndex(durable[s].log)
 
 InstallsSnapshot == \E s \in Server : BaseIndex(log'[s]) > commitIndex[s]
+
+VotesInKnownTerm ==
+    \E s \in Server : currentTerm'[s] = currentTerm[s] /\ votedFor[s] = Nil /\ votedFor'[s] # Nil
 ===============================================================================
