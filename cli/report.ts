@@ -1,6 +1,7 @@
 /** The outcome of a check in words: the verdict first, in one sentence, with its bounds. */
 
 import { isExercisable } from "../model-checker/conformance/contract.ts";
+import { BEYOND_A_THROW } from "../model-checker/property-results.ts";
 import type { CheckResult, CheckStopReason, PropertyResult } from "../model-checker/result.ts";
 import { boundsPhrases } from "../model-checker/schedule/render/bounds.ts";
 import { ruleOf } from "../model-checker/schedule/render/counterexample.ts";
@@ -43,6 +44,9 @@ export function verdictSentence(result: CheckResult, hasBug = false): string {
     return `${why}: ${every} holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = `${every} holds in all ${grouped(distinct)} reachable states`;
+  if (result.unreached.includes(BEYOND_A_THROW)) {
+    return `Incomplete: ${holds}, but the kernel throws in some (--properties all shows a run)`;
+  }
   const missing = result.unreached.length;
   if (missing > 0) {
     const things = counted(missing, "thing that must happen", "things that must happen");
@@ -88,7 +92,7 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
     .sort(([, a], [, b]) => b - a)
     .map(([bound, states]) => `${bound} ${percent(states / distinct)}`);
   const lists = {
-    "Never happened": unreached,
+    "Never happened": unreached.filter((name) => name !== BEYOND_A_THROW),
     Reached: witnesses.filter((name) => !unreached.includes(name)),
     "States in which a bound cut a step off": cuts,
   };
@@ -98,7 +102,7 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
   return ["", ...lines, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
 }
 
-const NO_WITNESSES = "No witnesses were required: only named scopes have them (quorate scopes).";
+const NO_WITNESSES = "No witnesses were required: only a named scope without --from has them.";
 
 function percent(share: number): string {
   return share < 0.01 ? "<1%" : `${Math.round(100 * share)}%`;

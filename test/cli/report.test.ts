@@ -97,6 +97,8 @@ describe("the report", () => {
         1 crash, synchronous storage
         PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2
 
+      No witnesses were required: only a named scope without --from has them.
+
       Checked 2 properties, in 1 min 01 s. For all figures: --verbose"
     `);
   });
