@@ -21,8 +21,8 @@ export interface Bug extends Patch {
   readonly about: string;
   /**
    * The worst that it does to this kernel, with the assertions off. `safety`: a client can get a
-   * wrong result. `liveness`: a server stops, or work stalls or is disrupted. `design`: it only
-   * breaks a rule of our design.
+   * wrong result, or only an optimisation prevents it. `liveness`: a server stops, or work stalls
+   * or is disrupted. `design`: it only breaks a rule of our design.
    */
   readonly harms: "safety" | "liveness" | "design";
   /** Why a bug that harms safety is the canary of no scope. */

@@ -121,4 +121,15 @@ export const durability: readonly Bug[] = [
     breaks: "Needed Timers Run",
     unspecified: "when a timer is started",
   },
+  {
+    name: "disk-keeps-truncated-tail",
+    about: "a write overwrites entries on disk, but leaves those behind them",
+    find: "[...kept, ...entries] }",
+    replace: `[
+    ...kept, ...entries, ...stored.entries.filter(({ index }) => index > write.lastIndex),
+  ] }`,
+    harms: "safety",
+    within: "a lost proposal",
+    breaks: "Kernel Invariants",
+  },
 ];

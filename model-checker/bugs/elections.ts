@@ -214,4 +214,16 @@ export const elections: readonly Bug[] = [
     breaks: "Timers Start When They Must",
     unspecified: "when a timer is started",
   },
+  {
+    name: "candidate-keeps-votes",
+    about: "a candidate takes the votes of one term along into its next campaign",
+    find: '{ kind: "candidate", votesGranted: [] }',
+    replace: `{
+    kind: "candidate",
+    votesGranted: t.state.role.kind === "candidate" ? t.state.role.votesGranted : [],
+  }`,
+    harms: "safety",
+    within: "a lost proposal",
+    breaks: "A Campaign Starts With No Votes",
+  },
 ];

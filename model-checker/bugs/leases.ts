@@ -109,4 +109,13 @@ export const leases: readonly Bug[] = [
     breaks: "No Campaign On Request Under A Leader",
     unspecified: "whether a campaign is by timeout or on request",
   },
+  {
+    name: "lease-begins-during-transfer",
+    about: "a leader gains a lease while the target of its transfer catches up",
+    find: " && transferTo === null && !sentTimeoutNow",
+    replace: " && !sentTimeoutNow",
+    harms: "safety",
+    within: "a lease and a lagging target",
+    breaks: "A Lease Needs A Leader That Stays",
+  },
 ];

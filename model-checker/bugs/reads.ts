@@ -233,4 +233,15 @@ export const reads: readonly Bug[] = [
     within: "reads",
     breaks: "Reads Wait For A Reason",
   },
+  {
+    name: "one-answer-confirms-read",
+    about: "the answer of one voter confirms a read, however many voters there are",
+    find: "  if (!isQuorumOf(t.state, [t.config.id, ...round.acknowledgedBy])) return;",
+    replace: `  const members = configurationOf(t.state);
+  const isHeard = round.acknowledgedBy.some((id) => isVoter(members, id));
+  if (!isHeard && !isQuorumOf(t.state, [t.config.id])) return;`,
+    harms: "safety",
+    within: "a read of four",
+    breaks: "Reads Are Confirmed By A Quorum",
+  },
 ];

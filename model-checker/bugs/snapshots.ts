@@ -148,7 +148,7 @@ export const snapshots: readonly Bug[] = [
     replace: `    commitUpTo(t, index);
     t.effects.push({ kind: "install-snapshot", snapshot });
   }`,
-    harms: "design",
+    harms: "safety",
     within: "snapshots",
     breaks: "A Snapshot Replaces Or Is Known",
     unspecified: "what the state machine is given",
@@ -320,5 +320,14 @@ export const snapshots: readonly Bug[] = [
     within: "snapshots",
     breaks: "A Late Report Changes Nothing",
     unspecified: "what is sent to a peer next",
+  },
+  {
+    name: "snapshot-drops-known-suffix",
+    about: "a snapshot of a prefix of the log makes a follower drop the entries after it",
+    find: "if (index > commitIndex && !isKnown) {",
+    replace: "if (index > commitIndex) {",
+    harms: "safety",
+    within: "snapshots",
+    breaks: "A Snapshot Replaces Or Is Known",
   },
 ];

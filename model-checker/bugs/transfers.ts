@@ -135,4 +135,15 @@ export const transfers: readonly Bug[] = [
     unspecified: "what a client is told",
     source: "redisraft#23",
   },
+  {
+    name: "transfer-skips-log-check",
+    about: "the target of a transfer gets votes whatever its log is",
+    find: `message.from) &&
+    isLogUpToDate(log, message.lastLogIndex, message.lastLogTerm);`,
+    replace: `message.from) &&
+    (message.leadershipTransfer || isLogUpToDate(log, message.lastLogIndex, message.lastLogTerm));`,
+    harms: "safety",
+    within: "a transfer and a late proposal",
+    breaks: "Votes Follow The Election Restriction",
+  },
 ];

@@ -48,4 +48,20 @@ export const electionScopes: readonly Scope[] = [
     ],
     canaries: ["vote-for-outdated-log"],
   },
+  {
+    name: "transfer-late",
+    about: "a leader gives a transfer up and commits a command before TimeoutNow arrives",
+    bounds: { ...shipped, log: 2, messages: 3 },
+    prefix: [...N1_LEADS, "transfer n1 n2", "timeout n1"],
+    witnesses: ["command acknowledged", "vote refused", "vote given at the leader's wish"],
+    canaries: ["transfer-skips-log-check"],
+  },
+  {
+    name: "five-candidates",
+    about: "one of five campaigns again after it won only a minority",
+    bounds: { ...basic, servers: 5, proposals: 0, log: 1, messages: 4 },
+    prefix: ["partition n1 n2 | n3 n4 n5", "timeout n1", "stabilize", "heal"],
+    witnesses: ["vote split", "leader elected"],
+    canaries: ["candidate-keeps-votes"],
+  },
 ];

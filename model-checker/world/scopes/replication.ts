@@ -143,4 +143,21 @@ export const replicationScopes: readonly Scope[] = [
       "snapshot-loses-session-order",
     ],
   },
+  {
+    name: "minority-overwritten",
+    about: "two of five hold commands that a new leader overwrites, and one server crashes",
+    bounds: { ...basic, servers: 5, messages: 4, crashes: 1 },
+    prefix: [
+      ...N1_LEADS,
+      "partition n1 n2 | n3 n4 n5",
+      "propose n1 a",
+      "propose n1 b",
+      "stabilize",
+      "heal",
+      "timeout n3",
+      "stabilize n3 n4 n5",
+    ],
+    witnesses: ["command overwritten", "commands compete for an index", "restart with a command"],
+    canaries: ["disk-keeps-truncated-tail"],
+  },
 ];

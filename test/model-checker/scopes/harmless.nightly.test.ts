@@ -9,7 +9,7 @@ const SUBJECTS: Record<string, readonly string[]> = {
   "PreVote and CheckQuorum": ["election", "lease"],
   "Replication and commitment": ["backtracking", "duplication"],
   "Disks and restarts": ["durability", "durability-votes"],
-  Snapshots: ["snapshot-conflict", "snapshot-members-crash"],
+  Snapshots: ["snapshot-conflict", "snapshot-members-crash", "snapshot-late"],
   "Changes of members": ["membership-shrink", "membership-grow"],
   Reads: ["reads"],
   Leases: ["lease-members"],
