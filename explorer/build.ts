@@ -1,10 +1,12 @@
 /** Builds the explorer: one page with everything in it, which also works from a file. */
+
 import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
 import * as content from "./content.ts";
 
 function pathOf(name: string): string {
-  return new URL(name, import.meta.url).pathname;
+  return fileURLToPath(new URL(name, import.meta.url));
 }
 
 /** The page carries the values that `content.ts` has here, not its code. */
