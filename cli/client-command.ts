@@ -1,4 +1,5 @@
 /** The common part of the subcommands that talk to a running cluster. */
+
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import {
@@ -9,11 +10,12 @@ import {
   Unknown,
 } from "../service/client/index.ts";
 import { authorityFault } from "../shell/transport/certificates.ts";
+import { printableMessage } from "../text/printable.ts";
 import { EXIT, UsageError } from "./exit-codes.ts";
 import { limitFlag, switchFlag, textFlag } from "./flags.ts";
 import { readGiven } from "./given-files.ts";
 import { LOCAL_PORT, LOCAL_SERVERS, localUrls } from "./local.ts";
-import { paint } from "./terminal.ts";
+import { paint, printLines } from "./terminal.ts";
 import { work } from "./work.ts";
 
 const clientFlags = {
@@ -71,6 +73,10 @@ function optionsOf(input: ClientInput): ClientOptions {
   const endpoints = endpointsOf(input);
   const { tokenFile: file } = input;
   const token = file === undefined ? process.env["QUORATE_TOKEN"] : readGiven(file).trim();
+  if (token !== undefined && /[^\t -~\x80-\xff]/.test(token)) {
+    const what = "expected one line, of characters that an HTTP header can hold";
+    throw new UsageError(`${file ?? "QUORATE_TOKEN"}: ${what}`);
+  }
   const ca = input.ca ?? process.env["QUORATE_CA"];
   return {
     endpoints:
@@ -116,8 +122,10 @@ async function conduct(
     const context = { client: make({}), endpoints, clientOf, emphasise };
     const { text, json, code, note } = await run(context);
     if (input.json) process.stdout.write(`${JSON.stringify(json, null, 2)}\n`);
+    else if (text !== "" && process.stdout.isTTY) printLines([text]);
     else if (text !== "") process.stdout.write(`${text}\n`);
-    if (note !== undefined && !input.json) process.stderr.write(`quorate ${name}: ${note}\n`);
+    if (note !== undefined && !input.json)
+      process.stderr.write(`quorate ${name}: ${printableMessage(note)}\n`);
     process.exitCode = code ?? EXIT.ok;
   } catch (error) {
     process.exitCode = answerTo(error, name, input);
@@ -141,7 +149,7 @@ function answerTo(error: unknown, name: string, input: ClientInput): number {
   if (input.json)
     process.stdout.write(`${JSON.stringify({ error: { code, message } }, null, 2)}\n`);
   const what = isDefinite ? `${message} (${code})` : `nobody knows whether it happened: ${message}`;
-  process.stderr.write(`quorate ${name}: ${what}\n`);
+  process.stderr.write(`quorate ${name}: ${printableMessage(what)}\n`);
   if (code === "deadline" && endpointsOf(input) === null) {
     process.stderr.write(
       "(start a local cluster with quorate cluster, or name servers with --endpoints)\n",

@@ -1,12 +1,14 @@
 /** Files that a user names. */
-import { accessSync, constants, existsSync, readFileSync, writeFileSync } from "node:fs";
+
+import { accessSync, constants, existsSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { readText } from "../text/read.ts";
 import { UsageError } from "./exit-codes.ts";
 
 /** The text of a file. @throws UsageError where it cannot be read, after what named the file. */
-export function readGiven(file: string, namedBy?: string): string {
+export function readGiven(file: string, namedBy?: string, maxBytes?: number): string {
   try {
-    return readFileSync(file, "utf8");
+    return readText(file, maxBytes);
   } catch (error) {
     const fault = `cannot read ${file}: ${(error as Error).message}`;
     throw new UsageError(namedBy === undefined ? fault : `${namedBy}: ${fault}`);

@@ -1,5 +1,7 @@
 /** One proof from files to exit code: progress, interruption, hints, the report. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+
+import { existsSync, writeFileSync } from "node:fs";
+import { readText } from "../text/read.ts";
 import { readModules } from "../tla-checker/load.ts";
 import { type Hints, prove, STEPS } from "../tla-checker/proof/prove.ts";
 import { openSolver, SolverMissing, type SolverName } from "../tla-checker/proof/solver.ts";
@@ -71,7 +73,7 @@ export async function conductProof(settings: ProofSettings): Promise<void> {
 function readHints(file: string): Hints {
   if (!existsSync(file)) return {};
   try {
-    return JSON.parse(readFileSync(file, "utf8")) as Hints;
+    return JSON.parse(readText(file)) as Hints;
   } catch (error) {
     throw new UsageError(`${file} is no JSON (${(error as Error).message}): mend or delete it`);
   }

@@ -1,6 +1,8 @@
 /** The outcome of a proof, in words, as data, and a counterexample in TLC's layout. */
-import { existsSync, readFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { counted } from "../model-checker/schedule/render/words.ts";
+import { readText } from "../text/read.ts";
 import type { Statement } from "../tla-checker/proof/conditions.ts";
 import type { Assigned, Counterexample } from "../tla-checker/proof/counterexample.ts";
 import type { Outcome, Proof } from "../tla-checker/proof/prove.ts";
@@ -140,7 +142,7 @@ function assumptionsOf({ proof }: ProofRun): readonly string[] {
 /** The text at a place, on one line; null where the file cannot be read. */
 function sourceOf({ file, line, column, endLine, endColumn }: Span): string | null {
   if (!existsSync(file)) return null;
-  const lines = readFileSync(file, "utf8")
+  const lines = readText(file)
     .split(/\r?\n/)
     .slice(line - 1, endLine);
   const last = lines.length - 1;

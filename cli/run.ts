@@ -1,4 +1,5 @@
 /** Parses the command line, loads the one subcommand that is called, and sets the exit code. */
+
 import * as Cause from "effect/Cause";
 import * as CliConfig from "effect/cli/CliConfig";
 import * as CliError from "effect/cli/CliError";
@@ -15,6 +16,7 @@ import * as Stdio from "effect/Stdio";
 import * as Terminal from "effect/Terminal";
 import { CheckpointError } from "../model-checker/basics/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
+import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./exit-codes.ts";
 import { endQuietlyOnClosedPipe } from "./terminal.ts";
 
@@ -223,10 +225,12 @@ function answerTo(error: unknown, args: readonly string[]): number {
   const command = SUBCOMMANDS.find(({ name }) => name === args[0]);
   const prefix = command === undefined ? "quorate" : `quorate ${command.name}`;
   if (error instanceof UsageError || error instanceof CheckpointError) {
-    process.stderr.write(`${prefix}: ${error.message}\n`);
+    process.stderr.write(`${prefix}: ${printableMessage(error.message)}\n`);
     return EXIT.usage;
   }
-  const what = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  const what = printableMessage(
+    error instanceof Error ? (error.stack ?? error.message) : String(error),
+  );
   process.stderr.write(`${prefix}: a fault in quorate itself, please report it: ${what}\n`);
   return EXIT.internal;
 }

@@ -358,7 +358,7 @@ class Settings {
     }
     for (const [at, token] of tokens.entries()) {
       const { sha256, role } = (token ?? {}) as Record<string, unknown>;
-      const isHash = typeof sha256 === "string" && /^[0-9a-f]{64}$/.test(sha256);
+      const isHash = typeof sha256 === "string" && /^[0-9a-f]{64}$/i.test(sha256);
       if (!isHash) throw new UsageError(`${file}: [${at}].sha256: expected 64 hexadecimal digits`);
       if (role !== "read" && role !== "write" && role !== "admin") {
         throw new UsageError(`${file}: [${at}].role: expected read, write or admin`);

@@ -1,5 +1,7 @@
 /** What the terminal can show, and how the command lives with it. */
+
 import type { Screen, Tone } from "../model-checker/schedule/render/sequence.ts";
+import { printable } from "../text/printable.ts";
 
 const PLAIN_WIDTH = 80;
 const WIDEST = 120;
@@ -24,17 +26,25 @@ const CODES = { red: 31, green: 32, yellow: 33 };
 /** The colours of terms 1, 2, ...: blue, yellow, green, magenta, cyan, then from the start. */
 const TERM_CODES = [34, 33, 32, 35, 36];
 
+/** Until this process colours something, a colour in its output comes from a user's text. */
+let usesColour = false;
+
+function coloured(text: string, code: string): string {
+  usesColour = true;
+  return `\u001b[${code}m${printable(text)}\u001b[0m`;
+}
+
 /** Paints a chart: a colour for each term, red for what to look at. */
 function chartInk(text: string, tone: Tone): string {
   if (tone === 0) return text;
   const ofTerm = typeof tone === "number" ? TERM_CODES[(tone - 1) % TERM_CODES.length] : 0;
   const code = tone === "mark" ? "1;31" : tone === "dim" ? "2" : ofTerm;
-  return `\u001b[${code}m${text}\u001b[0m`;
+  return coloured(text, `${code}`);
 }
 
 /** How to emphasise, where colours can be shown. */
 export function paint(canColor: boolean): Paint {
-  return (text, colour) => (canColor ? `\u001b[1;${CODES[colour]}m${text}\u001b[0m` : text);
+  return (text, colour) => (canColor ? coloured(text, `1;${CODES[colour]}`) : text);
 }
 
 /** Whether a line on standard error can be rewritten in place. */
@@ -47,9 +57,15 @@ export function rewrite(text: string): void {
   process.stderr.write(`\r\u001b[2K${text.slice(0, (process.stderr.columns || PLAIN_WIDTH) - 1)}`);
 }
 
-/** Prints lines to standard output. */
+const ESCAPE = "\u001b";
+/** A piece of a line as `paint` and `chartInk` colour it. */
+const PAINTED = new RegExp(`(${ESCAPE}\\[(?:2|(?:1;)?3[1-6])m\\P{Cc}*${ESCAPE}\\[0m)`, "u");
+
+/** Prints lines to standard output. Control characters are escaped, but for our colours. */
 export function printLines(lines: readonly string[]): void {
-  process.stdout.write(`${lines.join("\n")}\n`);
+  const text = lines.join("\n");
+  const pieces = usesColour ? text.split(PAINTED) : [text];
+  process.stdout.write(`${pieces.map((it, at) => (at % 2 ? it : printable(it))).join("")}\n`);
 }
 
 /** Whoever reads our output may stop (`| head`): then the answer given so far is the answer. */

@@ -1,5 +1,7 @@
 /** One check of a TLA+ module from files to exit code: progress, interruption, the report. */
+
 import { existsSync, statSync } from "node:fs";
+import { printable } from "../text/printable.ts";
 import {
   type ExploreOptions,
   explore,
@@ -75,7 +77,7 @@ export async function conductTla(settings: TlaSettings): Promise<void> {
   await loadParser().catch(({ message }: Error) => {
     throw new UsageError(message);
   });
-  if (!quiet) setPrintSink((text) => process.stderr.write(`${text}\n`));
+  if (!quiet) setPrintSink((text) => process.stderr.write(`${printable(text)}\n`));
   try {
     const loaded = await loadFile(module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
@@ -145,6 +147,9 @@ export function inputFault(error: unknown): UsageError | null {
     return new UsageError(faultLines(error).join("\n"));
   }
   if (error instanceof EvaluationError) return new UsageError(error.message);
+  if (error instanceof RangeError && /call stack/.test(error.message)) {
+    return new UsageError("the module is nested too deeply: split its longest expression");
+  }
   const { path, message } = error as NodeJS.ErrnoException;
   return path === undefined ? null : new UsageError(`cannot read ${path}: ${message}`);
 }

@@ -1,5 +1,5 @@
 /** A fault of a TLA+ module, with the text that it is in. */
-import { readFileSync } from "node:fs";
+import { readText } from "../text/read.ts";
 import type { Span, TlaError } from "../tla-checker/syntax/tree.ts";
 
 /** The message with its place, and the lines there. */
@@ -12,7 +12,7 @@ function excerpt(at: Span | null): readonly string[] {
   if (at === null) return [];
   let line: string | undefined;
   try {
-    line = readFileSync(at.file, "utf8").split(/\r?\n/)[at.line - 1];
+    line = readText(at.file).split(/\r?\n/)[at.line - 1];
   } catch {
     return [];
   }

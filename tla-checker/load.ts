@@ -1,7 +1,9 @@
 /** From files to a model: the module, what it extends and instantiates, and its configuration. */
 
-import { readFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { TextError } from "../text/decode.ts";
+import { readText } from "../text/read.ts";
 import { loadModel, type ModelOptions, type TlaModel } from "./exploration/model.ts";
 import { library, type ModuleWords, standardModules, standardWords } from "./standard/index.ts";
 import { numberTexts, numberValues } from "./string-order.ts";
@@ -27,7 +29,7 @@ export async function loadFile(
   options: LoadOptions = {},
 ): Promise<TlaModel> {
   // TLC reads the configuration first too: strings are ordered by their first appearance.
-  const config = parseConfig(configFile, await readFile(configFile, "utf8"));
+  const config = parseConfig(configFile, readSource(configFile));
   numberValues(config);
   const { root, find } = await readModules(moduleFile, options.libraries);
   return loadModel(root, find, config, options);
@@ -49,7 +51,7 @@ export async function readModules(
   const folders = [dirname(moduleFile), ...libraries];
   const modules = new Map<string, Module>();
   const read = new Map<string, ModuleWords>(standardWords);
-  const files: SourceFile[] = [{ file: moduleFile, text: await readFile(moduleFile, "utf8") }];
+  const files: SourceFile[] = [{ file: moduleFile, text: readSource(moduleFile) }];
   const parser = await loadParser();
   const add = ({ file, text }: SourceFile, name: string): readonly Needed[] => {
     const module = parser.parseModule(file, text, name);
@@ -67,12 +69,22 @@ export async function readModules(
   const root = [...modules.keys()][0] as string;
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     if (modules.has(next.name) || standardModules.has(next.name)) continue;
-    const found = await findModule(next.name, next.at, folders, files);
+    const found = findModule(next.name, next.at, folders, files);
     if (!files.includes(found)) files.push(found);
     pending.push(...add(found, next.name));
   }
   numberTexts(root, read);
   return { root, modules: [...modules.values()], find: (name) => modules.get(name) };
+}
+
+function readSource(file: string): string {
+  try {
+    return readText(file);
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    const { reason, line, column } = error;
+    throw new TlaError(reason, { file, line, column, endLine: line, endColumn: column });
+  }
 }
 
 interface SourceFile {
@@ -81,16 +93,15 @@ interface SourceFile {
 }
 
 /** A file of the module's name, or one read already that holds the module beside another. */
-async function findModule(
+function findModule(
   name: string,
   at: Span,
   folders: readonly string[],
   known: readonly SourceFile[],
-): Promise<SourceFile> {
+): SourceFile {
   for (const folder of folders) {
     const file = join(folder, `${name}.tla`);
-    const text = await readFile(file, "utf8").catch(() => null);
-    if (text !== null) return { file, text };
+    if (existsSync(file)) return { file, text: readSource(file) };
   }
   const shared = known.find(({ text }) => holdsModule(text, name));
   if (shared !== undefined) return shared;

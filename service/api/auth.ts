@@ -26,7 +26,7 @@ export type Authorize = (header: string | undefined, role: Role) => Problem | nu
  */
 export function makeAuthorize(tokens: readonly Token[]): Authorize {
   const known = tokens.map(({ sha256, role }, at) => {
-    if (!/^[0-9a-f]{64}$/.test(sha256)) {
+    if (!/^[0-9a-f]{64}$/i.test(sha256)) {
       throw new RangeError(`tokens[${at}].sha256: expected 64 hexadecimal digits`);
     }
     return { digest: Buffer.from(sha256, "hex"), rank: RANK[role] };

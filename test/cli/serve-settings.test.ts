@@ -33,6 +33,13 @@ describe("settings of a server", () => {
     });
   });
 
+  it("may have a byte order mark, and hashes in capitals", () => {
+    const token = { sha256: "CD".repeat(32), role: "read" };
+    const tokens = file("marked-tokens.json", `\uFEFF${JSON.stringify([token])}`);
+    const config = file("marked.json", `\uFEFF${JSON.stringify({ tokens })}`);
+    expect(readSettings(FLAGS, {}, config).api.tokens).toEqual([token]);
+  });
+
   it("listen where the members say, unless told otherwise", () => {
     const own = readSettings(FLAGS, {}, null);
     expect(own.peerListen).toEqual({ host: "127.0.0.1", port: 9101 });

@@ -3,6 +3,8 @@
  * objects. Only what the abstract syntax is made from is kept: the named nodes, no punctuation.
  */
 import type { TreeCursor } from "web-tree-sitter";
+import { type SourceText, spanOf } from "./source-text.ts";
+import { TlaError } from "./tree.ts";
 
 /** One node; `type` and `field` are names of the grammar, the offsets count characters. */
 export interface SyntaxNode {
@@ -13,8 +15,15 @@ export interface SyntaxNode {
   readonly children: readonly SyntaxNode[];
 }
 
-/** Lifts the tree of `text`. A loop, not a recursion: sums of a thousand terms are deep. */
-export function liftTree(cursor: TreeCursor, text: string): SyntaxNode {
+/** Beyond what the stack of later passes holds. A cursor gets slow in deeper trees. */
+const MAX_DEPTH = 4000;
+
+/**
+ * Lifts the tree of a text. A loop, not a recursion: sums of a thousand terms are deep.
+ * @throws TlaError where it is too deep.
+ */
+export function liftTree(cursor: TreeCursor, source: SourceText): SyntaxNode {
+  const { text } = source;
   const root = { ...liftNode(cursor, text), children: [] as SyntaxNode[] };
   const path: { readonly children: SyntaxNode[] }[] = [root];
   let into = cursor.gotoFirstChild();
@@ -31,6 +40,8 @@ export function liftTree(cursor: TreeCursor, text: string): SyntaxNode {
       continue;
     }
     const node = { ...liftNode(cursor, text), children: [] as SyntaxNode[] };
+    if (path.length > MAX_DEPTH)
+      throw new TlaError("nested too deeply", spanOf(source, node.start, node.end));
     path.at(-1)!.children.push(node);
     // A string has a node for each character.
     if (node.type !== "string" && cursor.gotoFirstChild()) path.push(node);

@@ -181,8 +181,11 @@ function moduleName(tokens: Tokens): string {
 /** Integers are of 32 bits, as TLC's are. */
 const LARGEST = 2 ** 31 - 1;
 
-function value(tokens: Tokens): ConfigValue {
+const MAX_DEPTH = 100;
+
+function value(tokens: Tokens, depth = 0): ConfigValue {
   const token = tokens.take();
+  if (depth > MAX_DEPTH) throw new TlaError(`nested more than ${MAX_DEPTH} deep`, token.at);
   if (token.kind === "number") {
     const number = Number(token.text);
     if (number < 0) {
@@ -196,7 +199,7 @@ function value(tokens: Tokens): ConfigValue {
     throw new TlaError(`${token.text} is not a number of 32 bits`, token.at);
   }
   if (token.kind === "string") return { kind: "string", value: token.text.slice(1, -1) };
-  if (token.text === "{") return { kind: "set", elements: elements(tokens) };
+  if (token.text === "{") return { kind: "set", elements: elements(tokens, depth + 1) };
   if (token.kind !== "name" || KEYWORDS.includes(token.text)) throw expected("a value", token);
   if (token.text === "TRUE" || token.text === "FALSE") {
     return { kind: "boolean", value: token.text === "TRUE" };
@@ -204,11 +207,11 @@ function value(tokens: Tokens): ConfigValue {
   return { kind: "model-value", name: token.text };
 }
 
-function elements(tokens: Tokens): readonly ConfigValue[] {
+function elements(tokens: Tokens, depth: number): readonly ConfigValue[] {
   const found: ConfigValue[] = [];
   if (tokens.skip("}")) return found;
   for (;;) {
-    found.push(value(tokens));
+    found.push(value(tokens, depth));
     const next = tokens.take();
     if (next.text === "}") return found;
     if (next.text !== ",") throw expected(", or }", next);

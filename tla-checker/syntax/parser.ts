@@ -4,6 +4,7 @@
  * They are large, so they are loaded on the first call.
  */
 /// <reference path="./tree-sitter.d.ts" />
+
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename } from "node:path";
@@ -11,6 +12,7 @@ import { gunzipSync } from "node:zlib";
 import type { Language, Parser } from "web-tree-sitter";
 import { childrenOf, liftTree, type SyntaxNode } from "./concrete-tree.ts";
 import { expression } from "./expressions.ts";
+import { demandShallow } from "./nesting.ts";
 import { withPrefixOperators } from "./prefix-operators.ts";
 import { grammarText, type SourceText, sourceText, spanOf } from "./source-text.ts";
 import { syntaxError } from "./syntax-error.ts";
@@ -74,15 +76,15 @@ function parseExpression(treeOf: TreeOf, file: string, text: string): Expression
 }
 
 function syntaxTree(parser: Parser, language: Language, source: SourceText): SyntaxNode {
+  demandShallow(source);
   const tree = parser.parse(grammarText(source));
   if (tree === null) throw new Error("the parser has no language");
+  const cursor = tree.walk();
   try {
     if (tree.rootNode.hasError) throw syntaxError(parser, language, source);
-    const cursor = tree.walk();
-    const root = liftTree(cursor, source.text);
-    cursor.delete();
-    return root;
+    return liftTree(cursor, source);
   } finally {
+    cursor.delete();
     tree.delete();
   }
 }

@@ -4,6 +4,7 @@
  * in the rest keep their line and column. A tab reaches to the next multiple of eight columns,
  * as in TLC, since the alignment of bulleted lists depends on it.
  */
+import { withLineFeeds } from "../../text/decode.ts";
 import { type Span, TlaError } from "./tree.ts";
 
 /** Blanked text of one file, and the way from an offset in it to a line and column. */
@@ -30,13 +31,16 @@ export function sourceText(
   text: string,
   { module = "", firstLine = 1 }: { readonly module?: string; readonly firstLine?: number } = {},
 ): SourceText {
-  const expanded = text.includes("\t") ? text.split("\n").map(expandTabs).join("\n") : text;
+  const expanded = text.includes("\t")
+    ? withLineFeeds(text).split("\n").map(expandTabs).join("\n")
+    : text;
   const raw = plainText(file, expanded, firstLine);
   return { ...raw, text: moduleTextOf(raw, module) };
 }
 
 /** A text of which nothing is blanked. */
-export function plainText(file: string, text: string, firstLine = 1): SourceText {
+export function plainText(file: string, saved: string, firstLine = 1): SourceText {
+  const text = withLineFeeds(saved);
   return { file, text, lineStarts: lineStartsOf(text), firstLine };
 }
 

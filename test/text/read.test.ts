@@ -1,0 +1,44 @@
+/** A text is read as its editor saved it, or refused by place. */
+import { truncateSync, writeFileSync } from "node:fs";
+import { Readable } from "node:stream";
+import { expect, it } from "vitest";
+import { decodeText } from "../../text/decode.ts";
+import { readLines } from "../../text/lines.ts";
+import { printable } from "../../text/printable.ts";
+import { readStream, readText } from "../../text/read.ts";
+import { file } from "../cli/run.ts";
+import { SAVED } from "./saved.ts";
+
+it.each(SAVED)("a file in %s is read as a whole and by lines", (_, save) => {
+  const lines = ["Müller 😀", "", "\u0a0d\uFFFD"];
+  const path = file("saved.txt");
+  writeFileSync(path, save(`${lines.join("\n")}\n`));
+  expect(readText(path).split("\n")).toEqual([...lines, ""]);
+  expect([...readLines(path)].map(({ text }) => text)).toEqual(lines);
+});
+
+it("a CRLF or a character may lie across two chunks", () => {
+  const path = file("chunks.txt", `${"a".repeat(2 ** 20 - 1)}\r\n${"b".repeat(2 ** 20 - 2)}é\r\n`);
+  expect([...readLines(path)].map(({ text }) => text?.slice(-2))).toEqual(["aa", "bé"]);
+});
+
+it.each([
+  ["line 2, column 2: bytes that are not UTF-8", Buffer.from("a\r\nMüller", "latin1")],
+  ["line 1, column 3: bytes that are not UTF-8", Buffer.from("ab€").subarray(0, -1)],
+  ["line 2, column 1: bytes that are not UTF-16LE", Buffer.from("\uFEFF\n\uD800a", "utf16le")],
+  ["line 1, column 2: a zero byte", Buffer.from("ab", "utf16le")],
+])("a refusal says %s", (message, bytes) => {
+  expect(() => decodeText(bytes)).toThrow(message);
+});
+
+it("a file or a stream beyond the limit is refused", async () => {
+  const path = file("large.txt", "");
+  truncateSync(path, 2 ** 24 + 1);
+  expect(() => readText(path)).toThrow("limit of 16 MiB");
+  const stream = Readable.from([Buffer.alloc(2 ** 20), Buffer.alloc(1)]);
+  await expect(readStream(stream, 2 ** 20)).rejects.toThrow("limit of 1 MiB");
+});
+
+it("control characters are escaped, and other characters stay", () => {
+  expect(printable("é\t\n\r\u001b\u009b\u202e")).toBe("é\t\n\\u000d\\u001b\\u009b\\u202e");
+});

@@ -1,0 +1,51 @@
+/** Reads a user's text as a whole, up to a limit of size. */
+
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { getHeapStatistics } from "node:v8";
+import { decodeText, TextError } from "./decode.ts";
+
+const MIB = 2 ** 20;
+/** A parsed history takes many times its size, and Node aborts when its heap is full. */
+const HEAP_MIB = getHeapStatistics().heap_size_limit / MIB;
+
+/** The limits that `docs/files.md` states. */
+export const MAX_BYTES = {
+  history: Math.min(256, Math.floor(HEAP_MIB / 16)) * MIB,
+  other: 16 * MIB,
+};
+
+function demandSize(bytes: number, most: number): void {
+  if (bytes > most) throw new TextError(`larger than the limit of ${most / MIB} MiB`);
+}
+
+/** The text of a file. @throws TextError, and the file system's error. */
+export function readText(path: string, most = MAX_BYTES.other): string {
+  const file = openSync(path, "r");
+  try {
+    demandSize(fstatSync(file).size, most);
+    // A pipe has no size, and may have no end.
+    const buffer = Buffer.allocUnsafe(2 ** 16);
+    const chunks: Buffer[] = [];
+    let size = 0;
+    for (let length = readSync(file, buffer); length > 0; length = readSync(file, buffer)) {
+      size += length;
+      demandSize(size, most);
+      chunks.push(Buffer.from(buffer.subarray(0, length)));
+    }
+    return decodeText(Buffer.concat(chunks));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** The text of a stream. @throws TextError, and the stream's error. */
+export async function readStream(stream: AsyncIterable<Uint8Array>, most: number): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of stream) {
+    size += chunk.length;
+    demandSize(size, most);
+    chunks.push(chunk);
+  }
+  return decodeText(Buffer.concat(chunks));
+}
