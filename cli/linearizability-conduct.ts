@@ -1,14 +1,15 @@
 /** One history from its file to the exit code: reading, progress, interruption, the report. */
-import { readFileSync } from "node:fs";
-import { text } from "node:stream/consumers";
+
 import {
   type HistoryFormat,
+  independentCalls,
   isFault,
   linearizabilityInSlices,
   namedModels,
   operationsOf,
   parseHistory,
 } from "../linearizability/index.ts";
+import { MAX_BYTES, readStream, readText } from "../text/read.ts";
 import { type Attendance, attended } from "./attended.ts";
 import { EXIT, UsageError } from "./exit-codes.ts";
 import {
@@ -27,6 +28,8 @@ export interface LinearizabilitySettings {
   readonly file: string;
   readonly model: string;
   readonly format: HistoryFormat | "auto";
+  /** Whether values are `[key value]` pairs. */
+  readonly independent: boolean;
   readonly maxSeconds: number | undefined;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -51,7 +54,8 @@ export async function conductLinearizability(settings: LinearizabilitySettings):
   const named = namedModels.get(settings.model);
   if (named === undefined) throw new UsageError(`there is no model ${settings.model}`);
   const name = file === "-" ? "standard input" : file;
-  const calls = parseHistory(await contentOf(file), format);
+  const parsed = parseHistory(await contentOf(file), format);
+  const calls = settings.independent && !isFault(parsed) ? independentCalls(parsed) : parsed;
   const operations = isFault(calls) ? calls : operationsOf(named, calls);
   if (isFault(operations)) throw new UsageError(`${name}:${operations.line}: ${operations.fault}`);
   const { outcome, seconds, signalCode } = await attended(quiet, (attendance) =>
@@ -67,7 +71,8 @@ export async function conductLinearizability(settings: LinearizabilitySettings):
 
 async function contentOf(file: string): Promise<string> {
   try {
-    return file === "-" ? await text(process.stdin) : readFileSync(file, "utf8");
+    const most = MAX_BYTES.history;
+    return file === "-" ? await readStream(process.stdin, most) : readText(file, most);
   } catch (error) {
     throw new UsageError(`cannot read ${file}: ${(error as Error).message}`);
   }

@@ -39,8 +39,13 @@ function objects({ named, outcome }: LinearizabilityRun, count = outcome.partiti
   return isOne ? "one object" : `${grouped(count)} ${count === 1 ? "object" : "objects"}`;
 }
 
+/** The line of an event, from its time. */
+function lineAt(time: number | null | undefined): number | null {
+  return typeof time === "number" ? Math.floor(time) : null;
+}
+
 function objectName(partition: string | undefined): string {
-  return partition === undefined ? "the history" : `key ${JSON.stringify(partition)}`;
+  return partition === undefined ? "the history" : `key ${shortened(JSON.stringify(partition))}`;
 }
 
 /** The verdict in one sentence. */
@@ -54,7 +59,7 @@ export function sentenceOf(run: LinearizabilityRun): string {
     }
     case "violated": {
       const { partition, core, unexplained } = outcome.failure;
-      const line = unexplained.response?.at;
+      const line = lineAt(unexplained.response?.at);
       const contradict = core.length === 1 ? "contradicts the model" : "contradict one another";
       const count = counted(core.length, "operation");
       return `Violated: ${objectName(partition)} at line ${line}: ${count} ${contradict}, ${model}`;
@@ -111,7 +116,7 @@ function failureLines(
   if (!isMinimal) said.push("Fewer operations may do: the search for less was cut short.");
   if (longest !== null) {
     const order = `An order of ${counted(longest.order.length, "operation")}`;
-    const end = `every response before line ${unexplained.response?.at}`;
+    const end = `every response before line ${lineAt(unexplained.response?.at)}`;
     said.push(`${order} explains ${end}; it ends in the state ${state(longest.state)}.`);
   }
   const told = said.filter((sentence) => sentence !== "");
@@ -129,12 +134,12 @@ function pastOf(
 ): string {
   const count = prefix.length - core.length;
   const others = count === 1 ? "other operation" : `${grouped(count)} other operations`;
-  const end = `until line ${unexplained.response?.at}`;
+  const end = `until line ${lineAt(unexplained.response?.at)}`;
   if (window !== null) {
     const { after, states, isExhaustive } = window;
     const orders = isExhaustive ? "Any order" : "An order that the next reads allow";
     return (
-      `${orders} of the operations until line ${after} leaves the state ` +
+      `${orders} of the operations until line ${lineAt(after)} leaves the state ` +
       `${states.map(state).join(" or ")}. The ${others} ${end} may have taken effect anywhere ` +
       "after their invocations, or never."
     );
@@ -182,8 +187,8 @@ function coreLines(
   const bars = barsOf(shown, screen.unicode);
   const rows = shown.map((operation, at) => [
     operation === unexplained ? (screen.unicode ? "✗" : "x") : " ",
-    operation.process,
-    `${operation.invoked}-${operation.response?.at ?? ""}`,
+    shortened(JSON.stringify(operation.process).slice(1, -1)),
+    `${lineAt(operation.invoked)}-${lineAt(operation.response?.at) ?? ""}`,
     operationText(operation),
     bars[at] ?? "",
   ]);
@@ -245,7 +250,10 @@ function failureJson({ showState }: NamedModel<unknown, unknown>, failure: Viola
       longest === null
         ? null
         : { order: longest.order.map(operationJson), state: showState(longest.state) },
-    window: window === null ? null : { after: window.after, states: window.states.map(showState) },
+    window:
+      window === null
+        ? null
+        : { after: lineAt(window.after), states: window.states.map(showState) },
     prefix: prefix.map(operationJson),
   };
 }
@@ -258,8 +266,8 @@ function operationJson(operation: AnyOperation): object {
     process,
     f,
     value,
-    invokedAt: operation.invoked,
-    respondedAt: operation.response?.at ?? null,
+    invokedAt: lineAt(operation.invoked),
+    respondedAt: lineAt(operation.response?.at),
     answer: isAnswered ? (ok?.value ?? null) : null,
   };
 }

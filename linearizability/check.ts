@@ -1,6 +1,9 @@
 /** Whether a history is linearizable: every object by itself, in turns. */
+
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
+import { queue } from "./models.ts";
+import { itemsOf, type PersistentQueue, persistentQueue } from "./persistent-queue.ts";
 import { Search } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
 
@@ -117,6 +120,25 @@ export function* linearizabilityInSlices<State, Input, Output>(
   limits: CheckLimits = {},
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
   demandIntervals(history);
+  if (!Object.is(model, queue)) return yield* decideAll(model, history, limits);
+  // The states of `queue` are arrays for its users, and are shared only within the search.
+  const shared = persistentQueue as unknown as Model<PersistentQueue, Input, Output>;
+  const result = yield* decideAll(shared, history, limits);
+  if (result.verdict !== "violated") return result;
+  const { longest, window } = result.failure;
+  const failure = {
+    ...result.failure,
+    longest: longest && { ...longest, state: itemsOf(longest.state) as State },
+    window: window && { ...window, states: window.states.map(itemsOf) as State[] },
+  };
+  return { ...result, failure };
+}
+
+function* decideAll<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: History<Input, Output>,
+  limits: CheckLimits,
+): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
   const parts = partsOf(model, history);
   const partitions = parts.length;
   const run = new Run(model, limits, partitions);

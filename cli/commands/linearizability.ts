@@ -21,6 +21,7 @@ const parameters = {
     Flag.withDescription("How the history is written (default: auto)"),
     Flag.withDefault("auto" as const),
   ),
+  independent: switchFlag("independent", "Values are [key value], as of jepsen.independent"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   json: switchFlag("json", "Print the outcome as one JSON object"),
   quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
@@ -37,13 +38,13 @@ Operations, by model:
 ${models}
 Operations with different keys are on different objects.
 
-json: an event a line; "type" is invoke, ok, fail or info; a completion may leave out f and key.
+json: lines or one array; "type" is invoke, ok, fail or info; a completion may leave out f and key.
   {"process": 0, "type": "invoke", "f": "put", "key": "x", "value": "1"}
   {"process": 0, "type": "ok"}
-jepsen: the log of a register; other lines are skipped.
+jepsen: jepsen.log or history.txt; lines that are no events are skipped.
   INFO  jepsen.util - 0 :invoke :cas [0 3]
   INFO  jepsen.util - 0 :fail   :cas [0 3]
-porcupine: a map of EDN a line, with the fields of json as keywords.
+porcupine: EDN, also of Jepsen and Knossos: maps with the fields of json as keywords.
   {:process 0, :type :ok, :f :get, :key "x", :value "1"}`;
 
 /** The subcommand. */

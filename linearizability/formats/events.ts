@@ -8,10 +8,12 @@ import type { Data } from "../data.ts";
 export type EventType = "invoke" | "ok" | "fail" | "info";
 export const eventTypes: readonly EventType[] = ["invoke", "ok", "fail", "info"];
 
-/** One line of a history. */
+/** One event of a history. */
 export interface HistoryEvent {
   /** From 1. */
   readonly line: number;
+  /** How many events begin before it on its line; absent for none. */
+  readonly rank?: number;
   readonly process: string;
   readonly type: EventType;
   /** The name of the operation: read, put, ...; null where a completion leaves it out. */

@@ -1,47 +1,60 @@
 /**
- * Logs of a register as Jepsen prints them, an event a line among lines of other kinds:
+ * Jepsen's `jepsen.log` and `history.txt`: an event a line, among lines of other kinds.
  *
  *   INFO  jepsen.util - 2	:invoke	:cas	[3 0]
- *   INFO  jepsen.util - 2	:fail	:cas	[3 0]
- *   INFO  jepsen.util - 4	:info	:write	:timed-out
+ *   INFO  jepsen.util - 2	:info	:cas	[3 0]	:timeout
  */
-import { parseEdn } from "./edn.ts";
-import { type EventType, eventTypes, type Fault, type HistoryEvent } from "./events.ts";
+import { ednForm } from "./edn.ts";
+import { eventTypes, type Fault, type HistoryEvent } from "./events.ts";
+import { FormError, Scanner } from "./scanner.ts";
+import { ValueReader } from "./values.ts";
 
-/** A line of an operation, up to the value; processes that are no number inject faults. */
-const EVENT = /\bjepsen\.util\s+(?:-\s+)?(\d+)\s+:(\S+)\s+:(\S+)\s+(\S.*)$/;
-const ANY_PROCESS = /\bjepsen\.util\s+(?:-\s+)?\d+\s/;
+/** What stands before the number of a client process. */
+const PREFIX = /^\s*(?=\d+\s+:)|\bjepsen\.(?:util|print):?\s+(?:-\s+)?(?=\d+(?:\s|$))/;
+const COLUMNS = /^(\d+)\s+:(\S+)\s+:(\S+)\s+(\S.*)$/s;
+/** An event after any prefix. Skipping one could hide a violation. */
+const ANY_EVENT = /(?<!\S)(?!:nemesis\s|\S*:type\s)\S+\s+:(?:invoke|ok|fail|info)\s+:/;
 
-/** Reads what Jepsen logs of operations; other lines of the log are skipped. */
+/** Whether a text has lines of such a log. */
+export function isJepsenLog(text: string): boolean {
+  return /\bjepsen\.(?:util|print)\b|^[ \t]*\d+[ \t]+:invoke\s/m.test(text);
+}
+
+/** Reads the events of clients; other lines are skipped. */
 export function parseJepsen(text: string): readonly HistoryEvent[] | Fault {
   const events: HistoryEvent[] = [];
-  for (const [at, content] of text.split("\n").entries()) {
-    const line = at + 1;
-    const found = EVENT.exec(content.trimEnd());
-    if (found === null) {
-      if (!ANY_PROCESS.test(content)) continue;
-      return { line, fault: "expected process, :type, :operation and value after jepsen.util" };
+  const values = new ValueReader();
+  let line = 1;
+  for (const [content] of text.matchAll(/[^\n]+|\n/g)) {
+    if (content === "\n") line++;
+    const prefix = PREFIX.exec(content);
+    if (prefix === null) {
+      if (!ANY_EVENT.test(content)) continue;
+      return { line, fault: "an event, but not of a numbered process after jepsen.util" };
     }
-    const [, process = "", type = "", f = "", rest = ""] = found;
-    if (!eventTypes.includes(type as EventType)) {
-      const expected = eventTypes.map((it) => `:${it}`).join(", ");
-      return { line, fault: `expected one of ${expected}, found :${type}` };
-    }
-    const read = parseEdn(rest);
-    if ("fault" in read)
-      return { line, fault: `in the value, column ${read.column}: ${read.fault}` };
-    const event = { line, process, type: type as EventType, f, key: undefined, value: read.value };
-    events.push(refusedCas(event));
+    const event = eventOf(content.slice(prefix.index + prefix[0].length).trimEnd(), line, values);
+    if (typeof event === "string") return { line, fault: event };
+    events.push(event);
   }
   return events;
 }
 
-/**
- * A cas that failed and gives its arguments back found another value: that is an answer. With
- * anything else in their place (`:timed-out`) it did not take effect for another reason.
- */
-export function refusedCas(event: HistoryEvent): HistoryEvent {
-  const { type, f, value } = event;
-  if (f !== "cas" || type !== "fail" || !Array.isArray(value)) return event;
-  return { ...event, type: "ok", value: false };
+/** A text says what is wrong. */
+function eventOf(columns: string, line: number, values: ValueReader): HistoryEvent | string {
+  const [, process, written, f = "", rest = ""] = COLUMNS.exec(columns) ?? [];
+  if (process === undefined) return "expected process, :type, :operation and value";
+  const type = eventTypes.find((it) => it === written);
+  if (type === undefined) return `expected one of :${eventTypes.join(", :")}, found :${written}`;
+  const event = { line, process, type, f, key: undefined, value: undefined };
+  if (type === "fail" || type === "info") return event;
+  const scanner = new Scanner(rest);
+  try {
+    const value = values.data(ednForm(scanner));
+    // A tab begins the column of the error.
+    if (scanner.take(/ *(?:[\t;]|$)/y) === null) throw scanner.expected("the end of the line");
+    return { ...event, value };
+  } catch (error) {
+    if (!(error instanceof FormError)) throw error;
+    return `in the value, column ${error.at + 1}: ${error.message}`;
+  }
 }

@@ -2,7 +2,8 @@
 import { type Data, sameData } from "../data.ts";
 import { type Model, type Operation, type Unknown, unknown } from "../model.ts";
 import { casRegister, keyValue, lock, queue, register } from "../models.ts";
-import { type Call, type Fault, isFault } from "./events.ts";
+import { type Call, type Fault, type HistoryEvent, isFault } from "./events.ts";
+import { unsplitPairs } from "./independent.ts";
 
 /** What a call asked, and what it answered: null where it answers nothing but that it is done. */
 export interface Reading<Input> {
@@ -166,7 +167,15 @@ export const namedModels: ReadonlyMap<string, NamedModel<unknown, unknown>> = ne
   ].map((it) => [it.model.name, it]),
 );
 
-/** An operation of a history that was read: its times are the lines of its events. */
+/** No line has 2^24 events, and the sum is exact up to line 2^29. */
+function timeOf({ line, rank = 0 }: HistoryEvent): number {
+  return line + rank / 2 ** 24;
+}
+
+/**
+ * An operation of a history that was read. Its times are the lines of its events; a fraction orders
+ * the events of one line.
+ */
 export interface ReadOperation<Input> extends Operation<Input, Data> {
   readonly call: Call;
 }
@@ -176,15 +185,18 @@ export function operationsOf<State, Input>(
   { read }: NamedModel<State, Input>,
   calls: readonly Call[],
 ): readonly ReadOperation<Input>[] | Fault {
+  const isBuiltIn = [...namedModels.values()].some((it) => it.read === read);
+  const unsplit = isBuiltIn ? unsplitPairs(calls) : null;
+  if (unsplit !== null) return unsplit;
   const operations: ReadOperation<Input>[] = [];
   for (const call of calls) {
     const reading = read(call);
     if (isFault(reading)) return reading;
     const { invoke, ok } = call;
     const response: ReadOperation<Input>["response"] =
-      ok === null ? null : { at: ok.line, output: reading.output };
+      ok === null ? null : { at: timeOf(ok), output: reading.output };
     const { input } = reading;
-    operations.push({ process: invoke.process, input, invoked: invoke.line, response, call });
+    operations.push({ process: invoke.process, input, invoked: timeOf(invoke), response, call });
   }
   return operations;
 }

@@ -1,21 +1,29 @@
 /** The formats by name, and which of them a text is in. */
+
+import { ednRecords } from "./edn.ts";
 import { type Call, callsOf, type Fault, type HistoryEvent, isFault } from "./events.ts";
-import { parseJepsen } from "./jepsen.ts";
-import { parseJsonLines } from "./json-lines.ts";
-import { parsePorcupine } from "./porcupine.ts";
+import { isJepsenLog, parseJepsen } from "./jepsen.ts";
+import { jsonRecords } from "./json.ts";
+import { parseRecords } from "./records.ts";
+import { Scanner } from "./scanner.ts";
 
 export type HistoryFormat = "json" | "jepsen" | "porcupine";
 export const historyFormats: readonly HistoryFormat[] = ["json", "jepsen", "porcupine"];
 
 const PARSERS: Readonly<Record<HistoryFormat, (text: string) => readonly HistoryEvent[] | Fault>> =
-  { json: parseJsonLines, jepsen: parseJepsen, porcupine: parsePorcupine };
+  {
+    json: (text) => parseRecords(text, jsonRecords(text)),
+    jepsen: parseJepsen,
+    porcupine: (text) => parseRecords(text, ednRecords(text)),
+  };
 
 /** The format of a text, by its first lines; null where it is none of them. */
 export function formatOf(text: string): HistoryFormat | null {
-  const first = text.trimStart();
-  if (/^(?:#[\w.]+\s*)?\{\s*:/.test(first)) return "porcupine";
-  if (first.startsWith("{")) return "json";
-  return /\bjepsen\.util\b/.test(text) ? "jepsen" : null;
+  const scanner = new Scanner(text);
+  while (scanner.take(/[\s,[(]+|;[^\n\r]*/y) !== null);
+  if (scanner.take(/#_|(?:#[\w./-]+\s*)?\{[\s,]*[:;#]/y) !== null) return "porcupine";
+  if (scanner.peek() === "{" || scanner.peek() === "]") return "json";
+  return isJepsenLog(text) ? "jepsen" : null;
 }
 
 /**
@@ -26,7 +34,7 @@ export function parseHistory(
   text: string,
   format: HistoryFormat | "auto",
 ): readonly Call[] | Fault {
-  const content = text.replace(/^\uFEFF/, "");
+  const content = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
   if (content.trim() === "") return { line: 1, fault: "the history is empty" };
   const actual = format === "auto" ? formatOf(content) : format;
   if (actual === null) {
@@ -35,6 +43,9 @@ export function parseHistory(
   }
   const events = PARSERS[actual](content);
   if (isFault(events)) return events;
-  if (events.length === 0) return { line: 1, fault: "there is no operation in it" };
+  // Knossos accepts a history in which only the nemesis acts.
+  const isOfNemesis = (): boolean => actual === "porcupine" && !ednRecords(content).next().done;
+  if (events.length === 0 && !isOfNemesis())
+    return { line: 1, fault: "there is no operation in it" };
   return callsOf(events);
 }

@@ -138,15 +138,15 @@ describe("linearizability", () => {
     const input = [
       "INFO  jepsen.util - 0\t:invoke\t:write\t1",
       "INFO  jepsen.util - 0\t:ok\t:write\t1",
-      "INFO  jepsen.util - 1\t:invoke\t:cas\t[1 2]",
-      "INFO  jepsen.util - 1\t:fail\t:cas\t[1 2]",
+      "INFO  jepsen.util - 1\t:invoke\t:cas\t[nil 2]",
+      "INFO  jepsen.util - 1\t:ok\t:cas\t[nil 2]",
     ].join("\n");
     const args = [MAIN, "linearizability", "-", "--model", "cas-register", "--quiet"];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { input });
     expect(stderr.toString()).toBe("");
     expect(stdout.toString()).toContain("Violated: the history at line 4: 2 operations contradict");
     expect(status).toBe(1);
-    const fixed = input.replace(":fail", ":ok");
+    const fixed = input.replaceAll("nil", "1");
     expect(execFileSync(process.execPath, args, { input: fixed }).toString()).toMatch(/^Lineariz/);
   });
 
@@ -176,7 +176,7 @@ describe("linearizability", () => {
     ],
     [
       ["linearizability", file("binary", "\0\u0001\n\0"), ...keyValue],
-      "binary:1: expected JSON lines, EDN maps or lines with",
+      "binary: line 1, column 1: a zero byte",
     ],
   ])("%j is refused with its reason", async (args, reason) => {
     const { code, stdout, stderr } = await quorate(args);

@@ -1,7 +1,6 @@
 /** The formats: what they say, and that garbage is a fault with its line, never an exception. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseEdn } from "../../linearizability/formats/edn.ts";
 import {
   checkLinearizability,
   formatOf,
@@ -148,10 +147,9 @@ INFO  jepsen.util - 4\t:ok\t:cas\t[4 1]
 `;
 
 describe("Jepsen's register logs", () => {
-  it("a cas that failed with its values found another one; other failures are left out", () => {
+  it("every failure is left out, also that of a cas", () => {
     expect(read("cas-register", JEPSEN)).toEqual([
       ["0", { kind: "read" }, 2, 3, null],
-      ["1", { kind: "cas", from: 0, to: 3 }, 4, 6, false],
       ["2", { kind: "write", value: 4 }, 7, null, null],
       ["4", { kind: "cas", from: 4, to: 1 }, 11, 12, true],
     ]);
@@ -187,21 +185,29 @@ describe("Porcupine's key-value logs", () => {
   });
 
   it.each([
-    ["{:process 0, :type", '1: column 19: expected "}", found the end of the line'],
-    ["{:process 0, :type}", "1: column 1: a map with a key that has no value"],
-    ['{:f "put', "1: column 5: a text that does not end"],
-    ["{:process 0} {:process 1}", "1: column 14: expected the end of the line"],
+    ["{:process 0, :type", '1: expected "}", found the end of the line (column 19)'],
+    ["{:process 0, :type}", "1: a map with a key that has no value (column 1)"],
+    ['{:f\n "put', "2: a text that does not end (column 2)"],
+    ["[] {:process 1}", "1: expected the end of the history"],
     ["{:process 0, :type :go}", '1: expected "type" to be one of invoke'],
-    ["{:process what}", "1: column 11: expected a value, found the name what"],
-    ["{[1] 2}", "1: column 1: a map with a key that is no name"],
-    ["[1]", "1: expected a map with :process, :type and :f"],
-    ["{:a \\x}", "1: column 5: expected a value"],
+    ["{:process what}", '1: expected "process" to be a number or a text, found what'],
+    ["{:process 0 :type :ok :value {[1] 2}}", "1: a map key that is no name"],
+    ["{:process 0 :type :ok :type :fail}", '1: "type" is given twice'],
+    ["[1]", '1: expected an object with "process"'],
+    ["{:a [1 2}", '1: expected a value, found "}" (column 9)'],
+    ["[{:process 0 :type :invoke :f :get}", '1: expected "]"'],
+    ["[]", "1: there is no operation in it"],
   ])("%s is a fault", (text, fault) => {
     expect(read("key-value", text, "porcupine")).toContain(fault);
   });
 });
 
 describe("EDN", () => {
+  function parseEdn(text: string) {
+    const calls = parseHistory(`{:process 0 :type :invoke :f :write :value ${text}\n}`, "auto");
+    return isFault(calls) ? calls : { value: calls[0]?.invoke.value };
+  }
+
   it.each([
     ["nil", null],
     ["true", true],
@@ -222,7 +228,9 @@ describe("EDN", () => {
   });
 
   it("deep nesting is refused", () => {
-    expect(parseEdn("[".repeat(50_000))).toMatchObject({ fault: "nested more than 100 deep" });
+    expect(parseEdn("[".repeat(50_000))).toMatchObject({
+      fault: expect.stringContaining("nested more than 100 deep"),
+    });
   });
 });
 
@@ -244,7 +252,7 @@ describe("any text", () => {
         for (const named of namedModels.values()) {
           const operations = isFault(calls) ? calls : operationsOf(named, calls);
           if (!isFault(operations)) checkLinearizability(named.model, operations);
-          else expect(text.split("\n").length).toBeGreaterThanOrEqual(operations.line);
+          else expect(text.split(/\r\n?|\n/).length).toBeGreaterThanOrEqual(operations.line);
         }
       }),
       { numRuns: 2000 },
