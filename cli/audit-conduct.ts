@@ -1,4 +1,5 @@
 /** One audit from its directories to the exit code: progress, interruption, the reports. */
+
 import {
   checkLinearizability,
   isFault,
@@ -13,6 +14,7 @@ import {
 } from "../model-checker/audit/report.ts";
 import { retold } from "../model-checker/audit/retell.ts";
 import { formatTrace, traceOf } from "../model-checker/schedule/trace.ts";
+import { MAX_BYTES } from "../text/read.ts";
 import { type Attendance, attended } from "./attended.ts";
 import { auditPage } from "./audit-html.ts";
 import {
@@ -65,7 +67,12 @@ export async function conductAudit(settings: AuditSettings): Promise<void> {
   const run: AuditRun = { report, history, seconds: (performance.now() - started) / 1000 };
   const verdict = verdictOf(run);
   const limit = signalCode ?? EXIT.limit;
-  process.exitCode = { verified: EXIT.ok, violated: EXIT.violated, interrupted: limit }[verdict];
+  process.exitCode = {
+    verified: EXIT.ok,
+    violated: EXIT.violated,
+    interrupted: limit,
+    incomplete: EXIT.limit,
+  }[verdict];
   if (html !== undefined) writeGiven(html, auditPage(run));
   const end = report.fault === null ? [] : ["", traceLine(settings, report.fault)];
   if (json) printLines([JSON.stringify(auditJson(run), null, 2)]);
@@ -116,7 +123,7 @@ function historyOutcome({ history, model }: AuditSettings): HistoryOutcome | nul
   }
   const named = namedModels.get(model);
   if (named === undefined) throw new UsageError(`there is no model ${model}`);
-  const calls = parseHistory(readGiven(history), "auto");
+  const calls = parseHistory(readGiven(history, undefined, MAX_BYTES.history), "auto");
   const operations = isFault(calls) ? calls : operationsOf(named, calls);
   if (isFault(operations))
     throw new UsageError(`${history}:${operations.line}: ${operations.fault}`);

@@ -13,7 +13,7 @@ import { duration } from "./progress.ts";
 const STYLE = `body{font:16px/1.5 system-ui,sans-serif;max-width:50rem;margin:0 auto;padding:1rem;
 color:#1a1a1a;background:#fff}h1{font-size:1.4rem;overflow-wrap:anywhere;padding:.6rem .8rem;
 border-left:.4rem solid}h1.verified{border-color:#1a7f37}h1.violated{border-color:#b42318}
-h1.interrupted{border-color:#9a6700}h2{font-size:1.1rem;margin-top:1.6rem}
+h1.incomplete,h1.interrupted{border-color:#9a6700}h2{font-size:1.1rem;margin-top:1.6rem}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f5f5f5;padding:.8rem}
 code{overflow-wrap:anywhere}td{vertical-align:top;padding:.15rem .6rem .15rem 0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}

@@ -47,6 +47,8 @@ export function auditSentence(run: AuditRun): string {
       const at = fault.place === null ? "" : ` at ${placeText(fault.place)}`;
       return `Violated: ${fault.rule}${at}, ${whose}`;
     }
+    case "incomplete":
+      return `Incomplete: no fault, but some steps of an older kernel were not replayed, ${whose}`;
     case "interrupted":
       return `Interrupted: no fault in the first ${grouped(counts.steps)} steps, ${whose}`;
   }
@@ -114,7 +116,12 @@ export function auditLines(run: AuditRun, paint: Paint): readonly string[] {
   const { report, seconds } = run;
   const sentence = auditSentence(run);
   const colon = sentence.indexOf(":");
-  const colour = { verified: "green", violated: "red", interrupted: "yellow" } as const;
+  const colour = {
+    verified: "green",
+    violated: "red",
+    interrupted: "yellow",
+    incomplete: "yellow",
+  } as const;
   const { fault } = report;
   return [
     paint(sentence.slice(0, colon), colour[verdictOf(run)]) + sentence.slice(colon),

@@ -4,7 +4,7 @@ import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import { type AuditOptions, type AuditPart, reportOf } from "../model-checker/audit/audit.ts";
 import { journalFiles } from "../model-checker/audit/files.ts";
-import type { AuditReport } from "../model-checker/audit/report.ts";
+import { AuditInputError, type AuditReport } from "../model-checker/audit/report.ts";
 import { auditShare, type ThreadData } from "./audit-thread.ts";
 
 /** Bytes of journals that are worth a thread: it takes seconds to start. */
@@ -50,7 +50,10 @@ class AuditWorker extends Worker {
     this.ended = new Promise((resolve) => this.once("exit", () => resolve()));
     this.part = new Promise((resolve, reject) => {
       this.once("message", resolve);
-      this.once("error", reject);
+      // An error loses its class between threads.
+      this.once("error", (error: Error) => {
+        reject(error.name === "AuditInputError" ? new AuditInputError(error.message) : error);
+      });
       this.once("exit", () => reject(new Error("a thread of the audit ended early")));
     });
     // Whoever awaits it hears of it; until then it is no unhandled rejection.

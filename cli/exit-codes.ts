@@ -79,7 +79,7 @@ const ENDS: Readonly<Record<string, Meanings>> = {
     ...INTERRUPTED,
     0: "the journals, and the history if given, are verified",
     1: "a journal was changed, or shows what must not happen; the history is not linearizable",
-    3: "the history could not be decided within limits",
+    3: "the history was not decided within limits, or steps of an older kernel were not replayed",
   },
   tla: {
     ...INTERRUPTED,

@@ -5,7 +5,12 @@ import * as Command from "effect/cli/Command";
 import { unlimited } from "../../model-checker/schedule/prefix.ts";
 import { boundsPhrases } from "../../model-checker/schedule/render/bounds.ts";
 import { counted } from "../../model-checker/schedule/render/words.ts";
-import { type NotReplayed, type Replayed, replay } from "../../model-checker/schedule/replay.ts";
+import {
+  type NotReplayed,
+  notCovered,
+  type Replayed,
+  replay,
+} from "../../model-checker/schedule/replay.ts";
 import {
   isTrace,
   parseSchedule,
@@ -73,6 +78,7 @@ function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
     steps: outcome.steps.map(({ line, text, digest, changes }) => {
       return { line, action: text, digest, changes };
     }),
+    notCovered: notCovered(trace, outcome.steps),
     fault,
   };
   return jsonText(data);
@@ -110,6 +116,7 @@ async function run({ file, json, quiet, verbose, svg }: Input, canColor: boolean
     await conformanceOf(trace),
   );
   if (json) printLines([jsonOf(trace, outcome)]);
+  else for (const it of notCovered(trace, outcome.steps)) process.stderr.write(`${it}\n`);
   if (!outcome.ok) throw new UsageError(faultText(file, trace, outcome));
   if (svg !== undefined) writeGiven(svg, pictureOf(outcome));
   process.exitCode = outcome.violation === null ? EXIT.ok : EXIT.violated;

@@ -3,13 +3,14 @@
  * checked against `tla/Raft.tla`, and what the servers did together against Raft's safety
  * properties. Memory grows with the logs and a few bytes a message, not with the journals.
  */
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { loadConformanceOf } from "../conformance/conformance.ts";
 import type { Conformance } from "../conformance/contract.ts";
 import { ClusterFacts } from "./cluster-facts.ts";
 import { type Share, StepCheck, type StepCheckOptions, type StepTally } from "./conform.ts";
 import { disputeOf } from "./dispute.ts";
 import { type JournalFile, journalFiles } from "./files.ts";
-import { type Observer, ServerReplay } from "./replay.ts";
+import { type Divergence, type Observer, ServerReplay } from "./replay.ts";
 import {
   type AuditCounts,
   AuditFailure,
@@ -139,6 +140,7 @@ async function run(
       facts.started(place, config, host, isFirst);
       steps?.started(place, config, host);
     },
+    skipped: (event, place) => facts.skipped(event, place),
     stepped: (transition) => {
       facts.stepped(transition);
       steps?.stepped(transition);
@@ -164,8 +166,10 @@ function partOf(
   { wholeLogs = false }: AuditOptions,
 ): AuditPart {
   const reports = [...replays].map(([server, replay]) => replay.report(servers.get(server) ?? []));
+  const divergences = [...replays.values()].flatMap((it) => it.divergences);
+  const finished = divergences.length > 0 ? "incomplete" : "verified";
   return {
-    verdict: fault !== null ? "violated" : turns.isStopped ? "interrupted" : "verified",
+    verdict: fault !== null ? "violated" : turns.isStopped ? "interrupted" : finished,
     cluster: surveyed.cluster,
     servers: reports,
     counts: {
@@ -180,6 +184,7 @@ function partOf(
     },
     tally: steps?.tally ?? null,
     notCovered: [
+      ...divergences.map(leftOut),
       ...gaps(reports, replays, facts),
       ...strangersIn(surveyed, servers, facts),
       ...(steps === null ? [NOT_COMPARED] : wholeLogs ? [] : [COMPARED_IN_PART]),
@@ -229,6 +234,16 @@ const ALWAYS_OPEN = [
   "What state machines and clients made of the entries is not in the journals.",
   "Clocks are not in the journals: that leases rest on bounded ones is taken for granted.",
 ];
+
+function leftOut({ place, kernel, steps }: Divergence): string {
+  return (
+    `${place.server}: kernel revision ${kernel} wrote run ${place.run}, and revision ` +
+    `${KERNEL_REVISION} differs at ${place.file}:${place.line}. Steps from there on: ${steps}. ` +
+    "Their hashes and received messages were checked. Left out: replay, tla/Raft.tla, " +
+    "invariants, and what the server stored, committed and sent. " +
+    "The quorate that wrote them checks these."
+  );
+}
 
 function gaps(
   reports: readonly ServerReport[],

@@ -2,7 +2,14 @@
  * What only the journals of several servers tell together: one leader a term, one vote a term of
  * each server over all its runs, logs that agree, and no message that its sender never sent.
  */
-import { lastIndex, type Message, type ServerId, termAt } from "../../kernel/index.ts";
+import {
+  type Event,
+  lastIndex,
+  type Message,
+  messageFault,
+  type ServerId,
+  termAt,
+} from "../../kernel/index.ts";
 import { entriesOf, payloadText } from "../../spec/index.ts";
 import { encode } from "../basics/canonical.ts";
 import type { Host } from "./host.ts";
@@ -45,7 +52,7 @@ export class ClusterFacts implements Observer {
   /** How many messages of a server may be from a time that its journal does not have. */
   readonly unproven = new Map<ServerId, number>();
   readonly #servers: ReadonlySet<ServerId>;
-  readonly #leaders = new Map<number, Place>();
+  readonly #leaders = new Map<number, { readonly leader: ServerId; readonly place: Place }>();
   readonly #votes = new Map<string, { readonly candidate: ServerId; readonly place: Place }>();
   readonly #sent = new KeySet();
   #awaited: Awaited[] = [];
@@ -78,6 +85,18 @@ export class ClusterFacts implements Observer {
     this.#wrote(transition);
     this.#commits(transition);
     this.#leads(transition);
+  }
+
+  /** Without a kernel, a received message still shows a vote, a leader, or a part of its log. */
+  skipped(event: Event, place: Place): void {
+    if (event.kind !== "message" || messageFault(event.message) !== null) return;
+    const { message } = event;
+    this.#receive(message, place);
+    this.#voted(message, place);
+    if (message.kind === "heartbeat-request") this.#led(message.term, message.from, place);
+    if (message.kind !== "append-entries-request") return;
+    this.#led(message.term, message.from, place);
+    this.logs.hold(message.entries, message.prevLogTerm, place);
   }
 
   /** What takes all journals: to be called once, after them, with what these do not have. */
@@ -150,12 +169,16 @@ export class ClusterFacts implements Observer {
       (before.state.role.kind !== "leader" || before.state.currentTerm !== currentTerm);
     if (!isNew) return;
     this.elections++;
-    const other = this.#leaders.get(currentTerm);
-    if (other !== undefined && other.server !== place.server) {
-      const what = `a second leader of term ${currentTerm}: ${other.server} became it at`;
-      fail("Election Safety", `${what} ${other.file}:${other.line}`, place);
-    }
-    this.#leaders.set(currentTerm, place);
+    this.#led(currentTerm, place.server, place);
     if (lastIndex(log) > 0) this.logs.elected(currentTerm, log, place);
+  }
+
+  #led(term: number, leader: ServerId, place: Place): void {
+    const other = this.#leaders.get(term);
+    if (other === undefined) this.#leaders.set(term, { leader, place });
+    else if (other.leader !== leader) {
+      const what = `a second leader of term ${term}: ${other.leader} became it at`;
+      fail("Election Safety", `${what} ${other.place.file}:${other.place.line}`, place);
+    }
   }
 }

@@ -1,7 +1,8 @@
 /** The files of journals, and their lines: read piece by piece, for they may be large. */
-import { isUtf8 } from "node:buffer";
-import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { type RawLine, readLines } from "../../text/lines.ts";
 import { AuditInputError } from "./report.ts";
 
 /** A file of a journal. */
@@ -13,13 +14,7 @@ export interface JournalFile {
   readonly bytes: number;
 }
 
-/** A line of a file. `text` is null where it is no UTF-8. */
-export interface RawLine {
-  readonly text: string | null;
-  readonly number: number;
-  /** The file ends before the line does. */
-  readonly isTorn: boolean;
-}
+export type { RawLine };
 
 const NAME = /^(.+)-(\d{6,})-(\d{4,})\.jsonl$/;
 
@@ -59,7 +54,7 @@ function filesIn(directory: string, isBelow = false): readonly JournalFile[] {
       const path = join(directory, it.name);
       if (it.isDirectory()) return isBelow ? [] : filesIn(path, true);
       const match = NAME.exec(it.name);
-      if (match === null) return [];
+      if (match === null || isAppleDouble(it.name, path)) return [];
       const server = serverOf(match[1] ?? "", path);
       const { size } = statSync(path);
       return [{ path, server, run: Number(match[2]), file: Number(match[3]), bytes: size }];
@@ -70,6 +65,13 @@ function filesIn(directory: string, isBelow = false): readonly JournalFile[] {
   }
 }
 
+/** macOS keeps the attributes of FILE in `._FILE`. A server may have such a name too. */
+function isAppleDouble(name: string, path: string): boolean {
+  if (!name.startsWith("._")) return false;
+  const [first] = linesOf(path);
+  return first?.text?.includes('"server":"._') !== true;
+}
+
 function serverOf(encoded: string, path: string): string {
   try {
     return decodeURIComponent(encoded);
@@ -78,34 +80,11 @@ function serverOf(encoded: string, path: string): string {
   }
 }
 
-const CHUNK = 2 ** 20;
-const NEWLINE = 10;
-
-/** The lines of a file, in order. Holds one piece of the file, or one line, in memory. */
+/** The lines of a file, in order. @throws AuditInputError where it cannot be read. */
 export function* linesOf(path: string): Generator<RawLine> {
-  const file = openSync(path, "r");
   try {
-    const chunk = Buffer.alloc(CHUNK);
-    let rest = Buffer.alloc(0);
-    let number = 0;
-    for (;;) {
-      const length = readSync(file, chunk, 0, CHUNK, null);
-      if (length === 0) break;
-      const bytes = Buffer.concat([rest, chunk.subarray(0, length)]);
-      let from = 0;
-      for (let end = bytes.indexOf(NEWLINE); end !== -1; end = bytes.indexOf(NEWLINE, from)) {
-        yield lineOf(bytes.subarray(from, end), ++number, false);
-        from = end + 1;
-      }
-      rest = bytes.subarray(from);
-    }
-    if (rest.length > 0) yield lineOf(rest, number + 1, true);
-  } finally {
-    closeSync(file);
+    yield* readLines(path);
+  } catch (error) {
+    throw new AuditInputError(`cannot read ${path}: ${(error as Error).message}`);
   }
-}
-
-function lineOf(bytes: Buffer, number: number, isTorn: boolean): RawLine {
-  // A line that was not finished may end within a character.
-  return { text: isTorn || isUtf8(bytes) ? bytes.toString() : null, number, isTorn };
 }

@@ -5,13 +5,14 @@ import {
   type Durable,
   type Effect,
   type Event,
+  KERNEL_REVISION,
   type KernelConfig,
   lastIndex,
   lastTerm,
   type State,
 } from "../../kernel/index.ts";
 import type { RawLine } from "./files.ts";
-import { fail, type Place } from "./report.ts";
+import { AuditInputError, fail, type Place } from "./report.ts";
 import { eventFault, sealFault, startFault } from "./shape.ts";
 import { effectOfVersion1 } from "./version-1.ts";
 
@@ -24,11 +25,13 @@ const TAIL = /^,"hash":"([0-9a-f]{32})"\}$/;
 const TAIL_LENGTH = ',"hash":""}'.length + HASH_LENGTH;
 
 /** The versions of the format. `version-1.ts` says how version 1 differs. */
-const VERSIONS = [1, 2] as const;
+const VERSIONS = [1, 2, 3] as const;
 export type Version = (typeof VERSIONS)[number];
 
 /** How a run begins. */
 export interface RunStart {
+  /** The revision of the kernel. Versions 1 and 2 lack it: their number is the revision. */
+  readonly kernel?: number;
   readonly previous: { readonly run: number; readonly hash: string } | null;
   readonly config: KernelConfig;
   readonly durable: Durable;
@@ -119,13 +122,31 @@ function recordOf(body: string, place: Place): Record {
   }
   if (fields["format"] === "quorate-journal") {
     if (!VERSIONS.some((version) => version === fields["version"])) {
-      const what = `version ${fields["version"]}: this quorate reads versions 1 and 2`;
-      fail("Format", `${what}. Use the quorate that wrote the journal, or a newer one`, place);
+      refuse(`version ${fields["version"]}: this quorate reads versions 1 to 3`, place);
     }
     const { start } = fields;
     const fault = start === null ? null : startFault(start);
     if (fault !== null) fail("Format", `start${fault}`, place);
-    return { kind: "header", header: fields as unknown as Header };
+    const header = fields as unknown as Header;
+    if (start !== null) demandKnownKernel(kernelOf(header), place);
+    return { kind: "header", header };
   }
   return fail("Format", "neither a header nor a step nor a seal", place);
+}
+
+/** The revision of the kernel that wrote a run, from its first header. */
+export function kernelOf({ version, start }: Header): number {
+  return version < 3 ? version : (start?.kernel ?? 0);
+}
+
+function demandKnownKernel(kernel: number, place: Place): void {
+  if (!Number.isInteger(kernel) || kernel < 1) fail("Format", "start.kernel is no revision", place);
+  if (kernel <= KERNEL_REVISION) return;
+  refuse(`kernel revision ${kernel}: this quorate has revision ${KERNEL_REVISION}`, place);
+}
+
+/** The journal of a later release may be sound, so this is no violation. */
+function refuse(what: string, { file, line }: Place): never {
+  const advice = "Use the quorate that wrote the journal, or a newer one";
+  throw new AuditInputError(`${file}:${line}: ${what}. ${advice}`);
 }

@@ -6,6 +6,7 @@ import {
   type Durable,
   type Effect,
   type Event,
+  KERNEL_REVISION,
   type KernelConfig,
   lastIndex,
   type Message,
@@ -19,6 +20,7 @@ import {
   digestOf,
   type Header,
   isWhole,
+  kernelOf,
   NO_HASH,
   type Record,
   type RunStart,
@@ -26,7 +28,7 @@ import {
   type Version,
 } from "./format.ts";
 import { carriedOut, diskOf, type Host, mayHaveLeft, type Write } from "./host.ts";
-import { fail, type Missing, type Place, type ServerReport } from "./report.ts";
+import { AuditFailure, fail, type Missing, type Place, type ServerReport } from "./report.ts";
 import { eventOfToday } from "./version-1.ts";
 
 /** One step of a kernel, with the server around it. */
@@ -46,9 +48,22 @@ export interface Observer {
   /** A run began; `isFirst` where nothing is known of what came before. */
   readonly started: (place: Place, config: KernelConfig, host: Host, isFirst: boolean) => void;
   readonly stepped: (transition: Transition) => void;
+  /** An event of an older kernel that was not replayed. */
+  readonly skipped?: (event: Event, place: Place) => void;
+}
+
+/** The rest of a run, from the step at which its older kernel did something else than this one. */
+export interface Divergence {
+  readonly place: Place;
+  readonly kernel: number;
+  steps: number;
 }
 
 export class ServerReplay {
+  readonly divergences: Divergence[] = [];
+  /** Of the run that was started last. */
+  #divergence: Divergence | null = null;
+  #kernel = KERNEL_REVISION;
   readonly #server: string;
   readonly #cluster: string;
   readonly #observer: Observer;
@@ -93,6 +108,7 @@ export class ServerReplay {
 
   /** What the server did that is not given. */
   get missing(): Missing {
+    if (this.divergences.length > 0) return { upTo: null, from: 0 };
     return {
       upTo: this.#isComplete ? null : (this.#first?.term ?? 0),
       from: this.#isSealed ? null : (this.#host?.state.currentTerm ?? 0),
@@ -200,6 +216,7 @@ export class ServerReplay {
       fail("Format", what, place);
     }
     if ((start !== null) !== (file.file === 1)) fail("Format", "a run starts in file 1", place);
+    if (start !== null) this.#kernel = kernelOf(header);
     if (start !== null) this.#start(start, place);
     else if (this.#isSealed) fail("Complete Journal", "a file follows the seal", place);
   }
@@ -212,7 +229,7 @@ export class ServerReplay {
         const what = `the run before ended in another line than it does here: lines of it`;
         fail("Hash Chain", `${what} are missing`, place);
       }
-      if (!mayHaveLeft(this.#host, durable)) {
+      if (this.#divergence === null && !mayHaveLeft(this.#host, durable)) {
         const what = "what is durable here lies not between what the run before knew to be";
         fail("Durable State", `${what} stored and what it had asked to be stored`, place);
       }
@@ -229,16 +246,49 @@ export class ServerReplay {
     this.#config = config;
     this.#runs++;
     this.#isSealed = false;
-    this.#observer.started(place, config, this.#host as Host, isFirst);
+    this.#observer.started(place, config, this.#host as Host, isFirst || this.#divergence !== null);
+    this.#divergence = null;
   }
 
   #step(event: Event, digest: string, place: Place): void {
     this.#runStep++;
+    if (this.#divergence === null) this.#replayStep(event, digest, place);
+    if (this.#divergence === null) return;
+    this.#divergence.steps++;
+    this.#observer.skipped?.(event, place);
+  }
+
+  #replayStep(event: Event, digest: string, place: Place): void {
     this.#steps++;
     const config = this.#config as KernelConfig;
     const before = this.#host as Host;
     const done = event.kind === "persisted" ? confirmed(before, event, place) : null;
-    const { state, effects } = stepped(config, before.state, event, place);
+    let outcome: ReturnType<typeof step>;
+    try {
+      outcome = stepped(config, before.state, event, place);
+      this.#compare(outcome, digest, event, place);
+    } catch (error) {
+      if (this.#kernel === KERNEL_REVISION || !(error instanceof AuditFailure)) throw error;
+      this.#steps--;
+      this.#divergence = { place, kernel: this.#kernel, steps: 0 };
+      this.divergences.push(this.#divergence);
+      return;
+    }
+    const { state, effects } = outcome;
+    const rest =
+      done === null ? before : { ...before, disk: done.disk, writes: before.writes.slice(1) };
+    const { host, sent } = carriedOut(rest, state, effects);
+    this.#host = host;
+    const all = done === null ? sent : [...done.held, ...sent];
+    this.#observer.stepped({ place, config, event, before, after: host, effects, sent: all });
+  }
+
+  #compare(
+    { state, effects }: ReturnType<typeof step>,
+    digest: string,
+    event: Event,
+    place: Place,
+  ): void {
     for (const effect of effects) {
       if (effect.kind !== "ignored" || effect.reason !== "malformed") continue;
       fail("Format", `event.message is no message: ${effect.detail}`, place);
@@ -247,12 +297,6 @@ export class ServerReplay {
       const what = "the kernel comes to another state or other effects than the journal has";
       fail("Reproducible Step", what, place, event);
     }
-    const rest =
-      done === null ? before : { ...before, disk: done.disk, writes: before.writes.slice(1) };
-    const { host, sent } = carriedOut(rest, state, effects);
-    this.#host = host;
-    const all = done === null ? sent : [...done.held, ...sent];
-    this.#observer.stepped({ place, config, event, before, after: host, effects, sent: all });
   }
 
   #seal(steps: number, place: Place): void {

@@ -60,7 +60,8 @@ export interface AuditCounts {
 }
 
 export interface AuditReport {
-  readonly verdict: "verified" | "violated" | "interrupted";
+  /** `incomplete`: no fault, but some steps of an older kernel could not be replayed. */
+  readonly verdict: "verified" | "violated" | "interrupted" | "incomplete";
   readonly cluster: string;
   readonly servers: readonly ServerReport[];
   readonly counts: AuditCounts;

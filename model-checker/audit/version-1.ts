@@ -1,5 +1,5 @@
 /**
- * Journals of format version 1, which quorate wrote before its first release. Their digests cover
+ * Journals of format version 1, which revision 1 of the kernel wrote. Their digests cover
  * effects as the kernel gave them then, so this file turns an effect of today into that form.
  */
 import type { Effect, Event, State } from "../../kernel/index.ts";

@@ -1,7 +1,9 @@
 /**
  * Runs a trace again. It replays exactly when every action is possible, leads to the state that
- * was recorded, and nothing is violated but, by the last action, what the trace says.
+ * was recorded, and nothing is violated but, by the last action, what the trace says. The states of
+ * another revision of the kernel may differ: `notCovered` says so.
  */
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { CONFORMANCE, type Conformance, firstFault } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../world/evaluate.ts";
@@ -80,8 +82,9 @@ export function replay(
   for (const [i, recorded] of trace.actions.entries()) {
     const step = replayStep(world, recorded);
     if ("why" in step) return fail(recorded.line, step.why, possibleIn(world));
-    if (recorded.digest !== null && recorded.digest !== step.digest) {
-      return fail(recorded.line, differs(recorded.digest, step.digest));
+    const expected = trace.kernel === KERNEL_REVISION ? recorded.digest : null;
+    if (expected !== null && expected !== step.digest) {
+      return fail(recorded.line, differs(expected, step.digest));
     }
     steps.push(step);
     world = step.outcome.world;
@@ -93,6 +96,21 @@ export function replay(
   const explanation = property === null ? null : explain(property, run, conformance);
   const endless = property === FAIR_PROGRESS ? endlessRunFrom(world) : null;
   return { ok: true, steps, violation: property, explanation, endless };
+}
+
+/** The checks that a replay left out, in sentences. */
+export function notCovered(
+  { kernel, actions }: Trace,
+  steps: readonly ReplayStep[],
+): readonly string[] {
+  const first = steps.find(({ digest }, at) => (actions[at]?.digest ?? digest) !== digest);
+  if (first === undefined) return [];
+  const origin =
+    kernel === undefined ? "does not name its kernel" : `is of kernel revision ${kernel}`;
+  return [
+    `The recorded states were not checked: they differ from line ${first.line} on, and the trace ` +
+      `${origin}. Actions and properties were checked with revision ${KERNEL_REVISION}.`,
+  ];
 }
 
 /** The line of the last of the first `count` actions; of the first where there is none. */

@@ -13,9 +13,11 @@
  * tells what an audit found at the end. A bound that is left out has its default; `= DIGEST` may be
  * left out; `#` starts a comment.
  *
- * Version 2 adds the line `properties end-to-end` after `property`: a replay evaluates only these.
- * A trace without it is written as version 1.
+ * Version 2 adds one or both of two lines after `property`. `properties end-to-end`: a replay
+ * evaluates only these. `kernel 2`: the revision of the kernel that the digests are of. A trace
+ * without either is written as version 1.
  */
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { digestOf } from "../basics/canonical.ts";
 import { CONFORMANCE } from "../conformance/contract.ts";
@@ -57,6 +59,8 @@ export interface Trace {
   readonly property: string | null;
   /** The properties to evaluate; absent: all. */
   readonly properties?: PropertySelection;
+  /** The `KERNEL_REVISION` that the digests are of; absent where that is not known. */
+  readonly kernel?: number;
   /** The known bug that the kernel had; absent for the real kernel. */
   readonly bug?: string;
   readonly claim?: Claim;
@@ -137,7 +141,8 @@ export function traceOf(
   { property, properties, bug, claim, bounds, schedule }: Schedule,
   digests: readonly string[] = [],
 ): Trace {
-  const head = [properties, bug, claim].filter((it) => it !== undefined).length;
+  const kernel = digests.length > 0 ? KERNEL_REVISION : undefined;
+  const head = [properties, kernel, bug, claim].filter((it) => it !== undefined).length;
   const firstLine = boundNames.length + 4 + head;
   const actions = schedule.map((text, i) => ({
     line: firstLine + i,
@@ -146,6 +151,7 @@ export function traceOf(
   }));
   const optional = {
     ...(properties && { properties }),
+    ...(kernel && { kernel }),
     ...(bug && { bug }),
     ...(claim && { claim }),
   };
@@ -154,12 +160,13 @@ export function traceOf(
 
 /** The text of a trace, or of what `check` found. */
 export function formatTrace(trace: Trace | Schedule): string {
-  const { property, properties, bug, claim, bounds, actions } =
+  const { property, properties, kernel, bug, claim, bounds, actions } =
     "schedule" in trace ? traceOf(trace) : trace;
   const lines = [
-    properties === undefined ? HEADER : HEADER_2,
+    properties === undefined && kernel === undefined ? HEADER : HEADER_2,
     `property ${property ?? "none"}`,
     ...(properties === undefined ? [] : [`properties ${properties}`]),
+    ...(kernel === undefined ? [] : [`kernel ${kernel}`]),
     ...(bug === undefined ? [] : [`bug ${bug}`]),
     ...(claim === undefined ? [] : [`claim ${claim.rule}: ${claim.what}`]),
     ...boundNames.map((name) => `bound ${boundLabel(name)} ${boundText(bounds[name])}`),
@@ -176,7 +183,7 @@ interface Line {
 
 /** Lines without comments. A comment is a `#` at the start of a line or after a space. */
 function linesOf(text: string): readonly Line[] {
-  return text.split(/\r?\n/).map((line, i) => {
+  return text.split(/\r\n?|\n/).map((line, i) => {
     return { number: i + 1, text: line.replace(/(^|\s)#.*$/, "").trim() };
   });
 }
@@ -211,7 +218,7 @@ export function parseTrace(text: string): Trace | TraceFault {
   const seen = new Set<string>();
   const actions: TraceAction[] = [];
   const rest = lines.slice(2);
-  const selection = first.text === HEADER ? {} : parseSelection(rest.shift(), first.number + 2);
+  const selection = first.text === HEADER ? {} : parseVersion2(rest, first.number + 2);
   if ("fault" in selection) return selection;
   const [, bug] = /^bug\s+(\S+)$/.exec(rest[0]?.text ?? "") ?? [];
   if (bug !== undefined) rest.shift();
@@ -232,6 +239,20 @@ export function parseTrace(text: string): Trace | TraceFault {
     }
   }
   return { property, ...selection, ...(bug && { bug }), ...(claim && { claim }), bounds, actions };
+}
+
+/** Takes the lines that version 2 adds from the front of `lines`. */
+function parseVersion2(
+  lines: Line[],
+  expectedAt: number,
+): Pick<Trace, "properties" | "kernel"> | TraceFault {
+  const namesKernel = (): boolean => /^kernel\b/.test(lines[0]?.text ?? "");
+  const selection = namesKernel() ? {} : parseSelection(lines.shift(), expectedAt);
+  if ("fault" in selection || !namesKernel()) return selection;
+  const { number, text } = lines.shift() as Line;
+  const [, revision] = /^kernel\s+([1-9]\d{0,8})$/.exec(text) ?? [];
+  if (revision !== undefined) return { ...selection, kernel: Number(revision) };
+  return { line: number, fault: `expected "kernel NUMBER", found "${text}"` };
 }
 
 function parseSelection(

@@ -28,7 +28,7 @@ export function previousRun(directory: string, server: string): RunLink | null {
 
 /** The bytes at the end of a file that are read first. Most lines are much shorter. */
 const TAIL_BYTES = 64 * 1024;
-const END = /"hash":"([0-9a-f]{32})"\}\n[^\n]*$/;
+const END = /"hash":"([0-9a-f]{32})"\}(?:\r\n?|\n)[^\r\n]*$/;
 
 function lastHash(path: string): string | null {
   const file = openSync(path, "r");

@@ -15,7 +15,7 @@ import {
 } from "../../kernel/index.ts";
 
 /** The format, and its version: a reader refuses others. */
-export const JOURNAL_FORMAT = { format: "quorate-journal", version: 2 } as const;
+export const JOURNAL_FORMAT = { format: "quorate-journal", version: 3 } as const;
 
 /** Stands for the hash before the first line of the first run. */
 export const NO_HASH = "0".repeat(32);
@@ -37,6 +37,8 @@ export interface Header {
   /** Only in the first file of a run. */
   readonly start: {
     readonly quorate: string;
+    /** The `KERNEL_REVISION` of the writer. */
+    readonly kernel: number;
     readonly previous: RunLink | null;
     readonly config: KernelConfig;
     readonly durable: Durable;

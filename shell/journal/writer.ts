@@ -3,9 +3,11 @@
  * see the effects of these steps. It does not sync the disk. So a crash of the process loses
  * nothing, but a crash of the machine may lose the end of the journal. An audit reports that.
  */
+
 import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { JournalError } from "../driver/services.ts";
 import { advised } from "../storage/errors.ts";
 import { VERSION } from "../version.ts";
@@ -70,7 +72,13 @@ export class JournalWriter {
     }
     if (this.#isStarted) throw new Error(`the journal of ${server} records only one run`);
     this.#isStarted = true;
-    this.#nextFile({ quorate: VERSION, previous: this.#previous, config, durable });
+    this.#nextFile({
+      quorate: VERSION,
+      kernel: KERNEL_REVISION,
+      previous: this.#previous,
+      config,
+      durable,
+    });
     this.flush();
   }
 

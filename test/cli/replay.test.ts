@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { file, quorate } from "./run.ts";
 
 /** A trace by hand: lines 1 to 3, then `actions` from line 4 on. */
@@ -71,11 +72,18 @@ describe("replay", () => {
   it.each([
     ["parse", trace("fault1.trace", ["timeout n1 = abc"]), ":4: expected a digest of 12"],
     ["syntax", trace("fault2.trace", ["timeout n1", "fly n2"]), ":5: does not replay: unknown"],
-    ["state", trace("fault3.trace", ["timeout n1 = 000000000000"]), ":4: does not replay: the"],
+    [
+      "state",
+      file(
+        "fault3.trace",
+        `quorate trace 2\nproperty none\nkernel ${KERNEL_REVISION}\ntimeout n1 = 000000000000`,
+      ),
+      ":4: does not replay: the",
+    ],
     ["property", trace("fault4.trace", PRE_VOTE, "Log Matching"), ":5: does not replay: the"],
     ["name", trace("fault5.trace", PRE_VOTE, "Speed"), ':2: there is no property "Speed"'],
     ["empty", file("empty.trace", ""), ':1: expected "quorate trace 1", found nothing'],
-    ["binary", file("binary.trace", "\0\u0001"), ":1: does not replay: unknown action"],
+    ["binary", file("binary.trace", "\u0001"), ":1: does not replay: unknown action"],
   ])("names file, line and reason of a fault (%s)", async (_kind, path, fault) => {
     const { code, stdout, stderr } = await quorate(["replay", path]);
     expect(stderr).toContain(`quorate replay: ${path}${fault}`);

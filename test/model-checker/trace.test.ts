@@ -165,7 +165,7 @@ describe("replay", () => {
   it("names the line where the state differs", () => {
     const [first = "", , ...rest] = digests();
     const outcome = replay(traceOf(harmless, [first, first, ...rest]));
-    expect(outcome).toMatchObject({ ok: false, line: firstAction + 1, possible: [] });
+    expect(outcome).toMatchObject({ ok: false, line: firstAction + 2, possible: [] });
     expect(outcome).toHaveProperty("why", expect.stringContaining(`digest ${digests()[1]}, not`));
     expect(outcome.steps).toHaveLength(1);
   });

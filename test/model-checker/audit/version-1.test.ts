@@ -26,7 +26,7 @@ it.each([
   });
 });
 
-it("a journal of format version 1 with a forged command is refused at the next digest", async () => {
+it("a journal of format version 1 with a forged command is not verified", async () => {
   const files = contentsOf(stored("ignored"));
   const name = "n1-000001-0001.jsonl";
   const forged = withLines(files, name, (lines) =>
@@ -34,12 +34,12 @@ it("a journal of format version 1 with a forged command is refused at the next d
   );
   await inDirectory(async (directory) => {
     write(directory, rechained(forged, "n1"));
-    const { fault } = await audit({ directories: [directory] });
-    expect(fault?.rule).toBe("Reproducible Step");
+    const { verdict } = await audit({ directories: [directory] });
+    expect(verdict).toBe("incomplete");
   });
 });
 
-it("a server whose first run is of format version 1 goes on in version 2", async () => {
+it("a server whose first run is of format version 1 goes on in the current version", async () => {
   await inDirectory(async (directory) => {
     write(directory, contentsOf(stored("ignored")));
     const server = "n4";
