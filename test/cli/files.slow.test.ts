@@ -97,3 +97,8 @@ it.each([1500, 2500])(
     expect(stdout + stderr).toMatch(/^Violated|too deep/);
   },
 );
+
+it("a very long line of TLA+ is refused", async () => {
+  const ran = await check(moduleWith(`n = {${"1, ".repeat(20_000)}1}`), CONFIG);
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining("50000 columns") });
+});

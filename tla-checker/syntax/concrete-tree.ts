@@ -15,7 +15,7 @@ export interface SyntaxNode {
   readonly children: readonly SyntaxNode[];
 }
 
-/** Beyond what the stack of later passes holds. A cursor gets slow in deeper trees. */
+/** Beyond what the stack of later passes holds. */
 const MAX_DEPTH = 4000;
 
 /**

@@ -6,6 +6,9 @@ import { type SourceText, spanOf } from "./source-text.ts";
 import { TlaError } from "./tree.ts";
 
 const MAX_DEPTH = 100;
+const MAX_BRACKETS = 1500;
+/** The time that the grammar takes for a line grows faster than the line. */
+const MAX_COLUMN = 50_000;
 const TOKEN = /\n|"(?:[^"\\\n]|\\.)*"|\/\\|\\\/|<<|>>|<(?:\d+|\+)>|\[\]|\\?\w+|\S/g;
 const BULLETS = ["/\\", "\\/", "∧", "∨"];
 const OPENERS = ["(", "[", "{", "<<", "⟨"];
@@ -14,7 +17,7 @@ const CLOSERS = [")", "]", "}", ">>", "⟩"];
 const OPERAND_END =
   /^(?!(?:IF|THEN|ELSE|IN|CASE|ENABLED|UNCHANGED|SUBSET|UNION|DOMAIN)$)(?:[\w"')\]}⟩]|>>)/;
 
-/** @throws TlaError where bulleted lists or proofs are nested too deeply. */
+/** @throws TlaError where the text is nested too deeply, or a line is too long. */
 export function demandShallow(source: SourceText): void {
   let lists: { readonly column: number; readonly brackets: number }[] = [];
   const proofs: string[] = [];
@@ -34,10 +37,14 @@ export function demandShallow(source: SourceText): void {
     }
     if (token === "QED") proofs.pop();
     if (token === "<+>" || (/^<\d/.test(token) && !proofs.includes(token))) proofs.push(token);
-    if (Math.max(lists.length, proofs.length) > MAX_DEPTH) {
-      const at = spanOf(source, index, index + token.length);
-      throw new TlaError(`nested more than ${MAX_DEPTH} deep`, at);
-    }
+    const excess = excessOf(Math.max(lists.length, proofs.length), brackets, column);
+    if (excess !== null) throw new TlaError(excess, spanOf(source, index, index + token.length));
     previous = token;
   }
+}
+
+function excessOf(depth: number, brackets: number, column: number): string | null {
+  if (depth > MAX_DEPTH) return `nested more than ${MAX_DEPTH} deep`;
+  if (brackets > MAX_BRACKETS) return "nested too deeply";
+  return column > MAX_COLUMN ? `a line of more than ${MAX_COLUMN} columns: break it` : null;
 }
