@@ -69,10 +69,11 @@ FailoverScript ==
     \o Campaigns(S1, S3) \o Replicates(S1, S3, 3, 4)
 
 (* S2 learns of term 2 from a candidate that it refuses. Its later vote in that term changes nothing
-   but the vote, and must survive a crash. *)
+   but the vote, and must survive a crash: S4 asks for it, too. *)
 LateVoteScript ==
-    Campaigns(S1, S2) \o Replicates(S1, S2, 0, 1) \o Does(S1, "crash") \o Does(S1, "restart")
-    \o Does(S3, "campaign") \o Does(S3, "campaign") \o DoesWith(S2, "learn term", 2)
+    Campaigns(S1, S2) \o GetsVote(S1, S3) \o Delivers(S1, S2, 0, 1) \o Delivers(S1, S4, 0, 1)
+    \o Does(S1, "crash") \o Does(S1, "restart")
+    \o Does(S3, "campaign") \o DoesWith(S2, "learn term", 2) \o Does(S4, "campaign")
     \o Campaigns(S1, S2) \o Does(S2, "crash") \o Does(S2, "restart")
 
 (* Two of five servers store a command, and S1 loses it again. S1 then leads with another entry at
