@@ -3,6 +3,7 @@
  * what each known bug changes in them. This runs when the page is built, and in tests.
  */
 import { readdirSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
 import { transform } from "esbuild";
 import { bugs } from "../model-checker/bugs/index.ts";
 import { kernelSources } from "../model-checker/bugs/load.ts";
@@ -92,8 +93,24 @@ async function mapped<T, R>(
   return Object.fromEntries(await Promise.all(changed));
 }
 
+/** The modules that export the parts of a `Kernel`. */
+export const entries: readonly string[] = ["kernel/index.ts", "state-machine/sessions.ts"];
+
+/** The sources of the entries and of all that they import, with or without a bug. */
+function importedSources(): readonly (readonly [string, string])[] {
+  const variants = [sources, ...bugs.map((bug) => withBug(sources, bug))];
+  const paths = new Set(entries);
+  for (const path of paths) {
+    const text = [...new Set(variants.map((it) => it.get(path)))].join();
+    for (const [, name = ""] of text.matchAll(/ from "(\.[^"]+)"/g)) {
+      paths.add(posix.join(path, "..", name));
+    }
+  }
+  return [...sources].filter(([path]) => paths.has(path));
+}
+
 /** The kernel's modules as JavaScript, by their paths. */
-export const modules: Readonly<Record<string, string>> = await mapped(sources, compiled);
+export const modules: Readonly<Record<string, string>> = await mapped(importedSources(), compiled);
 
 /** What each bug changes in them. */
 export const patches: Readonly<Record<string, readonly Splice[]>> = await mapped(

@@ -1,6 +1,6 @@
 /** The kernel as it is, or with a known bug in it. A bug is loaded when it is first chosen. */
 import { type Kernel, realKernel } from "../../model-checker/world/kernel.ts";
-import { modules, patches } from "../content.ts";
+import { entries, modules, patches } from "../content.ts";
 import { spliced } from "./splice.ts";
 
 const loaded = new Map<string, Kernel>();
@@ -33,5 +33,5 @@ function kernelOf(texts: Readonly<Record<string, string>>): Kernel {
     new Function("module", "require", texts[path] as string)(module, require);
     return module.exports;
   };
-  return { ...load("kernel/index.ts"), ...load("state-machine/index.ts") } as Kernel;
+  return Object.assign({}, ...entries.map(load));
 }
