@@ -83,7 +83,7 @@ describe("the package", () => {
 
   it("runs the command, with the specification, seeded bugs and the TLA+ checker", () => {
     const command = join(project, "node_modules/.bin/quorate");
-    const checked = run(project, command, "check", "replication", "--proposals", "0", "--json");
+    const checked = run(project, command, "check", "duplication", "--json");
     expect(JSON.parse(checked).conformance.conforming).toBeGreaterThan(0);
     const withBug = () => run(project, command, "check", "--bug", "vote-twice");
     expect(withBug).toThrow("One Vote Per Term");

@@ -1,5 +1,5 @@
 /** The protocols of `examples/protocols`: their states are counted, and their bugs are found. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -120,6 +120,7 @@ describe("the tutorial", () => {
     const blocks = blocksOf(page);
     let program = blocks.find(({ info }) => info === "ts")?.text ?? "";
     let renewed = page;
+    mkdirSync(join(root, ".tmp"), { recursive: true });
     const folder = mkdtempSync(join(root, ".tmp/tutorial-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     for (const [i, { info, text }] of blocks.entries()) {
