@@ -12,7 +12,7 @@ import {
   type SimulationResult,
   simulate,
 } from "../tla-checker/exploration/simulate.ts";
-import { configFileOf, loadFile } from "../tla-checker/load.ts";
+import { configFileOf } from "../tla-checker/load.ts";
 import { setPrintSink } from "../tla-checker/standard/index.ts";
 import { loadParser } from "../tla-checker/syntax/parser.ts";
 import { TlaError } from "../tla-checker/syntax/tree.ts";
@@ -23,6 +23,7 @@ import { progressLine } from "./progress.ts";
 import { quoted } from "./shell-word.ts";
 import { paint, printLines } from "./terminal.ts";
 import { faultLines } from "./tla-fault.ts";
+import { loadWithin } from "./tla-load.ts";
 import { jsonOf, sentenceOf, type TlaRun, tlaLines } from "./tla-report.ts";
 import {
   simulationJson,
@@ -79,7 +80,7 @@ export async function conductTla(settings: TlaSettings): Promise<void> {
   });
   if (!quiet) setPrintSink((text) => process.stderr.write(`${printable(text)}\n`));
   try {
-    const loaded = await loadFile(module, config, settings);
+    const loaded = await loadWithin(settings.limits, module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
     const check = settings.simulation === null ? runSearch : runSimulation;
     const { result, lines, signalCode } = await attended(quiet, async (attendance) => {
@@ -105,7 +106,12 @@ async function runSearch(
   const { limits, json, quiet, verbose, canColor } = settings;
   const onProgress: ExploreOptions["onProgress"] = (progress) =>
     show(progressLine({ ...progress, memoryBytes: process.memoryUsage.rss() }));
-  const result = await explore(loaded.model, { ...limits, signal, onProgress });
+  const result = await explore(loaded.model, {
+    ...limits,
+    signal,
+    onProgress,
+    breakOnSigint: true,
+  });
   const run = { ...loaded, result };
   if (json) return { result, lines: [JSON.stringify(jsonOf(run), null, 2)] };
   return { result, lines: quiet ? [sentenceOf(run)] : tlaLines(run, paint(canColor), verbose) };
@@ -119,7 +125,13 @@ async function runSimulation(
   const { simulation, limits, json, quiet, verbose, canColor } = settings;
   const onProgress: SimulateOptions["onProgress"] = (progress) =>
     show(simulationProgressLine(progress));
-  const result = await simulate(loaded.model, { ...simulation, ...limits, signal, onProgress });
+  const result = await simulate(loaded.model, {
+    ...simulation,
+    ...limits,
+    signal,
+    onProgress,
+    breakOnSigint: true,
+  });
   const { seed, walks, depth } = result.repeat;
   const reproduce = [
     `npx quorate tla check ${quoted(loaded.file)} --config ${quoted(loaded.config)}`,

@@ -7,7 +7,7 @@ import { readText } from "../text/read.ts";
 import { loadModel, type ModelOptions, type TlaModel } from "./exploration/model.ts";
 import { library, type ModuleWords, standardModules, standardWords } from "./standard/index.ts";
 import { numberTexts, numberValues } from "./string-order.ts";
-import { parseConfig } from "./syntax/config.ts";
+import { type ModelConfig, parseConfig } from "./syntax/config.ts";
 import { loadParser } from "./syntax/parser.ts";
 import { holdsModule, sourceText } from "./syntax/source-text.ts";
 import { type FindModule, type Module, type Span, TlaError, type Unit } from "./syntax/tree.ts";
@@ -28,11 +28,20 @@ export async function loadFile(
   configFile: string,
   options: LoadOptions = {},
 ): Promise<TlaModel> {
-  // TLC reads the configuration first too: strings are ordered by their first appearance.
-  const config = parseConfig(configFile, readSource(configFile));
-  numberValues(config);
-  const { root, find } = await readModules(moduleFile, options.libraries);
+  const { root, find, config } = await readInstance(moduleFile, configFile, options.libraries);
   return loadModel(root, find, config, options);
+}
+
+/** The texts of a model; nothing is evaluated yet. Errors as of `loadFile`. */
+export async function readInstance(
+  moduleFile: string,
+  configFile: string,
+  libraries: readonly string[] = [],
+): Promise<Modules & { readonly config: ModelConfig }> {
+  // TLC reads the configuration first too: strings are ordered by their first appearance.
+  const config = await readConfig(configFile);
+  numberValues(config);
+  return { ...(await readModules(moduleFile, libraries)), config };
 }
 
 /** A module and all that it needs, read from files. */
@@ -147,4 +156,9 @@ function neededBy(module: Module): {
 /** The configuration that belongs to a module if none is named: the same name, `.cfg`. */
 export function configFileOf(moduleFile: string): string {
   return join(dirname(moduleFile), `${basename(moduleFile, ".tla")}.cfg`);
+}
+
+/** Reads a .cfg file. Errors as of `loadFile`. */
+export async function readConfig(configFile: string): Promise<ModelConfig> {
+  return parseConfig(configFile, readSource(configFile));
 }

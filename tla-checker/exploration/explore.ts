@@ -2,8 +2,10 @@
  * Breadth-first exploration of a TLA+ model, in TLC's order, so that generated states, distinct
  * states and depth are TLC's. Specifying Systems §14.3.
  */
+
 import { VisitedSet } from "../../tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
+import { Preempted, preemptible } from "../preemption.ts";
 import { FailedAssertion, run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
@@ -73,8 +75,11 @@ export interface TlaProgress {
 /** Where to stop, and whom to tell. */
 export interface ExploreOptions {
   readonly maxStates?: number;
+  /** Also ends one long evaluation, a second late. Load the model anew after that. */
   readonly maxSeconds?: number;
   readonly signal?: AbortSignal;
+  /** Let SIGINT end even one long evaluation. The listeners for SIGINT are called afterwards. */
+  readonly breakOnSigint?: boolean;
   readonly onProgress?: (progress: TlaProgress) => void;
   /** Called for every step between states within the constraints, initial states first. */
   readonly onEdge?: (before: TlaState | null, action: string, after: TlaState) => void;
@@ -137,15 +142,26 @@ class Exploration {
 
   async run(): Promise<TlaResult> {
     try {
-      return await this.search();
+      const turns = this.search();
+      for (;;) {
+        const turn = preemptible(this.options, this.seconds(), () => turns.next());
+        if (turn.done === true) return turn.value;
+        await new Promise(setImmediate);
+      }
     } catch (thrown) {
+      if (thrown instanceof Preempted) {
+        return this.violation === null
+          ? this.result("limit", thrown.reason)
+          : this.result("violated", null);
+      }
       const trail = this.lasting.find(({ isAdvancing }) => isAdvancing)?.trail ?? this.trail;
       this.violation = violationOfError(thrown, () => trail.soFar());
       return this.result(this.violation.kind === "error" ? "error" : "violated", null);
     }
   }
 
-  private async search(): Promise<TlaResult> {
+  /** Yields periodically, so that signal handlers can run. */
+  private *search(): Generator<void, TlaResult> {
     const { model } = this;
     Object.assign(run, {
       mode: "bfs",
@@ -165,7 +181,8 @@ class Exploration {
     while (this.isGoingOn() && stop === null) {
       if (this.expandNext()) return this.result("violated", null);
       if (this.seconds() >= turn) {
-        await this.report();
+        yield;
+        this.report();
         turn = this.seconds() + TURN_SECONDS;
       }
       stop = this.stopReason();
@@ -231,8 +248,8 @@ class Exploration {
     return (performance.now() - this.started) / 1000;
   }
 
-  /** Tells how far it is, and lets signals in. */
-  private async report(): Promise<void> {
+  /** Tells how far it is. */
+  private report(): void {
     const { generated, depth } = this;
     this.options.onProgress?.({
       generated,
@@ -241,7 +258,6 @@ class Exploration {
       queue: this.queue(),
       seconds: this.seconds(),
     });
-    await new Promise(setImmediate);
     // A simulation may have run meanwhile.
     run.mode = "bfs";
   }
@@ -334,6 +350,8 @@ class Exploration {
   }
 
   private fail(kind: TlaViolation["kind"], name: string, trail = this.trail): true {
+    // A limit may end the search for the trace. The violation stands.
+    this.violation = { kind, name, trace: [], error: null };
     this.violation = { kind, name, trace: trail.soFar(), error: null };
     return true;
   }

@@ -2,8 +2,10 @@
  * Simulation, like TLC's `-simulate`: seeded random walks through a model that is too large to
  * exhaust. A simulation can find a violation, but cannot show that there is none.
  */
+
 import { randomNumbers } from "../../tables/random-numbers.ts";
 import type { TlaState } from "../evaluator/machine.ts";
+import { Preempted, preemptible } from "../preemption.ts";
 import { run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { type TlaViolation, TURN_SECONDS, violationOfError } from "./explore.ts";
@@ -25,8 +27,11 @@ export interface SimulateOptions {
   readonly walks?: number | undefined;
   /** The most states in one walk, the first included. Default: 100. */
   readonly depth?: number | undefined;
+  /** Also ends one long evaluation, a second late. Load the model anew after that. */
   readonly maxSeconds?: number;
   readonly signal?: AbortSignal;
+  /** Let SIGINT end even one long evaluation. The listeners for SIGINT are called afterwards. */
+  readonly breakOnSigint?: boolean;
   readonly onProgress?: (progress: SimulationProgress) => void;
 }
 
@@ -109,13 +114,22 @@ class Simulation {
 
   async run(): Promise<SimulationResult> {
     try {
-      return this.result(await this.findViolation());
+      const turns = this.findViolation();
+      for (;;) {
+        const turn = preemptible(this.options, this.progress().seconds, () => turns.next());
+        if (turn.done === true) return this.result(turn.value);
+        await new Promise(setImmediate);
+      }
     } catch (thrown) {
+      if (thrown instanceof Preempted) {
+        this.stoppedBy = thrown.reason;
+        return this.result(null);
+      }
       return this.result(violationOfError(thrown, () => this.current?.trace ?? []));
     }
   }
 
-  private async findViolation(): Promise<TlaViolation | null> {
+  private *findViolation(): Generator<void, TlaViolation | null> {
     const { model } = this;
     this.enter();
     for (const { name, holds } of model.assumptions) {
@@ -130,11 +144,11 @@ class Simulation {
       if (this.current.violation !== null) return this.current.violation;
     }
     const initial = this.startingStates(all);
-    while (this.walks < this.plan.walks && (await this.mayGoOn())) {
+    while (this.walks < this.plan.walks && (yield* this.mayGoOn())) {
       const random = randomNumbers(this.seedOf(this.walks));
       const state = initial[Math.floor(random() * initial.length)] as TlaState;
       this.current = new Walk(model, state, random);
-      await this.follow(this.current);
+      yield* this.follow(this.current);
       if (this.current.violation !== null) return this.current.violation;
     }
     const unreached = this.witnesses().find(({ reached }) => !reached);
@@ -155,10 +169,10 @@ class Simulation {
     throw new TlaError("a simulation needs an initial state within the constraints", null);
   }
 
-  private async follow(walk: Walk): Promise<void> {
+  private *follow(walk: Walk): Generator<void, void> {
     this.walks += 1;
     const hasBegun = walk.begin();
-    while (hasBegun && walk.trace.length < this.plan.depth && (await this.mayGoOn())) {
+    while (hasBegun && walk.trace.length < this.plan.depth && (yield* this.mayGoOn())) {
       const action = walk.step();
       if (action === null) break;
       this.steps += 1;
@@ -171,12 +185,12 @@ class Simulation {
   }
 
   /** Yields to the event loop periodically, so that signal handlers can run. */
-  private async mayGoOn(): Promise<boolean> {
-    const { maxSeconds = Number.POSITIVE_INFINITY, signal, onProgress } = this.options;
+  private *mayGoOn(): Generator<void, boolean> {
+    const { maxSeconds = Number.POSITIVE_INFINITY, signal } = this.options;
     const progress = this.progress();
     if (progress.seconds >= this.nextReport) {
-      onProgress?.(progress);
-      await new Promise(setImmediate);
+      yield;
+      this.options.onProgress?.(progress);
       this.enter();
       this.nextReport = this.progress().seconds + TURN_SECONDS;
     }
