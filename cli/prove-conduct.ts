@@ -2,8 +2,9 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import { readText } from "../text/read.ts";
-import { readModules } from "../tla-checker/load.ts";
-import { type Hints, prove, STEPS } from "../tla-checker/proof/prove.ts";
+import { configFileOf, readConfig, readModules } from "../tla-checker/load.ts";
+import { crossCheck } from "../tla-checker/proof/cross-check.ts";
+import { type Hints, proofVerdict, prove, STEPS } from "../tla-checker/proof/prove.ts";
 import { openSolver, SolverMissing, type SolverName } from "../tla-checker/proof/solver.ts";
 import { statementOf } from "../tla-checker/proof/statement.ts";
 import { linkOpen } from "../tla-checker/scopes/link.ts";
@@ -23,6 +24,7 @@ export interface ProofSettings {
   readonly solver: SolverName;
   /** What the solver may spend on a condition; null for the default. */
   readonly steps: number | null;
+  readonly maxSeconds: number | undefined;
   readonly saveHints: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
@@ -37,28 +39,56 @@ const EXIT_CODES = { proved: EXIT.ok, refuted: EXIT.violated, unknown: EXIT.limi
  * @throws UsageError for a module that is wrong or outside the subset, and a missing solver.
  */
 export async function conductProof(settings: ProofSettings): Promise<void> {
-  const { json, quiet, verbose, canColor } = settings;
+  const { json, quiet, verbose, canColor, maxSeconds = Number.POSITIVE_INFINITY } = settings;
   const file = moduleFile(settings.module);
   const hintsFile = file.replace(/(\.tla)?$/, ".hints.json");
   try {
-    const { root, find } = await readModules(file, settings.libraries);
+    const modules = await readModules(file, settings.libraries);
+    const { root, find } = modules;
     const linked = linkOpen(root, find);
     const statement = statementOf(linked, settings);
     const hints = readHints(hintsFile);
     const started = performance.now();
-    const { proof, signalCode } = await attended(quiet, async ({ signal, exitCode, show }) => {
-      const open = () => openSolver(settings.solver);
-      const proof = await prove(linked, statement, open, {
-        hints,
-        steps: settings.steps ?? STEPS,
-        signal,
-        onOutcome: ({ action, goal }, done, all) =>
-          show(`${done} of ${all} conditions  ${action}: ${goal}`),
-      });
-      return { proof, signalCode: signal.aborted ? exitCode() : null };
-    });
-    const seconds = (performance.now() - started) / 1000;
-    const run: ProofRun = { file, module: root, statement, proof, seconds };
+    const spent = () => (performance.now() - started) / 1000;
+    const config = configFileOf(file);
+    const isBehaviourGiven = (settings.init ?? settings.next) !== undefined;
+    const instance = {
+      modules,
+      linked,
+      statement,
+      isBehaviourGiven,
+      readConfig: () => readConfig(config),
+    };
+    const { proof, checked, signalCode } = await attended(
+      quiet,
+      async ({ signal, exitCode, show }) => {
+        const limits = { signal, maxSeconds, breakOnSigint: true };
+        const open = () => openSolver(settings.solver);
+        const proof = await prove(linked, statement, open, {
+          hints,
+          steps: settings.steps ?? STEPS,
+          ...limits,
+          onOutcome: ({ action, goal }, done, all) =>
+            show(`${done} of ${all} conditions  ${action}: ${goal}`),
+        });
+        const checked =
+          proofVerdict(proof) === "proved" && existsSync(config)
+            ? {
+                config,
+                ...(await crossCheck(instance, { ...limits, maxSeconds: maxSeconds - spent() })),
+              }
+            : null;
+        return { proof, checked, signalCode: signal.aborted ? exitCode() : null };
+      },
+    );
+    const run: ProofRun = {
+      file,
+      module: root,
+      statement,
+      proof,
+      crossCheck: checked,
+      seconds: spent(),
+    };
     if (settings.saveHints) writeFileSync(hintsFile, `${JSON.stringify(proof.hints, null, 2)}\n`);
     process.exitCode = signalCode ?? EXIT_CODES[verdictOf(run)];
     if (json) printLines([JSON.stringify(proofData(run), null, 2)]);

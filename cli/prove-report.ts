@@ -5,13 +5,15 @@ import { counted } from "../model-checker/schedule/render/words.ts";
 import { readText } from "../text/read.ts";
 import type { Statement } from "../tla-checker/proof/conditions.ts";
 import type { Assigned, Counterexample } from "../tla-checker/proof/counterexample.ts";
-import type { Outcome, Proof } from "../tla-checker/proof/prove.ts";
+import type { CrossCheck } from "../tla-checker/proof/cross-check.ts";
+import { type Outcome, type Proof, proofVerdict } from "../tla-checker/proof/prove.ts";
+import { type Premise, vacuityOf } from "../tla-checker/proof/vacuity.ts";
 import type { Span } from "../tla-checker/syntax/tree.ts";
 import { show } from "../tla-checker/values/index.ts";
 import { duration } from "./progress.ts";
 import { tableLines } from "./table.ts";
 import type { Paint } from "./terminal.ts";
-import { place } from "./tla-report.ts";
+import { place, STOPPED } from "./tla-report.ts";
 import { laidOut } from "./tla-value.ts";
 
 /** A finished proof with what it was of. */
@@ -20,34 +22,66 @@ export interface ProofRun {
   readonly module: string;
   readonly statement: Statement;
   readonly proof: Proof;
+  /** Null without a configuration beside the module, or without a proof. */
+  readonly crossCheck: (CrossCheck & { readonly config: string }) | null;
   readonly seconds: number;
 }
 
-/** "unknown" where the solver gave up, or the run was interrupted. */
-export function verdictOf({ proof }: ProofRun): Outcome["verdict"] {
-  const { outcomes, count } = proof;
-  if (outcomes.some(({ verdict }) => verdict === "refuted")) return "refuted";
-  return outcomes.length === count && outcomes.every(({ verdict }) => verdict === "proved")
-    ? "proved"
-    : "unknown";
+/** The verdict of the proof, unless the model checker contradicts it. */
+export function verdictOf({ proof, crossCheck }: ProofRun): Outcome["verdict"] {
+  return crossCheck?.verdict === "violated" ? "refuted" : proofVerdict(proof);
 }
 
 /** The verdict in one sentence. */
 export function proofSentence(run: ProofRun): string {
-  const { proof, statement } = run;
-  const { outcomes, count } = proof;
+  const { proof, statement, crossCheck } = run;
+  const { outcomes, count, premises, stoppedBy } = proof;
   const what = statement.invariants.join(" and ");
   if (verdictOf(run) === "proved") {
     const verb = statement.invariants.length > 1 ? "hold" : "holds";
-    return `Proved: ${what} ${verb} in every reachable state, for any constants`;
+    const caveat = caveatOf(premises);
+    return `Proved: ${what} ${verb} in every reachable state, for any constants${caveat}`;
   }
+  if (crossCheck?.verdict === "violated") {
+    return `Not proved: ${crossCheck.detail} in the instance of ${crossCheck.config}`;
+  }
+  const vacuity = vacuityOf(premises);
+  if (vacuity !== null) return `Vacuous: ${vacuity}`;
   const refuted = outcomes.find(({ verdict }) => verdict === "refuted");
   if (refuted !== undefined) return `Not proved: ${harmOf(refuted)}`;
   const proved = outcomes.filter(({ verdict }) => verdict === "proved").length;
-  return `Unknown: ${proved} of ${counted(count, "condition")} proved, and no counterexample found`;
+  const why = stoppedBy === null ? "Unknown" : STOPPED[stoppedBy];
+  return `${why}: ${proved} of ${counted(count, "condition")} proved, and no counterexample found`;
+}
+
+function caveatOf(premises: readonly Premise[]): string {
+  const init = premises.find(({ kind }) => kind === "init");
+  if (init?.verdict === "unknown")
+    return `; it is not known whether a state satisfies ${init.name}`;
+  const dead = namesOf(premises, "unsatisfiable");
+  return dead === "" ? "" : `; never enabled: ${dead}`;
+}
+
+function namesOf(premises: readonly Premise[], wanted: Premise["verdict"]): string {
+  return premises.flatMap(({ name, verdict }) => (verdict === wanted ? [name] : [])).join(", ");
+}
+
+/** The checks of the proof itself: vacuity, and the instance. */
+function checkLines({ proof: { premises }, crossCheck }: ProofRun): readonly string[] {
+  const rows = [
+    ["Satisfiable", namesOf(premises, "satisfiable")],
+    ["Unsatisfiable", namesOf(premises, "unsatisfiable")],
+    ["Satisfiability not known", namesOf(premises, "unknown")],
+  ].filter(([, names]) => names !== "");
+  if (crossCheck !== null) {
+    rows.push([`Cross-check with ${crossCheck.config} (${crossCheck.verdict})`, crossCheck.detail]);
+  }
+  return rows.length === 0 ? [] : ["", ...rows.map((row) => `  ${row.join(": ")}`)];
 }
 
 function harmOf({ kind, action, goal }: Outcome): string {
+  if (kind === "definedness")
+    return `${goal.replace(/has a value$/, "may have no value")} (${action})`;
   if (kind === "init") return `${goal} does not hold at first`;
   if (kind === "action") return `${action} can break ${goal}`;
   return `${goal} does not follow from the invariant`;
@@ -65,6 +99,9 @@ export function proofData(run: ProofRun): object {
     seconds,
     conditions: proof.outcomes.map(({ counterexample: _, ...outcome }) => outcome),
     count: proof.count,
+    stoppedBy: proof.stoppedBy,
+    premises: proof.premises,
+    crossCheck: run.crossCheck,
     assumptions: assumptionsOf(run),
     counterexample: failed?.counterexample ? dataOf(failed, failed.counterexample) : null,
   };
@@ -97,6 +134,7 @@ export function proofLines(run: ProofRun, paint: Paint, verbose: boolean): reado
     "",
     ...tableOf(proof, verbose),
     ...(failed.length === 0 || verbose ? [] : ["", ...failed.map(failureLine)]),
+    ...checkLines(run),
     "",
     "  This rests on:",
     ...assumptionsOf(run).map((each) => `  - ${each}`),
@@ -124,18 +162,17 @@ function tableOf({ outcomes }: Proof, verbose: boolean): readonly string[] {
 }
 
 /** Everything that the proof takes for granted, in words. */
-function assumptionsOf({ proof }: ProofRun): readonly string[] {
-  const { solver, obligations } = proof;
-  const { assumptions, sets } = obligations;
+function assumptionsOf({ proof, statement }: ProofRun): readonly string[] {
+  const { solver, assumptions } = proof;
+  const trusted = proof.count === 0 ? "the solver" : solver.split(" ")[0];
   const named = assumptions.map(({ name, at }) => {
     const words = name.startsWith("ASSUME") ? (sourceOf(at) ?? name) : wordsOf(name);
     return `${words} (ASSUME, line ${at.line})`;
   });
   return [
     ...new Set(named),
-    ...sets.map((name) => `${name} is not empty`),
-    "no formula depends on a function outside its domain, or on a sequence beyond its end",
-    `neither the translation to formulas nor ${solver.split(" ")[0]} makes a mistake`,
+    `behaviours start in ${statement.init} and take only steps of ${statement.next}`,
+    `neither the translation to formulas nor ${trusted} makes a mistake`,
   ];
 }
 

@@ -26,6 +26,7 @@ Index == Nat
    configuration in force, committed or not [4.1]. *)
 Entry == [term : Term, value : Value, config : Config]
 
+ASSUME Server # {} /\ Value # {} /\ Config # {} /\ Quorum # {}
 ASSUME Quorum \subseteq SUBSET Server
 ASSUME Quorums \in [Config -> SUBSET Quorum]
 ASSUME Near \subseteq Config \X Config

@@ -28,7 +28,7 @@ describe("quorate tla prove, where the invariant always holds", () => {
     ["a lock, whatever the number of processes", "Mutex", 11],
     ["two-phase commit, with messages of different fields", "Commit", 21],
     ["a token ring of any size", "Ring", 5],
-    ["a queue of any length", "Queue", 6],
+    ["a queue of any length", "Queue", 9],
     ["ballots, with quorums that are only assumed to meet", "Ballots", 7],
   ])("proves %s", async (_what, module, count) => {
     const { code, stdout } = await quorate([
@@ -39,7 +39,8 @@ describe("quorate tla prove, where the invariant always holds", () => {
     ]);
     const { verdict, conditions } = JSON.parse(stdout);
     expect(verdict).toBe("proved");
-    expect(conditions).toHaveLength(count);
+    const kinds: string[] = conditions.map(({ kind }: { kind: string }) => kind);
+    expect(kinds.filter((kind) => kind !== "definedness")).toHaveLength(count);
     expect(code).toBe(0);
   });
 
@@ -49,7 +50,7 @@ describe("quorate tla prove, where the invariant always holds", () => {
     const claim = "TypeOK and Inv hold in every reachable state, for any constants";
     expect(sentence).toBe(`Proved: ${claim}`);
     expect(lines).toContain("  - nobody is no process (ASSUME, line 5)");
-    expect(lines).toContain("  - Process is not empty");
+    expect(lines).toContain("  - behaviours start in Init and take only steps of Next");
   });
 });
 
@@ -117,6 +118,11 @@ describe("quorate tla prove, where the module is outside its subset", () => {
     ["CHOOSE", `${system}\nInv == x = CHOOSE y \\in Nat : y = x`, /:7:12: .* CHOOSE: declare/],
     ["a missing kind of value", "Init == x = 0\nNext == x' = x\nInv == x = 0", /add a conjunct x/],
     ["a variable left open", "TypeOK == x \\in Nat\nInit == x = 0\nNext == TRUE", /what x becomes/],
+    [
+      "a Spec that lets a variable change freely",
+      `${system}\nSpec == Init /\\ [][Next]_<<>>`,
+      /:7:1: .* subscript does not list x/,
+    ],
     ["no invariant", "Init == x = 0\nNext == x' = x", /--invariant NAME/],
     ["values of two kinds", `${system}\nInv == x = "a"`, /:7:8: .* a number with a string/],
   ])("names %s and its place, and exits 2", async (_what, units, message) => {
@@ -124,5 +130,42 @@ describe("quorate tla prove, where the module is outside its subset", () => {
     expect(stderr).toMatch(message);
     expect(stdout).toBe("");
     expect(code).toBe(2);
+  });
+});
+
+describe("quorate tla prove, where a proof would say nothing", () => {
+  it.each([
+    ["no constants satisfy the assumptions", "ASSUME 1 > 2  Init == x = 0  Next == x' = x"],
+    ["no state satisfies Init", "Init == x \\in 1..0  Next == x' = x"],
+    ["no action is ever enabled", "Init == x = 0  Next == x < 0 /\\ x' = x"],
+  ])("says that %s, and exits 3", async (why, units) => {
+    const module = counting("Vacuous", `TypeOK == x \\in Nat\n${units}`);
+    const { code, stdout } = await quorate(["tla", "prove", module, "--quiet"]);
+    expect([code, stdout]).toEqual([3, `Vacuous: ${why}\n`]);
+  });
+
+  it("shows the state in which an expression has no value", async () => {
+    const units = "TypeOK == x \\in 0..1\nInit == x = 0\nNext == x' = <<1>>[x]";
+    const { code, stdout } = await quorate(["tla", "prove", counting("Partial", units)]);
+    expect(stdout).toMatch(/^Not proved: the expression at line 6, col 14 may have no value/);
+    expect(stdout).toContain("\nState 1\n/\\ x = 0\n");
+    expect(code).toBe(1);
+  });
+});
+
+describe("quorate tla prove, with a configuration beside the module", () => {
+  const units = `Most == 1  TypeOK == x \\in 0..Most  Init == x = 0
+Flip == x' = 1 - x  Dead == x = 5 /\\ x' = 0  Next == Flip \\/ Dead  Jump == x' = 2`;
+
+  it.each([
+    ["INIT Init NEXT Next", "agrees", /^Proved: .*; never enabled: Dead\n/, 0],
+    ["INIT Init NEXT Jump", "violated", /^Not proved: TypeOK is violated in the instance/, 1],
+    ["CONSTANT Most = 0 INIT Init NEXT Next", "not checked", /but with another Most/, 0],
+  ])("cross-checks %s: %s", async (config, verdict, words, exit) => {
+    file("Beside.cfg", config);
+    const { code, stdout } = await quorate(["tla", "prove", counting("Beside", units)]);
+    expect(stdout).toContain(`Beside.cfg (${verdict})`);
+    expect(stdout).toMatch(words);
+    expect(code).toBe(exit);
   });
 });

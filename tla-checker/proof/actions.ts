@@ -9,8 +9,9 @@ import type { Definition } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import type { Formula } from "./conjuncts.ts";
 import { fit } from "./operations.ts";
+import { located, OutsideSubset } from "./outside-subset.ts";
 import type { Place, State } from "./place.ts";
-import { OutsideSubset, type Shape, type Symbolic } from "./symbolic.ts";
+import type { Shape, Symbolic } from "./symbolic.ts";
 import { not, type Term, type Variable } from "./term.ts";
 import type { Mention, Translator } from "./translate.ts";
 import { unknownValue } from "./unknown.ts";
@@ -40,7 +41,16 @@ interface Draft extends Case {
 /** What a variable holds, for variables by index. */
 export type Shapes = readonly Shape[];
 
+/** An expression that a step evaluates, with what the step has demanded before. */
+export interface Evaluation {
+  readonly expression: Expression;
+  readonly place: Place;
+  readonly before: Case;
+}
+
 export class Cases {
+  /** Each of these must have a value. */
+  readonly evaluations: Evaluation[] = [];
   private readonly translator: Translator;
   private readonly shapes: Shapes;
   private readonly isInitial: boolean;
@@ -82,6 +92,14 @@ export class Cases {
   }
 
   private split(e: Expression, place: Place, known: Draft): readonly Draft[] {
+    return located(e.at, () => this.read(e, place, known));
+  }
+
+  private evaluates(expression: Expression, place: Place, before: Draft): void {
+    this.evaluations.push({ expression, place, before });
+  }
+
+  private read(e: Expression, place: Place, known: Draft): readonly Draft[] {
     const here = this.placeIn(place, known);
     switch (e.kind) {
       case "and":
@@ -91,7 +109,7 @@ export class Cases {
         );
       case "unchanged": {
         const variables = variablesOf(e.operand, place.scope);
-        if (variables === null) return this.guarded(e, here, known);
+        if (variables === null || this.isInitial) return this.guarded(e, here, known);
         return this.keep(variables, here, e, known);
       }
     }
@@ -100,12 +118,14 @@ export class Cases {
       case "or":
         return e.operands.flatMap((operand) => this.split(operand, place, known));
       case "exists": {
+        for (const { set } of e.bounds) this.evaluates(set, here, known);
         const { place: inner, variables, guard } = this.translator.parameters(e.bounds, here);
         const parameters = [...known.parameters, ...variables];
         const scope = { ...place, scope: inner.scope };
         return this.split(e.body, scope, withGuard({ ...known, parameters }, guard));
       }
       case "if": {
+        this.evaluates(e.condition, here, known);
         const condition = this.translator.truth(e.condition, here);
         return [
           ...this.split(e.then, place, withGuard(known, condition)),
@@ -127,6 +147,7 @@ export class Cases {
   }
 
   private guarded(e: Expression, place: Place, known: Draft): readonly Draft[] {
+    this.evaluates(e, place, known);
     return [withGuard(known, this.translator.truth(e, place))];
   }
 
@@ -197,14 +218,18 @@ export class Cases {
     const { c, linker } = this.translator;
     const shape = this.shapes[variable] as Shape;
     const name = linker.variables[variable];
+    this.evaluates(right, place, known);
     try {
       if (isEqual) {
         const value = fit(shape, this.translator.evaluate(right, place), c);
         return { ...known, next: new Map([...known.next, [variable, value]]) };
       }
       this.chosen += 1;
-      const value = unknownValue(shape, `${name}.chosen.${this.chosen}`, c);
-      const guard = this.translator.set(right, place).has(value);
+      const set = this.translator.set(right, place);
+      // The set gives the shape: that its elements satisfy TypeOK is yet to be proved.
+      const symbol = `${this.isInitial ? "initial" : "chosen"}:${this.chosen}`;
+      const chosen = unknownValue(set.element ?? shape, symbol, c);
+      const [value, guard] = [fit(shape, chosen, c), set.has(chosen)];
       return withGuard({ ...known, next: new Map([...known.next, [variable, value]]) }, guard);
     } catch (error) {
       if (!(error instanceof OutsideSubset)) throw error;

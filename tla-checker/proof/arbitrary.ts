@@ -1,11 +1,12 @@
 /** Arbitrary values of a shape: what quantifiers range over, and what variables hold. */
 
+import { OutsideSubset } from "./outside-subset.ts";
 import {
   type Field,
-  OutsideSubset,
   type Shape,
   type Symbolic,
   type SymbolicSet,
+  shapeOf,
   wordFor,
 } from "./symbolic.ts";
 import {
@@ -91,6 +92,9 @@ export function leavesOf(value: Symbolic, shape: Shape): readonly Term[] {
       const fields = shape.kind === "record" ? shape.fields : new Map<string, never>();
       return [...fields].flatMap(([name, { shape: part, isOptional }]) => {
         const { value: inner, present } = value.fields.get(name) as Field;
+        if (!isOptional && present !== TRUE) {
+          throw new OutsideSubset(`a record that may lack the field ${name} here`);
+        }
         return [...leavesOf(inner, part), ...(isOptional ? [present] : [])];
       });
     }
@@ -121,7 +125,7 @@ export function anyValue(shape: Shape, c: Vocabulary): Symbolic {
     const sort = sortOf(inner) as string;
     const [first] = inner.kind === "atom" ? c.elements(inner.sort) : [];
     if (c.universe !== null && first !== undefined) return valueFrom(inner, first);
-    return valueFrom(inner, c.apply(`any.${sort}`, [], [], sort));
+    return valueFrom(inner, c.apply(`any:${sort}`, [], [], sort));
   });
 }
 
@@ -131,6 +135,7 @@ export interface Arbitrary {
   readonly variables: readonly Variable[];
 }
 
+/** An arbitrary element. A formula about it must stand under the guard `belongs`. */
 export function arbitrary(
   { element, isNatural = false }: SymbolicSet,
   name: string,
@@ -144,7 +149,13 @@ export function arbitrary(
     variables.push(made);
     return valueFrom(shape, variable(made), isNatural);
   });
-  return { value, variables };
+  if (value.kind !== "record") return { value, variables };
+  // `belongs` demands this. It spares an IF around each variable, which a solver cannot match.
+  const fields = [...value.fields].map(([name, field]): [string, Field] => [
+    name,
+    { ...field, isCanonical: sortOf(shapeOf(field.value)) !== null },
+  ]);
+  return { value: { kind: "record", fields: new Map(fields) }, variables };
 }
 
 /** Fields that are missing have a known value, so that equal records are equal terms. */
@@ -168,7 +179,11 @@ export function belongs(value: Symbolic, set: SymbolicSet, c: Vocabulary): Term 
   return and(canonical, set.has(value));
 }
 
-/** Every value of a shape in a bounded world. */
+/** The most values that a bounded world writes out: of one shape, and altogether. */
+const MOST_VALUES = 4000;
+const MOST_EXPANDED = 2_000_000;
+
+/** Every value of a shape in a bounded world. @throws OutsideSubset if they are too many. */
 export function allValues(shape: Shape, c: Vocabulary): readonly Symbolic[] {
   const { numbers } = c.universe ?? { numbers: 0 };
   const leaves = (inner: Shape): readonly Term[] => {
@@ -182,6 +197,11 @@ export function allValues(shape: Shape, c: Vocabulary): readonly Symbolic[] {
     choices.push(leaves(inner));
     return valueFrom(inner, TRUE);
   });
+  const count = choices.reduce((product, { length }) => product * length, 1);
+  c.expanded += count;
+  if (count > MOST_VALUES || c.expanded > MOST_EXPANDED) {
+    throw new OutsideSubset("a bounded world of this size");
+  }
   const combinations = choices.reduce<readonly (readonly Term[])[]>(
     (known, terms) => known.flatMap((before) => terms.map((term) => [...before, term])),
     [[]],

@@ -12,7 +12,8 @@ import {
   interval,
   join,
 } from "./operations.ts";
-import { OutsideSubset, type Shape, type Symbolic, type SymbolicSet, wordFor } from "./symbolic.ts";
+import { OutsideSubset } from "./outside-subset.ts";
+import { type Shape, type Symbolic, type SymbolicSet, wordFor } from "./symbolic.ts";
 import {
   and,
   application,
@@ -58,6 +59,14 @@ export function numberOf(value: Symbolic): Sum {
   throw new OutsideSubset(`${constant} as a number: add ASSUME ${constant} \\in Nat`);
 }
 
+/** Membership in all values of a kind. `demand` refuses the others: a constant may be anything. */
+function everyValueOf(demand: (value: Symbolic) => unknown): SymbolicSet["has"] {
+  return (value) => {
+    demand(value);
+    return TRUE;
+  };
+}
+
 const NAT: SymbolicSet = {
   kind: "set",
   element: { kind: "number" },
@@ -68,7 +77,7 @@ const NAT: SymbolicSet = {
 const BOOLEAN: SymbolicSet = {
   kind: "set",
   element: { kind: "truth" },
-  has: () => TRUE,
+  has: everyValueOf(truthOf),
   listed: [truth(FALSE), truth(TRUE)],
 };
 
@@ -92,6 +101,9 @@ function union(sets: SymbolicSet, c: Vocabulary): SymbolicSet {
   const { element } = sets;
   const inner = element?.kind === "set" ? element.element : null;
   const members = element?.kind === "atom" ? element.members : inner;
+  if (members === null && element !== null && element.kind !== "set") {
+    throw new OutsideSubset("UNION of this set: ASSUME that it is a subset of some SUBSET S");
+  }
   const has = (value: Symbolic) =>
     quantify(
       "exists",
@@ -214,7 +226,7 @@ export const builtinOperators: Readonly<Record<string, Operator>> = {
   Nat: () => NAT,
   Int: (_, c) => {
     c.usesInt = true;
-    return { kind: "set", element: { kind: "number" }, has: () => TRUE };
+    return { kind: "set", element: { kind: "number" }, has: everyValueOf(numberOf) };
   },
   "+": arithmetic(plus),
   "-": arithmetic(minus),

@@ -5,10 +5,18 @@
 
 import type { Linked } from "../scopes/link.ts";
 import { type Span, TlaError } from "../syntax/tree.ts";
-import { type Case, Cases } from "./actions.ts";
-import { type Conjunct, conjunctsOf, type Formula, typed } from "./conjuncts.ts";
+import { type Case, Cases, type Evaluation } from "./actions.ts";
+import {
+  type Conjunct,
+  conjunctsOf,
+  distinctConjuncts,
+  type Formula,
+  nonEmptyConstant,
+  typed,
+} from "./conjuncts.ts";
 import { constantsOf } from "./constants.ts";
-import { asSet } from "./operations.ts";
+import { Definedness } from "./definedness.ts";
+import { located } from "./outside-subset.ts";
 import type { State } from "./place.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
 import { type Term, TRUE } from "./term.ts";
@@ -35,7 +43,7 @@ export interface Named {
   readonly isLemma?: boolean;
 }
 
-export type ConditionKind = "init" | "lemma" | "action lemma" | "action";
+export type ConditionKind = "init" | "lemma" | "action lemma" | "action" | "definedness";
 
 /** One thing to prove: the goal follows from the hypotheses and the guards. */
 export interface Condition {
@@ -46,6 +54,8 @@ export interface Condition {
   readonly hypotheses: readonly Named[];
   /** The step, where there is one. */
   readonly step: Case | null;
+  /** The assumptions that may be used, if not all. */
+  readonly assumptions?: readonly Named[];
 }
 
 /** Everything about a module that the solver has to know. */
@@ -57,8 +67,10 @@ export interface Obligations {
   readonly shapes: readonly Shape[];
   readonly now: State;
   readonly constants: readonly (readonly [name: string, value: Symbolic])[];
-  /** Constant sets of which nothing is known but that they have elements. */
-  readonly sets: readonly string[];
+  readonly invariant: readonly Named[];
+  /** The cases of the initial predicate, and those of the next-state relation. */
+  readonly initial: readonly Case[];
+  readonly steps: readonly Case[];
 }
 
 /** What to leave out of a translation: all else of it stays the same. */
@@ -74,9 +86,13 @@ export function obligationsOf(
 ): Obligations {
   for (;;) {
     sorts.haveChanged = false;
-    const result = new Builder(linked, statement, sorts, universe, wanted).build();
-    // Two sorts turned out to be one: what came before speaks of them as two.
-    if (!sorts.haveChanged) return result;
+    // If the sorts have changed, the result is void, and so is a refusal.
+    try {
+      const result = new Builder(linked, statement, sorts, universe, wanted).build();
+      if (!sorts.haveChanged) return result;
+    } catch (error) {
+      if (!(error instanceof TlaError && sorts.haveChanged)) throw error;
+    }
   }
 }
 
@@ -87,6 +103,7 @@ class Builder {
   private readonly c: Vocabulary;
   private readonly constant: ValueOfConstant;
   private readonly translator: Translator;
+  private readonly definedness: Definedness;
 
   constructor(
     linked: Linked,
@@ -102,25 +119,24 @@ class Builder {
     const { linker } = linked;
     this.constant = constantsOf(linker.assumptions, this.c, () => this.translator);
     this.translator = new Translator(this.c, linker, this.constant);
+    this.definedness = new Definedness(this.translator);
   }
 
   build(): Obligations {
     const { linker } = this.linked;
     const { init, next, lemmas } = this.statement;
     const invariant = this.invariant();
-    const shapes = this.shapes(invariant);
-    const names = linker.variables;
-    const now = new Map(
-      shapes.map((shape, i) => [i, unknownValue(shape, names[i] as string, this.c)] as const),
-    );
+    const types = this.types(invariant);
+    const shapes = types.map(({ shape }) => shape);
+    const now = new Map(types.map(({ value }, i) => [i, value]));
     const empty: State = new Map();
-    const assumptions = linker.assumptions.flatMap(({ name, body, scope: home }) =>
-      conjunctsOf({ expression: body, scope: home }, name ?? "ASSUME").map((each) =>
-        this.named(each, empty),
-      ),
+    const assumed = linker.assumptions.flatMap(({ name, body, scope }) =>
+      conjunctsOf({ expression: body, scope }, name ?? "ASSUME"),
     );
+    const assumptions = assumed.map((each) => this.named(each, empty));
     const before = invariant.map((each) => this.named(each, now));
-    const initial = new Cases(this.translator, shapes, true).of(this.formula(init), empty, init);
+    const starts = new Cases(this.translator, shapes, true);
+    const initial = starts.of(this.formula(init), empty, init);
     const conditions: Condition[] = initial.flatMap((step) =>
       this.goals("init", init, invariant, step, []),
     );
@@ -133,27 +149,70 @@ class Builder {
       }
       known.push({ ...goal, isLemma: true });
     }
-    for (const step of this.steps(this.formula(next), now, shapes)) {
+    const actions = new Cases(this.translator, shapes, false);
+    const steps = this.steps(this.formula(next), now, actions);
+    for (const step of steps) {
       conditions.push(...this.step(step, invariant, known, now));
     }
+    const definedness = [
+      ...this.definedConjuncts("ASSUME", assumed, assumptions, empty).map((each) => {
+        return { ...each, hypotheses: [], assumptions: each.hypotheses };
+      }),
+      ...this.definedConjuncts("Invariant", invariant, before, now),
+      ...starts.evaluations.flatMap((each) => this.definedIn(each, [])),
+      ...actions.evaluations.flatMap((each) => this.definedIn(each, before)),
+    ];
     for (const [name, { isOther: term, at }] of this.translator.others) {
       assumptions.push({ name: `ASSUME ${name}`, at, term });
     }
     return {
-      conditions,
-      assumptions: assumptions.filter(({ term }) => term !== TRUE),
+      conditions: [...definedness, ...conditions],
+      assumptions: assumptions.filter(({ term }, i) => term !== TRUE || isNonEmptiness(assumed[i])),
       vocabulary: this.c,
-      variables: names,
+      variables: linker.variables,
       shapes,
       now,
-      sets: [...this.c.sorts.sets],
-      constants: linker.unassigned.map(({ name }) => [name, this.constantNamed(name)] as const),
+      invariant: before,
+      initial,
+      steps,
+      constants: linker.unassigned.map(({ name }) => [name, this.constant(name)] as const),
     };
   }
 
-  private constantNamed(name: string): Symbolic {
-    const value = this.constant(name);
-    return this.c.sorts.sets.has(name) ? asSet(value, this.c) : value;
+  /** A conjunct may rely on those before it, and on those that always have a value. */
+  private definedConjuncts(
+    action: string,
+    conjuncts: readonly Conjunct[],
+    translated: readonly Named[],
+    now: State,
+  ): readonly Condition[] {
+    const nameOf = ({ name }: Conjunct) => `${name} has a value`;
+    if (!conjuncts.some((each) => this.wanted(action, nameOf(each)))) return [];
+    const terms = conjuncts.map(({ expression, scope }) =>
+      this.definedness.of(expression, { scope, now, next: null }),
+    );
+    return conjuncts.flatMap((each, i) => {
+      const goal = { name: nameOf(each), at: each.at, term: terms[i] as Term };
+      if (goal.term === TRUE || !this.wanted(action, goal.name)) return [];
+      const hypotheses = translated.filter((_, j) => j < i || terms[j] === TRUE);
+      return [{ kind: "definedness", action, goal, hypotheses, step: null }];
+    });
+  }
+
+  private definedIn(
+    { expression, place, before }: Evaluation,
+    hypotheses: readonly Named[],
+  ): readonly Condition[] {
+    const { at } = expression;
+    const name = `the expression at line ${at.line}, col ${at.column} has a value`;
+    if (!this.wanted(before.action, name)) return [];
+    const term = this.definedness.of(expression, place);
+    if (term === TRUE || before.guards.some(({ text }) => text === term.text)) return [];
+    // A counterexample shows the state that the expression is read in.
+    const step = { ...before, next: place.now };
+    return [
+      { kind: "definedness", action: step.action, goal: { name, at, term }, hypotheses, step },
+    ];
   }
 
   private formula(name: string): Formula {
@@ -172,13 +231,13 @@ class Builder {
   /** All conjuncts, those first that say what values the variables have. */
   private invariant(): readonly Conjunct[] {
     const all = this.statement.invariants.flatMap((name) => conjunctsOf(this.formula(name), name));
-    const byName = new Map(all.map((each) => [each.name, each]));
     const isType = ({ expression, scope }: Conjunct) => typed(expression, scope) !== null;
-    const each = [...byName.values()];
+    const each = distinctConjuncts(all);
     return [...each.filter(isType), ...each.filter((one) => !isType(one))];
   }
 
-  private shapes(invariant: readonly Conjunct[]): readonly Shape[] {
+  /** For each variable, its shape and its value in an arbitrary state. */
+  private types(invariant: readonly Conjunct[]): readonly { shape: Shape; value: Symbolic }[] {
     const { linker } = this.linked;
     return linker.variables.map((name, i) => {
       for (const { expression, scope } of invariant) {
@@ -186,7 +245,9 @@ class Builder {
         if (found?.variable !== i) continue;
         const place = { scope, now: new Map(), next: null };
         const { element } = this.translator.set(found.set, place);
-        if (element !== null) return found.isSubset ? { kind: "set", element } : element;
+        if (element === null) continue;
+        const shape: Shape = found.isSubset ? { kind: "set", element } : element;
+        return { shape, value: located(found.set.at, () => unknownValue(shape, name, this.c)) };
       }
       const advice = `add a conjunct ${name} \\in S to the invariant, as in TypeOK`;
       throw new TlaError(`nothing says what values ${name} has: ${advice}`, null);
@@ -198,11 +259,11 @@ class Builder {
     return { name, at, term: this.translator.truth(expression, { scope, now, next: null }) };
   }
 
-  private steps(next: Formula, now: State, shapes: readonly Shape[]): readonly Case[] {
+  private steps(next: Formula, now: State, actions: Cases): readonly Case[] {
     const isBounded = this.c.universe !== null;
     const mentions: Mention[] = [];
     this.translator.mentions = isBounded ? null : mentions;
-    const cases = new Cases(this.translator, shapes, false).of(next, now, this.statement.next);
+    const cases = actions.of(next, now, this.statement.next);
     this.translator.mentions = null;
     return cases.map((each) => {
       const own = new Set(each.parameters.map(({ name }) => name));
@@ -247,4 +308,9 @@ class Builder {
       .filter(({ term }) => term !== TRUE && !before.has(term.text))
       .map((goal) => ({ kind, action, goal, hypotheses, step }));
   }
+}
+
+/** `S # {}` is built into the translation, so its term is TRUE. It is still an assumption. */
+function isNonEmptiness(assumed: Conjunct | undefined): boolean {
+  return assumed !== undefined && nonEmptyConstant(assumed) !== null;
 }

@@ -91,14 +91,15 @@ export function familyTyped(e: Expression, scope: Scope): Typed | null {
   if (e.kind !== "forall" || bound === undefined || others.length > 0) return null;
   const { set: family } = bound;
   if (pattern?.kind !== "identifier" || family.kind !== "apply") return null;
-  if (resolve(family, scope)?.kind !== "constant") return null;
+  const name = constantOf(family, scope);
+  if (name === null) return null;
   const parts = e.body.kind === "and" ? e.body.operands : [e.body];
   for (const part of parts) {
     if (part.kind !== "apply" || part.name !== "\\subseteq") continue;
     const [member, base] = part.arguments as [Expression, Expression];
     if (member.kind !== "apply" || member.name !== pattern.name) continue;
     const set = { kind: "apply", instance: [], name: "SUBSET", arguments: [base], at: base.at };
-    return { name: family.name, variable: null, isSubset: true, set: set as Expression };
+    return { name, variable: null, isSubset: true, set: set as Expression };
   }
   return null;
 }
@@ -110,6 +111,34 @@ export function typed(e: Expression, scope: Scope): Typed | null {
   if (left.kind !== "apply" || left.arguments.length > 0) return null;
   const isSubset = e.name === "\\subseteq";
   const variable = variableOf(left, scope);
-  const isConstant = resolve(left, scope)?.kind === "constant";
-  return variable === null && !isConstant ? null : { name: left.name, variable, isSubset, set };
+  if (variable !== null) return { name: left.name, variable, isSubset, set };
+  const name = constantOf(left, scope);
+  return name === null ? null : { name, variable, isSubset, set };
+}
+
+function constantOf(e: Expression, scope: Scope): string | null {
+  const meaning = e.kind === "apply" && e.arguments.length === 0 ? resolve(e, scope) : undefined;
+  return meaning?.kind === "constant" ? meaning.name : null;
+}
+
+/** The constant of `S # {}`; null for other formulas. */
+export function nonEmptyConstant({ expression: e, scope }: Formula): string | null {
+  if (e.kind !== "apply" || e.name !== "#") return null;
+  const [left, right] = e.arguments as [Expression, Expression];
+  return right.kind === "set" && right.elements.length === 0 ? constantOf(left, scope) : null;
+}
+
+/** Each formula once, under a name of its own: `Small(x)` and `Small(y)` are two. */
+export function distinctConjuncts(all: readonly Conjunct[]): readonly Conjunct[] {
+  const distinct = all.filter(
+    (one, i) =>
+      i ===
+      all.findIndex(
+        ({ expression, scope }) => expression === one.expression && scope === one.scope,
+      ),
+  );
+  return distinct.map((one, i) => {
+    const earlier = distinct.slice(0, i).filter(({ name }) => name === one.name).length;
+    return earlier === 0 ? one : { ...one, name: `${one.name} (${earlier + 1})` };
+  });
 }

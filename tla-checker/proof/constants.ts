@@ -3,13 +3,13 @@
 import type { Assumption } from "../scopes/linker.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { TlaError } from "../syntax/tree.ts";
-import { conjunctsOf, familyTyped, type Typed, typed } from "./conjuncts.ts";
-import { withFitted } from "./operations.ts";
+import { conjunctsOf, familyTyped, nonEmptyConstant, type Typed, typed } from "./conjuncts.ts";
+import { asSet, withFitted } from "./operations.ts";
+import { located } from "./outside-subset.ts";
 import type { Shape, Symbolic, SymbolicSet } from "./symbolic.ts";
-import { TRUE } from "./term.ts";
 import type { Translator, ValueOfConstant } from "./translate.ts";
 import { elementNamed, unknownValue } from "./unknown.ts";
-import { symbolOf, type Vocabulary } from "./vocabulary.ts";
+import type { Vocabulary } from "./vocabulary.ts";
 
 /** Gives each constant its value, once. */
 export function constantsOf(
@@ -21,6 +21,8 @@ export function constantsOf(
   for (const { body, scope } of assumptions) {
     for (const conjunct of conjunctsOf({ expression: body, scope }, "ASSUME")) {
       const { expression, scope: home } = conjunct;
+      const nonEmpty = nonEmptyConstant(conjunct);
+      if (nonEmpty !== null) c.nonEmpty.add(nonEmpty);
       const found = typed(expression, home) ?? familyTyped(expression, home);
       if (found !== null && found.variable === null && !declared.has(found.name)) {
         declared.set(found.name, { ...found, scope: conjunct.scope });
@@ -30,18 +32,19 @@ export function constantsOf(
   const values = new Map<string, Symbolic>();
   const open = new Set<string>();
   return (name) => {
+    const declaration = declared.get(name);
+    if (declaration === undefined) {
+      const value = { ...elementNamed(name, c), constant: name };
+      return c.sorts.sets.has(name) ? asSet(value, c) : value;
+    }
     const known = values.get(name);
     if (known !== undefined) return known;
-    const declaration = declared.get(name);
-    if (declaration !== undefined && open.has(name)) {
+    if (open.has(name)) {
       const message = `what ASSUME says of ${name} depends on ${name} itself`;
       throw new TlaError(message, declaration.set.at);
     }
     open.add(name);
-    const value =
-      declaration === undefined
-        ? elementNamed(name, c)
-        : declaredValue(name, declaration, translator());
+    const value = located(declaration.set.at, () => declaredValue(name, declaration, translator()));
     open.delete(name);
     values.set(name, value);
     return value;
@@ -68,9 +71,8 @@ function familyNamed(name: string, members: Shape, c: Vocabulary): SymbolicSet {
   const element: Shape = { kind: "atom", sort, members };
   const has = (value: Symbolic) =>
     withFitted(element, value, c, (fitted) => {
-      if (c.sorts.isAlone(name)) return TRUE;
       const { term } = fitted as Extract<Symbolic, { kind: "atom" }>;
-      return c.apply(`is.${name}`, [term], [symbolOf(sort)], "Bool");
+      return c.isIn(term, name);
     });
   return { kind: "set", element, has };
 }

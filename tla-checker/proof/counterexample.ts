@@ -4,9 +4,10 @@
  */
 
 import type { Linked } from "../scopes/link.ts";
-import type { Span } from "../syntax/tree.ts";
+import { type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
 import { type Condition, type Obligations, obligationsOf, type Statement } from "./conditions.ts";
+import { OutsideSubset } from "./outside-subset.ts";
 import type { State } from "./place.ts";
 import { problemOf } from "./problem.ts";
 import { isWithin, type Read, Reader } from "./reader.ts";
@@ -45,22 +46,43 @@ export interface Subject {
   readonly linked: Linked;
   readonly statement: Statement;
   readonly sorts: Sorts;
+  /** Runs a long translation within the limits of the proof. */
+  readonly limited?: <T>(work: () => T) => T;
+}
+
+/** A question for each case of a condition; null where the world cannot be written out. */
+function questionsIn<T>(
+  world: Universe,
+  { linked, statement, sorts, limited = (work) => work() }: Subject,
+  { action, goal }: Condition,
+  question: (condition: Condition, obligations: Obligations) => T,
+): readonly T[] | null {
+  const wanted = (own: string, name: string) => own === action && name === goal.name;
+  try {
+    return limited(() => {
+      const obligations = obligationsOf(linked, statement, sorts, world, wanted);
+      return obligations.conditions.map((condition) => question(condition, obligations));
+    });
+  } catch (error) {
+    // A RangeError: the text is longer than a string can be.
+    if ([TlaError, OutsideSubset, RangeError].some((kind) => error instanceof kind)) return null;
+    throw error;
+  }
 }
 
 /** Looks for a counterexample to one condition. */
 export async function findCounterexample(
   subject: Subject,
-  { action, goal }: Condition,
+  condition: Condition,
   solver: Solver,
   steps: number,
 ): Promise<Counterexample | null> {
   for (const world of WORLDS) {
-    const { linked, statement, sorts } = subject;
-    const wanted = (own: string, name: string) => own === action && name === goal.name;
-    const obligations = obligationsOf(linked, statement, sorts, world, wanted);
-    for (const condition of obligations.conditions) {
-      const found = await askFor(condition, obligations, solver, steps);
-      if (found !== null) return found;
+    const questions = questionsIn(world, subject, condition, counterexampleQuestion);
+    if (questions === null) break;
+    for (const { problem, read } of questions) {
+      const answer = await solver.check(problem, steps);
+      if (answer.verdict === "sat") return read(answer);
     }
   }
   return null;
@@ -68,18 +90,17 @@ export async function findCounterexample(
 
 /** The hypotheses that a condition needs in a small world; null where that is not known. */
 export async function neededIn(
-  { linked, statement, sorts }: Subject,
-  { action, goal }: Condition,
+  subject: Subject,
+  condition: Condition,
   solver: Solver,
   steps: number,
 ): Promise<readonly string[] | null> {
-  const wanted = (own: string, name: string) => own === action && name === goal.name;
-  const [world] = WORLDS as [Universe];
-  const obligations = obligationsOf(linked, statement, sorts, world, wanted);
+  const problems = questionsIn(WORLDS[0] as Universe, subject, condition, (each, obligations) =>
+    problemOf(each, obligations, { also: [within(each, obligations)] }),
+  );
+  if (problems === null) return null;
   const needed = new Set<string>();
-  for (const condition of obligations.conditions) {
-    const also = [within(condition, obligations)];
-    const problem = problemOf(condition, obligations, { also });
+  for (const problem of problems) {
     const answer = await solver.check(problem, steps);
     if (answer.verdict !== "unsat") return null;
     for (const name of answer.needed) needed.add(name);
@@ -87,46 +108,45 @@ export async function neededIn(
   return [...needed];
 }
 
-export async function askFor(
-  condition: Condition,
-  obligations: Obligations,
-  solver: Solver,
-  steps: number,
-): Promise<Counterexample | null> {
+/** What to ask the solver, and how to read a counterexample off its model. */
+function counterexampleQuestion(condition: Condition, obligations: Obligations) {
   const { vocabulary, now, shapes, variables } = obligations;
   const reader = new Reader(vocabulary);
   const { step, kind } = condition;
   const assigned = (state: State): (() => Assigned) => {
-    const reads = variables.map((name, i): readonly [string, Read] => [
-      name,
-      reader.value(state.get(i) as Symbolic, shapes[i] as Shape),
-    ]);
+    const reads = variables.flatMap((name, i) => {
+      const value = state.get(i);
+      return value === undefined ? [] : [[name, reader.value(value, shapes[i] as Shape)] as const];
+    });
     return () => reads.map(([name, read]) => [name, read()] as const);
   };
   const constants = obligations.constants.map(([name, value]): readonly [string, Read] => {
     reader.name(name, value);
     return [name, reader.value(value, shapeOf(value))];
   });
-  const before = assigned(kind === "init" ? (step as { next: State }).next : now);
+  const before = assigned(
+    step !== null && (kind === "init" || kind === "definedness") ? step.next : now,
+  );
   const isStep = kind === "action" && step !== null;
   const after = isStep ? assigned(step.next) : null;
   const given = (step?.given ?? []).map((value) => reader.value(value, shapeOf(value)));
   const also = [within(condition, obligations)];
   const options = { withoutLemmas: true, also, asked: reader.asked };
-  const answer: Answer = await solver.check(problemOf(condition, obligations, options), steps);
-  if (answer.verdict !== "sat") return null;
-  reader.answer(answer.values);
-  const { universe } = vocabulary;
-  return {
-    world: universe as Universe,
-    constants: constants.map(([name, read]) => [name, read()] as const),
-    before: before(),
-    after: after === null ? null : after(),
-    step:
-      step === null || kind === "init"
-        ? null
-        : { action: step.action, given: given.map((read) => read()), at: step.at },
+  const read = (answer: Answer): Counterexample => {
+    reader.answer(answer.values);
+    const { universe } = vocabulary;
+    return {
+      world: universe as Universe,
+      constants: constants.map(([name, read]) => [name, read()] as const),
+      before: before(),
+      after: after === null ? null : after(),
+      step:
+        step === null || kind === "init"
+          ? null
+          : { action: step.action, given: given.map((read) => read()), at: step.at },
+    };
   };
+  return { problem: problemOf(condition, obligations, options), read };
 }
 
 /** Every number that the condition speaks of is one of the world. */
@@ -137,7 +157,9 @@ function within({ step }: Condition, obligations: Obligations): Term {
     each.sort === "Int" ? [compare("<=", summand(variable(each)), most)] : [],
   );
   const ofState = (state: State) =>
-    shapes.map((shape, i) => isWithin(state.get(i) as Symbolic, shape, c));
+    shapes.flatMap((shape, i) =>
+      state.has(i) ? [isWithin(state.get(i) as Symbolic, shape, c)] : [],
+    );
   const ofConstants = constants.map(([, value]) => isWithin(value, shapeOf(value), c));
   const next = step === null ? [] : ofState(step.next);
   return and(...parameters, ...ofConstants, ...ofState(now), ...next);

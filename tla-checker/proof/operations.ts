@@ -1,10 +1,10 @@
 /** Equality, choice and conversion of symbolic values. */
 
-import { anyValue, quantify } from "./arbitrary.ts";
+import { anyValue, arbitrary, quantify, valueFrom } from "./arbitrary.ts";
+import { OutsideSubset } from "./outside-subset.ts";
 import {
   type Field,
   type FieldShape,
-  OutsideSubset,
   type Shape,
   type Symbolic,
   type SymbolicAtom,
@@ -36,11 +36,14 @@ import { symbolOf, type Vocabulary } from "./vocabulary.ts";
 
 /** An atom that stands for a set, as the set. */
 export function membersOf(atom: SymbolicAtom, element: Shape, c: Vocabulary): SymbolicSet {
+  if (element.kind !== "atom" && element.kind !== "number") {
+    throw new OutsideSubset(`${wordFor(element)} inside a constant set of sets`);
+  }
   const sorts = [element.kind === "atom" ? symbolOf(element.sort) : "Int", symbolOf(atom.sort)];
   const has = (value: Symbolic): Term => {
     const fitted = fit(element, value, c);
     const term = fitted.kind === "number" ? termOf(fitted.sum) : (fitted as SymbolicAtom).term;
-    return c.apply(`in.${atom.sort}`, [term, atom.term], sorts, "Bool");
+    return c.apply(`in:${atom.sort}`, [term, atom.term], sorts, "Bool");
   };
   return { kind: "set", element, has };
 }
@@ -53,15 +56,14 @@ export function asSet(value: Symbolic, c: Vocabulary): SymbolicSet {
   throw new OutsideSubset(`${wordFor(value)} where a set is needed`);
 }
 
-/** A constant that the module uses as a set. Alone in its sort, it has all elements of it. */
+/** A constant that the module uses as a set. */
 function setNamed(constant: string, c: Vocabulary): SymbolicSet {
-  c.sorts.sets.add(constant);
+  c.sorts.useAsSet(constant);
   const sort = c.sorts.of(constant);
   const element: Shape = { kind: "atom", sort, members: null };
   const has = (value: Symbolic): Term => {
     const fitted = fit(element, value, c) as SymbolicAtom;
-    if (c.sorts.isAlone(constant)) return TRUE;
-    return c.apply(`is.${constant}`, [fitted.term], [symbolOf(sort)], "Bool");
+    return c.isIn(fitted.term, constant);
   };
   return { kind: "set", element, has };
 }
@@ -117,7 +119,8 @@ export function join(a: Shape | null, b: Shape | null, c: Vocabulary): Shape | n
   if (a === null || b === null || a === b) return a ?? b;
   if (a.kind === "atom" && b.kind === "atom") {
     c.sorts.join(a.sort, b.sort);
-    return { ...a, members: a.members ?? b.members };
+    const members = a.members && b.members && join(a.members, b.members, c);
+    return { kind: "atom", sort: a.sort, members };
   }
   if (a.kind === "tuple" && b.kind === "tuple" && a.elements.length === b.elements.length) {
     const elements = a.elements.map((each, i) => join(each, b.elements[i] as Shape, c) as Shape);
@@ -125,7 +128,9 @@ export function join(a: Shape | null, b: Shape | null, c: Vocabulary): Shape | n
   }
   if (a.kind === "record" && b.kind === "record") return joinRecords(a.fields, b.fields, c);
   if (a.kind === "function" && b.kind === "function") {
-    return { ...a, range: join(a.range, b.range, c) as Shape };
+    const isDomainFixed = a.isDomainFixed && b.isDomainFixed && a.domain === b.domain;
+    const domain = a.domain === b.domain ? a.domain : combine(a.domain, b.domain, or, c);
+    return { kind: "function", domain, range: join(a.range, b.range, c) as Shape, isDomainFixed };
   }
   const [left, right] = [elementOf(a, c), elementOf(b, c)];
   if (left !== undefined && right !== undefined && (a.kind === "set") === (b.kind === "set")) {
@@ -167,7 +172,8 @@ export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbol
     }
     case "sequence": {
       const sequence = asSequence(value, c);
-      const element = join(shape.element, sequence.element, c) as Shape;
+      const element = join(shape.element, sequence.element, c);
+      if (element === null) return sequence;
       const at = (index: Sum) =>
         sequence.element === null ? anyValue(element, c) : fit(element, sequence.at(index), c);
       return { ...sequence, element, at };
@@ -185,7 +191,7 @@ export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbol
       return fitRecord(shape.fields, value, c);
     case "atom":
       if (value.kind !== "atom") break;
-      c.sorts.join(shape.sort, value.sort);
+      join(shape, value, c);
       return value;
     default:
       if (value.kind === shape.kind) return value;
@@ -194,7 +200,11 @@ export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbol
 }
 
 function fitFunction(range: Shape, f: SymbolicFunction, c: Vocabulary): Symbolic {
-  return { ...f, range, apply: (argument) => fit(range, f.apply(argument), c) };
+  const apply = (argument: Symbolic) =>
+    f.range === null ? anyValue(range, c) : fit(range, f.apply(argument), c);
+  // Only a fitted value tells the range: `fit` leaves an inner function its own domain.
+  const { value } = arbitrary(f.domain, "x", c);
+  return { ...f, range: f.domain.element === null ? range : shapeOf(apply(value)), apply };
 }
 
 function fitRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Symbolic {
@@ -205,7 +215,7 @@ function fitRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Symbol
       return [name, { value: anyValue(shape, c), present: FALSE }];
     }
     const inner = fit(shape, field.value, c);
-    if (field.present === TRUE) return [name, { value: inner, present: TRUE }];
+    if (field.present === TRUE || field.isCanonical) return [name, { ...field, value: inner }];
     const known = choose(field.present, inner, anyValue(shape, c), c);
     return [name, { value: known, present: field.present }];
   });
@@ -247,7 +257,7 @@ export function equal(a: Symbolic, b: Symbolic, c: Vocabulary): Term {
   if (a.kind === "truth" && b.kind === "truth") return equivalent(a.term, b.term);
   if (a.kind === "number" && b.kind === "number") return compare("=", a.sum, b.sum);
   if (a.kind === "atom" && b.kind === "atom") {
-    c.sorts.join(a.sort, b.sort);
+    join(a, b, c);
     const areKnown = KNOWN.test(a.term.text) && KNOWN.test(b.term.text);
     return areKnown && a.term.text !== b.term.text ? FALSE : same(a.term, b.term);
   }
@@ -331,8 +341,10 @@ export function choose(condition: Term, yes: Symbolic, no: Symbolic, c: Vocabula
     return { kind: "number", sum: numberOr(condition, yes.sum, no.sum) };
   }
   if (yes.kind === "atom" && no.kind === "atom") {
-    c.sorts.join(yes.sort, no.sort);
-    return { ...yes, term: either(condition, yes.term, no.term) };
+    return valueFrom(
+      join(shapeOf(yes), shapeOf(no), c) as Shape,
+      either(condition, yes.term, no.term),
+    );
   }
   const shape = join(shapeOf(yes), shapeOf(no), c);
   const [a, b] = [fit(shape, yes, c), fit(shape, no, c)];
@@ -364,7 +376,8 @@ function chooseParts(condition: Term, a: Symbolic, b: Symbolic, c: Vocabulary): 
   }
   if (a.kind === "function" && b.kind === "function") {
     const domain = pick(a.domain, b.domain) as SymbolicSet;
-    return { ...a, domain, apply: (argument) => pick(a.apply(argument), b.apply(argument)) };
+    const range = join(a.range, b.range, c);
+    return { ...a, domain, range, apply: (argument) => pick(a.apply(argument), b.apply(argument)) };
   }
   throw new OutsideSubset(`IF between ${wordFor(a)} and ${wordFor(b)}`);
 }
@@ -392,23 +405,27 @@ export function combine(
 const EMPTY_SET: SymbolicSet = { kind: "set", element: null, has: () => FALSE, listed: [] };
 
 /** `S \X T`. */
-export function product(sets: readonly SymbolicSet[]): SymbolicSet {
+export function product(sets: readonly SymbolicSet[], c: Vocabulary): SymbolicSet {
   if (sets.some(({ element }) => element === null)) return EMPTY_SET;
   const elements = sets.map(({ element }) => element as Shape);
   const has = (value: Symbolic): Term => {
-    if (value.kind !== "tuple" || value.elements.length !== sets.length) return FALSE;
+    if (value.kind !== "tuple") {
+      const { length, at } = asSequence(value, c);
+      const isAsLong = compare("=", length, integer(sets.length));
+      if (isAsLong === FALSE) return FALSE;
+      return and(isAsLong, ...sets.map((set, i) => set.has(at(integer(i + 1)))));
+    }
+    if (value.elements.length !== sets.length) return FALSE;
     return and(...value.elements.map((each, i) => (sets[i] as SymbolicSet).has(each)));
   };
   return { kind: "set", element: { kind: "tuple", elements }, has };
 }
 
-/** `f[a, b]`. */
-export function applied(f: Symbolic, given: readonly Symbolic[], c: Vocabulary): Symbolic {
-  const [only] = given as [Symbolic];
-  const argument: Symbolic = given.length === 1 ? only : { kind: "tuple", elements: given };
-  if (f.kind === "tuple" && only.kind === "number") {
-    const known = f.elements[only.sum.constant - 1];
-    if (only.sum.parts.size === 0 && known !== undefined) return known;
+/** `f[argument]`. Outside the domain the value means nothing: see `definedness.ts`. */
+export function applied(f: Symbolic, argument: Symbolic, c: Vocabulary): Symbolic {
+  if (f.kind === "tuple" && argument.kind === "number") {
+    const known = f.elements[argument.sum.constant - 1];
+    if (argument.sum.parts.size === 0 && known !== undefined) return known;
   }
   return asFunction(f, c).apply(argument);
 }
@@ -425,7 +442,9 @@ export function partAt(wanted: Symbolic, pattern: Symbolic, value: Symbolic): Sy
   if (pattern.kind === "record" && value.kind === "record") {
     const found = [...pattern.fields].map(([name, field]) => {
       const part = value.fields.get(name);
-      return part === undefined ? null : partAt(wanted, field.value, part.value);
+      return part === undefined || field.present !== TRUE
+        ? null
+        : partAt(wanted, field.value, part.value);
     });
     return found.find((each) => each !== null) ?? null;
   }

@@ -3,7 +3,8 @@
 import type { Meaning, Scope } from "../scopes/scope.ts";
 import { namesOf } from "../syntax/parts.ts";
 import type { Bound, Pattern } from "../syntax/tree.ts";
-import { OutsideSubset, type Symbolic, wordFor } from "./symbolic.ts";
+import { OutsideSubset } from "./outside-subset.ts";
+import { type Symbolic, wordFor } from "./symbolic.ts";
 
 /** The values of the variables, by index. */
 export type State = ReadonlyMap<number, Symbolic>;
@@ -19,8 +20,11 @@ export interface Place {
 export class Known {
   readonly kind = "placeholder";
   readonly value: Symbolic;
+  /** The state that the value was read in; null for a name that a prime does not change. */
+  readonly state: State | null;
 
-  constructor(value: Symbolic) {
+  constructor(value: Symbolic, state: State | null = null) {
+    this.state = state;
     this.value = value;
   }
 }
@@ -49,4 +53,15 @@ export function bindAll(place: Place, bounds: readonly Bound[], values: readonly
 export function partsOf(value: Symbolic): readonly Symbolic[] {
   if (value.kind === "tuple") return value.elements;
   throw new OutsideSubset(`${wordFor(value)} where a tuple is needed`);
+}
+
+/** The place under a prime. */
+export function primed(place: Place): Place {
+  if (place.next === null) throw new OutsideSubset("a prime here");
+  return { ...place, now: place.next, next: null };
+}
+
+/** The place inside EXCEPT, where `@` stands for the old value. */
+export function withOld(place: Place, old: Symbolic): Place {
+  return { ...place, scope: place.scope.with([["@", new Known(old, place.now)]]) };
 }

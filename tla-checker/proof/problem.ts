@@ -27,9 +27,14 @@ export interface ProblemOptions {
   readonly asked?: readonly { readonly term: Term; readonly sort: string }[];
 }
 
+/** The parts of a condition that the solver sees. */
+type Question = Pick<Condition, "hypotheses" | "step" | "assumptions"> & {
+  readonly goal: { readonly term: Term };
+};
+
 /** Makes the text. A hypothesis left out can make a proof fail, but never a false one succeed. */
 export function problemOf(
-  { goal, hypotheses, step }: Condition,
+  { goal, hypotheses, step, assumptions: own }: Question,
   { vocabulary, assumptions }: Obligations,
   options: ProblemOptions = {},
 ): Problem {
@@ -45,7 +50,7 @@ export function problemOf(
     ...sortLines(vocabulary, parameters),
     ...[...vocabulary.declarations.values()].map(declared),
     ...parameters.map(({ name, sort }) => `(declare-const ${name} ${sort})`),
-    ...assumptions.map(({ term }) => assertion(term)),
+    ...(own ?? assumptions).filter(({ term }) => term !== TRUE).map(({ term }) => assertion(term)),
     // With a name, the solver can say which it needed; and it is faster.
     ...taken.map(({ term }, i) => `(assert (! ${term.text} :named h${i}))`),
     ...(step?.guards ?? []).filter((term) => term !== TRUE).map(assertion),
@@ -70,7 +75,7 @@ export function problemOf(
 
 /** Whether a hypothesis only says what values a variable has. */
 export function isKind(name: string): boolean {
-  return / of \w+$/.test(name);
+  return / of \w+(?: \(\d+\))?$/.test(name);
 }
 
 function mentionOf(sort: string): string {

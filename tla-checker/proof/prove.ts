@@ -1,9 +1,11 @@
 /** Proves a module's invariant, condition by condition, or says what fails and where. */
 
+import { type Limits, LONGEST_DELAY, Preempted, preemptible } from "../preemption.ts";
 import type { Linked } from "../scopes/link.ts";
 import {
   type Condition,
   type ConditionKind,
+  type Named,
   type Obligations,
   obligationsOf,
   type Statement,
@@ -16,6 +18,7 @@ import {
 } from "./counterexample.ts";
 import { problemOf } from "./problem.ts";
 import type { Solver } from "./solver.ts";
+import { checkPremises, type Premise, vacuityOf } from "./vacuity.ts";
 import { Sorts } from "./vocabulary.ts";
 
 /** What became of a condition. */
@@ -34,11 +37,10 @@ export interface Outcome {
  */
 export type Hints = Readonly<Record<string, readonly string[]>>;
 
-export interface ProveOptions {
+export interface ProveOptions extends Limits {
   readonly hints?: Hints;
   /** What the solver may spend on a condition. */
   readonly steps?: number;
-  readonly signal?: AbortSignal;
   readonly onOutcome?: (outcome: Outcome, done: number, all: number) => void;
 }
 
@@ -46,7 +48,10 @@ export interface Proof {
   readonly outcomes: readonly Outcome[];
   /** All conditions, those not reached too. */
   readonly count: number;
-  readonly obligations: Obligations;
+  readonly assumptions: readonly Named[];
+  /** Asked once every condition is proved; else empty. */
+  readonly premises: readonly Premise[];
+  readonly stoppedBy: Preempted["reason"] | null;
   /** Hints that helped, old and new. */
   readonly hints: Hints;
   /** The solver and its version. */
@@ -57,6 +62,7 @@ export interface Proof {
 export const STEPS = 5_000_000;
 /** What to try first with all hypotheses: easy conditions need no hint. */
 const FEW_STEPS = 300_000;
+const FEWEST_STEPS = 20_000;
 
 /**
  * Proves that the invariants of `statement` always hold, with the solver that `open` gives.
@@ -66,27 +72,71 @@ export async function prove(
   linked: Linked,
   statement: Statement,
   open: () => Promise<Solver>,
-  { hints = {}, steps = STEPS, signal, onOutcome = () => {} }: ProveOptions = {},
+  options: ProveOptions = {},
 ): Promise<Proof> {
-  const sorts = new Sorts();
-  // A module that is wrong is refused before the solver is loaded.
-  const obligations = obligationsOf(linked, statement, sorts);
-  const solver = await open();
-  const attempt = new Attempt({ linked, statement, sorts }, obligations, solver, steps, hints);
+  const { hints = {}, steps = STEPS, onOutcome = () => {} } = options;
+  const started = performance.now();
+  const spent = () => (performance.now() - started) / 1000;
+  const limited = <T>(work: () => T) => preemptible(options, spent(), work);
+  const subject = { linked, statement, sorts: new Sorts(), limited };
   const outcomes: Outcome[] = [];
-  const { conditions } = obligations;
+  let proof: Proof = {
+    outcomes,
+    count: 0,
+    assumptions: [],
+    premises: [],
+    stoppedBy: null,
+    hints,
+    solver: "no solver",
+  };
+  let solver: Solver | undefined;
   try {
+    // A module that is wrong is refused before the solver is loaded.
+    const obligations = limited(() => obligationsOf(linked, statement, subject.sorts));
+    const { conditions, assumptions } = obligations;
+    solver = withLimits(await open(), options, spent());
+    const attempt = new Attempt(subject, obligations, solver, steps, hints);
+    proof = {
+      ...proof,
+      count: conditions.length,
+      assumptions,
+      hints: attempt.found,
+      solver: solver.name,
+    };
     for (const condition of conditions) {
-      if (signal?.aborted === true) break;
       const outcome = await attempt.decide(condition);
       outcomes.push(outcome);
       onOutcome(outcome, outcomes.length, conditions.length);
     }
+    if (proofVerdict(proof) !== "proved") return proof;
+    return { ...proof, premises: await checkPremises(obligations, statement.init, solver, steps) };
+  } catch (error) {
+    if (!(error instanceof Preempted)) throw error;
+    return { ...proof, hints: { ...hints, ...proof.hints }, stoppedBy: error.reason };
   } finally {
-    await solver.close();
+    await solver?.close();
   }
-  const { name } = solver;
-  return { outcomes, count: conditions.length, obligations, hints: attempt.found, solver: name };
+}
+
+/** "unknown" where the solver gave up, the run was stopped, or the proof is vacuous. */
+export function proofVerdict({ outcomes, premises, stoppedBy }: Proof): Outcome["verdict"] {
+  if (outcomes.some(({ verdict }) => verdict === "refuted")) return "refuted";
+  if (stoppedBy !== null || vacuityOf(premises) !== null) return "unknown";
+  return outcomes.every(({ verdict }) => verdict === "proved") ? "proved" : "unknown";
+}
+
+/** The solver, whose `check` throws Preempted at a limit. */
+function withLimits(solver: Solver, limits: Limits, spent: number): Solver {
+  const { signal, maxSeconds = Number.POSITIVE_INFINITY } = limits;
+  const delay = Math.ceil(1000 * Math.max(0, maxSeconds - spent));
+  const timeout = delay <= LONGEST_DELAY ? AbortSignal.timeout(delay) : undefined;
+  const stop = AbortSignal.any([signal, timeout].filter((each) => each !== undefined));
+  const check: Solver["check"] = async (problem, steps) => {
+    const answer = stop.aborted ? null : await solver.check(problem, steps, stop);
+    if (answer !== null && !stop.aborted) return answer;
+    throw new Preempted(timeout?.aborted === true ? "seconds" : "interrupted");
+  };
+  return { ...solver, check };
 }
 
 /** The key of a condition's hint. */
@@ -140,6 +190,9 @@ class Attempt {
       this.found[key] = hint;
       return true;
     }
+    // Most expressions have a value by their own guards and the types.
+    if (condition.kind === "definedness" && (await this.follows(condition, [], FEWEST_STEPS)))
+      return true;
     return this.follows(condition, null, FEW_STEPS);
   }
 

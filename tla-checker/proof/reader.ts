@@ -23,7 +23,7 @@ import {
   TRUE,
   termOf,
 } from "./term.ts";
-import type { Vocabulary } from "./vocabulary.ts";
+import { stringOf, type Vocabulary } from "./vocabulary.ts";
 
 /** Gives a value once the solver has answered. */
 export type Read = () => Value;
@@ -129,7 +129,7 @@ export class Reader {
 
   /** The element `$Server@2` as s2, or by the name of a constant that stands for it. */
   private element(text: string): Value {
-    const string = /^\|\$"(.*)"\|$/.exec(text)?.[1];
+    const string = stringOf(text);
     if (string !== undefined) return tlaString(string);
     const constant = this.named.find(([, read]) => read() === text)?.[0];
     if (constant !== undefined) return modelValue(constant);
@@ -169,7 +169,7 @@ export class Reader {
   private functionValue(value: Symbolic, shape: Extract<Shape, { kind: "function" }>): Read {
     const f = asFunction(value, this.c);
     const keys = allValues(shape.domain.element as Shape, this.c).map((key) => {
-      const isIn = this.truth(shape.domain.has(key));
+      const isIn = this.truth(f.domain.has(key));
       const argument = this.value(key, shape.domain.element as Shape);
       return { isIn, argument, read: this.value(f.apply(key), shape.range) };
     });
@@ -217,7 +217,7 @@ export function isWithin(value: Symbolic, shape: Shape, c: Vocabulary): Term {
       const f = asFunction(value, c);
       const keys = allValues(shape.domain.element as Shape, c);
       const parts = keys.map((key) =>
-        implies(shape.domain.has(key), isWithin(f.apply(key), shape.range, c)),
+        implies(f.domain.has(key), isWithin(f.apply(key), shape.range, c)),
       );
       return and(...parts);
     }

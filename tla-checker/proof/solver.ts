@@ -16,7 +16,8 @@ export interface Answer {
 /** Limits count steps of the solver, so that a verdict does not depend on the machine. */
 export interface Solver {
   readonly name: string;
-  readonly check: (problem: Problem, steps: number) => Promise<Answer>;
+  /** Gives up when `signal` aborts. */
+  readonly check: (problem: Problem, steps: number, signal?: AbortSignal) => Promise<Answer>;
   readonly close: () => Promise<void>;
 }
 
@@ -44,11 +45,11 @@ async function openPackage(): Promise<Solver> {
   // Its threads complain when they are ended.
   const { Z3, em } = await init({ printErr: () => {} });
   // Z3 has two solvers for this. Where one loses its way, the other is often done at once.
-  const check: Solver["check"] = async (problem, steps) => {
+  const check: Solver["check"] = async (problem, steps, signal) => {
     for (const share of [0.1, 1]) {
       for (const make of [Z3.mk_simple_solver, Z3.mk_solver]) {
-        const answer = await askPackage(Z3, make, problem, Math.ceil(share * steps));
-        if (answer.verdict !== "unknown") return answer;
+        const answer = await askPackage(Z3, make, problem, Math.ceil(share * steps), signal);
+        if (answer.verdict !== "unknown" || signal?.aborted === true) return answer;
       }
     }
     return GAVE_UP;
@@ -65,6 +66,7 @@ async function askPackage(
   make: Z3Module["mk_solver"],
   { text, hypotheses, asked }: Problem,
   steps: number,
+  signal?: AbortSignal,
 ): Promise<Answer> {
   const config = Z3.mk_config();
   const context = Z3.mk_context(config);
@@ -79,7 +81,10 @@ async function askPackage(
   Z3.solver_from_string(context, solver, text);
   const fault = Z3.get_error_code(context);
   if (fault !== 0) throw new Error(Z3.get_error_msg(context, fault));
-  const found = await Z3.solver_check(context, solver);
+  // Again and again: Z3 forgets an interruption that comes before its thread has begun.
+  const watch = setInterval(() => signal?.aborted === true && Z3.interrupt(context), 100);
+  const checked = await Z3.solver_check(context, solver).finally(() => clearInterval(watch));
+  const found = signal?.aborted === true ? 0 : checked;
   const core =
     found === -1 ? Z3.ast_vector_to_string(context, Z3.solver_get_unsat_core(context, solver)) : "";
   const model =
@@ -115,12 +120,14 @@ async function openProgram(name: "z3" | "cvc5"): Promise<Solver> {
   const about = await run(name, ["--version"], "").catch(() => {
     throw new SolverMissing(`there is no program ${name}: install it, or leave out --solver`);
   });
-  const check: Solver["check"] = async ({ text, hypotheses, asked }, steps) => {
+  const check: Solver["check"] = async ({ text, hypotheses, asked }, steps, signal) => {
     const option = asked.length > 0 ? ":produce-models" : ":produce-unsat-cores";
     const question = asked.length > 0 ? `(get-value (${asked.join(" ")}))` : "(get-unsat-core)";
     const lines = [`(set-option ${option} true)`, "(set-logic ALL)", text, "(check-sat)", question];
-    const output = await run(name, limit(steps), `${lines.join("\n")}\n`);
-    const found = /^(unsat|sat|unknown|timeout)$/m.exec(output)?.[1];
+    const output = await run(name, limit(steps), `${lines.join("\n")}\n`, signal);
+    if (signal?.aborted === true) return GAVE_UP;
+    // After an error a solver goes on, with another problem than the one that was asked.
+    const found = /^(unsat|sat|unknown|timeout)$/m.exec(output.split("(error")[0] ?? "")?.[1];
     if (found === undefined) throw new Error(`${name}: ${output.slice(0, 300)}`);
     return {
       verdict: found === "timeout" ? "unknown" : (found as Answer["verdict"]),
@@ -131,14 +138,19 @@ async function openProgram(name: "z3" | "cvc5"): Promise<Solver> {
   return { name: version.exec(about)?.[0] ?? name, check, close: async () => {} };
 }
 
-function run(name: string, args: readonly string[], input: string): Promise<string> {
+function run(
+  name: string,
+  args: readonly string[],
+  input: string,
+  signal?: AbortSignal,
+): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = spawn(name, args, { stdio: ["pipe", "pipe", "ignore"] });
+    const child = spawn(name, args, { stdio: ["pipe", "pipe", "ignore"], signal });
     let output = "";
     child.stdout.on("data", (chunk: Buffer) => {
       output += chunk;
     });
-    child.on("error", reject);
+    child.on("error", (error) => (signal?.aborted === true ? resolve("") : reject(error)));
     child.on("close", () => resolve(output));
     child.stdin.on("error", () => {});
     child.stdin.end(input);

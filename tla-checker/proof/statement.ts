@@ -1,9 +1,11 @@
 /** What to prove of a module, by the names that specifications usually give their parts. */
 
+import { dependence, TEMPORAL } from "../scopes/dependence.ts";
 import type { Linked } from "../scopes/link.ts";
-import type { Scope } from "../scopes/scope.ts";
+import { resolve, variablesOf } from "../scopes/resolve.ts";
 import { TlaError } from "../syntax/tree.ts";
 import type { Statement } from "./conditions.ts";
+import { type Formula, opened } from "./conjuncts.ts";
 
 /** `TypeOK`, `TypeInvariant`, `TCTypeOK` and the like. */
 const KINDS = /Type(?:OK|Ok|Inv|Invariant)$|^TypeOKInv$/;
@@ -17,23 +19,55 @@ export interface Given {
   readonly invariants: readonly string[];
 }
 
-/** The names in `Spec == TPInit /\ [][TPNext]_vars`; null where it has another form. */
-function partsOfSpec(scope: Scope): { readonly init: string; readonly next: string } | null {
-  const meaning = scope.lookup("Spec");
-  if (meaning?.kind !== "definition" || meaning.definition.body.kind !== "and") return null;
-  const [first, ...others] = meaning.definition.body.operands;
-  const always = others.find((each) => each.kind === "always");
-  const step = always?.kind === "always" ? always.operand : undefined;
-  const next = step?.kind === "square-action" ? step.action : undefined;
-  if (first?.kind !== "apply" || next?.kind !== "apply") return null;
-  return { init: first.name, next: next.name };
+/** The conjuncts of a temporal formula, through the names of its temporal parts. */
+function temporalConjuncts(formula: Formula): readonly Formula[] {
+  const { expression, scope } = formula;
+  if (expression.kind === "and") {
+    return expression.operands.flatMap((each) => temporalConjuncts({ expression: each, scope }));
+  }
+  const inner = opened(formula);
+  return isTemporal(formula) && inner.name !== null ? temporalConjuncts(inner) : [formula];
+}
+
+function isTemporal({ expression, scope }: Formula): boolean {
+  return (dependence(expression, scope) & TEMPORAL) !== 0;
+}
+
+/**
+ * A name in `Spec == Init /\ [][Next]_vars`; null without a Spec. Further temporal conjuncts, such
+ * as fairness, only exclude behaviours. @throws TlaError where Spec has another form.
+ */
+function partOfSpec({ scope: root, linker }: Linked, part: "init" | "next"): string | null {
+  const meaning = root.lookup("Spec");
+  if (meaning?.kind !== "definition") return null;
+  const { body, scope: home, at } = meaning.definition;
+  const refuse = (what: string) =>
+    new TlaError(`the prover does not take a Spec ${what}: name a formula with --${part}`, at);
+  const actionOf = ({ expression, scope }: Formula): readonly Formula[] => {
+    if (expression.kind !== "always" || expression.operand.kind !== "square-action") return [];
+    const { action, subscript } = expression.operand;
+    const kept = variablesOf(subscript, scope) ?? [];
+    const free = linker.variables.find((_, i) => !kept.includes(i));
+    if (free !== undefined) throw refuse(`whose subscript does not list ${free}`);
+    return [{ expression: action, scope }];
+  };
+  const all = temporalConjuncts({ expression: body, scope: home });
+  const [only, other] =
+    part === "next" ? all.flatMap(actionOf) : all.filter((each) => !isTemporal(each));
+  if (only?.expression.kind === "apply" && other === undefined) {
+    const { name } = only.expression;
+    const found = resolve(only.expression, only.scope);
+    if (found?.kind === "definition" && found === root.lookup(name)) return name;
+  }
+  throw refuse(`whose ${part === "next" ? "action" : "initial predicate"} is not one name`);
 }
 
 /**
  * The statement for what was named. `TypeOK` is always part of it, because it says what values the
  * variables have. @throws TlaError where nothing is named and the usual names are missing.
  */
-export function statementOf({ scope }: Linked, { init, next, invariants }: Given): Statement {
+export function statementOf(linked: Linked, { init, next, invariants }: Given): Statement {
+  const { scope } = linked;
   const isDefined = (name: string) => scope.lookup(name)?.kind === "definition";
   const kinds = [...scope.exported()].flatMap(([name, meaning]) => {
     const isKind = meaning.kind === "definition" && meaning.definition.parameters.length === 0;
@@ -43,10 +77,9 @@ export function statementOf({ scope }: Linked, { init, next, invariants }: Given
   if (chosen.length === 0 && kinds.length === 0) {
     throw new TlaError("the module defines no Inv: name what to prove with --invariant NAME", null);
   }
-  const named = isDefined("Init") && isDefined("Next") ? null : partsOfSpec(scope);
   return {
-    init: init ?? named?.init ?? "Init",
-    next: next ?? named?.next ?? "Next",
+    init: init ?? partOfSpec(linked, "init") ?? "Init",
+    next: next ?? partOfSpec(linked, "next") ?? "Next",
     invariants: [...new Set([...kinds, ...chosen])],
     lemmas: isDefined(LEMMAS) ? LEMMAS : null,
   };

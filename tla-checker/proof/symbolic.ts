@@ -4,6 +4,7 @@
  * `x \in S \cup T` becomes `x \in S \/ x \in T` before the solver sees it.
  */
 
+import { OutsideSubset } from "./outside-subset.ts";
 import type { Sum, Term } from "./term.ts";
 
 export type Symbolic =
@@ -41,11 +42,13 @@ export interface SymbolicRecord {
 export interface Field {
   readonly value: Symbolic;
   readonly present: Term;
+  /** Where the field is missing, its value is known to be `anyValue`. */
+  readonly isCanonical?: boolean;
 }
 
 export interface SymbolicSet {
   readonly kind: "set";
-  /** What its elements are like; null for `{}`, which does not tell. */
+  /** A shape that covers every element. Null only for a set that is empty. */
   readonly element: Shape | null;
   readonly has: (value: Symbolic) => Term;
   /** The set is Nat, or a part of it. */
@@ -80,17 +83,18 @@ export type Shape =
   | { readonly kind: "tuple"; readonly elements: readonly Shape[] }
   | { readonly kind: "record"; readonly fields: ReadonlyMap<string, FieldShape> }
   | { readonly kind: "set"; readonly element: Shape | null }
-  | { readonly kind: "function"; readonly domain: SymbolicSet; readonly range: Shape }
+  | {
+      readonly kind: "function";
+      readonly domain: SymbolicSet;
+      readonly range: Shape;
+      /** All values have this very domain. Otherwise `domain` only gives the shape of arguments. */
+      readonly isDomainFixed: boolean;
+    }
   | { readonly kind: "sequence"; readonly element: Shape | null };
 
 export interface FieldShape {
   readonly shape: Shape;
   readonly isOptional: boolean;
-}
-
-/** Something that the proof cannot express. The translator adds the place. */
-export class OutsideSubset extends Error {
-  override readonly name = "OutsideSubset";
 }
 
 const WORDS: Readonly<Record<Shape["kind"], string>> = {
@@ -135,6 +139,6 @@ export function shapeOf(value: Symbolic): Shape {
       return { kind: value.kind, element: value.element };
     case "function":
       if (value.range === null) throw new OutsideSubset("a function without values");
-      return { kind: "function", domain: value.domain, range: value.range };
+      return { kind: "function", domain: value.domain, range: value.range, isDomainFixed: false };
   }
 }

@@ -4,6 +4,8 @@
  * Source: Barrett, Fontaine, Tinelli, The SMT-LIB Standard, version 2.7.
  */
 
+import { OutsideSubset } from "./outside-subset.ts";
+
 /** A term; equal terms have equal texts. */
 export interface Term {
   readonly text: string;
@@ -82,7 +84,10 @@ export function implies(condition: Term, conclusion: Term): Term {
   if (condition === FALSE) return TRUE;
   if (conclusion === FALSE) return not(condition);
   const { forall } = conclusion;
-  if (forall !== undefined) return all(forall.variables, implies(condition, forall.body));
+  // The quantifier must not capture a variable of the condition.
+  if (forall?.variables.every(({ name }) => !condition.free.has(name))) {
+    return all(forall.variables, implies(condition, forall.body));
+  }
   return application("=>", [condition, conclusion]);
 }
 
@@ -139,8 +144,14 @@ interface Part {
   readonly isNatural: boolean;
 }
 
+/** Up to 2^52, a sum of two numbers is not rounded. */
+function exact(n: number): number {
+  if (Number.isInteger(n) && Math.abs(n) <= 2 ** 52) return n;
+  throw new OutsideSubset("a number beyond 2^52");
+}
+
 export function integer(constant: number): Sum {
-  return { constant, parts: new Map() };
+  return { constant: exact(constant), parts: new Map() };
 }
 
 /** A term of sort Int as a sum. */
@@ -152,11 +163,11 @@ export function summand(term: Term, isNatural = false): Sum {
 export function plus(a: Sum, b: Sum, factor = 1): Sum {
   const parts = new Map(a.parts);
   for (const [text, part] of b.parts) {
-    const times = (parts.get(text)?.times ?? 0) + factor * part.times;
+    const times = exact((parts.get(text)?.times ?? 0) + exact(factor * part.times));
     if (times === 0) parts.delete(text);
     else parts.set(text, { ...part, times });
   }
-  return { constant: a.constant + factor * b.constant, parts };
+  return { constant: exact(a.constant + exact(factor * b.constant)), parts };
 }
 
 export function minus(a: Sum, b: Sum): Sum {

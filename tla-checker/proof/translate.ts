@@ -18,14 +18,15 @@ import {
   asSet,
   choose,
   equal,
+  fit,
   join,
   partAt,
   product,
 } from "./operations.ts";
-import { bind, bindAll, Known, type Place, partsOf } from "./place.ts";
+import { located, OutsideSubset } from "./outside-subset.ts";
+import { bind, bindAll, Known, type Place, partsOf, primed, withOld } from "./place.ts";
 import {
   type Field,
-  OutsideSubset,
   type Shape,
   STRING_SORT,
   type Symbolic,
@@ -50,7 +51,7 @@ export interface Mention {
 
 /** Something that is no element of a set. */
 export interface Other {
-  readonly value: Symbolic;
+  readonly scope: Scope;
   readonly isOther: Term;
   readonly at: Span;
 }
@@ -72,12 +73,7 @@ export class Translator {
 
   /** @throws TlaError for what is outside the subset, with its place. */
   evaluate(e: Expression, place: Place): Symbolic {
-    try {
-      return this.read(e, place);
-    } catch (error) {
-      if (!(error instanceof OutsideSubset)) throw error;
-      throw new TlaError(`the prover does not take ${error.message}`, e.at);
-    }
+    return located(e.at, () => this.read(e, place));
   }
 
   truth(e: Expression, place: Place): Term {
@@ -112,10 +108,9 @@ export class Translator {
           this.quantified(e.kind, e.bounds, place, (inner) => this.truth(e.body, inner)),
         );
       case "prime":
-        if (place.next === null) throw new OutsideSubset("a prime here");
-        return this.evaluate(e.operand, { ...place, now: place.next, next: null });
+        return this.evaluate(e.operand, primed(place));
       case "unchanged": {
-        const after = { ...place, now: place.next ?? place.now, next: null };
+        const after = primed(place);
         const [now, next] = [this.evaluate(e.operand, place), this.evaluate(e.operand, after)];
         return truth(equal(next, now, this.c));
       }
@@ -163,7 +158,10 @@ export class Translator {
       case "tuple":
         return { kind: "tuple", elements: e.elements.map((each) => this.evaluate(each, place)) };
       case "product":
-        return product(e.factors.map((factor) => this.set(factor, place)));
+        return product(
+          e.factors.map((factor) => this.set(factor, place)),
+          this.c,
+        );
       case "choose":
         return this.chooseOther(e, place);
       case "unsupported":
@@ -181,9 +179,16 @@ export class Translator {
     if (!isOther || left.name !== pattern.name || dependence(base, place.scope) !== 0) {
       throw new OutsideSubset("CHOOSE: declare a CONSTANT, and ASSUME what is known of it");
     }
-    const name = `other.${at.line}.${at.column}`;
+    const name = `other:${at.line}.${at.column}`;
     const value = elementNamed(name, this.c);
-    this.others.set(name, { value, at, isOther: not(this.set(base, place).has(value)) });
+    const known = this.others.get(name);
+    if (known?.scope === place.scope) return value;
+    // One constant stands for the value, so every use must be about the same set.
+    const term = not(this.set(base, place).has(value));
+    if (term.free.size > 0 || (known !== undefined && known.isOther.text !== term.text)) {
+      throw new OutsideSubset("CHOOSE outside a set that depends on a parameter");
+    }
+    this.others.set(name, { scope: place.scope, at, isOther: term });
     return value;
   }
 
@@ -206,7 +211,7 @@ export class Translator {
     const next = (i: number): Symbolic => {
       const arm = arms[i];
       if (arm === undefined) return this.evaluate(other as Expression, place);
-      // Without OTHER, some arm is true wherever CASE has a value.
+      // Without OTHER, a definedness condition shows that some arm is true.
       if (i === arms.length - 1 && other === null) return this.evaluate(arm.value, place);
       return this.choose(arm.guard, arm.value, () => next(i + 1), place);
     };
@@ -220,12 +225,25 @@ export class Translator {
     return { ...place, scope };
   }
 
-  private apply(e: Apply, place: Place): Symbolic {
+  /** What a defined operator or a parameter stands for; null for other names. */
+  expansion(e: Apply, place: Place): readonly [Expression, Place] | null {
     const meaning = resolve(e, place.scope);
-    if (meaning?.kind === "definition") {
-      return this.evaluate(meaning.definition.body, this.entered(meaning.definition, e, place));
+    switch (meaning?.kind) {
+      case "definition":
+        return [meaning.definition.body, this.entered(meaning.definition, e, place)];
+      case "alias":
+        return this.applyGiven(meaning, e, place);
+      case "lazy":
+        return [meaning.expression, { ...place, scope: meaning.scope }];
+      default:
+        return null;
     }
-    if (meaning?.kind === "alias") return this.applyGiven(meaning, e, place);
+  }
+
+  private apply(e: Apply, place: Place): Symbolic {
+    const expansion = this.expansion(e, place);
+    if (expansion !== null) return this.evaluate(...expansion);
+    const meaning = resolve(e, place.scope);
     if (meaning !== undefined && meaning.kind !== "standard") {
       return this.meaning(meaning, e.name, place);
     }
@@ -257,42 +275,39 @@ export class Translator {
     { expression, scope }: Extract<Meaning, { kind: "alias" }>,
     e: Apply,
     place: Place,
-  ): Symbolic {
-    if (expression.kind === "lambda") {
-      const given = expression.parameters.map((name, i): readonly [string, Meaning] => {
-        const value = this.evaluate(e.arguments[i] as Expression, place);
-        return [name, new Known(value)];
-      });
-      return this.evaluate(expression.body, { ...place, scope: scope.with(given) });
-    }
-    if (expression.kind !== "apply") return this.evaluate(expression, { ...place, scope });
-    const names = e.arguments.map((_, i) => `argument ${i + 1}`);
-    const given = e.arguments.map((argument, i): readonly [string, Meaning] => [
-      names[i] as string,
-      new Known(this.evaluate(argument, place)),
-    ]);
+  ): readonly [Expression, Place] {
+    const names =
+      expression.kind === "lambda"
+        ? expression.parameters
+        : e.arguments.map((_, i) => `argument ${i + 1}`);
+    // By name, not by value: the operator may prime its parameter.
+    const given = names.map((name, i): readonly [string, Meaning] => {
+      const argument = { expression: e.arguments[i] as Expression, scope: place.scope };
+      return [name, argumentMeaning({ name, arity: 0 }, argument, false, null)];
+    });
+    const inner = { ...place, scope: scope.with(given) };
+    if (expression.kind === "lambda") return [expression.body, inner];
+    if (expression.kind !== "apply" || names.length === 0) return [expression, inner];
     const applied = names.map((name, i) => {
       const { at } = e.arguments[i] as Expression;
       return { kind: "apply", instance: [], name, arguments: [], at } as const;
     });
-    const inner = { ...place, scope: scope.with(given) };
-    return this.evaluate({ ...expression, arguments: applied }, inner);
+    return [{ ...expression, arguments: applied }, inner];
   }
 
   private meaning(meaning: Meaning | undefined, name: string, place: Place): Symbolic {
     switch (meaning?.kind) {
       case "placeholder":
-        if (meaning instanceof Known) return meaning.value;
-        break;
-      case "lazy":
-        return this.evaluate(meaning.expression, { ...place, scope: meaning.scope });
+        if (!(meaning instanceof Known)) break;
+        if (meaning.state === null || meaning.state === place.now) return meaning.value;
+        throw new OutsideSubset(`${name} under a prime`);
       case "variable": {
         const value = place.now.get(meaning.index);
         if (value !== undefined) return value;
         throw new OutsideSubset(`${name} before it has a value`);
       }
       case "constant":
-        if (meaning.arity === 0) return this.constant(name);
+        if (meaning.arity === 0) return this.constant(meaning.name);
         break;
     }
     throw new OutsideSubset(name);
@@ -354,7 +369,7 @@ export class Translator {
     });
   }
 
-  private quantified(
+  quantified(
     quantifier: "forall" | "exists",
     bounds: readonly Bound[],
     place: Place,
@@ -383,7 +398,13 @@ export class Translator {
     if (self !== undefined) throw new OutsideSubset(`the recursive function ${self}`);
     const ranges = this.ranges(bounds, place);
     const [only] = ranges as [Range];
-    const domain = ranges.length === 1 ? only.set : product(ranges.map(({ set }) => set));
+    const domain =
+      ranges.length === 1
+        ? only.set
+        : product(
+            ranges.map(({ set }) => set),
+            this.c,
+          );
     const apply = (argument: Symbolic): Symbolic => {
       const given = ranges.length === 1 ? [argument] : partsOf(argument);
       return this.evaluate(value, bindAll(place, bounds, given));
@@ -395,7 +416,7 @@ export class Translator {
   private functionSet(e: Of<"function-set">, place: Place): SymbolicSet {
     const [domain, range] = [this.set(e.domain, place), this.set(e.range, place)];
     if (range.element === null) throw new OutsideSubset("functions without values");
-    const element: Shape = { kind: "function", domain, range: range.element };
+    const element: Shape = { kind: "function", domain, range: range.element, isDomainFixed: true };
     const has = (value: Symbolic): Term => {
       const f = asFunction(value, this.c);
       const isIn = ([x]: readonly Symbolic[]) => range.has(f.apply(x as Symbolic));
@@ -407,19 +428,24 @@ export class Translator {
 
   private index(e: Of<"index">, place: Place): Symbolic {
     const f = this.evaluate(e.function, place);
-    const given = e.arguments.map((argument) => this.evaluate(argument, place));
-    return applied(f, given, this.c);
+    return applied(f, this.argument(e.arguments, place), this.c);
+  }
+
+  /** The argument of `f[a]`, or of `f[a, b]`, which is `f[<<a, b>>]`. */
+  argument(given: readonly Expression[], place: Place): Symbolic {
+    const elements = given.map((each) => this.evaluate(each, place));
+    return elements.length === 1 ? (elements[0] as Symbolic) : { kind: "tuple", elements };
   }
 
   /** `[f EXCEPT !path = given]`. */
-  private update(
+  update(
     f: Symbolic,
     [step, ...rest]: readonly Selector[],
     given: Expression,
     place: Place,
   ): Symbolic {
     if (step === undefined) {
-      return this.evaluate(given, { ...place, scope: place.scope.with([["@", new Known(f)]]) });
+      return this.evaluate(given, withOld(place, f));
     }
     if (step.kind === "field") {
       const { value, present } = fieldOf(f, step.name);
@@ -427,20 +453,18 @@ export class Translator {
       const { fields } = f as Extract<Symbolic, { kind: "record" }>;
       return { kind: "record", fields: new Map([...fields, [step.name, updated]]) };
     }
-    const values = step.arguments.map((argument) => this.evaluate(argument, place));
-    const key: Symbolic =
-      values.length === 1 ? (values[0] as Symbolic) : { kind: "tuple", elements: values };
-    const value = this.update(applied(f, values, this.c), rest, given, place);
+    const key = this.argument(step.arguments, place);
+    const value = this.update(applied(f, key, this.c), rest, given, place);
     this.mentionLast(value);
     if (f.kind === "sequence" || f.kind === "tuple") {
       const sequence = asSequence(f, this.c);
       const at = (index: ReturnType<typeof integer>) =>
         choose(equal(number(index), key, this.c), value, sequence.at(index), this.c);
-      return { ...sequence, at };
+      return { ...sequence, element: join(sequence.element, shapeOf(value), this.c), at };
     }
     const old = asFunction(f, this.c);
     const apply = (x: Symbolic) => choose(equal(x, key, this.c), value, old.apply(x), this.c);
-    return { ...old, apply };
+    return { ...old, range: join(old.range, shapeOf(value), this.c), apply };
   }
 
   // Mentions.
@@ -459,8 +483,8 @@ export class Translator {
   /** The place at the end of a sequence, where an action may have appended. */
   private mentionLast(value: Symbolic): void {
     if (this.mentions === null || value.kind !== "sequence" || value.element === null) return;
-    if (value.before === undefined) return;
-    const old = value.before.at(value.length);
+    if (value.before === undefined || value.before.element === null) return;
+    const old = fit(value.element, value.before.at(value.length), this.c);
     const sorts = leafSorts(value.element);
     const terms = leavesOf(old, value.element);
     this.mentions.push(...terms.map((term, i) => ({ term, sort: sorts[i] as string })));
@@ -478,7 +502,8 @@ const FORMS: Readonly<Partial<Record<Expression["kind"], string>>> = {
   "angle-action": "<<A>>_v here",
 };
 
-function fieldOf(record: Symbolic, name: string): Field {
+/** @throws OutsideSubset where no value of this shape has the field. */
+export function fieldOf(record: Symbolic, name: string): Field {
   const field = record.kind === "record" ? record.fields.get(name) : undefined;
   if (field !== undefined) return field;
   throw new OutsideSubset(`the field ${name} of ${wordFor(record)}`);

@@ -1,8 +1,9 @@
 /** What variables and constants hold: functions that the solver interprets. */
 
 import { leafSorts, leavesOf, sortOf, valueFrom } from "./arbitrary.ts";
-import { fit, withFitted } from "./operations.ts";
-import { type Field, OutsideSubset, type Shape, type Symbolic } from "./symbolic.ts";
+import { asSet, fit, withFitted } from "./operations.ts";
+import { OutsideSubset } from "./outside-subset.ts";
+import type { Field, Shape, Symbolic, SymbolicAtom } from "./symbolic.ts";
 import { type Sum, summand, type Term, TRUE, termOf } from "./term.ts";
 import { symbolOf, type Vocabulary } from "./vocabulary.ts";
 
@@ -23,8 +24,9 @@ export function unknownValue(
       return { kind: "tuple", elements: shape.elements.map(part) };
     }
     case "record": {
+      // Two dots: a field may be named like a part of the encoding, such as `has`.
       const fields = [...shape.fields].map(([field, { shape: part, isOptional }]) => {
-        const value = unknownValue(part, `${name}.${field}`, c, terms, sorts);
+        const value = unknownValue(part, `${name}..${field}`, c, terms, sorts);
         const present = isOptional ? c.apply(`${name}.has.${field}`, terms, sorts, "Bool") : TRUE;
         return [field, { value, present }] as const;
       });
@@ -41,8 +43,21 @@ export function unknownValue(
       return { kind: "set", element, has };
     }
     case "function": {
-      const { domain, range } = shape;
-      const argument = domain.element as Shape;
+      const { range } = shape;
+      const argument = shape.domain.element;
+      if (argument === null) throw new OutsideSubset("a function on the empty set");
+      const domain = shape.isDomainFixed
+        ? shape.domain
+        : asSet(
+            unknownValue(
+              { kind: "set", element: argument },
+              `${name}.domain.${terms.length}`,
+              c,
+              terms,
+              sorts,
+            ),
+            c,
+          );
       const inner = [...sorts, ...leafSorts(argument)];
       const apply = (value: Symbolic) => {
         const given = leavesOf(fit(argument, value, c), argument);
@@ -69,9 +84,9 @@ function unknownSequence(
   return { kind: "sequence", element, length, at };
 }
 
-/** An element of a sort of its own; used as a set, it is the set of such elements. */
-export function elementNamed(constant: string, c: Vocabulary): Symbolic {
+/** An element of a sort of its own. */
+export function elementNamed(constant: string, c: Vocabulary): SymbolicAtom {
   const sort = c.sorts.of(constant);
   const term = c.apply(constant, [], [], symbolOf(sort));
-  return { kind: "atom", term, sort, members: null, constant };
+  return { kind: "atom", term, sort, members: null };
 }

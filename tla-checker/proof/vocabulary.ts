@@ -1,7 +1,8 @@
 /** The sorts and functions that a proof speaks of. */
 
+import { OutsideSubset } from "./outside-subset.ts";
 import { STRING_SORT } from "./symbolic.ts";
-import { application, type Term, type Variable } from "./term.ts";
+import { application, type Term, TRUE, type Variable } from "./term.ts";
 
 /** A bounded world, in which quantifiers are written out: for counterexamples. */
 export interface Universe {
@@ -26,7 +27,7 @@ export class Sorts {
   /** Constants without a declared kind that the module uses as sets. */
   readonly sets = new Set<string>();
   private readonly parents = new Map<string, string>();
-  /** Whether two sorts became one: then what was translated before is void. */
+  /** Two sorts became one, or a constant became a set: earlier translations are void. */
   haveChanged = false;
 
   /** The name of the sort that the constant's elements are of. */
@@ -34,6 +35,11 @@ export class Sorts {
     const parent = this.parents.get(constant);
     if (parent === undefined) this.parents.set(constant, constant);
     return parent === undefined || parent === constant ? constant : this.of(parent);
+  }
+
+  useAsSet(constant: string): void {
+    this.haveChanged ||= !this.sets.has(constant);
+    this.sets.add(constant);
   }
 
   join(a: string, b: string): void {
@@ -45,7 +51,7 @@ export class Sorts {
     this.haveChanged = true;
   }
 
-  /** Whether no other constant has elements of this one's sort: then it is the whole sort. */
+  /** Whether no other constant has elements of this one's sort. */
   isAlone(constant: string): boolean {
     const sort = this.of(constant);
     return [...this.parents.keys()].every((other) => other === constant || this.of(other) !== sort);
@@ -61,6 +67,11 @@ export class Vocabulary {
   readonly strings = new Set<string>();
   /** The module uses negative numbers. */
   usesInt = false;
+  /** Constants with `ASSUME S # {}`. */
+  readonly nonEmpty = new Set<string>();
+  /** How many values a bounded world has written out. */
+  expanded = 0;
+  private readonly boundSorts = new Set<string>();
   private names = 0;
 
   constructor(sorts: Sorts, universe: Universe | null) {
@@ -76,17 +87,31 @@ export class Vocabulary {
   /** A new name for a bound variable, or with `isParameter` for one of an action. */
   fresh(name: string, sort: string, isParameter = false): Variable {
     this.names += 1;
+    this.boundSorts.add(sort);
     const mark = isParameter ? "?" : "!";
-    return { name: `${name.replace(/\W/g, "_")}${mark}${this.names}`, sort };
+    return { name: `${name.replace(/^\d|\W/g, "_")}${mark}${this.names}`, sort };
   }
 
   /** `name(terms)`, declared at its first use. */
   apply(name: string, terms: readonly Term[], parameters: readonly string[], result: string): Term {
     const symbol = symbolOf(name);
-    if (!this.declarations.has(symbol)) {
-      this.declarations.set(symbol, { name: symbol, parameters, result });
+    const known = this.declarations.get(symbol);
+    if (known === undefined) this.declarations.set(symbol, { name: symbol, parameters, result });
+    else if (known.result !== result || known.parameters.join() !== parameters.join()) {
+      if (!this.sorts.haveChanged) throw new OutsideSubset(`values of two kinds in ${name}`);
     }
     return application(symbol, terms);
+  }
+
+  /**
+   * `element \in constant`. A set that is alone in its sort is the whole sort, or else empty: a
+   * sort of SMT-LIB always has elements.
+   */
+  isIn(element: Term, constant: string): Term {
+    if (!this.sorts.isAlone(constant)) {
+      return this.apply(`is:${constant}`, [element], [symbolOf(this.sorts.of(constant))], "Bool");
+    }
+    return this.nonEmpty.has(constant) ? TRUE : this.apply(`nonempty:${constant}`, [], [], "Bool");
   }
 
   /** The elements of a sort in a bounded world. */
@@ -100,7 +125,9 @@ export class Vocabulary {
 
   string(text: string): Term {
     this.strings.add(text);
-    return application(symbolOf(`"${text.replace(/[|\\]/g, "_")}"`), []);
+    this.boundSorts.add(symbolOf(STRING_SORT));
+    const escaped = text.replace(/\W/g, (unit) => `%${unit.charCodeAt(0)}.`);
+    return application(symbolOf(`"${escaped}"`), []);
   }
 
   /** The sorts that were declared by use, in the order of their names. */
@@ -109,7 +136,7 @@ export class Vocabulary {
       ...each.parameters,
       each.result,
     ]);
-    const sorts = new Set([...used, ...parameters.map(({ sort }) => sort)]);
+    const sorts = new Set([...used, ...this.boundSorts, ...parameters.map(({ sort }) => sort)]);
     return [...sorts].filter((sort) => sort !== "Int" && sort !== "Bool").sort();
   }
 }
@@ -117,4 +144,10 @@ export class Vocabulary {
 /** A symbol of SMT-LIB for a name: marked, because `and` is a good name in TLA+. */
 export function symbolOf(name: string): string {
   return /^[\w.]+$/.test(name) ? `$${name}` : `|$${name}|`;
+}
+
+/** The string that a symbol stands for; undefined for other symbols. */
+export function stringOf(symbol: string): string | undefined {
+  const escaped = /^\|\$"(.*)"\|$/.exec(symbol)?.[1];
+  return escaped?.replace(/%(\d+)\./g, (_, code) => String.fromCharCode(Number(code)));
 }
