@@ -134,7 +134,8 @@ export function randomModule(seed: number): RandomModule {
       `LET e == ${value()} IN $' = e`,
     ]);
   };
-  const action = () => `${pick(["", "", "%f /\\ "])}${forEach(assignment)}`;
+  // A guard is a value here: in a bare `TRUE \/ e` of an action, TLC evaluates e too, and may fail.
+  const action = () => `${pick(["", "", "%f = TRUE /\\ "])}${forEach(assignment)}`;
   const start = ({ sets, values }: Kind) =>
     random() < 0.2 ? `$ \\in ${pick(sets)}` : `$ = ${mostlyFirst(values)}`;
   const subscript = `<<${variables.map(({ name }) => name).join(", ")}>>`;
