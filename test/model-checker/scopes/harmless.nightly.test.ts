@@ -8,7 +8,7 @@ const SUBJECTS: Record<string, readonly string[]> = {
   Elections: ["default", "durability-votes"],
   "PreVote and CheckQuorum": ["election", "lease"],
   "Replication and commitment": ["backtracking", "duplication"],
-  "Disks and restarts": ["durability", "durability-votes"],
+  "Disks and restarts": ["default", "durability-votes"],
   Snapshots: ["snapshot-conflict", "snapshot-members-crash", "snapshot-late"],
   "Changes of members": ["membership-shrink", "membership-grow"],
   Reads: ["reads"],
