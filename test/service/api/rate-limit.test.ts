@@ -50,6 +50,12 @@ it("remembers 10,000 clients, and forgets who asked least recently", () => {
 it("refuses bad limits and tokens", () => {
   expect(() => makeRateLimit({ perSecond: 0, burst: 1 })).toThrow("rate limit: expected");
   expect(() => makeRateLimit({ perSecond: 1, burst: Number.NaN })).toThrow("rate limit: expected");
-  const tokens = [{ sha256: tokenHash("x").toUpperCase(), role: "read" as const }];
+  const tokens = [{ sha256: tokenHash("x").slice(1), role: "read" as const }];
   expect(() => makeAuthorize(tokens)).toThrow("tokens[0].sha256: expected 64 hexadecimal digits");
+});
+
+it("takes a hash in capitals, as PowerShell prints it", () => {
+  const authorize = makeAuthorize([{ sha256: tokenHash("x").toUpperCase(), role: "read" }]);
+  expect(authorize("Bearer x", "read")).toBeNull();
+  expect(authorize("Bearer y", "read")).not.toBeNull();
 });
