@@ -39,10 +39,13 @@ export function openDatabase(directory: string): DatabaseSync {
     if (!existsSync(path)) closeSync(openSync(path, "wx", 0o600));
     const database = new DatabaseSync(path, { timeout: 0 });
     try {
+      // On macOS a plain fsync leaves data in the cache of the drive. Node's own calls flush it.
       database.exec(`
         PRAGMA locking_mode = EXCLUSIVE;
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = FULL;
+        PRAGMA fullfsync = ON;
+        PRAGMA checkpoint_fullfsync = ON;
         PRAGMA wal_autocheckpoint = 0;
         PRAGMA cell_size_check = ON;
         BEGIN EXCLUSIVE;

@@ -8,6 +8,7 @@ import {
   readdirSync,
   statSync,
 } from "node:fs";
+import { open } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 /**
@@ -41,13 +42,37 @@ function makeOne(directory: string, mode: number): void {
   syncDirectory(dirname(directory));
 }
 
+/**
+ * Whether `error` says that a directory cannot be synced at all: on Windows, and on some network
+ * file systems. Their names are as durable as they get. PostgreSQL and SQLite go on as well.
+ */
+function isUnsupported(error: unknown): boolean {
+  const { code = "" } = error as NodeJS.ErrnoException;
+  const onWindows = process.platform === "win32" ? ["EPERM", "EISDIR", "EACCES"] : [];
+  return ["EINVAL", "ENOTSUP", ...onWindows].includes(code);
+}
+
 /** Makes the names in a directory durable. */
 export function syncDirectory(directory: string): void {
-  const file = openSync(directory, "r");
   try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
+    const file = openSync(directory, "r");
+    try {
+      fsyncSync(file);
+    } finally {
+      closeSync(file);
+    }
+  } catch (error) {
+    if (!isUnsupported(error)) throw error;
+  }
+}
+
+/** The same, while the thread goes on. */
+export async function syncDirectoryAsync(directory: string): Promise<void> {
+  try {
+    await using folder = await open(directory, "r");
+    await folder.sync();
+  } catch (error) {
+    if (!isUnsupported(error)) throw error;
   }
 }
 

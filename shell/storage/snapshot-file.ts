@@ -11,6 +11,7 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { fail, storageError } from "./errors.ts";
+import { syncDirectoryAsync } from "./files.ts";
 import { checksumOf, digest } from "./records.ts";
 
 /** Whose a snapshot is. */
@@ -119,8 +120,7 @@ export async function writeSnapshotFile(
     await io(writeAll(file, headerLine(owner, snapshot, bytes, digest(hash)), 0));
     await io(file.sync());
     await io(rename(temporary, path));
-    await using folder = await io(open(dirname(path), "r"));
-    await io(folder.sync());
+    await io(syncDirectoryAsync(dirname(path)));
   } finally {
     await io(file.close());
     await io(rm(temporary, { force: true }));
