@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import {
   type Configuration,
-  durableAfter,
+  type Entry,
   initialDurable,
   type LogIndex,
   type Snapshot,
@@ -16,18 +16,26 @@ function nameOf({ lastIndex, lastTerm }: Snapshot): string {
 
 /** A storage that begins with `founding`. It forgets snapshots from before its log. */
 export function memoryStorage(founding: Configuration): Storage["Service"] {
-  let durable = initialDurable(founding);
+  let { currentTerm, votedFor, snapshot: base } = initialDurable(founding);
+  // Changed in place: `durableAfter` would copy the whole log at each write.
+  const entries: Entry[] = [];
   const snapshots = new Map<string, { readonly index: LogIndex; readonly data: Uint8Array }>();
   const forgetOld = (): void => {
     for (const [name, { index }] of snapshots) {
-      if (index < durable.snapshot.lastIndex) snapshots.delete(name);
+      if (index < base.lastIndex) snapshots.delete(name);
     }
   };
   return {
-    load: Effect.sync(() => durable),
+    load: Effect.sync(() => ({ currentTerm, votedFor, snapshot: base, entries: [...entries] })),
     write: (write) =>
       Effect.sync(() => {
-        durable = durableAfter(durable, write);
+        ({ currentTerm, votedFor } = write);
+        while ((entries.at(-1)?.index ?? 0) >= write.replaceFrom) entries.pop();
+        if (write.snapshot !== null) {
+          entries.splice(0, write.snapshot.lastIndex - base.lastIndex);
+          base = write.snapshot;
+        }
+        for (const entry of write.entries) entries.push(entry);
         forgetOld();
       }),
     saveSnapshot: Effect.fnUntraced(function* (snapshot, chunks) {
