@@ -5,10 +5,15 @@
  *     {"format":"quorate backup 1","cluster":"books","index":7,"term":2,"configuration":{...},...}
  *     {"revision":5,"items":[["key","value",5]]}
  */
+import { open, readFile } from "node:fs/promises";
 import type { Snapshot } from "../kernel/index.ts";
 import { Replica, restored } from "../shell/driver/replica.ts";
 import type { Status } from "../shell/driver/server.ts";
+import { saidBy } from "../shell/driver/thrown.ts";
+import { type Backup, restoreBackup, restoreContents } from "../shell/storage/backup.ts";
+import { fail, storageError } from "../shell/storage/errors.ts";
 import type { Stored } from "../shell/storage/inspect.ts";
+import type { StorageOptions } from "../shell/storage/store.ts";
 import { SnapshotError, snapshotParts } from "../state-machine/index.ts";
 import { serviceMachine } from "./machine.ts";
 import type { ClusterState } from "./machines/cluster.ts";
@@ -18,7 +23,8 @@ const FORMAT = "quorate backup 1";
 
 interface Head {
   readonly format: string;
-  readonly cluster: string;
+  /** The first release did not write it. */
+  readonly cluster?: string;
   readonly index: number;
   readonly term: number;
   readonly configuration: Snapshot["configuration"];
@@ -58,13 +64,7 @@ export function* backupOf(
   yield "\n";
 }
 
-/** What a backup has. */
-export interface Backup {
-  /** The name of the cluster that was backed up. */
-  readonly cluster: string;
-  readonly snapshot: Snapshot;
-  readonly data: Uint8Array;
-}
+export type { Backup };
 
 /**
  * The snapshot from which a new cluster starts with the keys of a backup.
@@ -74,13 +74,50 @@ export function snapshotOfBackup(text: string): Backup {
   const end = text.indexOf("\n");
   const head = parsed(text.slice(0, Math.max(0, end)));
   if (head?.format !== FORMAT) throw new SnapshotError("the text is not a backup");
+  const { cluster = "" } = head;
+  if (typeof cluster !== "string") throw new SnapshotError("line 1: cluster: expected a text");
+  for (const name of ["index", "term"] as const) {
+    if (Number.isSafeInteger(head[name]) && head[name] >= 0) continue;
+    throw new SnapshotError(`line 1: ${name}: expected a whole number`);
+  }
   const machine = serviceMachine();
   const { addresses, sessions } = machine.initial;
   const keys = keyValueMachine().restore(text.slice(end + 1).trimEnd());
   const state = { addresses, sessions: { ...sessions, machine: keys } };
-  const { cluster, index: lastIndex, term: lastTerm, configuration } = head;
+  const { index: lastIndex, term: lastTerm, configuration } = head;
   const data = new TextEncoder().encode(machine.snapshot(state));
   return { cluster, snapshot: { lastIndex, lastTerm, configuration }, data };
+}
+
+/**
+ * As `restoreBackup`. `file` is one of `quorate backup`, or a saved response of `GET /v1/backup`.
+ */
+export async function restoreServiceBackup(
+  file: string,
+  options: StorageOptions,
+): Promise<Snapshot> {
+  if (!(await beginsAsJson(file))) return restoreBackup(file, options);
+  const bytes = await readFile(file).catch((error) => Promise.reject(storageError(file, error)));
+  let backup: Backup;
+  try {
+    backup = snapshotOfBackup(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+  } catch (error) {
+    const what = `it is no whole response of GET /v1/backup: ${saidBy(error)}`;
+    fail(file, what, "use another backup");
+  }
+  return restoreContents(file, backup, options);
+}
+
+/** False also if the file cannot be read: `restoreBackup` says why. */
+async function beginsAsJson(file: string): Promise<boolean> {
+  try {
+    await using handle = await open(file, "r");
+    const { buffer } = await handle.read(Buffer.alloc(4), 0, 4, 0);
+    // The decoder drops a byte order mark, which some Windows programs add.
+    return new TextDecoder().decode(buffer).startsWith("{");
+  } catch {
+    return false;
+  }
 }
 
 function parsed(line: string): Head | null {

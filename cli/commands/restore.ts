@@ -1,8 +1,8 @@
 /** `quorate restore FILE`: the directory of a server of a new cluster, from a backup. */
 import * as Command from "effect/cli/Command";
 import * as Effect from "effect/Effect";
+import { restoreServiceBackup } from "../../service/backup.ts";
 import { StorageError } from "../../shell/driver/services.ts";
-import { restoreBackup } from "../../shell/storage/index.ts";
 import { word } from "../client-command.ts";
 import { UsageError } from "../exit-codes.ts";
 import { switchFlag } from "../flags.ts";
@@ -19,7 +19,7 @@ export const command = Command.make("restore", parameters, ({ file, settings, js
   Effect.tryPromise({
     try: async () => {
       const { id, cluster, dataDir, members } = readPlace(flagValues(settings), process.env);
-      const snapshot = await restoreBackup(file, {
+      const snapshot = await restoreServiceBackup(file, {
         directory: dataDir,
         cluster,
         server: id,

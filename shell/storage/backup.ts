@@ -2,7 +2,7 @@
  * A backup is a file with a snapshot, from which a new cluster can start. The new cluster gets the
  * state of the state machine, but a name, log, votes and members of its own.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { Snapshot } from "../../kernel/index.ts";
 import { about, fail } from "./errors.ts";
 import { makeDirectory } from "./files.ts";
@@ -14,6 +14,7 @@ import {
   writeSnapshotFile,
 } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
+import { occupantOf } from "./vacancy.ts";
 
 /**
  * Writes a backup: a snapshot of `cluster` with the bytes `data`. Rejects with StorageError if
@@ -44,19 +45,42 @@ export async function readBackup(file: string): Promise<SnapshotFile> {
  * directory is not empty. If a restore fails half-way, no server starts from its directory.
  */
 export async function restoreBackup(file: string, options: StorageOptions): Promise<Snapshot> {
-  const { directory, cluster, server, founding } = options;
   const { header, data } = await readBackup(file);
-  if (header.cluster === cluster) {
+  return restoreContents(
+    file,
+    { cluster: header.cluster, snapshot: header.snapshot, data },
+    options,
+  );
+}
+
+/** What a backup has. */
+export interface Backup {
+  /** The name of the cluster that was backed up. */
+  readonly cluster: string;
+  readonly snapshot: Snapshot;
+  readonly data: Uint8Array;
+}
+
+/** As `restoreBackup`, for a backup that was read from `file` already. */
+export async function restoreContents(
+  file: string,
+  backup: Backup,
+  options: StorageOptions,
+): Promise<Snapshot> {
+  const { directory, cluster, server, founding } = options;
+  const { data } = backup;
+  if (backup.cluster === cluster) {
     const what = `it is a backup of the cluster "${cluster}" itself`;
     fail(file, what, "give the new cluster another name, so that the two never mix");
   }
-  const { lastIndex, lastTerm } = header.snapshot;
+  const { lastIndex, lastTerm } = backup.snapshot;
   if (lastIndex < 1) fail(file, "its snapshot is of index 0", "use another backup");
   const snapshot: Snapshot = { lastIndex, lastTerm, configuration: founding };
   about(directory, () => {
     makeDirectory(directory, 0o700);
-    if (readdirSync(directory).length > 0) {
-      fail(directory, "it is not empty", "give a new directory");
+    const occupant = occupantOf(directory);
+    if (occupant !== undefined) {
+      fail(directory, `it is not empty: it holds "${occupant}"`, "give a new directory");
     }
     makeDirectory(snapshotsFolder(directory), 0o700);
   });

@@ -1,6 +1,6 @@
 /** Durable storage of a server: on SQLite, in memory, and the checks that any must pass. */
 
-export * from "./backup.ts";
+export { readBackup, restoreBackup, saveBackup } from "./backup.ts";
 export {
   conformanceFounding,
   type StorageCheck,

@@ -2,7 +2,7 @@
  * The durable state of one server in one directory. A call that fails poisons it: nobody knows
  * whether what it asked for happened, so every later call fails too.
  */
-import { closeSync, existsSync, fdatasync, readdirSync } from "node:fs";
+import { closeSync, existsSync, fdatasync } from "node:fs";
 import { basename } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import {
@@ -37,6 +37,7 @@ import {
   snapshotsFolder,
   writeSnapshotFile,
 } from "./snapshot-file.ts";
+import { occupantOf } from "./vacancy.ts";
 import { writeFault } from "./write-fault.ts";
 
 /** Which directory, and whose. */
@@ -81,7 +82,7 @@ function enter(directory: string, mayHold: readonly string[]): void {
   about(directory, () => {
     makeDirectory(directory, 0o700);
     if (existsSync(databasePath(directory))) return;
-    const stranger = readdirSync(directory).find((name) => !mayHold.includes(name));
+    const stranger = occupantOf(directory, mayHold);
     if (stranger === undefined) return;
     const name = basename(databasePath(directory));
     fail(directory, `it holds "${stranger}" but no "${name}"`, "give an empty directory");
