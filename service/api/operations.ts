@@ -106,6 +106,7 @@ const Status = Schema.Struct({
       id: Text,
       matchIndex: Int,
       mode: Schema.Literals(["probe", "replicate", "snapshot"]),
+      silentMs: Schema.optionalKey(Int),
     }),
   ),
 }).annotate({ identifier: "Status" });

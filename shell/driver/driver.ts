@@ -24,6 +24,7 @@ import { Announcements } from "./announcements.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Fitness } from "./fitness.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
+import { LastHeard } from "./last-heard.ts";
 import type { Tell } from "./log.ts";
 import { Members } from "./members.ts";
 import { Replica, type Restored } from "./replica.ts";
@@ -63,6 +64,7 @@ export class Driver<S, R> {
   readonly #tell: Tell;
   readonly #announcements: Announcements;
   readonly #fitness: Fitness;
+  readonly #lastHeard: LastHeard;
   readonly #run: string;
   readonly #counters: Record<string, number> = {};
   #state: State;
@@ -103,6 +105,7 @@ export class Driver<S, R> {
       this.#tell,
       options.onLeader ?? (() => {}),
     );
+    this.#lastHeard = new LastHeard(options.timing, now);
     this.#run = run;
     this.#now = now;
     this.#code = options.code ?? { step, recover };
@@ -163,7 +166,8 @@ export class Driver<S, R> {
 
   get status(): Status {
     const told = { appliedIndex: this.#replica.at.index, removedAt: this.#removedAt };
-    const status = statusOf(this.#options.config.id, this.#state, told);
+    const plain = statusOf(this.#options.config.id, this.#state, told);
+    const status = { ...plain, peers: this.#lastHeard.annotate(plain.peers, this.#now) };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };
     const trouble = this.#fitness.trouble;
     return trouble === null ? status : { ...status, trouble };
@@ -181,6 +185,7 @@ export class Driver<S, R> {
   stop(reason: string): void {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
+    this.#options.subscriptions?.stop(new Stopped({ message: reason }));
     this.#abandon(reason);
   }
 
@@ -220,6 +225,7 @@ export class Driver<S, R> {
 
   /** Takes no part any more, although the process goes on. */
   #leave(why: string): void {
+    this.#options.subscriptions?.stop(new Stopped({ message: why }));
     if (this.#fitness.condemn(why)) this.#abandon(why);
   }
 
@@ -228,6 +234,7 @@ export class Driver<S, R> {
     if (event.kind !== "message") return true;
     const fault = this.strangerFault(event.message);
     if (fault !== null) this.#count(fault);
+    else this.#lastHeard.heard(event.message.from, this.#now);
     return fault === null;
   }
 
@@ -439,6 +446,7 @@ export class Driver<S, R> {
     const outcome = this.#replica.apply(entry);
     if (outcome && outcome.failure !== null) this.#count("commands_failed");
     this.#requests.applied(entry, outcome);
+    this.#options.subscriptions?.applied(entry, outcome, this.#replica.at);
     this.#snapshots.applied(entry);
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
     this.#count("entries_applied");
@@ -451,6 +459,7 @@ export class Driver<S, R> {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
     this.#replica.install(restored);
+    this.#options.subscriptions?.installed(restored);
     this.#requests.installed(lastIndex);
     this.#members.commit(configuration);
     this.#count("snapshots_installed");

@@ -7,14 +7,20 @@ import type { PeerStatus, Server, Status } from "./server.ts";
 const PATIENCE = "2 seconds";
 
 /**
- * The voter that should lead next: the most up-to-date one that answers, or else the most
- * up-to-date one. Null if this server is not the leader or the only voter.
+ * The voter that should lead next: the most up-to-date one that answers, or else the one that was
+ * heard last. Null if this server is not the leader or the only voter.
  */
 export function successorOf({ id, role, peers, configuration }: Status): ServerId | null {
   if (role !== "leader") return null;
   const others = peers.filter((peer) => peer.id !== id && configuration.voters.includes(peer.id));
-  const answers = ({ mode }: PeerStatus): number => (mode === "replicate" ? 1 : 0);
-  const [best] = others.toSorted((a, b) => answers(b) - answers(a) || b.matchIndex - a.matchIndex);
+  const replicates = ({ mode }: PeerStatus): number => (mode === "replicate" ? 1 : 0);
+  // A frozen server keeps its connection, and in an idle cluster also its place in the log.
+  const [best] = others.toSorted(
+    (a, b) =>
+      (a.silentMs ?? 0) - (b.silentMs ?? 0) ||
+      replicates(b) - replicates(a) ||
+      b.matchIndex - a.matchIndex,
+  );
   return best?.id ?? null;
 }
 

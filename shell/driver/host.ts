@@ -18,6 +18,7 @@ import type { Ask } from "./requests.ts";
 import type { MachineFailed, Refused } from "./server.ts";
 import type { Acquaintances } from "./services.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
+import type { Subscriptions } from "./subscriptions.ts";
 import type { Timing } from "./timers.ts";
 
 /** What can happen to a server. */
@@ -71,6 +72,8 @@ export interface DriverOptions<S, R> {
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;
+  /** Is told of each entry that is applied, and of each snapshot that is installed. */
+  readonly subscriptions?: Subscriptions<S, R>;
   /** Another kernel than the right one, so that simulations can show what a bug does. */
   readonly code?: KernelCode;
 }

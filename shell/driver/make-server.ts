@@ -38,6 +38,7 @@ import {
 } from "./services.ts";
 import { chunksOfBytes, MadeSnapshot } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
+import { Subscriptions } from "./subscriptions.ts";
 import { saidBy } from "./thrown.ts";
 import { type Timing, timingFault, timingOf } from "./timers.ts";
 
@@ -187,6 +188,9 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
         ),
       ),
   };
+  const subscriptions = new Subscriptions<S, R>(
+    snapshotState ?? { index: 0, state: machine.initial },
+  );
   const driver = new Driver<S, R>(
     {
       config: kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
@@ -195,6 +199,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       snapshots: { ...snapshotDefaults, ...options.snapshots },
       maxRequests: options.maxRequests ?? 10_000,
       ...(storage.acquaintances && { acquaintances: storage.acquaintances }),
+      subscriptions,
       onApplied: options.onApplied ?? (() => {}),
       ...(options.onLeader && { onLeader: options.onLeader }),
     },
@@ -219,7 +224,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* transport.start({ ...receiver, timeouts, tell }).pipe(Scope.provide(scope));
   fork(work(driver, inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
   fork(keepTime(driver, clock, offer));
-  return serverOf(options.id, driver, founding, inbox, failed);
+  return serverOf(options.id, driver, founding, inbox, failed, subscriptions);
 });
 
 /** Why a server stops. Only what nobody expects needs a stack trace. */
@@ -339,6 +344,7 @@ function serverOf<S, R>(
   founding: Founding,
   inbox: Queue.Queue<Input<S, R>>,
   failed: Deferred.Deferred<Stopped>,
+  subscriptions: Subscriptions<S, R>,
 ): Server<S, R> {
   const ask = <A>(make: (answer: Answer<A>) => Ask<S, R>): Effect.Effect<A, RequestError> =>
     Effect.callback<A, RequestError>((resume) => {
@@ -351,6 +357,7 @@ function serverOf<S, R>(
     propose: (command) => ask((answer) => ({ kind: "propose", command, answer })),
     read: ask((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
+    subscribe: (options) => subscriptions.stream(options),
     changeMembers: ({ voters, learners, force = false }) =>
       ask((answer) => ({
         kind: "propose-configuration",

@@ -4,6 +4,7 @@
  */
 import type * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
+import type * as Stream from "effect/Stream";
 import {
   baseIndex,
   type Configuration,
@@ -16,6 +17,7 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
+import type { AppliedEvent, SubscribeOptions } from "./applied-event.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
@@ -95,6 +97,8 @@ export interface PeerStatus {
   readonly id: ServerId;
   readonly matchIndex: LogIndex;
   readonly mode: "probe" | "replicate" | "snapshot";
+  /** Milliseconds since its last message, if it has missed heartbeats; absent if it has not. */
+  readonly silentMs?: number;
 }
 
 /** A server at one moment. */
@@ -142,6 +146,11 @@ export interface Server<S, R> {
   readonly read: Effect.Effect<S, RequestError>;
   /** The machine's state on this server, which may be old. */
   readonly stale: Effect.Effect<S>;
+  /**
+   * The commands that this server applies from the moment when the stream is run, in the order of
+   * the log. Fails after the last one when the server has stopped.
+   */
+  readonly subscribe: (options?: SubscribeOptions) => Stream.Stream<AppliedEvent<S, R>, Stopped>;
   /** Changes the members. Completes when the new configuration is committed (§4.3). */
   readonly changeMembers: (members: MembersWanted) => Effect.Effect<void, RequestError>;
   /** Hands leadership to `to`. Completes when this server follows it (§3.10). */

@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
+import * as Stream from "effect/Stream";
 import type { Configuration } from "../../../kernel/index.ts";
 import type { KeyValueServer } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
@@ -67,6 +68,7 @@ export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
     propose: () => never,
     read: never,
     stale: Effect.succeed(machine.initial),
+    subscribe: () => Stream.never,
     changeMembers: () => never,
     transfer: () => never,
     takeSnapshot: never,

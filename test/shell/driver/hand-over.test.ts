@@ -38,6 +38,11 @@ it.each<[string, Status, readonly string[]]>([
   ["a leader that is no member any more", { ...led, peers: [peer("n1", 9), ...led.peers] }, ["n3"]],
   ["a leader that n3 is cut off from: n2", { ...led, peers: [peer("n2", 5), away] }, ["n2"]],
   ["a leader that all are cut off from: one of them", { ...led, peers: [away] }, ["n3"]],
+  [
+    "a leader whose most up-to-date voter is frozen: n2",
+    { ...led, peers: [peer("n2", 5), { ...peer("n3", 7), silentMs: 300 }] },
+    ["n2"],
+  ],
   ["one that follows: nobody", { ...led, role: "follower" }, []],
   ["a leader of learners only: nobody", { ...led, peers: [peer("n4", 9)] }, []],
 ])("of %s", async (_, status, expected) => {

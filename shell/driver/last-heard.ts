@@ -1,0 +1,31 @@
+/** When a server last heard each peer, so that leadership goes to one that answers. */
+import type { ServerId } from "../../kernel/index.ts";
+import type { PeerStatus } from "./server.ts";
+import type { Timing } from "./timers.ts";
+
+/** A healthy peer answers each heartbeat. One may be late. */
+const HEARTBEATS = 2;
+
+/** The time of the last message of each peer. */
+export class LastHeard {
+  readonly #times = new Map<ServerId, number>();
+  readonly #usualMs: number;
+  readonly #startedAt: number;
+
+  constructor({ heartbeatInterval }: Timing, now: number) {
+    this.#usualMs = HEARTBEATS * heartbeatInterval;
+    this.#startedAt = now;
+  }
+
+  heard(peer: ServerId, now: number): void {
+    this.#times.set(peer, now);
+  }
+
+  /** The same peers, with `silentMs` for each that has missed heartbeats. */
+  annotate(peers: readonly PeerStatus[], now: number): readonly PeerStatus[] {
+    return peers.map((peer) => {
+      const silentMs = Math.round(now - (this.#times.get(peer.id) ?? this.#startedAt));
+      return silentMs > this.#usualMs ? { ...peer, silentMs } : peer;
+    });
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Subscriptions to the entries that a server applies. The server never waits for a subscriber:
+ * each has a bounded buffer, and a gap stands for the entries that it does not get.
+ */
+import * as Cause from "effect/Cause";
+import * as Effect from "effect/Effect";
+import * as Stream from "effect/Stream";
+import type { Entry, LogIndex } from "../../kernel/index.ts";
+import type {
+  AppliedCommand,
+  AppliedEvent,
+  FailedCommand,
+  Gap,
+  SubscribeOptions,
+} from "./applied-event.ts";
+import type { Outcome, Restored } from "./replica.ts";
+import type { Stopped } from "./server.ts";
+
+const DEFAULT_CAPACITY = 10_000;
+
+/** The buffer of one subscriber. It holds `capacity` events and one gap at most. */
+export class Subscription<S, R> {
+  readonly #capacity: number;
+  readonly #onClose: () => void;
+  /** A queue of two stacks: events are pushed on `#newer`, and popped from `#older`. */
+  #newer: AppliedEvent<S, R>[] = [];
+  #older: AppliedEvent<S, R>[] = [];
+  /** The last index that an event covers, or that the subscriber knew. */
+  #covered: LogIndex;
+  #wakers: (() => void)[] = [];
+  #end: Stopped | "closed" | null = null;
+
+  constructor(after: LogIndex, capacity: number, onClose: () => void) {
+    this.#covered = after;
+    this.#capacity = capacity;
+    this.#onClose = onClose;
+  }
+
+  /** Adds the event of an entry, after which the machine has `state`. */
+  offer(event: AppliedCommand<R> | FailedCommand, state: S): void {
+    if (event.index <= this.#covered) return;
+    if (this.#isFull) return this.skip("overflow", event.index, state);
+    this.#push(event);
+  }
+
+  /** Adds a gap up to `index`. Gaps in a row become one, which keeps the first reason. */
+  skip(reason: Gap<S>["reason"], index: LogIndex, state: S): void {
+    if (index <= this.#covered) return;
+    const stack = this.#newer.length > 0 ? this.#newer : this.#older;
+    const at = stack === this.#newer ? stack.length - 1 : 0;
+    const last = stack[at];
+    if (last?.kind !== "gap") {
+      return this.#push({ kind: "gap", reason, after: this.#covered, index, state });
+    }
+    stack[at] = { ...last, index, state };
+    this.#covered = index;
+  }
+
+  /** The server applies no more entries. The subscriber still gets what is in the buffer. */
+  stop(stopped: Stopped): void {
+    this.#end ??= stopped;
+    this.#wake();
+  }
+
+  /** The subscriber leaves. */
+  close(): void {
+    this.#end = "closed";
+    this.#newer = [];
+    this.#older = [];
+    this.#onClose();
+    this.#wake();
+  }
+
+  /** The next event; null after `close`. Rejects with `Stopped` after the last event. */
+  async next(): Promise<AppliedEvent<S, R> | null> {
+    for (;;) {
+      if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.reverse(), []];
+      const event = this.#older.pop();
+      if (event !== undefined) return event;
+      if (this.#end === "closed") return null;
+      if (this.#end !== null) throw this.#end;
+      await new Promise<void>((resolve) => this.#wakers.push(resolve));
+    }
+  }
+
+  get #isFull(): boolean {
+    return this.#newer.length + this.#older.length >= this.#capacity;
+  }
+
+  #push(event: AppliedEvent<S, R>): void {
+    this.#newer.push(event);
+    this.#covered = event.index;
+    this.#wake();
+  }
+
+  #wake(): void {
+    for (const wake of this.#wakers.splice(0)) wake();
+  }
+}
+
+/** All subscriptions of one server. The driver reports to it, and no call runs a subscriber. */
+export class Subscriptions<S, R> {
+  readonly #all = new Set<Subscription<S, R>>();
+  #at: Pick<Restored<S>, "index" | "state">;
+  #stopped: Stopped | null = null;
+
+  /** `at` is the state with which the server starts. */
+  constructor(at: Pick<Restored<S>, "index" | "state">) {
+    this.#at = at;
+  }
+
+  /** The server has applied `entry`, which led to `at`. */
+  applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
+    this.#at = at;
+    if (this.#all.size === 0 || outcome === undefined || payload.kind !== "command") return;
+    const { command } = payload;
+    const event: AppliedCommand<R> | FailedCommand =
+      outcome.failure === null
+        ? { kind: "applied", index, term, command, result: outcome.response }
+        : { kind: "failed", index, term, command, error: outcome.failure };
+    for (const subscription of this.#all) subscription.offer(event, at.state);
+  }
+
+  /** A snapshot has replaced the state by `at`. */
+  installed(at: Restored<S>): void {
+    this.#at = at;
+    for (const subscription of this.#all) subscription.skip("snapshot", at.index, at.state);
+  }
+
+  /** The server applies no more entries. */
+  stop(stopped: Stopped): void {
+    this.#stopped ??= stopped;
+    for (const subscription of this.#all) subscription.stop(stopped);
+    this.#all.clear();
+  }
+
+  /** Begins a subscription now. Throws RangeError for bad options. */
+  open(options: SubscribeOptions = {}): Subscription<S, R> {
+    const { index, state } = this.#at;
+    const { after = index, capacity = DEFAULT_CAPACITY } = options;
+    if (!Number.isSafeInteger(after) || after < 0) {
+      throw new RangeError(`after: expected an index, 0 or more, not ${String(after)}`);
+    }
+    if (!Number.isSafeInteger(capacity) || capacity < 1) {
+      throw new RangeError(`capacity: expected a whole number above 0, not ${String(capacity)}`);
+    }
+    const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>
+      this.#all.delete(subscription),
+    );
+    subscription.skip("late", index, state);
+    if (this.#stopped === null) this.#all.add(subscription);
+    else subscription.stop(this.#stopped);
+    return subscription;
+  }
+
+  /** A subscription that begins when the stream is run, and ends with it. */
+  stream(options?: SubscribeOptions): Stream.Stream<AppliedEvent<S, R>, Stopped> {
+    const opened = Effect.acquireRelease(
+      Effect.sync(() => this.open(options)),
+      (subscription) => Effect.sync(() => subscription.close()),
+    );
+    const pull = (subscription: Subscription<S, R>) =>
+      Effect.flatMap(
+        Effect.tryPromise({ try: () => subscription.next(), catch: (it) => it as Stopped }),
+        (event) => (event === null ? Cause.done() : Effect.succeed([event] as const)),
+      );
+    return Stream.scoped(Stream.fromPull(Effect.map(opened, pull)));
+  }
+}
