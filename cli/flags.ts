@@ -37,6 +37,7 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   pending: "Reads of one server that may be pending",
   window: "AppendEntries in flight to one follower",
   batch: "Entries in one AppendEntries",
+  commands: "Commands in one proposal: more than one are a batch",
 };
 
 /** Fails with a message that names the flag, the value and what is expected. */

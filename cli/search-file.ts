@@ -21,12 +21,13 @@ import { crc32 } from "node:zlib";
 import { type Checkpoint, CheckpointError } from "../model-checker/basics/checkpoint.ts";
 import type { CheckOptions, CheckResult } from "../model-checker/result.ts";
 import { boundLabel, boundNames } from "../model-checker/schedule/trace.ts";
+import { defaultBounds } from "../model-checker/world/bounds.ts";
 
 /** How each file begins. */
 const MAGIC = "quorate search 2\n";
 /** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
 const MAGIC_1 = "quorate search 1\n";
-const IMPLIED_IN_1: About = { "--properties": "all", witnesses: "none" };
+const IMPLIED_IN_1: About = { "--commands": "1", "--properties": "all", witnesses: "none" };
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 
@@ -38,7 +39,10 @@ export function aboutSearch(
   { bounds, symmetry, reduce, conform, from, properties = "all", witnesses = [] }: CheckOptions,
   bug: string | null,
 ): About {
-  const flags = boundNames.map((name) => [`--${boundLabel(name)}`, String(bounds[name])]);
+  const flags = boundNames.map((name) => [
+    `--${boundLabel(name)}`,
+    String(bounds[name] ?? defaultBounds[name]),
+  ]);
   return {
     version: version(),
     ...Object.fromEntries(flags),

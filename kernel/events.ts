@@ -22,6 +22,12 @@ export type Event =
   /** A client asks to replicate `command`. */
   | { readonly kind: "propose"; readonly command: string }
   /**
+   * Clients ask to replicate `commands`, in this order: with one write, and as few messages as the
+   * limits allow (thesis §10.2.2). The leader takes all of them or none. It takes them exactly if
+   * it would take each in turn, and they become the last entries of its log.
+   */
+  | { readonly kind: "propose-batch"; readonly commands: readonly string[] }
+  /**
    * An operator asks for these members, whatever the members are now (thesis §4.3). With `force`,
    * the leader does not ask whether the servers that must agree have answered lately. If they never
    * answer again, the cluster stands still for ever.
@@ -140,7 +146,12 @@ export interface RejectEffect {
 /** The events that ask for something and may be rejected. */
 export type Request = Extract<
   Event["kind"],
-  "propose" | "propose-configuration" | "read" | "transfer-leadership" | "campaign"
+  | "propose"
+  | "propose-batch"
+  | "propose-configuration"
+  | "read"
+  | "transfer-leadership"
+  | "campaign"
 >;
 
 /** Why a request was rejected. */

@@ -10,7 +10,7 @@
  */
 import { assert } from "./assert.ts";
 import type { Entry, LogIndex, Term } from "./types.ts";
-import { append, at, dropBefore, emptyVector, slice, truncate, type Vector } from "./vector.ts";
+import { appendAll, at, dropBefore, emptyVector, slice, truncate, type Vector } from "./vector.ts";
 
 /** The log of one server. Entry `i` is at position `i - 1` of `entries`. */
 export interface Log {
@@ -51,15 +51,15 @@ export function entriesBetween(log: Log, from: LogIndex, to: LogIndex): readonly
 
 /** The log with `entries` added at its end. Throws if they do not continue it (L1, L2). */
 export function appendEntries(log: Log, entries: readonly Entry[]): Log {
-  let vector = log.entries;
+  let index = lastIndex(log);
   let previousTerm = lastTerm(log);
   for (const entry of entries) {
-    assert(entry.index === vector.length + 1, "appended entries continue the log (L1)");
+    index += 1;
+    assert(entry.index === index, "appended entries continue the log (L1)");
     assert(entry.term >= previousTerm && entry.term >= 1, "terms never decrease (L2)");
     previousTerm = entry.term;
-    vector = append(vector, entry);
   }
-  return { ...log, entries: vector };
+  return { ...log, entries: appendAll(log.entries, entries) };
 }
 
 /** The log with `entries` in place of everything from the index of the first of them on. */

@@ -114,6 +114,21 @@ export function append<T>(vector: Vector<T>, value: T): Vector<T> {
   return { ...grown, shift, root };
 }
 
+/** The vector with `values` added at its end. It copies the tail once for each leaf it fills. */
+export function appendAll<T>(vector: Vector<T>, values: readonly T[]): Vector<T> {
+  let result = vector;
+  for (let done = 0; done < values.length; ) {
+    const count = Math.max(1, Math.min(WIDTH - result.tail.length, values.length - done));
+    if (count === 1) result = append(result, values[done] as T);
+    else {
+      const tail = result.tail.concat(values.slice(done, done + count));
+      result = { ...result, length: result.length + count, tail };
+    }
+    done += count;
+  }
+  return result;
+}
+
 /** `node` without the elements after `position`. */
 function cut<T>(node: Node<T>, shift: number, position: number): Node<T> {
   if (shift === 0) return node;

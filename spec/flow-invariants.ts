@@ -14,28 +14,52 @@ import {
 import { charsOf, entryAt, spanOf } from "./logs.ts";
 import { type Always, must, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
-import { answerText, isIgnored, isRefused, received, sends } from "./steps.ts";
+import { answerText, isIgnored, isRefused, proposed, received, sends } from "./steps.ts";
 
 export const flowInvariants: readonly Always[] = [
   must(
     "step",
     "Proposals Are Taken Within Limits",
     "A leader takes a command if it is short enough and not too much is uncommitted, and only " +
-      "then. One that hands over takes none (§10.2).",
+      "then. It takes a batch if it would take each command in turn. One that hands over takes " +
+      "none (§10.2).",
     (fault, { event, config, before, after }) => {
-      if (event.kind !== "propose" || before.role.kind !== "leader") return true;
+      const commands = proposed(event);
+      if (commands === null || before.role.kind !== "leader") return true;
       if (before.role.transferTo !== null) return true;
       const { entries } = spanOf(before);
       const waiting = charsOf(entries.filter(({ index }) => index > before.commitIndex));
-      const { length } = event.command;
       const { maxCommandChars, maxUncommittedChars } = config;
-      const fits = waiting === 0 || waiting + length <= maxUncommittedChars;
-      const mustTake = fits && length <= maxCommandChars;
-      const isTaken = lastIndex(after.log) === lastIndex(before.log) + 1;
+      let total = waiting;
+      const fitting = commands.filter(({ length }) => {
+        const fits = total === 0 || total + length <= maxUncommittedChars;
+        total += length;
+        return fits && length <= maxCommandChars;
+      });
+      const mustTake = commands.length > 0 && fitting.length === commands.length;
+      const isTaken = lastIndex(after.log) > lastIndex(before.log);
+      const what = commands.length === 1 ? "a command" : "a batch";
       return (
         isTaken === mustTake ||
-        fault`${SERVER} ${isTaken ? "takes" : "refuses"} a command of ${length} characters with
-          ${waiting} uncommitted; the limits are ${maxCommandChars} and ${maxUncommittedChars}`
+        fault`${SERVER} ${isTaken ? "takes" : "refuses"} ${what} of ${total - waiting} characters
+          with ${waiting} uncommitted; the limits are ${maxCommandChars} and ${maxUncommittedChars}`
+      );
+    },
+  ),
+  must(
+    "step",
+    "A Batch Is Taken Whole And In Order",
+    "A leader appends exactly the commands that were proposed, in their order, or none (§10.2.2).",
+    (fault, { event, before, after }) => {
+      const commands = proposed(event);
+      const [first, last] = [lastIndex(before.log) + 1, lastIndex(after.log)];
+      if (commands === null || last < first) return true;
+      const taken = entriesBetween(after.log, first, last).map(({ payload }) =>
+        payload.kind === "command" ? payload.command : payload.kind,
+      );
+      return (
+        (taken.length === commands.length && taken.every((it, i) => it === commands[i])) ||
+        fault`${SERVER} is asked for ${commands.join(" ")}, and appends ${taken.join(" ")}`
       );
     },
   ),
@@ -55,7 +79,8 @@ export const flowInvariants: readonly Always[] = [
           (some.length <= 1 || charsOf(some) <= maxCharsPerMessage);
         const next = prevLogIndex + entries.length + 1;
         // What a step appends after the message could not be in it.
-        const end = Math.min(lastIndex(log), lastIndex(step.before.log) + 1);
+        const added = proposed(step.event)?.length ?? 1;
+        const end = Math.min(lastIndex(log), lastIndex(step.before.log) + added);
         const rest = next > end ? [] : entriesBetween(log, next, next);
         return (
           (fits(entries) && (rest.length === 0 || !fits([...entries, ...rest]))) ||

@@ -183,6 +183,8 @@ export interface Needs {
   readonly servers?: number;
   readonly terms?: number;
   readonly proposals?: number;
+  /** Commands in one proposal. */
+  readonly commands?: number;
   readonly sessions?: boolean;
   readonly crashes?: number;
   /** Messages in flight at once. */

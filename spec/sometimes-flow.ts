@@ -13,6 +13,12 @@ const piping: Needs = { window: 2, proposals: 2, log: 3 };
 
 export const flowSometimes: readonly Sometimes[] = [
   sometimesStep(
+    "batch taken",
+    "A leader appends several commands in one step (§10.2.2).",
+    { commands: 2, proposals: 1, log: 3 },
+    ({ event, before, after }) => event.kind === "propose-batch" && after.log !== before.log,
+  ),
+  sometimesStep(
     "entries pipelined",
     "Two AppendEntries are in flight to one peer (§10.2.2).",
     piping,

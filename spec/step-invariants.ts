@@ -465,7 +465,7 @@ export const stepInvariants: readonly Always[] = [
     "No Proposal While Handing Over",
     "A leader that hands over appends no command and starts no change (thesis §3.10).",
     (fault, { before, event, after }) =>
-      (event.kind !== "propose" && event.kind !== "propose-configuration") ||
+      !event.kind.startsWith("propose") ||
       before.role.kind !== "leader" ||
       before.role.transferTo === null ||
       lastIndex(after.log) === lastIndex(before.log) ||

@@ -1,5 +1,5 @@
 /** What properties ask of a step: what it was given, and what it did. */
-import type { Effect, Message, SendEffect } from "../kernel/index.ts";
+import type { Effect, Event, Message, SendEffect } from "../kernel/index.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 
 /** What some step must do wherever `needs` is met. */
@@ -15,6 +15,12 @@ export function sometimesStep(
 /** The message of a step, if it was one. */
 export function received(step: KernelStep): Message | null {
   return step.event.kind === "message" ? step.event.message : null;
+}
+
+/** The commands that an event proposes, alone or in a batch; null for other events. */
+export function proposed(event: Event): readonly string[] | null {
+  if (event.kind === "propose") return [event.command];
+  return event.kind === "propose-batch" ? event.commands : null;
 }
 
 /** The messages a step sends. */

@@ -23,6 +23,7 @@ function isTargetReady(state: State): boolean {
 function takes({ event, before, after }: KernelStep): boolean | null {
   switch (event.kind) {
     case "propose":
+    case "propose-batch":
     case "propose-configuration":
       return lastIndex(after.log) > lastIndex(before.log);
     case "transfer-leadership":
@@ -154,7 +155,7 @@ export const transferInvariants: readonly Always[] = [
     (fault, { before, event, after, effects }) =>
       effects.every((effect) => {
         if (effect.kind !== "reject") return true;
-        if (effect.request !== "propose" && effect.request !== "propose-configuration") return true;
+        if (!effect.request.startsWith("propose")) return true;
         const isSameLog =
           lastIndex(before.log) === lastIndex(after.log) &&
           samePrefix(before.log, after.log, lastIndex(before.log));

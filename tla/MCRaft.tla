@@ -37,6 +37,9 @@ AnyVoters == {[voters |-> v, learners |-> {}] : v \in SUBSET Server \ {{}}}
 
 AnyMembers == {[voters |-> v, learners |-> l] : v \in SUBSET Server \ {{}}, l \in SUBSET Server}
 
+(* For Batches. *)
+Pairs == {<<v, w>> : v \in Value, w \in Value}
+
 (* For INIT: the first of the servers already leads term 1, by the votes of all, and has
    stored its no-op; what was sent so far is lost. The servers in `holders` have stored it
    too, and the leader knows. *)

@@ -19,7 +19,7 @@ CONSTANTS
     Learners,             \*   and those who receive entries only; the other servers
                           \*   wait to be added and know no configuration
     Targets,              \* what operators may ask the members to be: [voters, learners]
-    Requests,             \* what else is asked for: of {"snapshot", "transfer"}
+    Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch"}
     Query,                \* the names of reads that clients may ask for, each once
     PreVoteEnabled,       \* ask whether an election could be won first [9.6]
     LeaseReads,           \* leaders answer reads by their clock where CheckQuorum is on
@@ -30,7 +30,7 @@ CONSTANTS
 
 ASSUME Nil \notin Server
 ASSUME (Voters \cup OutgoingVoters \cup Learners) \subseteq Server
-ASSUME Requests \subseteq {"snapshot", "transfer"}
+ASSUME Requests \subseteq {"snapshot", "transfer", "batch"}
 ASSUME LeaseReads \in BOOLEAN /\ ClocksBounded \in BOOLEAN
 ASSUME PreVoteEnabled \in BOOLEAN /\ CheckQuorumEnabled \in BOOLEAN
 
@@ -624,6 +624,22 @@ ClientRequest(s, v) ==
                    readVars, historyVars>>
     /\ Persist(s, {})
 
+(* The batches that clients may ask for. An instance replaces this by a finite set. *)
+Batches == Seq(Value)
+
+(* A leader appends several commands, in their order and with one write [10.2.2]. Kernel:
+   onPropose, appendAllAsLeader. *)
+ClientBatch(s, vs) ==
+    /\ role[s] = "leader"
+    /\ transferTo[s] = Nil
+    /\ vs # <<>>
+    /\ log' = [log EXCEPT ![s].entries =
+                 @ \o [i \in 1..Len(vs) |->
+                         [term |-> currentTerm[s], kind |-> "command", command |-> vs[i]]]]
+    /\ UNCHANGED <<serverVars, commitIndex, candidateVars, leaderVars, contactVars,
+                   readVars, historyVars>>
+    /\ Persist(s, {})
+
 (* A leader takes a read, its own or a follower's [6.4]. *)
 TakeRead(s, name, xreads) ==
     LET taken == [ReadsOf(s) EXCEPT !.reading.waiting = Append(@, name)]
@@ -1141,6 +1157,7 @@ Next ==
     \/ \E s \in Server : GiveUpReads(s)
     \/ \E s \in Server : LeaseTimeout(s)
     \/ \E s \in Server, v \in Value : ClientRequest(s, v)
+    \/ "batch" \in Requests /\ \E s \in Server, vs \in Batches : ClientBatch(s, vs)
     \/ \E s \in Server, q \in Query : Read(s, q)
     \/ \E s \in Server, q \in Query : ReadAtFollower(s, q)
     \/ \E s \in Server, to \in Targets : ProposeConfiguration(s, to.voters, to.learners)

@@ -116,6 +116,12 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
     "Heartbeat",
     "onHeartbeatTimeout",
   ),
+  "propose-batch": rule(
+    "A leader appends several commands with one write.",
+    "§10.2.2",
+    "ClientBatch",
+    "onPropose",
+  ),
   "lease-timeout": rule(
     "A leader answers reads by its clock alone only as long as nobody else can be elected.",
     "§6.4.1",

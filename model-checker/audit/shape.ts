@@ -15,6 +15,7 @@ type Check = (value: unknown) => string | null;
 type Checks = Readonly<Record<string, Check>>;
 
 const isText = (value: unknown): value is string => typeof value === "string";
+const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
 
 const check =
   (what: string, holds: (value: unknown) => boolean): Check =>
@@ -25,7 +26,7 @@ const flag = check("boolean", (value) => typeof value === "boolean");
 const text = check("text", isText);
 const textOrNull = check("text or null", (value) => value === null || isText(value));
 const count = check("count", (value) => Number.isSafeInteger(value) && (value as number) >= 0);
-const names = check("list of names", (value) => Array.isArray(value) && value.every(isText));
+const names = check("list of names", isTexts);
 
 /** Of a server that waits to be added, there are no voters. */
 const configuration: Check = (value) => {
@@ -57,6 +58,7 @@ const EVENTS: Readonly<Record<Event["kind"], Checks>> = {
   "minimum-election-timeout": {},
   "lease-timeout": {},
   propose: { command: text },
+  "propose-batch": { commands: check("list of texts", isTexts) },
   "propose-configuration": { voters: names, learners: names },
   read: { read: text },
   "transfer-leadership": { to: text },

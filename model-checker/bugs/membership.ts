@@ -437,7 +437,7 @@ export const membership: readonly Bug[] = [
   {
     name: "new-member-not-tracked",
     about: "a leader does not track new members",
-    find: `    updateLeader(t, { peers: trackPeers(t, leader.peers, entry.index) });
+    find: `    updateLeader(t, { peers: trackPeers(t, leader.peers, first) });
 `,
     replace: "",
     harms: "liveness",

@@ -271,12 +271,47 @@ export const replication: readonly Bug[] = [
   {
     name: "proposal-over-limit",
     about: "the limit on uncommitted commands ignores the new command itself",
-    find: `const chars = leader.uncommittedChars + command.length;`,
-    replace: `const chars = leader.uncommittedChars;`,
+    find: `const chars = waiting + command.length;`,
+    replace: `const chars = waiting;`,
     harms: "design",
     within: "limits",
     breaks: "Proposals Are Taken Within Limits",
     unspecified: "how much is taken",
+  },
+  {
+    name: "batch-over-limit",
+    about: "the limit on uncommitted commands ignores the earlier commands of a batch",
+    find: `    waiting += command.length;
+`,
+    replace: "",
+    harms: "design",
+    within: "batches",
+    breaks: "Proposals Are Taken Within Limits",
+    unspecified: "how much is taken",
+  },
+  {
+    name: "batch-loses-last-command",
+    about: "a leader takes a batch, and does not append its last command",
+    find: `appendAllAsLeader(t, payloads);`,
+    replace: `appendAllAsLeader(t, payloads.slice(0, Math.max(1, payloads.length - 1)));`,
+    harms: "safety",
+    outOfReach:
+      "The harm is a client that is told of another command's result. The model records no " +
+      "answers to proposals.",
+    within: "batches",
+    breaks: "A Batch Is Taken Whole And In Order",
+  },
+  {
+    name: "batch-writes-last-entry",
+    about: "a leader writes only the last entry of a batch, and counts all of them as stored",
+    find: `  replaceLogSuffix(t, entries);
+  updateLeader(`,
+    replace: `  replaceLogSuffix(t, entries);
+  t.newEntries = t.newEntries.slice(-1);
+  updateLeader(`,
+    harms: "safety",
+    within: "batches",
+    breaks: "A Write Tells All That Changed",
   },
   {
     name: "window-never-frees",

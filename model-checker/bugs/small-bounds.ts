@@ -95,6 +95,7 @@ const all = {
     disconnections: 1,
     uncommitted: 2,
   },
+  batches: { ...plain, terms: 1, proposals: 2, commands: 2, log: 5, batch: 2, uncommitted: 3 },
   "one server": {
     ...plain,
     servers: 1,

@@ -17,7 +17,7 @@ export const transfers: readonly Bug[] = [
   {
     name: "propose-during-transfer",
     about: "a leader accepts proposals while it hands over",
-    find: `  if (leader.transferTo !== null) return reject(t, "propose", "transferring");
+    find: `  if (leader.transferTo !== null) return reject(t, request, "transferring");
 `,
     replace: "",
     harms: "liveness",

@@ -1,7 +1,7 @@
 /** Which action of `tla/Raft.tla` takes what happens to a server, and with which arguments. */
 import type { KernelConfig, Message, Role, ServerId, State } from "../../kernel/index.ts";
 import { abstractNames } from "../../spec/index.ts";
-import { finiteSet, tlaString, type Value } from "../../tla-checker/values/index.ts";
+import { finiteSet, tlaString, tuple, type Value } from "../../tla-checker/values/index.ts";
 import { valueOfPlain } from "../../tla-checker/values/plain.ts";
 import type { Process, ServerEvent } from "../world/process.ts";
 import type { ServerStep } from "../world/step-process.ts";
@@ -111,6 +111,7 @@ const ACTIONS: Readonly<Record<Exclude<ServerEvent["kind"], "message">, readonly
   "heartbeat-timeout": [],
   "lease-timeout": ["LeaseTimeout"],
   propose: ["ClientRequest"],
+  "propose-batch": ["ClientBatch"],
   "propose-configuration": ["ProposeConfiguration"],
   "transfer-leadership": ["TransferLeadership"],
   read: ["Read", "ReadAtFollower"],
@@ -156,8 +157,9 @@ function pendingAt(role: Role): number {
 function isRefusable(
   event: ServerEvent,
   { leaderContact, role }: State,
-  { maxPendingReads, maxUncommittedChars, maxCommandChars }: KernelConfig,
+  config: KernelConfig,
 ): boolean {
+  const { maxPendingReads } = config;
   switch (event.kind) {
     case "campaign":
       return leaderContact;
@@ -168,16 +170,22 @@ function isRefusable(
     case "message":
       return event.message.kind === "read-index-request" && pendingAt(role) >= maxPendingReads;
     case "propose":
-      // As far as a leader has something to commit, it takes no more than a limit allows.
-      return (
-        event.command.length > maxCommandChars ||
-        (role.kind === "leader" &&
-          role.uncommittedChars > 0 &&
-          role.uncommittedChars + event.command.length > maxUncommittedChars)
-      );
+      return exceedsLimits([event.command], role, config);
+    case "propose-batch":
+      return exceedsLimits(event.commands, role, config);
     default:
       return false;
   }
+}
+
+/** As far as a leader has something to commit, it takes no more than a limit allows. */
+function exceedsLimits(commands: readonly string[], role: Role, config: KernelConfig): boolean {
+  let waiting = role.kind === "leader" ? role.uncommittedChars : 0;
+  return commands.some(({ length }) => {
+    const isOver = waiting > 0 && waiting + length > config.maxUncommittedChars;
+    waiting += length;
+    return isOver || length > config.maxCommandChars;
+  });
 }
 
 /** What the actions for an event are given: the handlers find their message by themselves. */
@@ -189,6 +197,8 @@ export function argumentsOf(event: ServerEvent, id: ServerId): readonly Value[] 
       return [];
     case "propose":
       return [server, tlaString(event.command)];
+    case "propose-batch":
+      return [server, tuple(event.commands.map(tlaString))];
     case "propose-configuration":
       return [server, set(event.voters), set(event.learners)];
     case "transfer-leadership":

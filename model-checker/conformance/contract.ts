@@ -72,6 +72,7 @@ const NEEDS: Readonly<Record<string, (bounds: Bounds) => boolean>> = {
   CheckQuorum: ({ checkQuorum, servers }) => checkQuorum && servers > 1,
   MinimumElectionTimeout: (bounds) => (bounds.preVote || bounds.checkQuorum) && hasPeers(bounds),
   ClientRequest: ({ proposals }) => proposals > 0,
+  ClientBatch: ({ proposals, commands = 1, log }) => proposals > 0 && commands > 1 && log > 2,
   GiveUpReads: ({ reads, learners, joining }) => reads > 0 && learners + joining > 0,
   LeaseTimeout: ({ reads, leaseReads, checkQuorum }) => reads > 0 && leaseReads && checkQuorum,
   Read: ({ reads }) => reads > 0,

@@ -170,7 +170,8 @@ function shapeFault(prefix: Prefix, bounds: Bounds): string | null {
 export function unlimited(bounds: Bounds, actions: number): Bounds {
   const limits = Object.entries(bounds).map(([name, value]) => {
     const isLimit = typeof value === "number" && !SHAPE.includes(name as keyof Bounds);
-    return [name, isLimit ? Number.POSITIVE_INFINITY : value];
+    // A schedule spells out its batches, so `commands` does not limit it.
+    return [name, isLimit && name !== "commands" ? Number.POSITIVE_INFINITY : value];
   });
   const changes = Array<string>(actions).fill("");
   return { ...(Object.fromEntries(limits) as Bounds), changes };

@@ -39,6 +39,8 @@ export function formatAction(world: World, action: Action): string {
       return "heal";
     case "propose":
       return `propose ${action.server} ${action.command}`;
+    case "propose-batch":
+      return `propose-batch ${action.server} ${action.commands.map(escaped).join(" ")}`;
     case "read":
       return `read ${action.server} ${action.read}`;
     case "configure":
@@ -59,6 +61,18 @@ export function formatAction(world: World, action: Action): string {
   }
 }
 
+/** A command as one word: `%` and a code stand for white space, `%`, `#` and `=`; `%` for none. */
+function escaped(command: string): string {
+  return command.replace(/[\s%#=]/g, (sign) => `%${sign.charCodeAt(0).toString(16)};`) || "%";
+}
+
+function unescaped(word: string): string {
+  if (word === "%") return "";
+  return word.replace(/%([0-9a-f]{1,4});/g, (_, code) =>
+    String.fromCharCode(Number.parseInt(code, 16)),
+  );
+}
+
 /** A line that is no action, or names something that is not there. */
 export interface ScheduleFault {
   readonly fault: string;
@@ -67,6 +81,7 @@ export interface ScheduleFault {
 /** Local actions that take a word after the server, and what it is. */
 const WORDS = {
   propose: "a command",
+  "propose-batch": "commands, a word each",
   read: "a name for the read",
   configure: "the members, as in n1,n2,n3+n4",
   transfer: "a server",
@@ -119,13 +134,17 @@ function parseLocalAction(
     return { kind: plain, server };
   }
   const isReport = kind === "snapshot-sent" || kind === "snapshot-failed";
-  const isTooLong = isReport ? !isWhichTransfer(rest) : kind !== "propose" && rest.length > 0;
+  const isTooLong = isReport
+    ? !isWhichTransfer(rest)
+    : !verb.startsWith("propose") && rest.length > 0;
   if (kind === undefined || word === undefined || isTooLong) {
     return fault(`${verb} takes a server and ${WORDS[kind ?? "propose"]}`);
   }
   switch (kind) {
     case "propose":
       return { kind, server, command: [word, ...rest].join(" ") };
+    case "propose-batch":
+      return { kind, server, commands: [word, ...rest].map(unescaped) };
     case "read":
       return { kind, server, read: word };
     case "configure": {

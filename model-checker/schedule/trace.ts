@@ -84,6 +84,20 @@ const DIGEST = /^[0-9a-f]{12}$/;
 /** The names of all bounds, in the order in which they are written. */
 export const boundNames = Object.keys(defaultBounds) as readonly (keyof Bounds)[];
 
+/** Bounds that version 1 does not know. A trace names them only if they are not the default. */
+const LATER_BOUNDS: readonly (keyof Bounds)[] = ["commands"];
+
+/** The bounds that a trace with these bounds names. */
+export function writtenBounds(bounds: Bounds): readonly (keyof Bounds)[] {
+  const isDefault = (name: keyof Bounds): boolean =>
+    (bounds[name] ?? defaultBounds[name]) === defaultBounds[name];
+  return boundNames.filter((name) => !LATER_BOUNDS.includes(name) || !isDefault(name));
+}
+
+function hasLaterBounds(bounds: Bounds): boolean {
+  return writtenBounds(bounds).some((name) => LATER_BOUNDS.includes(name));
+}
+
 /** A bound's name as people write it: `pre-vote` for `preVote`. */
 export function boundLabel(name: keyof Bounds): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -143,7 +157,7 @@ export function traceOf(
 ): Trace {
   const kernel = digests.length > 0 ? KERNEL_REVISION : undefined;
   const head = [properties, kernel, bug, claim].filter((it) => it !== undefined).length;
-  const firstLine = boundNames.length + 4 + head;
+  const firstLine = writtenBounds(bounds).length + 4 + head;
   const actions = schedule.map((text, i) => ({
     line: firstLine + i,
     text,
@@ -162,14 +176,15 @@ export function traceOf(
 export function formatTrace(trace: Trace | Schedule): string {
   const { property, properties, kernel, bug, claim, bounds, actions } =
     "schedule" in trace ? traceOf(trace) : trace;
+  const names = writtenBounds(bounds);
   const lines = [
-    properties === undefined && kernel === undefined ? HEADER : HEADER_2,
+    properties === undefined && kernel === undefined && !hasLaterBounds(bounds) ? HEADER : HEADER_2,
     `property ${property ?? "none"}`,
     ...(properties === undefined ? [] : [`properties ${properties}`]),
     ...(kernel === undefined ? [] : [`kernel ${kernel}`]),
     ...(bug === undefined ? [] : [`bug ${bug}`]),
     ...(claim === undefined ? [] : [`claim ${claim.rule}: ${claim.what}`]),
-    ...boundNames.map((name) => `bound ${boundLabel(name)} ${boundText(bounds[name])}`),
+    ...names.map((name) => `bound ${boundLabel(name)} ${boundText(bounds[name])}`),
     "",
     ...actions.map(({ text, digest }) => (digest === null ? text : `${text} = ${digest}`)),
   ];
@@ -214,7 +229,7 @@ export function parseTrace(text: string): Trace | TraceFault {
   }
   const property = parseProperty(second, first.number + 1);
   if (typeof property === "object" && property !== null) return property;
-  let bounds = defaultBounds;
+  let bounds: Bounds = defaultBounds;
   const seen = new Set<string>();
   const actions: TraceAction[] = [];
   const rest = lines.slice(2);
@@ -247,6 +262,11 @@ function parseVersion2(
   expectedAt: number,
 ): Pick<Trace, "properties" | "kernel"> | TraceFault {
   const namesKernel = (): boolean => /^kernel\b/.test(lines[0]?.text ?? "");
+  // A later bound alone makes a trace one of version 2.
+  const isByBound = lines.some(({ text }) =>
+    LATER_BOUNDS.some((it) => text.startsWith(`bound ${boundLabel(it)} `)),
+  );
+  if (isByBound && !/^(properties|kernel)\b/.test(lines[0]?.text ?? "")) return {};
   const selection = namesKernel() ? {} : parseSelection(lines.shift(), expectedAt);
   if ("fault" in selection || !namesKernel()) return selection;
   const { number, text } = lines.shift() as Line;

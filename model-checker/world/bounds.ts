@@ -88,10 +88,12 @@ export interface Bounds {
   readonly window: number;
   /** Entries in one AppendEntries (`maxEntriesPerMessage` of the kernel). */
   readonly batch: number;
+  /** Most commands in one proposal: more than one are a `propose-batch`. Absent: 1. */
+  readonly commands?: number;
 }
 
 /** A small cluster with everything on: the starting point of every scope. */
-export const defaultBounds: Bounds = {
+export const defaultBounds: Required<Bounds> = {
   servers: 3,
   learners: 0,
   joining: 0,
@@ -122,6 +124,7 @@ export const defaultBounds: Bounds = {
   pending: Number.POSITIVE_INFINITY,
   window: 1,
   batch: 2,
+  commands: 1,
 };
 
 /** Bounds that are one of a few words. */
@@ -132,7 +135,7 @@ export const boundChoices = {
 } as const satisfies { readonly [K in keyof Bounds]?: readonly Bounds[K][] };
 
 /** Bounds that must be at least 1. */
-const POSITIVE = ["servers", "terms", "log", "messages", "window", "batch", "pending"];
+const POSITIVE = ["servers", "terms", "log", "messages", "window", "batch", "pending", "commands"];
 
 /** What is wrong with `bounds`, or null: one sentence naming the bound and its range. */
 export function boundsFault(bounds: Bounds): string | null {
@@ -143,6 +146,7 @@ export function boundsFault(bounds: Bounds): string | null {
     const range = rangeBeside(name as keyof Bounds, value);
     if (range !== null) return `${name} must be ${range}, not ${value}`;
   }
+  if (bounds.commands === Number.POSITIVE_INFINITY) return "commands must be a whole number";
   if (serverNames(bounds).length > 9) return "at most 9 servers, learners and joining together";
   for (const text of bounds.changes) {
     const fault = changeFault(bounds, text);
@@ -255,6 +259,7 @@ export function meets(bounds: Bounds, needs: Needs): boolean {
     bounds.servers >= (needs.servers ?? 3) &&
     bounds.terms >= (needs.terms ?? 1) &&
     bounds.proposals >= (needs.proposals ?? 0) &&
+    (bounds.commands ?? 1) >= (needs.commands ?? 1) &&
     bounds.crashes >= (needs.crashes ?? 0) &&
     bounds.messages >= (needs.messages ?? 1) &&
     bounds.log >= (needs.log ?? 1) &&
@@ -287,6 +292,14 @@ export function readNamed(n: number): string {
 export function commandAt(bounds: Bounds, n: number): string {
   if (bounds.sessions) return SESSION_COMMANDS[n % SESSION_COMMANDS.length] ?? openSession;
   return n < 26 ? String.fromCharCode(97 + n) : `c${n}`;
+}
+
+/** The n-th proposal as a batch of `size` commands: a, a2, a3, ... With sessions: retries. */
+export function batchAt(bounds: Bounds, n: number, size: number): readonly string[] {
+  const first = commandAt(bounds, n);
+  return Array.from({ length: size }, (_, i) =>
+    i === 0 || bounds.sessions ? first : first + (i + 1),
+  );
 }
 
 /**

@@ -19,6 +19,7 @@ import { allTimers, awaitedTransfers, isAmong, neededTimers } from "../../spec/i
 import {
   asksWhoAnswered,
   type Bounds,
+  batchAt,
   commandAt,
   kernelConfigOf,
   readNamed,
@@ -155,6 +156,12 @@ function requestsToLeader(state: State, id: string, limits: Limits): readonly Po
       "proposals",
       (n): ServerEvent => ({ kind: "propose", command: commandAt(bounds, n) }),
     ),
+    ...batchSizes(bounds).flatMap((size) =>
+      numbered(limits, "proposals", (n) => ({
+        kind: "propose-batch",
+        commands: batchAt(bounds, n, size),
+      })),
+    ),
     ...numbered(
       limits,
       "changes",
@@ -162,6 +169,11 @@ function requestsToLeader(state: State, id: string, limits: Limits): readonly Po
     ),
     ...targets.map((to) => paid({ kind: "transfer-leadership", to }, "transfers")),
   ];
+}
+
+/** From 2 up to the bound. No longer batch fits into a log. */
+function batchSizes({ commands = 1, log }: Bounds): readonly number[] {
+  return Array.from({ length: Math.min(commands, log) - 1 }, (_, i) => i + 2);
 }
 
 /** A read is only worth asking for where it is not refused at once. */

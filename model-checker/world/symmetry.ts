@@ -81,7 +81,7 @@ function rename(value: unknown, names: Permutation["names"]): unknown {
   const result: Record<string, unknown> = {};
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key];
-    result[key] = key === "command" ? field : rename(field, names);
+    result[key] = key === "command" || key === "commands" ? field : rename(field, names);
   }
   if ("stream" in result) result["stream"] = inCanonicalOrder(result["stream"] as Up["stream"]);
   return result;

@@ -58,6 +58,7 @@ export type ServerAction = { readonly server: ServerId } & (
   /** A snapshot up to `lastIndex`, or of all that the server knows to be committed. */
   | { readonly kind: "snapshot"; readonly lastIndex?: LogIndex }
   | { readonly kind: "propose"; readonly command: string }
+  | { readonly kind: "propose-batch"; readonly commands: readonly string[] }
   | { readonly kind: "read"; readonly read: string }
   /** A change of the members to `target`, as the bounds write it. */
   | { readonly kind: "configure"; readonly target: string }
@@ -125,6 +126,8 @@ export function serverEventOf(action: ServerAction, process: Process): ServerEve
     }
     case "propose":
       return { kind: "propose", command: action.command };
+    case "propose-batch":
+      return { kind: "propose-batch", commands: action.commands };
     case "read":
       return { kind: "read", read: action.read };
     case "configure":
@@ -156,6 +159,8 @@ export function serverActionOf(event: ServerEvent, server: ServerId): ServerActi
       return { kind: "snapshot", server };
     case "propose":
       return { kind: "propose", server, command: event.command };
+    case "propose-batch":
+      return { ...event, server };
     case "read":
       return { kind: "read", server, read: event.read };
     case "propose-configuration": {
@@ -181,6 +186,7 @@ export function serverActionOf(event: ServerEvent, server: ServerId): ServerActi
 const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
   crash: "crashes",
   propose: "proposals",
+  "propose-batch": "proposals",
   snapshot: "snapshots",
   configure: "changes",
   transfer: "transfers",

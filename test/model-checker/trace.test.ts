@@ -1,14 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { replay } from "../../model-checker/schedule/replay.ts";
+import { formatAction, parseAction } from "../../model-checker/schedule/schedule.ts";
 import {
-  boundNames,
   formatTrace,
   parseTrace,
   type Trace,
   traceOf,
+  writtenBounds,
 } from "../../model-checker/schedule/trace.ts";
 import { type Bounds, boundsFault, defaultBounds } from "../../model-checker/world/bounds.ts";
+import { initialWorld } from "../../model-checker/world/world.ts";
 import { always } from "../../spec/index.ts";
 
 const count = fc.oneof(fc.nat(9), fc.constant(Number.POSITIVE_INFINITY));
@@ -44,6 +46,7 @@ const bounds: fc.Arbitrary<Bounds> = fc
     pending: count,
     window: count,
     batch: count,
+    commands: fc.integer({ min: 1, max: 3 }),
   })
   .filter((drawn) => boundsFault(drawn) === null);
 const line = fc.constantFrom(
@@ -61,7 +64,10 @@ const traces: fc.Arbitrary<Trace> = fc
     actions: fc.array(fc.record({ text: line, digest })),
   })
   .map(({ property, bounds, actions }) => {
-    const numbered = actions.map((action, i) => ({ line: boundNames.length + 4 + i, ...action }));
+    const numbered = actions.map((action, i) => ({
+      line: writtenBounds(bounds).length + 4 + i,
+      ...action,
+    }));
     return { property, bounds, actions: numbered };
   });
 
@@ -138,7 +144,7 @@ describe("the trace format", () => {
 
 describe("replay", () => {
   const schedule = ["timeout n1", "deliver n1 n2 pre-vote#1", "crash n2", "restart n2"];
-  const firstAction = boundNames.length + 4;
+  const firstAction = writtenBounds(defaultBounds).length + 4;
   const harmless = { property: null, bounds: defaultBounds, schedule };
 
   function digests(): readonly string[] {
@@ -194,4 +200,15 @@ describe("replay", () => {
     const why = "crash n2 is not possible here: no crash is left (out of the trace's bounds)";
     expect(replay(trace)).toMatchObject({ ok: false, line: 5, why });
   });
+});
+
+it("a batch of any commands is parsed back to what was written", () => {
+  const world = initialWorld(defaultBounds);
+  const commands = fc.array(fc.string({ unit: fc.constantFrom(..."a %#=;0\n") }), { minLength: 1 });
+  fc.assert(
+    fc.property(commands, (all) => {
+      const action = { kind: "propose-batch", server: "n1", commands: all } as const;
+      expect(parseAction(world, formatAction(world, action))).toEqual(action);
+    }),
+  );
 });

@@ -213,6 +213,13 @@ const bad: readonly (readonly [string, KernelStep])[] = [
     ),
   ],
   [
+    "A Batch Is Taken Whole And In Order",
+    {
+      ...stepOf(leader, { kind: "propose-batch", commands: ["b", "a"] }),
+      event: { kind: "propose-batch", commands: ["a", "b"] },
+    },
+  ],
+  [
     "What Is Sent Is In Flight",
     also(stepOf(leader, heartbeatTimeout), sending({ ...wide, to: "n2" })),
   ],
@@ -296,6 +303,8 @@ describe("invariants of steps", () => {
         n1 lost the connection to n2 and must go on at index 4.
       A Retry Frees Only The Room It Needs
         n1 forgets that entries up to index 4 are in flight to n2.
+      A Batch Is Taken Whole And In Order
+        n1 is asked for a b, and appends b a.
       What Is Sent Is In Flight
         n1 sends n2 4 characters up to index 2, and does not count them as in flight.
       Every AppendEntries Is Answered

@@ -36,6 +36,7 @@ export function boundsPhrases(bounds: Bounds): readonly string[] {
 function extras(bounds: Bounds): readonly string[] {
   const { snapshots, changes, transfers, reads, campaigns, disconnections } = bounds;
   const phrases = [
+    (bounds.commands ?? 1) > 1 ? `${count(bounds.commands ?? 1, "command")} a proposal` : "",
     snapshots > 0 ? count(snapshots, "snapshot") : "",
     changes.length > 0 ? `changes to ${changes.join(" then ")}` : "",
     transfers > 0 ? count(transfers, "leadership transfer") : "",

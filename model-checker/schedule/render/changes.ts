@@ -159,6 +159,7 @@ function remarks({ server, steps }: WorldStep): readonly string[] {
 
 const NOUNS: Readonly<Record<RejectEffect["request"], string>> = {
   propose: "the proposal",
+  "propose-batch": "the batch",
   "propose-configuration": "the change",
   read: "the read",
   "transfer-leadership": "the transfer",

@@ -62,6 +62,8 @@ export function titleOfAction(action: Action): string {
       return "the network is whole again";
     case "propose":
       return `a client proposes ${action.command}`;
+    case "propose-batch":
+      return `clients propose ${action.commands.join(", ")}`;
     case "read":
       return `a client asks for read ${action.read}`;
     case "configure":

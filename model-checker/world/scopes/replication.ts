@@ -44,6 +44,14 @@ export const replicationScopes: readonly Scope[] = [
     canaries: ["truncate-always"],
   },
   {
+    name: "batches",
+    about: "a batch of commands is split into messages, and its leader is replaced or crashes",
+    bounds: { ...basic, commands: 2, log: 4, crashes: 1, batch: 1 },
+    prefix: N1_LEADS,
+    witnesses: ["batch taken", "command overwritten", "inherited command committed"],
+    canaries: ["batch-writes-last-entry"],
+  },
+  {
     name: "duplication",
     about: "commands and their acknowledgements are delivered twice",
     bounds: { ...shipped, terms: 1, proposals: 2, messages: 3, duplications: 2, crashes: 1 },
