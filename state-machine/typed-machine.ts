@@ -33,9 +33,13 @@ export interface TypedMachineOptions<S, R, I, O extends Json> {
   readonly initial: S;
   /** As `StateMachine.apply`, with what the schema made of the command. */
   readonly apply: (state: S, command: O, index: LogIndex) => Applied<S, R>;
+  /** As `StateMachine.check`, with what the schema made of the command. */
+  readonly check?: (command: O) => string | null;
   /** Without these two, the state must be plain JSON. */
   readonly snapshot?: (state: S) => string;
   readonly restore?: (text: string) => S;
+  /** As `StateMachine.snapshotParts`. With it, `snapshot` may be left out. */
+  readonly snapshotParts?: (state: S) => Iterable<string>;
 }
 
 /** A state machine that takes commands of type `I`. */
@@ -48,14 +52,39 @@ export interface TypedMachine<S, R, I> extends StateMachine<S, R> {
 export function typedMachine<S, R, I, O extends Json>(
   options: TypedMachineOptions<S, R, I, O>,
 ): TypedMachine<S, R, I> {
-  const { command: schema, initial, apply, snapshot, restore } = options;
+  // All that does not take a command is passed on as it is.
+  const {
+    command: schema,
+    initial,
+    apply,
+    check,
+    snapshot,
+    snapshotParts,
+    restore,
+    ...rest
+  } = options;
+  const whole = (state: S): string =>
+    snapshotParts ? [...snapshotParts.call(options, state)].join("") : plainText(state);
   return {
+    ...rest,
     initial,
     encode: (command) => encoded(schema, command),
-    apply: (state, text, index) => apply(state, JSON.parse(text) as O, index),
-    snapshot: snapshot ?? ((state) => plainText(state)),
-    restore: restore ?? ((text) => parsed(text) as S),
+    apply: (state, text, index) => apply.call(options, state, JSON.parse(text) as O, index),
+    ...(check && { check: (text: string) => checked(text, (it: O) => check.call(options, it)) }),
+    snapshot: snapshot?.bind(options) ?? whole,
+    ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),
+    restore: restore?.bind(options) ?? ((text) => parsed(text) as S),
   };
+}
+
+function checked<O>(text: string, check: (command: O) => string | null): string | null {
+  let command: O;
+  try {
+    command = JSON.parse(text) as O;
+  } catch (error) {
+    return `the command is not JSON: ${(error as Error).message}`;
+  }
+  return check(command);
 }
 
 function parsed(text: string): unknown {
