@@ -57,11 +57,11 @@ const common = (days: number) => ({
 export const AUTHORITY_DAYS = 3650;
 
 /** Makes an authority. */
-export async function makeAuthority(name: string): Promise<Authority> {
+export async function makeAuthority(name: string, days = AUTHORITY_DAYS): Promise<Authority> {
   const x509 = await load();
   const keys = await makeKeys();
   const own = await x509.X509CertificateGenerator.createSelfSigned({
-    ...common(AUTHORITY_DAYS),
+    ...common(days),
     name: nameOf(name),
     keys,
     extensions: [

@@ -1,8 +1,8 @@
 /** When the certificates of a server expire: a cluster whose certificates have expired is down. */
-import { X509Certificate } from "node:crypto";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import type { Tell } from "../shell/driver/log.ts";
+import { chainExpiry } from "../shell/transport/certificates.ts";
 
 const DAY = 86_400_000;
 /** From so many days on, a server warns. */
@@ -10,15 +10,15 @@ const SOON = 30;
 
 /** The certificates of a server, as PEM. */
 export interface Shown {
-  readonly peer: { readonly cert: string } | null;
+  readonly peer: { readonly cert: string; readonly ca?: string } | null;
   readonly client: { readonly cert: string } | null;
 }
 
-/** When the first of them expires, in milliseconds; null if there is none. */
+/** When the first of them or of their authorities expires, in milliseconds; null without any. */
 export function expiryOf({ peer, client }: Shown): number | null {
   const own = [peer, client].flatMap((it) => it?.cert ?? []);
   if (own.length === 0) return null;
-  return Math.min(...own.map((pem) => new X509Certificate(pem).validToDate.getTime()));
+  return Math.min(...own.map((pem) => chainExpiry(pem, peer?.ca)));
 }
 
 /** What to say of a certificate that expires at `at`; null if there is time. */
@@ -26,7 +26,8 @@ export function expiryWarning(at: number | null, now: number): string | null {
   if (at === null || at - now > SOON * DAY) return null;
   const date = new Date(at).toISOString().slice(0, 16).replace("T", " ");
   const when = at <= now ? `has expired at ${date}` : `expires at ${date}`;
-  return `has a certificate that ${when} UTC: make a new one, and send SIGHUP`;
+  const whose = "its own or its authority's";
+  return `has a certificate, ${whose}, that ${when} UTC: make a new one, and send SIGHUP`;
 }
 
 /** Warns every day, once a certificate expires soon. */

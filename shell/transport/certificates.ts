@@ -78,8 +78,39 @@ export function replacementFault(pem: Pem, now: number): PemFault | null {
   const fault = pemFault(pem);
   if (fault !== null) return fault;
   const { validToDate } = new X509Certificate(pem.cert);
-  if (validToDate.getTime() >= now) return null;
-  return { part: "cert", what: `it expired at ${validToDate.toISOString()}: make a new one` };
+  if (validToDate.getTime() < now) {
+    return { part: "cert", what: `it expired at ${validToDate.toISOString()}: make a new one` };
+  }
+  // Clients may trust another chain than the one that they are shown.
+  if (pem.ca === undefined) return null;
+  const end = chainExpiry(pem.cert, pem.ca);
+  if (end >= now) return null;
+  const what = `its authority expired at ${new Date(end).toISOString()}: replace the authority`;
+  return { part: "cert", what };
+}
+
+/**
+ * Until when a certificate can be verified, in milliseconds: the first expiry among itself and the
+ * authorities above it, which are in `ca` or follow it in `cert`. Other authorities do not count.
+ * Of two issues of one authority, the later one counts.
+ */
+export function chainExpiry(cert: string, ca = ""): number {
+  const blocks = `${cert}\n${ca}`.match(
+    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
+  );
+  const all = (blocks ?? []).flatMap((block) => {
+    const read = parsed(block, "certificate", (pem) => new X509Certificate(pem));
+    return typeof read === "string" ? [] : [read];
+  });
+  const endOf = (own: X509Certificate, others: readonly X509Certificate[]): number => {
+    const end = own.validToDate.getTime();
+    const signs = (it: X509Certificate): boolean => own.checkIssued(it) && own.verify(it.publicKey);
+    const issuers = signs(own) ? [] : others.filter(signs);
+    if (issuers.length === 0) return end;
+    const rest = others.filter((it) => !issuers.includes(it));
+    return Math.min(end, Math.max(...issuers.map((it) => endOf(it, rest))));
+  };
+  return endOf(new X509Certificate(cert), all);
 }
 
 /**
