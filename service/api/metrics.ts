@@ -8,6 +8,7 @@ import * as PrometheusMetrics from "effect/observability/PrometheusMetrics";
 import type { Counters, Status } from "../../shell/driver/server.ts";
 import type { DiskUsage } from "../../shell/storage/inspect.ts";
 import { VERSION } from "../../shell/version.ts";
+import { counterHelp } from "./counter-help.ts";
 import { Durations } from "./durations.ts";
 
 interface Answered {
@@ -53,7 +54,7 @@ type Labels = Readonly<Record<string, string>>;
 class Registry {
   readonly #context = Context.make(Metric.MetricRegistry, new Map());
 
-  count(name: string, value: number, description?: string, attributes: Labels = {}): void {
+  count(name: string, value: number, description: string, attributes: Labels = {}): void {
     Metric.counter(name, { description, attributes }).updateUnsafe(value, this.#context);
   }
 
@@ -141,7 +142,8 @@ export function metricsText(sources: MetricSources): string {
   const { status, counters, disk, http, writes, expiry } = sources;
   const registry = new Registry();
   if (expiry !== null) {
-    const about = "When the first certificate of this server expires, in Unix time";
+    const about =
+      "When the first certificate of this server or of its authority expires, in Unix time";
     registry.gauge("quorate_certificate_expiry_timestamp_seconds", expiry / 1000, about);
   }
   tellStatus(registry, status);
@@ -157,7 +159,7 @@ export function metricsText(sources: MetricSources): string {
   registry.count("quorate_snapshots_too_large_total", tooLarge, "Snapshots that nobody could read");
   for (const [name, value] of Object.entries(others)) {
     const about = GAUGES[name];
-    if (about === undefined) registry.count(`quorate_${name}_total`, value);
+    if (about === undefined) registry.count(`quorate_${name}_total`, value, counterHelp(name));
     else registry.gauge(`quorate_${name}`, value, about);
   }
   http.tell(registry);

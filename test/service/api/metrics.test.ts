@@ -33,6 +33,13 @@ describe("metrics", () => {
     for (const { name, help } of families) expect(help, name).not.toBeNull();
   });
 
+  it("have a HELP line for every counter, also for one of a later version", () => {
+    const counters = { writes: 1, ignored_stale_term: 1, transport_dropped_no_room: 1, new_one: 1 };
+    const { families, text } = scrape({ counters });
+    for (const { name, help } of families) expect(help, name).not.toBeNull();
+    expect(text).toMatch(/^# HELP quorate_ignored_stale_term_total .* reason: stale term$/m);
+  });
+
   it("tell when the first certificate expires", () => {
     const { values } = scrape({ expiry: 1_800_000_000_000 });
     expect(values("quorate_certificate_expiry_timestamp_seconds")).toEqual([["", 1_800_000_000]]);
