@@ -4,6 +4,7 @@
  * @module quorate/shell
  */
 export type { OnLeader } from "./driver/announcements.ts";
+export type * from "./driver/applied-event.ts";
 export { handOver } from "./driver/hand-over.ts";
 export type { LogFields, Logger, LogLevel, Tell } from "./driver/log.ts";
 export { makeServer, type ServerOptions } from "./driver/make-server.ts";
@@ -11,6 +12,7 @@ export * from "./driver/server.ts";
 export * from "./driver/services.ts";
 export type { SnapshotPolicy } from "./driver/snapshots.ts";
 export { defaultTiming, type Timing } from "./driver/timers.ts";
+export type { AsyncEvents } from "./embed/async-iterable.ts";
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";

@@ -8,6 +8,7 @@ import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
 import type { RequestError } from "../../shell/driver/server.ts";
+import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { type ApiContext, type ApiRequest, type Handler, leaderHint } from "./handler.ts";
 import type { AnswerTo, Operation } from "./operations.ts";
@@ -51,15 +52,15 @@ export function forwarding({ name, handler }: Named): Handler<Operation> {
   return (context, request) => {
     const { server, peers } = context;
     if (peers === null) return handler(context, request);
-    return Effect.flatMap(server.status, ({ id, leaderId, trouble }) => {
-      const isHere = leaderId === null || leaderId === id || trouble !== undefined;
-      if (isHere) return handler(context, request);
+    return Effect.flatMap(server.status, (status) => {
+      const [{ id }, leaderId] = [status, leaderToAsk(status)];
+      if (leaderId === null) return handler(context, request);
       const { query, idempotencyKey, atLeader, ...rest } = request;
       const leader = leaderHint(context, Effect.runSync(server.stale), leaderId);
       if (leader?.url) atLeader?.(leader.url);
       const key = idempotencyKey === undefined ? {} : { idempotencyKey };
       const asked: typeof Forwarded.Type = { name, query: `${query}`, ...rest, ...key };
-      return peers.ask(leaderId, asked).pipe(
+      return askLeader(server.status, peers, leaderId, asked).pipe(
         // It was not sent, so nothing happened.
         Effect.catchTag("TransportError", ({ message }) => {
           const detail = `${leaderId} leads, but does not take requests from ${id}: ${message}`;

@@ -17,6 +17,7 @@ import * as Scope from "effect/Scope";
 import { type KernelConfig, kernelConfig, type ServerId, transferOf } from "../../kernel/index.ts";
 import { machineFault } from "../../state-machine/contract.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
 import { Driver } from "./driver.ts";
 import { Founding } from "./founding.ts";
@@ -56,6 +57,11 @@ export interface ServerOptions<S, R> {
   readonly maxRequests?: number;
   /** How many messages may wait to be handled: 10,000. More are lost, as on a network. */
   readonly maxArrivals?: number;
+  /**
+   * A follower sends a proposal to its leader, instead of failing with `NotLeader`. The leader
+   * needs the option too. Responses arrive as structured clones.
+   */
+  readonly forwardProposals?: boolean;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied?: (state: S) => void;
   /**
@@ -216,6 +222,8 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   // The storage closes only when everything that uses it has ended.
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
   yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), ended));
+  // Finalizers run in reverse order, so subscribers see an end and no failure.
+  yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
   transport.setPeers(options.peers);
   const own = timing.electionTimeout;
   const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
@@ -224,7 +232,8 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* transport.start({ ...receiver, timeouts, tell }).pipe(Scope.provide(scope));
   fork(work(driver, inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
   fork(keepTime(driver, clock, offer));
-  return serverOf(options.id, driver, founding, inbox, failed, subscriptions);
+  const server = serverOf(options.id, driver, founding, inbox, failed, subscriptions);
+  return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
 });
 
 /** Why a server stops. Only what nobody expects needs a stack trace. */

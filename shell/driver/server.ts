@@ -148,7 +148,7 @@ export interface Server<S, R> {
   readonly stale: Effect.Effect<S>;
   /**
    * The commands that this server applies from the moment when the stream is run, in the order of
-   * the log. Fails after the last one when the server has stopped.
+   * the log. It ends when the server is shut down, and fails if the server stops by itself.
    */
   readonly subscribe: (options?: SubscribeOptions) => Stream.Stream<AppliedEvent<S, R>, Stopped>;
   /** Changes the members. Completes when the new configuration is committed (§4.3). */

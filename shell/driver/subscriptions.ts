@@ -6,6 +6,7 @@ import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Stream from "effect/Stream";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
+import { demandNames } from "../../state-machine/known-names.ts";
 import type {
   AppliedCommand,
   AppliedEvent,
@@ -16,7 +17,22 @@ import type {
 import type { Outcome, Restored } from "./replica.ts";
 import type { Stopped } from "./server.ts";
 
+/** Why no more events come: somebody asked for that, or the server stopped by itself. */
+type End = "shut-down" | Stopped;
+
 const DEFAULT_CAPACITY = 10_000;
+
+/** Throws RangeError for bad options. */
+function checkOptions(options: SubscribeOptions): void {
+  demandNames("subscribe", options, { after: 0, capacity: 0 });
+  const { after = 0, capacity = 1 } = options;
+  if (!Number.isSafeInteger(after) || after < 0) {
+    throw new RangeError(`after: expected an index, 0 or more, not ${String(after)}`);
+  }
+  if (!Number.isSafeInteger(capacity) || capacity < 1) {
+    throw new RangeError(`capacity: expected a whole number above 0, not ${String(capacity)}`);
+  }
+}
 
 /** The buffer of one subscriber. It holds `capacity` events and one gap at most. */
 export class Subscription<S, R> {
@@ -28,7 +44,7 @@ export class Subscription<S, R> {
   /** The last index that an event covers, or that the subscriber knew. */
   #covered: LogIndex;
   #wakers: (() => void)[] = [];
-  #end: Stopped | "closed" | null = null;
+  #end: End | null = null;
 
   constructor(after: LogIndex, capacity: number, onClose: () => void) {
     this.#covered = after;
@@ -57,27 +73,27 @@ export class Subscription<S, R> {
   }
 
   /** The server applies no more entries. The subscriber still gets what is in the buffer. */
-  stop(stopped: Stopped): void {
+  stop(stopped: End): void {
     this.#end ??= stopped;
     this.#wake();
   }
 
   /** The subscriber leaves. */
   close(): void {
-    this.#end = "closed";
+    this.#end = "shut-down";
     this.#newer = [];
     this.#older = [];
     this.#onClose();
     this.#wake();
   }
 
-  /** The next event; null after `close`. Rejects with `Stopped` after the last event. */
+  /** The next event; after the last one null, or a rejection with `Stopped`. */
   async next(): Promise<AppliedEvent<S, R> | null> {
     for (;;) {
       if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.reverse(), []];
       const event = this.#older.pop();
       if (event !== undefined) return event;
-      if (this.#end === "closed") return null;
+      if (this.#end === "shut-down") return null;
       if (this.#end !== null) throw this.#end;
       await new Promise<void>((resolve) => this.#wakers.push(resolve));
     }
@@ -102,7 +118,7 @@ export class Subscription<S, R> {
 export class Subscriptions<S, R> {
   readonly #all = new Set<Subscription<S, R>>();
   #at: Pick<Restored<S>, "index" | "state">;
-  #stopped: Stopped | null = null;
+  #stopped: End | null = null;
 
   /** `at` is the state with which the server starts. */
   constructor(at: Pick<Restored<S>, "index" | "state">) {
@@ -128,22 +144,16 @@ export class Subscriptions<S, R> {
   }
 
   /** The server applies no more entries. */
-  stop(stopped: Stopped): void {
+  stop(stopped: End): void {
     this.#stopped ??= stopped;
     for (const subscription of this.#all) subscription.stop(stopped);
     this.#all.clear();
   }
 
-  /** Begins a subscription now. Throws RangeError for bad options. */
+  /** Begins a subscription now. */
   open(options: SubscribeOptions = {}): Subscription<S, R> {
     const { index, state } = this.#at;
     const { after = index, capacity = DEFAULT_CAPACITY } = options;
-    if (!Number.isSafeInteger(after) || after < 0) {
-      throw new RangeError(`after: expected an index, 0 or more, not ${String(after)}`);
-    }
-    if (!Number.isSafeInteger(capacity) || capacity < 1) {
-      throw new RangeError(`capacity: expected a whole number above 0, not ${String(capacity)}`);
-    }
     const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>
       this.#all.delete(subscription),
     );
@@ -154,7 +164,8 @@ export class Subscriptions<S, R> {
   }
 
   /** A subscription that begins when the stream is run, and ends with it. */
-  stream(options?: SubscribeOptions): Stream.Stream<AppliedEvent<S, R>, Stopped> {
+  stream(options: SubscribeOptions = {}): Stream.Stream<AppliedEvent<S, R>, Stopped> {
+    checkOptions(options);
     const opened = Effect.acquireRelease(
       Effect.sync(() => this.open(options)),
       (subscription) => Effect.sync(() => subscription.close()),

@@ -2,14 +2,18 @@
  * `Transport` between servers of one process, for tests. Messages arrive in a later turn of the
  * event loop, as the same objects that were sent.
  */
+import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
+import { OutcomeUnknown } from "../driver/server.ts";
 import { type Receiver, Transport, TransportError } from "../driver/services.ts";
+import { type AnswerPeer, PeerRequests } from "../transport/requests.ts";
 
 /** A network within this process. */
 export class LocalNetwork {
   private readonly receivers = new Map<ServerId, Receiver>();
+  private readonly answerers = new Map<ServerId, AnswerPeer>();
   private readonly isolated = new Set<ServerId>();
   private inFlight: Message[] = [];
 
@@ -17,11 +21,11 @@ export class LocalNetwork {
    * The transport of server `id`. It reaches the peers of `setPeers`, whose addresses may be any
    * text. It cannot start while another server has this id.
    */
-  transport(id: ServerId): Layer.Layer<Transport> {
-    return Layer.sync(Transport, () => {
+  transport(id: ServerId): Layer.Layer<Transport | PeerRequests> {
+    return Layer.syncContext(() => {
       let peers: ReadonlyMap<ServerId, string> = new Map();
       const reaches = (to: ServerId): boolean => peers.has(to) && !this.isCut(id, to);
-      return {
+      const transport: Transport["Service"] = {
         owner: { server: id },
         start: (receiver) => this.attach(id, receiver),
         setPeers: (addresses) => {
@@ -38,6 +42,10 @@ export class LocalNetwork {
             return Effect.fail(new TransportError({ message: fault }));
           }),
       };
+      return Context.add(Context.make(Transport, transport), PeerRequests, {
+        ask: (to, request) => Effect.suspend(() => this.ask(id, to, reaches(to), request)),
+        serve: (answer) => void this.answerers.set(id, answer),
+      });
     });
   }
 
@@ -49,6 +57,24 @@ export class LocalNetwork {
   /** Reconnects a server. Messages that were sent meanwhile are lost. */
   reconnect(id: ServerId): void {
     this.isolated.delete(id);
+  }
+
+  private ask(
+    from: ServerId,
+    to: ServerId,
+    isReached: boolean,
+    request: unknown,
+  ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
+    const answer = isReached ? this.answerers.get(to) : undefined;
+    if (answer === undefined) {
+      return Effect.fail(new TransportError({ message: `request to ${to}: nobody takes it` }));
+    }
+    // The answer is lost if one of the two was cut off meanwhile.
+    return Effect.flatMap(answer(from, request), (it) =>
+      this.isCut(from, to)
+        ? Effect.fail(new OutcomeUnknown({ message: `the answer of ${to} was lost` }))
+        : Effect.succeed(it),
+    );
   }
 
   private isCut(from: ServerId, to: ServerId): boolean {
@@ -64,6 +90,7 @@ export class LocalNetwork {
     });
     const detach = Effect.sync(() => {
       this.receivers.delete(id);
+      this.answerers.delete(id);
       // As when a connection breaks. Nobody notices this of a server that is only cut off.
       for (const [other, { receive }] of this.receivers) {
         if (!this.isCut(id, other)) receive({ kind: "peer-unreachable", peer: id });

@@ -4,8 +4,10 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
+import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Json, StateMachine, TypedMachineOptions } from "../../state-machine/index.ts";
+import type { AppliedEvent, SubscribeOptions } from "../driver/applied-event.ts";
 import { handOver } from "../driver/hand-over.ts";
 import { makeServer, type ServerOptions } from "../driver/make-server.ts";
 import {
@@ -18,6 +20,7 @@ import {
 } from "../driver/server.ts";
 import { Storage, type StorageError, Transport, type TransportError } from "../driver/services.ts";
 import { saidBy } from "../driver/thrown.ts";
+import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
   checkSimple,
   encodingMachine,
@@ -25,12 +28,14 @@ import {
   type SimpleOptions,
   type StartOptions,
 } from "./options.ts";
+import { warnOfUnknownOptions } from "./unknown-options.ts";
 
 /**
  * A running server. Its promises reject with `NotLeader`, `Refused` or `Stopped` if nothing
- * happened, and with `OutcomeUnknown` if the request may have taken effect or still may.
+ * happened, and with `OutcomeUnknown` if the request may have taken effect or still may. It takes
+ * commands of type `C`, and its subscribers get them as `A`.
  */
-export interface PromiseServer<S, R, C = string> {
+export interface PromiseServer<S, R, C = string, A = C extends string ? string : unknown> {
   readonly id: ServerId;
   /**
    * Resolves when this server knows a leader and has applied all that was committed before. Rejects
@@ -43,6 +48,12 @@ export interface PromiseServer<S, R, C = string> {
   readonly read: () => Promise<S>;
   /** The machine's state on this server, which may be old. */
   readonly stale: () => S;
+  /**
+   * The commands that this server applies from now on, in the order of the log. They end after
+   * `stop` and `crash`, and throw `Stopped` if the server stops by itself. Throws RangeError for
+   * bad options.
+   */
+  readonly subscribe: (options?: SubscribeOptions) => AsyncEvents<AppliedEvent<S, R, A>>;
   /** Changes the members. Resolves when the new configuration is committed (§4.3). */
   readonly changeMembers: (members: MembersWanted) => Promise<void>;
   /** Hands leadership to `to`. Resolves when this server follows it (§3.10). */
@@ -71,7 +82,7 @@ export interface PromiseServer<S, R, C = string> {
  */
 export async function startServer<S, R, I, O extends Json>(
   options: SimpleOptions<TypedMachineOptions<S, R, I, O>>,
-): Promise<PromiseServer<S, R, I>>;
+): Promise<PromiseServer<S, R, I, O>>;
 /** Starts a server on a directory and TCP. */
 export async function startServer<S, R>(
   options: SimpleOptions<StateMachine<S, R>>,
@@ -84,13 +95,19 @@ export async function startServer<S, R>(
 export async function startServer<S, R>(options: StartOptions<S, R>): Promise<PromiseServer<S, R>>;
 export async function startServer<S, R, I, O extends Json>(
   options: StartOptions<S, R> | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O>>,
-): Promise<PromiseServer<S, R, never>> {
-  if ("storage" in Object(options)) return start(options as StartOptions<S, R>);
+): Promise<PromiseServer<S, R, never, unknown>> {
+  if ("storage" in Object(options)) {
+    warnOfUnknownOptions(options, "general");
+    return start(options as StartOptions<S, R>);
+  }
+  // First, because a misspelt name may be why an option is missing.
+  warnOfUnknownOptions(Object(options), "simple");
   checkSimple(options);
   const simple = options as Exclude<typeof options, StartOptions<S, R>>;
   const { machine, encode } = encodingMachine(simple.machine);
-  const server = await start(generalOptions({ ...simple, machine }));
-  if (encode === null) return server;
+  const general = generalOptions({ ...simple, machine });
+  if (encode === null) return start(general);
+  const server = await start(general, (text) => JSON.parse(text) as O);
   const propose = async (command: I): Promise<R> => {
     let text: string;
     try {
@@ -104,7 +121,11 @@ export async function startServer<S, R, I, O extends Json>(
   return { ...server, propose };
 }
 
-async function start<S, R>(options: StartOptions<S, R>): Promise<PromiseServer<S, R>> {
+/** `decode` makes the commands that subscribers get of the texts in the log. */
+async function start<S, R, A = string>(
+  options: StartOptions<S, R>,
+  decode: (text: string) => A = (text) => text as A,
+): Promise<PromiseServer<S, R, string, A>> {
   const scope = Scope.makeUnsafe();
   let closing: Promise<void> | null = null;
   // Only once, because a second close would not wait for the first.
@@ -125,7 +146,7 @@ async function start<S, R>(options: StartOptions<S, R>): Promise<PromiseServer<S
   });
   try {
     const [server, { setPeers }] = await Effect.runPromise(Scope.provide(started, scope));
-    return promising(server, setPeers, close);
+    return promising(server, setPeers, close, decode);
   } catch (error) {
     await close();
     throw error;
@@ -150,11 +171,14 @@ function ready<S, R>(server: Server<S, R>): Effect.Effect<void, Stopped> {
   );
 }
 
-function promising<S, R>(
+function promising<S, R, A>(
   server: Server<S, R>,
   setPeers: PromiseServer<S, R>["setPeers"],
   crash: () => Promise<void>,
-): PromiseServer<S, R> {
+  decode: (text: string) => A,
+): PromiseServer<S, R, string, A> {
+  const decoded = (event: AppliedEvent<S, R>): AppliedEvent<S, R, A> =>
+    event.kind === "applied" ? { ...event, command: decode(event.command) } : event;
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
     stopping ??= Effect.runPromise(handOver(server)).then(crash);
@@ -166,6 +190,7 @@ function promising<S, R>(
     propose: (command) => Effect.runPromise(server.propose(command)),
     read: () => Effect.runPromise(server.read),
     stale: () => Effect.runSync(server.stale),
+    subscribe: (options) => eagerIterable(Stream.map(server.subscribe(options), decoded)),
     changeMembers: (members) => Effect.runPromise(server.changeMembers(members)),
     transfer: (to) => Effect.runPromise(server.transfer(to)),
     takeSnapshot: () => Effect.runPromise(server.takeSnapshot),
@@ -192,6 +217,7 @@ export function serverLayer<Self, S, R>(
   key: Context.Key<Self, Server<S, R>>,
   options: ServerOptions<S, R>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
+  warnOfUnknownOptions(options, "layer");
   const server = Effect.tap(makeServer(options), (it) => Effect.addFinalizer(() => handOver(it)));
   return Layer.effect(key, server);
 }

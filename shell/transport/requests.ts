@@ -35,6 +35,11 @@ export class PeerRequests extends Context.Service<
   }
 >()("quorate/shell/transport/requests/PeerRequests") {}
 
+const NOT_SERVED = "this server answers no requests";
+
+/** The peer answers no requests at all. So this one had no effect, whatever the tag says. */
+export class NotServed extends OutcomeUnknown {}
+
 type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
 type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
 
@@ -91,7 +96,7 @@ class Line {
       }
       return Effect.sync(() => {
         this.#waiting.delete(id);
-        this.#unsent.delete(id);
+        if (this.#unsent.delete(id)) this.#bytes -= bytes.length;
       });
     });
   }
@@ -106,8 +111,10 @@ class Line {
 
   #talk(socket: Socket): Effect.Effect<void> {
     return Effect.callback<void>((resume) => {
+      let isRefused = false;
       const reader = new FrameReader(this.#settings.limits.maxFrameBytes, false, (type, body) => {
-        const { id, answer } = (decode(body) ?? {}) as { id?: unknown; answer?: unknown };
+        const { id, answer, reason } = (decode(body) ?? {}) as Readonly<Record<string, unknown>>;
+        isRefused ||= type === FRAME.refusal && reason === NOT_SERVED;
         if (type !== FRAME.answer || typeof id !== "number") return false;
         this.#waiting.get(id)?.(Effect.succeed(answer));
         this.#waiting.delete(id);
@@ -122,7 +129,10 @@ class Line {
       });
       const ended = (): void => {
         const message = "the connection broke before the answer came";
-        this.#end(Effect.fail(new OutcomeUnknown({ message })));
+        const error = isRefused
+          ? new NotServed({ message: "it answers no requests" })
+          : new OutcomeUnknown({ message });
+        this.#end(Effect.fail(error));
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
@@ -174,7 +184,7 @@ export class Requests {
     return (peer, socket, reader) => {
       const answer = this.#answer;
       // Requests that nobody answers would fill the memory.
-      if (answer === null) return () => refuse(socket, "this server answers no requests");
+      if (answer === null) return () => refuse(socket, NOT_SERVED);
       reader.maxBody = limits.maxFrameBytes;
       endIfStalled(socket, this.#settings);
       return (type, body) => {
@@ -189,7 +199,11 @@ export class Requests {
           Effect.sync(() => {
             // A peer that asks and never reads ends its connection.
             if (socket.writableLength > limits.maxQueuedBytes) socket.destroy();
-            if (!socket.destroyed) write(socket, frame(FRAME.answer, encode({ id, answer })));
+            if (socket.destroyed) return;
+            const bytes = frame(FRAME.answer, encode({ id, answer }));
+            // A frame that is too large would end the connection, and all other requests with it.
+            const fits = bytes.length <= limits.maxFrameBytes;
+            write(socket, fits ? bytes : frame(FRAME.answer, encode({ id, answer: null })));
           }),
         );
         fork(answered);

@@ -166,6 +166,20 @@ test("the client's deadline goes with the request, and is kept if the leader is 
   expect(asked).toMatchObject({ name: "keys.put", patience: 0, timeout: 1000 });
 });
 
+test("a write at a frozen leader is answered once the follower knows the next one", async () => {
+  let leaderId = "n2";
+  const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId }));
+  const frozen = Effect.suspend(() => {
+    leaderId = "n3";
+    return Effect.never;
+  });
+  const hosted = await host(stub({ status }), { peers: { ask: () => frozen, serve: () => {} } });
+  later(hosted.close);
+  const { body } = await ask(hosted.api.url, "", "PUT", "/v1/kv/a", { body: { value: "1" } });
+  expect(body["code"]).toBe("outcome-unknown");
+  expect(body["detail"]).toContain("the leader n2 was lost before it answered");
+});
+
 test("a leader does for other servers what members may ask, and nothing else", async () => {
   const served: AnswerPeer[] = [];
   const { server } = committing();

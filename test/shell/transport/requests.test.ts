@@ -44,6 +44,15 @@ it("what is too large is not sent", async () => {
   expect(await Effect.runPromise(Effect.flip(large))).toMatchObject({ _tag: "TransportError" });
 });
 
+it("an answer that is too large becomes null, and the connection stays", async () => {
+  const limits = { maxFrameBytes: 1000 };
+  const [a, b] = [await open(plain("n1", { limits })), await open(plain("n2", { limits }))];
+  await connected(a, b);
+  b.requests.serve((_, length) => Effect.succeed("x".repeat(Number(length))));
+  const asked = [1000, 1].map((it) => Effect.runPromise(a.requests.ask("n2", it)));
+  expect(await Promise.all(asked)).toEqual([null, "x"]);
+});
+
 it("a peer that never reads the answers loses its connection", async () => {
   const node = await open(plain("n2", { limits: { maxQueuedBytes: 1 << 16 } }));
   node.requests.serve(() => Effect.succeed("x".repeat(1 << 20)));

@@ -1,0 +1,62 @@
+/**
+ * Warnings for options that have no effect, such as a misspelt `tls`. They are no errors, because
+ * programs that work may pass more than the options.
+ */
+import { kernelConfig } from "../../kernel/index.ts";
+import { processLogger, telling } from "../driver/log.ts";
+import type { ServerOptions } from "../driver/make-server.ts";
+import type { SnapshotPolicy } from "../driver/snapshots.ts";
+import { defaultTiming } from "../driver/timers.ts";
+import type { TlsOptions } from "../transport/options.ts";
+import type { SimpleOptions, StartOptions } from "./options.ts";
+
+/** The compiler demands every name of `T`. */
+const namesOf = <T>(names: Record<keyof T, number>): readonly string[] => Object.keys(names);
+
+const COMMON = {
+  ...{ id: 0, kernel: 0, timing: 0, snapshots: 0, maxRequests: 0, maxArrivals: 0 },
+  ...{ onApplied: 0, onLeader: 0, logger: 0, forwardProposals: 0 },
+};
+const SERVER = { ...COMMON, stateMachine: 0, peers: 0 };
+type General = StartOptions<never, never>;
+
+/** The names of the options of `serverLayer`, and of the two forms of `startServer`. */
+const FORMS = {
+  layer: namesOf<ServerOptions<never, never>>(SERVER),
+  general: namesOf<General>({ ...SERVER, storage: 0, transport: 0, journal: 0 }),
+  simple: namesOf<SimpleOptions<never> & Pick<General, "journal">>({
+    ...COMMON,
+    ...{ cluster: 0, members: 0, dataDir: 0, machine: 0, tls: 0, join: 0, journal: 0 },
+  }),
+};
+
+const NESTED: Readonly<Record<string, readonly string[]>> = {
+  kernel: Object.keys(kernelConfig("any")),
+  timing: Object.keys(defaultTiming),
+  snapshots: namesOf<SnapshotPolicy>({ every: 0, expansion: 0, trailing: 0, maxLogChars: 0 }),
+  tls: namesOf<TlsOptions>({ ca: 0, cert: 0, key: 0 }),
+};
+
+/** Tells the logger of each unknown option. Without a logger, it is a warning of the process. */
+export function warnOfUnknownOptions(
+  options: Pick<General, "id" | "logger">,
+  form: keyof typeof FORMS,
+): void {
+  const tell = telling(
+    options.id,
+    options.logger ?? { ...processLogger, warn: processLogger.error },
+  );
+  const look = (given: unknown, known: readonly string[], prefix: string): void => {
+    if (typeof given !== "object" || given === null) return;
+    for (const [name, value] of Object.entries(given)) {
+      const option = prefix + name;
+      if (known.includes(name)) {
+        if (Object.hasOwn(NESTED, option)) look(value, NESTED[option] ?? [], `${option}.`);
+      } else if (value !== undefined) {
+        const text = `ignores the unknown option ${option}: it knows ${known.join(", ")}`;
+        tell("warn", "unknown-option", text, { option });
+      }
+    }
+  };
+  look(options, FORMS[form], "");
+}

@@ -1,0 +1,96 @@
+/** The option `forwardProposals`: a follower sends a proposal to its leader, which answers it. */
+import { deserialize, serialize } from "node:v8";
+import * as Effect from "effect/Effect";
+import * as Option from "effect/Option";
+import * as Schema from "effect/Schema";
+import { isMember, type ServerId } from "../../kernel/index.ts";
+import {
+  MachineFailed,
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  type RequestError,
+  type Server,
+} from "../driver/server.ts";
+import { saidBy } from "../driver/thrown.ts";
+import { askLeader, leaderToAsk } from "./forwarder.ts";
+import { PeerRequests } from "./requests.ts";
+
+const Proposal = Schema.Struct({ propose: Schema.String });
+const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
+/** A response is a structured clone in base64, because JSON would change many values in silence. */
+const Answer = Schema.Union([
+  Schema.Struct({ response: Schema.String }),
+  Schema.Struct({ failure: Failure }),
+]);
+
+const isProposal = Schema.is(Proposal);
+// The type of `Refused.reason` hides that its schema needs no services.
+const codec = Answer as unknown as Schema.Codec<typeof Answer.Type, unknown>;
+const encodeAnswer = Schema.encodeSync(codec);
+const decodeAnswer = Schema.decodeUnknownSync(codec);
+
+/**
+ * The same server, which forwards proposals and answers those of other members. Throws RangeError
+ * if the transport does not provide `PeerRequests`.
+ */
+export function forwardingProposals<S, R>(server: Server<S, R>): Effect.Effect<Server<S, R>> {
+  return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
+    if (Option.isNone(found)) {
+      throw new RangeError("forwardProposals: the transport does not provide PeerRequests");
+    }
+    const peers = found.value;
+    peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
+    const propose: Server<S, R>["propose"] = (command) =>
+      Effect.flatMap(server.status, (status) => {
+        const leaderId = leaderToAsk(status);
+        // This server refuses what is no text, and says why.
+        if (leaderId === null || typeof command !== "string") return server.propose(command);
+        return askLeader(server.status, peers, leaderId, { propose: command }).pipe(
+          // It was not sent, so nothing happened.
+          Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),
+          Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
+        );
+      });
+    return { ...server, propose };
+  });
+}
+
+/** `server` never forwards a proposal again: if it does not lead, it says so. */
+function answerTo<S, R>(
+  server: Server<S, R>,
+  peer: ServerId,
+  request: unknown,
+): Effect.Effect<typeof Answer.Type> {
+  const proposed = Effect.flatMap(server.status, ({ configuration, leaderId }) => {
+    // A server that was removed still has its certificate.
+    if (!isMember(configuration, peer)) return Effect.fail(new NotLeader({ leaderId }));
+    if (isProposal(request)) return server.propose(request.propose);
+    return Effect.fail(new Refused({ reason: "malformed", leaderId, detail: "it is no proposal" }));
+  });
+  return Effect.match(proposed, {
+    onSuccess: (response) => {
+      try {
+        return { response: serialize(response).toString("base64") };
+      } catch (error) {
+        const message = `the command is applied, but its response cannot be sent: ${saidBy(error)}`;
+        return { failure: new OutcomeUnknown({ message }) };
+      }
+    },
+    // To the caller, `Stopped` would mean that its own server has stopped.
+    onFailure: (error) => ({
+      failure: error._tag === "Stopped" ? new NotLeader({ leaderId: null }) : error,
+    }),
+  });
+}
+
+function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
+  try {
+    const read = decodeAnswer(answer);
+    if ("failure" in read) return Effect.fail(read.failure);
+    return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
+  } catch (error) {
+    const message = `${leaderId} answered something else: ${saidBy(error)}`;
+    return Effect.fail(new OutcomeUnknown({ message }));
+  }
+}

@@ -1,0 +1,49 @@
+/** How a follower asks its leader: for the proposals of embedders, and for the service's API. */
+import * as Effect from "effect/Effect";
+import type { ServerId } from "../../kernel/index.ts";
+import { OutcomeUnknown, type Status } from "../driver/server.ts";
+import { TransportError } from "../driver/services.ts";
+import { NotServed, type PeerRequests } from "./requests.ts";
+
+/** How often a request that waits looks at who leads, in milliseconds. */
+const LOOK_MS = 100;
+/** After a transfer of leadership, the answers of the old leader may still be on their way. */
+const GRACE_MS = 500;
+/** While no leader is known, the old one may well be alive. */
+const LEADERLESS_MS = 5000;
+
+/** The server that a request should go to; null if this one should answer or refuse it. */
+export function leaderToAsk({ id, leaderId, trouble }: Status): ServerId | null {
+  return leaderId === id || trouble !== undefined ? null : leaderId;
+}
+
+/**
+ * Asks `leaderId` once. Fails with `TransportError` if the request was not taken. A frozen leader
+ * keeps its connections, so the outcome is also unknown once this server has lost that leader.
+ */
+export function askLeader(
+  status: Effect.Effect<Status>,
+  peers: typeof PeerRequests.Service,
+  leaderId: ServerId,
+  request: unknown,
+): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
+  const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
+    error instanceof NotServed ? new TransportError({ message: error.message }) : error,
+  );
+  return Effect.raceFirst(asked, whenLost(status, leaderId));
+}
+
+const whenLost = Effect.fnUntraced(function* (status: Effect.Effect<Status>, asked: ServerId) {
+  let [replacedMs, leaderlessMs] = [0, 0];
+  while (replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS) {
+    yield* Effect.sleep(LOOK_MS);
+    const { leaderId, role } = yield* status;
+    if (role === "stopped") {
+      return yield* new OutcomeUnknown({ message: `the server stopped before ${asked} answered` });
+    }
+    if (leaderId === asked) [replacedMs, leaderlessMs] = [0, 0];
+    else if (leaderId === null) leaderlessMs += LOOK_MS;
+    else replacedMs += LOOK_MS;
+  }
+  return yield* new OutcomeUnknown({ message: `the leader ${asked} was lost before it answered` });
+});

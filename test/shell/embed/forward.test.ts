@@ -1,0 +1,131 @@
+/** Proposals at a follower, with the option `forwardProposals`. */
+import * as Effect from "effect/Effect";
+import * as Fiber from "effect/Fiber";
+import * as Layer from "effect/Layer";
+import * as TestClock from "effect/testing/TestClock";
+import { expect, it } from "vitest";
+import {
+  LocalNetwork,
+  MachineFailed,
+  memoryStorage,
+  NotLeader,
+  OutcomeUnknown,
+  type PromiseServer,
+  Refused,
+  startServer,
+  Transport,
+} from "../../../shell/index.ts";
+import { forwardingProposals } from "../../../shell/transport/forward-proposals.ts";
+import { askLeader } from "../../../shell/transport/forwarder.ts";
+import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+import { freePort } from "../../e2e/real-cluster.ts";
+import { stub } from "../../service/api/host.ts";
+import { newFolder } from "../storage/places.ts";
+import { owned, sum } from "./servers.ts";
+
+const RESPONSES: Readonly<Record<string, unknown>> = {
+  rich: new Map([[1n, new Date(0)]]),
+  nothing: undefined,
+  function: () => {},
+};
+const machine: StateMachine<number, unknown> = {
+  ...sum,
+  check: (command) => (command === "bad" ? "it is bad" : null),
+  apply: (total, command, index) =>
+    command in RESPONSES
+      ? { state: total, response: RESPONSES[command] }
+      : sum.apply(total, command, index),
+};
+
+/** A leader and a learner over TCP, so that the leader never changes. */
+async function pair(
+  atLeader: boolean,
+  atFollower: boolean,
+): Promise<PromiseServer<number, unknown>> {
+  const members = { n1: `127.0.0.1:${await freePort()}`, n2: `127.0.0.1:${await freePort()}` };
+  const common = { cluster: "c", machine, timing: { electionTimeout: 1000 } };
+  const [first, second] = [newFolder(), newFolder()];
+  const founder = { id: "n1", members: { n1: members.n1 }, dataDir: first };
+  const leader = owned(await startServer({ ...common, ...founder, forwardProposals: atLeader }));
+  const joiner = { id: "n2", members, dataDir: second, join: true };
+  const other = owned(await startServer({ ...common, ...joiner, forwardProposals: atFollower }));
+  await leader.ready();
+  leader.setPeers(new Map(Object.entries(members)));
+  await leader.changeMembers({ voters: ["n1"], learners: ["n2"] });
+  await other.ready();
+  return other;
+}
+
+it("a follower gives the leader's responses and failures", async () => {
+  const follower = await pair(true, true);
+  expect(await Promise.all(["1", "2"].map(follower.propose))).toEqual([1, 3]);
+  expect(await follower.propose("rich")).toEqual(RESPONSES["rich"]);
+  expect(await follower.propose("nothing")).toBeUndefined();
+  await expect(follower.propose("x")).rejects.toThrow(MachineFailed);
+  await expect(follower.propose("function")).rejects.toThrow(OutcomeUnknown);
+  await expect(follower.propose("bad")).rejects.toThrow(/malformed: it is bad/);
+  for (const bad of ["bad", "\ud800", 1n as never]) {
+    await expect(follower.propose(bad)).rejects.toThrow(Refused);
+  }
+  expect(await follower.read()).toBe(3);
+});
+
+it.each([
+  ["the follower", true, false],
+  ["the leader", false, true],
+])("nothing happens if %s lacks the option", async (_, atLeader, atFollower) => {
+  const follower = await pair(atLeader, atFollower);
+  const error = await follower.propose("1").catch((it: unknown) => it);
+  expect(error).toBeInstanceOf(NotLeader);
+  expect(error).toMatchObject({ leaderId: "n1" });
+  expect(await follower.read()).toBe(0);
+});
+
+it("a transport that cannot forward is refused at the start", async () => {
+  const bare = Layer.provide(
+    Layer.effect(Transport, Transport),
+    new LocalNetwork().transport("n1"),
+  );
+  const storage = memoryStorage({ voters: ["n1"], outgoingVoters: [], learners: [] });
+  const options = { id: "n1", stateMachine: sum, peers: new Map(), storage, transport: bare };
+  await expect(startServer({ ...options, forwardProposals: true })).rejects.toThrow(
+    "forwardProposals: the transport does not provide PeerRequests",
+  );
+});
+
+it("a leader proposes for members only", async () => {
+  let answer: AnswerPeer = () => Effect.never;
+  const proposed: string[] = [];
+  const propose = (command: string) =>
+    Effect.sync(() => ({ kind: "opened", client: proposed.push(command) }) as const);
+  const serve = (it: AnswerPeer): void => {
+    answer = it;
+  };
+  const peers = { ask: () => Effect.never, serve };
+  Effect.runSync(
+    Effect.provideService(forwardingProposals(stub({ propose })), PeerRequests, peers),
+  );
+  await Effect.runPromise(answer("n9", { propose: "of a stranger" }));
+  await Effect.runPromise(answer("n1", { propose: 5 }));
+  await Effect.runPromise(answer("n1", { propose: "of a member" }));
+  expect(proposed).toEqual(["of a member"]);
+});
+
+it.each([
+  ["waits while the leader stays", "n2", 60_000, false],
+  ["waits a moment for a leader that has handed over", "n3", 400, false],
+  ["ends soon after another server leads", "n3", 600, true],
+  ["waits while no leader is known", null, 4900, false],
+  ["ends if no leader is known for long", null, 5100, true],
+])("a forwarded request %s", async (_, leaderId, ms, ends) => {
+  const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId }));
+  const frozen = { ask: () => Effect.never, serve: () => {} };
+  const program = Effect.gen(function* () {
+    const asked = yield* Effect.forkChild(Effect.flip(askLeader(status, frozen, "n2", {})));
+    yield* TestClock.adjust(ms);
+    return asked.pollUnsafe() === undefined ? null : yield* Fiber.join(asked);
+  });
+  const error = await Effect.runPromise(Effect.provide(program, TestClock.layer()));
+  expect(error).toEqual(ends ? expect.any(OutcomeUnknown) : null);
+});
