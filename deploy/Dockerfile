@@ -9,6 +9,8 @@ RUN npm ci
 FROM node:24-slim
 COPY --from=build /quorate/package.json /opt/quorate/
 COPY --from=build /quorate/dist /opt/quorate/dist
+# `quorate audit` compares steps with the specification.
+COPY --from=build /quorate/tla /opt/quorate/tla
 # A new volume gets the owner of this directory.
 RUN ln -s /opt/quorate/dist/cli/main.js /usr/local/bin/quorate \
   && install -d -m 700 -o node -g node /data
