@@ -1,9 +1,12 @@
 /**
- * `npm run bench:shell`: the whole service, three servers on this machine and disk, next to
- * Debian's etcd under the same load. Figures of one machine mean little: read the ratios.
+ * `npm run bench:shell`: the whole service, three servers on this machine and disk, next to etcd
+ * at its best. Figures of one machine mean little: read the ratios.
  *
- *   npm run bench:shell                              5 s a point, 1 to 1000 connections
- *   npm run bench:shell -- --seconds 1 --connections 1,64 --keys 1000
+ *   npm run bench:shell                              3 rounds of 3 s a point, 1 to 256 in flight
+ *   npm run bench:shell -- --only put --connections 64 --seconds 1 --rounds 1 --keys 1000
+ *
+ * `--connections` are the requests in flight. quorate speaks HTTP/1.1, so each has a connection.
+ * etcd speaks gRPC, and is tried with one shared connection, with four, and with one for each.
  *
  * Needs Debian's `wrk`; without `etcd` (Debian's `etcd-server`) only this project is measured.
  * Both clusters run throughout and take turns, so that a slow moment of the disk hits both.
@@ -12,20 +15,26 @@ import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 import { tableLines } from "../cli/table.ts";
 import { defaultTiming } from "../shell/driver/timers.ts";
+import { bestRatio, measureAll } from "./shell/compare.ts";
 import { crashFigures, ready } from "./shell/crashes.ts";
 import { startEtcd } from "./shell/etcd.ts";
-import { loadKeys, type Point, runLoad } from "./shell/load.ts";
+import { loadKeys } from "./shell/load.ts";
 import { cleanUp, isInstalled, makePlace, residentBytes } from "./shell/process.ts";
 import { startQuorate } from "./shell/quorate.ts";
-import { type System, until } from "./shell/system.ts";
+import { leaderOf, type System } from "./shell/system.ts";
 
 /** Leaders killed for each system. */
 const FAILOVERS = 5;
+
+const PARTS = ["put", "get", "crash"];
 
 interface Options {
   readonly seconds: number;
   readonly connections: readonly number[];
   readonly keys: number;
+  /** How often each point is measured. The median counts. */
+  readonly rounds: number;
+  readonly only: readonly string[];
 }
 
 /** Throws where an option is unknown or no positive whole number. */
@@ -34,16 +43,23 @@ function optionsOf(words: readonly string[]): Options {
   const { values } = parseArgs({
     args: [...words],
     options: {
-      seconds: text("5"),
-      connections: text("1,16,64,256,1000"),
+      seconds: text("3"),
+      connections: text("1,64,256"),
       keys: text("100000"),
+      rounds: text("3"),
+      only: text(PARTS.join()),
     },
   });
   const whole = (name: string, value: string): number => {
     if (/^[1-9][0-9]{0,6}$/.test(value)) return Number(value);
     throw new Error(`--${name}: ${value}: expected whole numbers from 1`);
   };
+  const only = values.only.split(",");
+  const unknown = only.find((it) => !PARTS.includes(it));
+  if (unknown !== undefined) throw new Error(`--only: ${unknown}: expected ${PARTS.join(", ")}`);
   return {
+    only,
+    rounds: whole("rounds", values.rounds),
     seconds: whole("seconds", values.seconds),
     connections: values.connections.split(",").map((it) => whole("connections", it)),
     keys: whole("keys", values.keys),
@@ -51,7 +67,7 @@ function optionsOf(words: readonly string[]): Options {
 }
 
 /** Wide enough for what comes: a line is printed as soon as it was measured. */
-const LAYOUT = { words: 2, widths: [9, 21, 12, 9, 9, 7, 7], isIndented: true };
+const LAYOUT = { words: 2, widths: [9, 21, 12, 9, 9, 9, 7], isIndented: true };
 
 function row(cells: readonly (string | number)[]): string {
   const texts = cells.map((cell) =>
@@ -59,16 +75,6 @@ function row(cells: readonly (string | number)[]): string {
   );
   return tableLines([texts], LAYOUT).join();
 }
-
-/** Ours by etcd's; a run with errors is no result. */
-function ratio(ours: Point | undefined, theirs: Point | undefined): string {
-  if (ours === undefined || theirs === undefined) return "";
-  if (ours.errors + theirs.errors > 0) return "none";
-  return (ours.perSecond / theirs.perSecond).toFixed(2);
-}
-
-const leaderOf = (system: System): Promise<number> =>
-  until(`a leader of ${system.name}`, 50, () => system.leader());
 
 const milliseconds = (us: number): string => (us / 1000).toFixed(2);
 
@@ -80,19 +86,17 @@ async function loadTable(
   place: string,
 ): Promise<void> {
   console.log(kind === "put" ? "durable puts of 256 bytes" : "linearizable reads");
-  console.log(row(["", "connections", "ops/s", "p50 ms", "p99 ms", "errors", "ratio"]));
-  for (const connections of options.connections) {
-    const points: Point[] = [];
-    for (const system of systems) {
-      const url = system.urls[await leaderOf(system)] as string;
-      const run = { connections, seconds: options.seconds, keys: options.keys };
-      const point = await runLoad(url, system[kind], run, place);
-      points.push(point);
-      const { perSecond, p50, p99, errors } = point;
-      const figures = [perSecond, milliseconds(p50), milliseconds(p99), errors];
-      const compared = ratio(points[0], points[1]);
-      console.log(row([system.name, String(connections), ...figures, compared]));
+  console.log(row(["", "in flight/connections", "ops/s", "p50 ms", "p99 ms", "CPU us", "errors"]));
+  for (const inFlight of options.connections) {
+    const run = { inFlight, seconds: options.seconds, keys: options.keys };
+    const results = await measureAll(systems, kind, run, options.rounds, place);
+    for (const { name, connections, perSecond, p50, p99, cpuMicros, errors } of results) {
+      const figures = [perSecond, milliseconds(p50), milliseconds(p99), cpuMicros, errors];
+      console.log(row([name, `${inFlight}/${connections}`, ...figures]));
     }
+    if (systems.length === 1) continue;
+    const ratio = bestRatio(results)?.toFixed(2) ?? "none, because of errors";
+    console.log(`  ratio to etcd's best with ${inFlight} in flight: ${ratio}`);
   }
 }
 
@@ -107,15 +111,16 @@ async function measure(options: Options): Promise<void> {
     for (const at of system.urls.keys()) await ready(system, at);
     await loadKeys(system, await leaderOf(system), options.keys);
   }
-  await loadTable("put", systems, options, place);
-  await loadTable("get", systems, options, place);
+  for (const kind of ["put", "get"] as const) {
+    if (options.only.includes(kind)) await loadTable(kind, systems, options, place);
+  }
   console.log("memory of each server, after that");
   for (const system of systems) {
     const servers = [...system.urls.keys()];
     const megabytes = servers.map((at) => residentBytes(system.pid(at)) / 2 ** 20);
     console.log(row([system.name, `${megabytes.map((it) => it.toFixed(0)).join(", ")} MiB`]));
   }
-  await crashTable(systems, options.keys);
+  if (options.only.includes("crash")) await crashTable(systems, options.keys);
 }
 
 /** Election timeouts are each system's defaults: most of a failover is waiting for one. */

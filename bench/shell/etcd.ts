@@ -1,8 +1,8 @@
-/** Three servers of etcd, with its defaults, spoken to through its JSON gateway. */
+/** Three servers of etcd, with its defaults. The load speaks gRPC, all else the JSON gateway. */
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { giveUp, start } from "./process.ts";
-import { ask, type System, VALUE } from "./system.ts";
+import { ask, KEY_DIGITS, type System, VALUE } from "./system.ts";
 
 const PORT = 18_411;
 const PEER_PORT = 19_411;
@@ -42,15 +42,32 @@ function startMember(place: string, at: number): ChildProcess {
   return child;
 }
 
+/** A field of Protocol Buffers with fewer than 16,384 bytes. */
+function bytesField(number: number, bytes: Buffer): Buffer {
+  const { length } = bytes;
+  const varint = length < 128 ? [length] : [0x80 | (length & 0x7f), length >> 7];
+  return Buffer.concat([Buffer.from([(number << 3) | 2, ...varint]), bytes]);
+}
+
+/** The key that the gateway makes of the same digits. */
+function keyField(key: number): Buffer {
+  return bytesField(1, Buffer.from(String(key).padStart(KEY_DIGITS, "0"), "base64"));
+}
+
 /** Starts the cluster; its data goes to `place`. */
 export function startEtcd(place: string): System {
   const members = SERVERS.map((at) => startMember(place, at));
   const value = Buffer.from(VALUE).toString("base64");
+  const held = bytesField(2, Buffer.from(VALUE));
   return {
     name: "etcd",
     urls: SERVERS.map(clientUrl),
     put: { method: "POST", path: "/v3/kv/put", body: JSON.stringify({ key: "KEY", value }) },
     get: { method: "POST", path: "/v3/kv/range", body: JSON.stringify({ key: "KEY" }) },
+    grpc: {
+      put: { path: "/etcdserverpb.KV/Put", request: (key) => Buffer.concat([keyField(key), held]) },
+      get: { path: "/etcdserverpb.KV/Range", request: keyField },
+    },
     ready: "/health",
     async leader() {
       for (const at of SERVERS) {

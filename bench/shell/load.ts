@@ -7,12 +7,20 @@ import { ask, KEY_DIGITS, type System, type Template } from "./system.ts";
 
 /** What one run of the load came to; latencies in microseconds. */
 export interface Point {
-  /** Requests a second that were answered with success. */
+  /** Requests that were answered with success: in all, and a second. */
+  readonly done: number;
   readonly perSecond: number;
   readonly p50: number;
   readonly p99: number;
   /** Answers with another status, connections that broke, requests that took over 10 s. */
   readonly errors: number;
+}
+
+/** A load: so many requests in flight, for so long, on the keys below `keys`. */
+export interface Run {
+  readonly inFlight: number;
+  readonly seconds: number;
+  readonly keys: number;
 }
 
 interface Summary {
@@ -51,16 +59,16 @@ end
 `;
 }
 
-/** Runs `wrk` against `url` for so many seconds; its script goes to `place`. */
+/** Runs `wrk` against `url` with a connection for each request in flight; its script goes to `place`. */
 export async function runLoad(
   url: string,
   template: Template,
-  run: { readonly connections: number; readonly seconds: number; readonly keys: number },
+  run: Run,
   place: string,
 ): Promise<Point> {
   const script = join(place, "load.lua");
   writeFileSync(script, luaScript(template, run.keys));
-  const counts = ["-t", "1", "-c", String(run.connections), "-d", `${run.seconds}s`];
+  const counts = ["-t", "1", "-c", String(run.inFlight), "-d", `${run.seconds}s`];
   const child = start("wrk", [...counts, "--timeout", "10s", "-s", script, url], {
     stdio: ["ignore", "pipe", "inherit"],
   });
@@ -70,7 +78,8 @@ export async function runLoad(
   const line = output.split("\n").find((it) => it.startsWith("{"));
   if (line === undefined) throw new Error(`wrk against ${url} gave no figures: ${output}`);
   const { requests, refused, errors, microseconds, p50, p99 } = JSON.parse(line) as Summary;
-  return { perSecond: (requests - refused) / (microseconds / 1e6), p50, p99, errors };
+  const done = requests - refused;
+  return { done, perSecond: done / (microseconds / 1e6), p50, p99, errors };
 }
 
 /** How many requests the loader has under way. */

@@ -65,3 +65,13 @@ export function residentBytes(pid: number): number {
   if (kilobytes === undefined) throw new Error(`/proc/${pid}/status has no VmRSS`);
   return Number(kilobytes) * 1024;
 }
+
+/** Processor time that a process has used (proc(5), in ticks of 10 ms), in microseconds. */
+export function processorMicros(pid: number): number {
+  const text = readFileSync(`/proc/${pid}/stat`, "utf8");
+  const [user, system] = text
+    .slice(text.lastIndexOf(")") + 2)
+    .split(" ")
+    .slice(11, 13);
+  return (Number(user) + Number(system)) * 10_000;
+}

@@ -1,5 +1,11 @@
 /** What is compared: a cluster of three processes that keeps values by key. */
 
+/** A method such as `/etcdserverpb.KV/Put`, and its request for a key in Protocol Buffers. */
+export interface GrpcCall {
+  readonly path: string;
+  readonly request: (key: number) => Buffer;
+}
+
 /** One request as a template: `KEY` in path and body stands for the key, of `KEY_DIGITS` digits. */
 export interface Template {
   readonly method: string;
@@ -24,6 +30,8 @@ export interface System {
   readonly put: Template;
   /** A linearizable read. */
   readonly get: Template;
+  /** The same two in gRPC, if that is what its clients speak. The load uses these then. */
+  readonly grpc?: Readonly<Record<"put" | "get", GrpcCall>>;
   /** Answers 200 once the server has caught up with a leader. */
   readonly ready: string;
   /** The number of the server that leads, null while none says so. */
@@ -70,4 +78,9 @@ export async function until<A>(
     await new Promise((done) => setTimeout(done, everyMs));
   }
   throw new Error(`${what}: not within two minutes`);
+}
+
+/** Waits for a leader, and gives its number. */
+export function leaderOf(system: System): Promise<number> {
+  return until(`a leader of ${system.name}`, 50, () => system.leader());
 }

@@ -29,7 +29,7 @@ async function load(refuseEvery: number) {
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const template = { method: "PUT", path: "/kv/KEY", body: JSON.stringify({ value: VALUE }) };
-  const run = { connections: 4, seconds: 1, keys: 10 };
+  const run = { inFlight: 4, seconds: 1, keys: 10 };
   return { point: await runLoad(url, template, run, makePlace()), seen };
 }
 
