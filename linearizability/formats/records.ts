@@ -4,9 +4,10 @@
  *   {"process": 0, "type": "invoke", "f": "put", "key": "x", "value": "1"}
  *   {:process 0, :type :ok}
  *
- * `f` names the operation and `key` the object; a completion may leave both out. Other fields are
- * not looked at.
+ * `f` names the operation and `key` the object; a completion may leave both out. `time` and `index`
+ * must not contradict the order of the file. Other fields are not looked at.
  */
+import { ClockOrder } from "./clock-order.ts";
 import { eventTypes, type Fault, type HistoryEvent } from "./events.ts";
 import { type Form, FormError, pairsOf } from "./scanner.ts";
 import { ValueReader } from "./values.ts";
@@ -18,6 +19,7 @@ export function parseRecords(
 ): readonly HistoryEvent[] | Fault {
   const events: HistoryEvent[] = [];
   const values = new ValueReader();
+  const clocks = CLOCKS.map((field) => new ClockOrder(field));
   let [line, end] = [1, text.indexOf("\n")];
   const lineAt = (offset: number): number => {
     for (; end !== -1 && end < offset; end = text.indexOf("\n", end + 1)) line++;
@@ -25,8 +27,10 @@ export function parseRecords(
   };
   try {
     for (const record of records) {
-      const event = eventOf(record, lineAt(record.at), values);
+      const fields = fieldsOf(record);
+      const event = eventOf(record, fields, lineAt(record.at), values);
       if (event === null) continue;
+      for (const clock of clocks) clock.note(event, fields.get(clock.field));
       const last = events.at(-1);
       events.push(last?.line === event.line ? { ...event, rank: (last.rank ?? 0) + 1 } : event);
     }
@@ -38,7 +42,8 @@ export function parseRecords(
   return events;
 }
 
-const FIELDS = ["process", "type", "f", "key", "value"];
+const CLOCKS = ["time", "index"];
+const FIELDS = ["process", "type", "f", "key", "value", ...CLOCKS];
 const TEXTS = ["text", "keyword"];
 const NAMES = [...TEXTS, "integer", "number"];
 
@@ -57,8 +62,12 @@ function fieldsOf(record: Form): ReadonlyMap<string, Form> {
   return fields;
 }
 
-function eventOf(record: Form, line: number, values: ValueReader): HistoryEvent | null {
-  const fields = fieldsOf(record);
+function eventOf(
+  record: Form,
+  fields: ReadonlyMap<string, Form>,
+  line: number,
+  values: ValueReader,
+): HistoryEvent | null {
   const refuse = (field: string, expected: string): never => {
     const form = fields.get(field);
     const what = `expected "${field}" to be ${expected}, found ${described(form)}`;

@@ -126,3 +126,20 @@ it("an event of an unknown logger is not skipped", () => {
 it("an EDN history in which only the nemesis acts is linearizable", () => {
   expect(verdict('[{:process :nemesis :type :info :value {"a" #{"b"}}}]')).toBe("linearizable");
 });
+
+it.each(["time", "index"])("refuses logs that are joined against their %s", (field) => {
+  const operation = (process: number, f: string, value: string, times: readonly number[]) =>
+    ["invoke", "ok"].map(
+      (type, i) =>
+        `{:process ${process} :type :${type} :f :${f} :value ${value} :${field} ${times[i]}}`,
+    );
+  const joined = (reading: readonly number[]): string =>
+    [...operation(0, "read", "nil", reading), ...operation(1, "write", "1", [10, 20])].join("\n");
+  expect(verdict(joined([30, 40]))).toMatch(/^4: by .* ends before that of line 1 begins/);
+  for (const healthy of [
+    [1, 2],
+    [5, 15],
+    [20, 25],
+  ])
+    expect(verdict(joined(healthy))).toBe("linearizable");
+});
