@@ -69,7 +69,7 @@ function sentenceOf(result: AnyResult): string {
     return `Violated: ${violation.property}, by ${counted(violation.steps.length, "step")}`;
   }
   if (verdict === "limit") {
-    const why = STOPPED[stoppedBy ?? "interrupted"];
+    const why = stoppedBy === "unbounded" ? "Incomplete" : STOPPED[stoppedBy ?? "interrupted"];
     return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = "every property holds in every reachable state";
@@ -114,7 +114,7 @@ function boundsText(bounds: ProtocolBounds): string {
   const { messages, duplications, crashes = 0, inputs = {}, liars = [] } = bounds;
   return [
     networkText(bounds),
-    ...((bounds.network ?? "once") === "once" ? ["equal messages in flight count as one"] : []),
+    ...(bounds.mergeEqual === true ? ["equal messages in flight count as one"] : []),
     ...(messages === undefined ? [] : [`at most ${counted(messages, "message")} in flight`]),
     ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
     counted(crashes, "crash", "crashes"),

@@ -16,7 +16,7 @@ export interface ProtocolQuest {
   /** What the command line says of them; the file says the rest. */
   readonly bounds: ProtocolBounds;
   readonly options: Omit<ProtocolOptions, "signal" | "onProgress" | "onCall">;
-  /** Shared: the number of the function that runs, or 0; and how many have run. */
+  /** Shared: the number of the function that runs, or 0; how many have run; and 1 for a stop. */
   readonly running: Int32Array;
 }
 
@@ -40,11 +40,13 @@ export type ProtocolNews =
 
 async function check(
   { file, bounds: given, options, running }: ProtocolQuest,
-  signal: AbortSignal,
+  controller: AbortController,
   tell: (news: ProtocolNews) => void,
 ): Promise<ProtocolFinding> {
   const numbers = new Map<string, number>();
   const onCall = (name: string | null): void => {
+    // A message would be heard only after the slice.
+    if (running[2] === 1) controller.abort();
     running[1] = (running[1] ?? 0) + 1;
     let number = name === null ? 0 : numbers.get(name);
     if (number === undefined && name !== null) {
@@ -60,7 +62,7 @@ async function check(
   const bounds = { ...own, ...given };
   const result = await checkProtocol(protocol, bounds, {
     ...options,
-    signal,
+    signal: controller.signal,
     onCall,
     onProgress: (status) => tell({ kind: "progress", status }),
   });
@@ -93,7 +95,7 @@ if (!isMainThread && parentPort !== null) {
   const controller = new AbortController();
   port.on("message", () => controller.abort());
   const tell = (news: ProtocolNews): void => port.postMessage(news);
-  await check(quest, controller.signal, tell).then(
+  await check(quest, controller, tell).then(
     (finding) => tell({ kind: "found", finding }),
     (error: unknown) => tell({ kind: "failed", ...refusalOf(error, quest.file) }),
   );

@@ -21,13 +21,16 @@ export async function checkOnThread(
   quest: Omit<ProtocolQuest, "running">,
   { signal, show }: Pick<Attendance, "signal" | "show">,
 ): Promise<ProtocolFinding> {
-  const running = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  const running = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   const workerData: ProtocolQuest = { ...quest, running };
   // The file has another ending in the package.
   const url = new URL(`./protocol-thread${extname(import.meta.url)}`, import.meta.url);
   const worker = new Worker(url, { workerData });
   const functions = new Map<number, string>();
-  const stop = (): void => worker.postMessage("stop");
+  const stop = (): void => {
+    running[2] = 1;
+    worker.postMessage("stop");
+  };
   signal.addEventListener("abort", stop);
   const { maxSeconds = Number.POSITIVE_INFINITY } = quest.options;
   const started = performance.now();

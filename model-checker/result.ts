@@ -18,6 +18,9 @@ export type Verdict = "exhausted" | "limit" | "violated";
 /** Why an exploration ended before every state was visited. */
 export type StopReason = "states" | "seconds" | "memory" | "interrupted";
 
+/** Why a check of a protocol did; `unbounded`: equal messages pile up without end. */
+export type ProtocolStopReason = StopReason | "unbounded";
+
 /** Why a check of a cluster did; `recovery`: at the limit of its states of recovery. */
 export type CheckStopReason = StopReason | "recovery";
 

@@ -54,9 +54,25 @@ export class Run {
 
   /** Between two slices of `search`: why it has to stop, or null. */
   async pause(search: Searching): Promise<StopReason | null> {
+    if (search.distinct >= (this.limits.maxStates ?? Number.POSITIVE_INFINITY)) return "states";
+    return this.poll(search, search.bytesToExpand(SLICE));
+  }
+
+  /** Runs `work`, which finds no more states for `search`, until it ends or a limit stops it. */
+  async finish<T>(
+    work: Generator<void, T>,
+    search: Searching,
+  ): Promise<{ readonly value: T } | { readonly stoppedBy: StopReason }> {
+    for (;;) {
+      const slice = work.next();
+      if (slice.done === true) return { value: slice.value };
+      const stoppedBy = await this.poll(search, 0);
+      if (stoppedBy !== null) return { stoppedBy };
+    }
+  }
+
+  private async poll(search: Searching, moreBytes: number): Promise<StopReason | null> {
     const { limits, seconds } = this;
-    if (search.distinct >= (limits.maxStates ?? Number.POSITIVE_INFINITY)) return "states";
-    const moreBytes = search.bytesToExpand(SLICE);
     if (seconds < this.turn && moreBytes === 0) return null;
     this.turn = seconds + TURN_SECONDS;
     const memoryBytes = memoryInUse();

@@ -10,6 +10,7 @@
  * is taken apart once more. What remains is a livelock (Emerson and Lei, 1987).
  */
 import { Int32List } from "../../tables/growable.ts";
+import { completed } from "./slices.ts";
 
 /** One thing that can happen. */
 export interface FairStep<S, A> {
@@ -45,6 +46,8 @@ export interface Livelock<S, A> {
 /** Of a step that leads out: to where all is well, or beyond the bounds. */
 const OUT = -1;
 const NO_DUTY = 0;
+/** States, or steps of the decomposition, between two pauses. */
+const SLICE = 256;
 
 /** Looks for livelocks from state after state. What was visited once is not visited again. */
 export class LivelockSearch<S, A> {
@@ -64,6 +67,11 @@ export class LivelockSearch<S, A> {
 
   /** A livelock that `start` can get into, or null. */
   from(start: S): Livelock<S, A> | null {
+    return completed(this.inSlicesFrom(start));
+  }
+
+  /** The same, with pauses. */
+  *inSlicesFrom(start: S): Generator<void, Livelock<S, A> | null> {
     const text = this.graph.encode(start);
     if (this.isFull || this.fine.has(text) || this.isEnd(start)) return null;
     const numbers = new Map([[text, 0]]);
@@ -78,9 +86,10 @@ export class LivelockSearch<S, A> {
         region.add(step, this.targetOf(step.next, numbers, region));
       }
       region.close();
+      if ((at + 1) % SLICE === 0) yield;
     }
     this.visited += region.states.length;
-    const part = region.fairPart((state) => !this.graph.isReached(state));
+    const part = yield* region.fairPart((state) => !this.graph.isReached(state));
     if (part !== null) return region.livelockIn(part);
     for (const text of numbers.keys()) this.fine.add(text);
     return null;
@@ -111,6 +120,7 @@ class Region<S, A> {
   private readonly duties = new Int32List();
   private readonly actions: A[] = [];
   private readonly dutyNumbers = new Map<string, number>();
+  private work = 0;
 
   constructor(start: S) {
     this.states = [start];
@@ -139,30 +149,40 @@ class Region<S, A> {
   }
 
   /** Open states that a fair run can visit for ever, as near to the start as possible; or null. */
-  fairPart(isOpen: (state: S) => boolean): ReadonlySet<number> | null {
+  *fairPart(isOpen: (state: S) => boolean): Generator<void, ReadonlySet<number> | null> {
     let best: ReadonlySet<number> | null = null;
-    const isNearer = (part: readonly number[]): boolean =>
-      best === null || least(part) < least([...best]);
-    const all = [...this.states.keys()].filter((state) => isOpen(this.states[state] as S));
+    let nearest = Number.POSITIVE_INFINITY;
+    const all: number[] = [];
+    for (const [number, state] of this.states.entries()) {
+      if (isOpen(state)) all.push(number);
+      if (this.isSliceOver()) yield;
+    }
     const open: (readonly number[])[] = [all];
     for (let states = open.pop(); states !== undefined; states = open.pop()) {
-      for (const part of this.connected(states)) {
+      for (const part of yield* this.connected(states)) {
+        if (this.isSliceOver()) yield;
         const inside = new Set(part);
         const taken = new Set<number>();
-        for (const step of part.flatMap((state) => [...this.stepsOf(state)])) {
-          if (inside.has(this.targets.data[step] as number)) {
-            taken.add(this.duties.data[step] as number);
+        for (const state of part) {
+          for (const step of this.stepsOf(state)) {
+            if (inside.has(this.targetAt(step))) taken.add(this.duties.data[step] as number);
           }
+          if (this.isSliceOver()) yield;
         }
         const isFair = (state: number): boolean =>
           this.dutiesIn([state]).every((duty) => taken.has(duty));
         const rest = part.filter(isFair);
         if (rest.length === part.length) {
-          if (isNearer(part)) best = inside;
+          if (least(part) < nearest) [best, nearest] = [inside, least(part)];
         } else if (rest.length > 0) open.push(rest);
       }
     }
     return best;
+  }
+
+  private isSliceOver(): boolean {
+    this.work += 1;
+    return this.work % SLICE === 0;
   }
 
   /** What must be taken of what can be taken in `states`. */
@@ -176,7 +196,7 @@ class Region<S, A> {
   }
 
   /** `states` in parts, each as large as possible, whose states lead to each other (Tarjan). */
-  private connected(states: readonly number[]): readonly (readonly number[])[] {
+  private *connected(states: readonly number[]): Generator<void, readonly (readonly number[])[]> {
     const parts: number[][] = [];
     const isIn = new Set(states);
     const order = new Map<number, number>();
@@ -205,6 +225,7 @@ class Region<S, A> {
           continue;
         }
         path.pop();
+        if (this.isSliceOver()) yield;
         const parent = path.at(-1);
         if (parent !== undefined) lower(parent.state, low.get(at.state) as number);
         if (low.get(at.state) !== order.get(at.state)) continue;

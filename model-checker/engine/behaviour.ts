@@ -1,7 +1,7 @@
 /** What every single process can do: equal arguments call the protocol once. */
 import type { Int32List } from "../../tables/growable.ts";
 import { Components, type Rename } from "../basics/components.ts";
-import { crashStep, kindOf, THROWN } from "../protocol/plain.ts";
+import { crashStep, kindOf, mergesEqual, THROWN } from "../protocol/plain.ts";
 import type {
   Lie,
   ProtocolAction,
@@ -49,6 +49,7 @@ export class Behaviour {
   private readonly bounds: ProtocolBounds;
   private readonly names: readonly string[];
   private readonly isFifo: boolean;
+  private readonly isSet: boolean;
   private readonly lies: readonly (Lie<unknown> & { readonly from: string })[];
   /** Lists of what a lie quotes, by signatures; the first is empty. */
   readonly quotes: (readonly number[])[] = [[]];
@@ -63,6 +64,7 @@ export class Behaviour {
     this.bounds = bounds;
     this.names = names;
     this.isFifo = bounds.network === "fifo";
+    this.isSet = mergesEqual(bounds);
     const rename = protocol.rename?.bind(protocol) ?? renamed;
     this.rename = rename;
     this.surroundings = new Surroundings(protocol, bounds, group, rename);
@@ -103,7 +105,7 @@ export class Behaviour {
   initialPackets(): readonly number[] {
     const { packets = [] } = this.protocol;
     const inFlight = packets.flatMap(({ from, ...sending }) => this.packetsOf(from, [sending]));
-    if (!this.isFifo) return [...new Set(inFlight)];
+    if (!this.isFifo) return this.isSet ? [...new Set(inFlight)] : inFlight;
     const { links } = this.network;
     return inFlight.map((packet, i) => {
       const ahead = inFlight.slice(0, i).filter((it) => links.data[it] === links.data[packet]);
@@ -218,6 +220,6 @@ export class Behaviour {
       .map((sending) => ({ from, ...sending }))
       .filter((packet) => this.names.includes(packet.to) || this.network.isQuotable(packet))
       .map((packet) => this.network.intern(packet));
-    return this.isFifo ? packets : [...new Set(packets)];
+    return this.isSet ? [...new Set(packets)] : packets;
   }
 }

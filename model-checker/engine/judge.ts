@@ -139,6 +139,16 @@ export class Judge {
     this.looks.push(this.seesProcesses ? this.looks.length : this.lookIds.intern([seen, set]));
   }
 
+  /** Every property with its kind, in the order of their numbers. */
+  get titles(): readonly string[] {
+    return this.questions.map((it) => `${it.isAlways} ${it.property.over} ${it.name}`);
+  }
+
+  /** Whether the property of this number is over steps. */
+  isOverStep(index: number): boolean {
+    return this.questions[index]?.property.over === "step";
+  }
+
   /** Whether some property sees processes whole. */
   get seesProcesses(): boolean {
     return this.overProcesses.length > 0;

@@ -218,6 +218,7 @@ function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
     capacity,
     losesAbove: rules.mayLose ? waitsUntil : BOUNDLESS,
     isFifo: Number(rules.isFifo),
+    isSet: Number(rules.isSet),
     isKept: Number(rules.isKept),
     mayRepeat: Number(rules.mayRepeat),
     isDropping: Number(moves.isDropping),

@@ -12,12 +12,26 @@ import type { Block, Shelf } from "../basics/shelf.ts";
 import { Trail } from "../basics/trail.ts";
 import { CutOffCounter } from "./cut-off-counter.ts";
 import { Frontier } from "./frontier.ts";
-import { AROUND, GENERATED, NONE, ORDINAL, PARENT, PIECE, SET, STEP } from "./layout.ts";
+import type { JudgedStates } from "./judged-states.ts";
+import {
+  AROUND,
+  GENERATED,
+  NONE,
+  ORDINAL,
+  PARENT,
+  PIECE,
+  SET,
+  STEP,
+  SURROUNDINGS,
+} from "./layout.ts";
 import { type Findings, type Keys, Loop, type Step } from "./loop.ts";
-import { faultIn, firstRecord, packetsIn, type Task } from "./task.ts";
+import { pumpedIn } from "./pumping.ts";
+import { faultIn, firstRecord, packetsIn, processesIn, type Task } from "./task.ts";
 
 /** New states that one state is allowed for on average, when room is made ahead. */
 const SUCCESSORS = 16;
+/** Runs that `pumped` looks at. */
+const SAMPLES = 8;
 
 /** One thing that happens between two states. */
 export interface Edge extends Pick<Step, "slot" | "removed"> {
@@ -49,9 +63,12 @@ export class Search {
   private expanded = 0;
   private congested = 0;
   private cutOffCounter: CutOffCounter | null;
+  private readonly judged: JudgedStates | null;
 
-  constructor(task: Task, shelf: Shelf) {
+  /** `judged` is told of the states that the rules see. */
+  constructor(task: Task, shelf: Shelf, judged: JudgedStates | null = null) {
     this.task = task;
+    this.judged = judged;
     this.frontier = new Frontier(shelf);
     this.trail = new Trail(shelf);
     this.loop = new Loop(task);
@@ -62,6 +79,7 @@ export class Search {
     this.frontier.add([this.first.slice()]);
     this.frontier.deepen();
     const property = faultIn(task, this.first);
+    judged?.add([...processesIn(task, this.first)], this.first[SURROUNDINGS] as number);
     if (property !== null) this.violation = { property, ordinals: [] };
     else this.cutOffCounter?.add(this.first);
   }
@@ -112,8 +130,11 @@ export class Search {
     writeBlocks(to, []);
   }
 
-  /** Goes on where `save` was called, if the task is the same. Returns the keys of all states. */
-  load(from: Checkpoint): Iterable<Block> {
+  /**
+   * Goes on where `save` was called, if the task is the same. Returns the keys of all states. The
+   * rules are asked again about the states in `judged`, if these are known.
+   */
+  load(from: Checkpoint, judged: Int32Array | null): Iterable<Block> {
     const [distinct, generated, depth, mostUnsent, expanded, digest, congested, ...cutOff] =
       readNumbers(from);
     if (digest !== this.task.moves.digest) {
@@ -124,8 +145,11 @@ export class Search {
     if (congested === undefined) this.cutOffCounter = null;
     this.congested = congested ?? 0;
     this.cutOffCounter?.restore(cutOff);
-    this.task.behaviour.judge.remember(readNumbers(from));
-    this.task.behaviour.surroundings.repeat(from.read());
+    const { judge, surroundings } = this.task.behaviour;
+    const asksAgain = judged !== null && this.judged !== null;
+    judge.remember(readNumbers(from).filter((seen) => !asksAgain || judge.isOverStep(seen)));
+    surroundings.repeat(from.read());
+    if (asksAgain) this.judged.judgeAgain(judged);
     this.trail.load(from);
     this.frontier.load(from);
     return readBlocks(from);
@@ -138,10 +162,14 @@ export class Search {
     for (const block of keys) this.visited.addBlock(block);
   }
 
-  /** Expands about `count` states; false when nothing is left, or a violation was found. */
-  expandSome(count: number): boolean {
+  /**
+   * Expands about `count` states, but none beyond `lastDepth`. False when nothing is left, or a
+   * violation was found.
+   */
+  expandSome(count: number, lastDepth = Number.POSITIVE_INFINITY): boolean {
     const { frontier, loop } = this;
     for (const end = this.expanded + count; this.expanded < end && !this.isViolated; ) {
+      if (frontier.remaining === 0 && this.depth === lastDepth && this.queue > 0) return true;
       if (frontier.remaining === 0 && !this.deepen()) return false;
       const keys = loop.expand(frontier.take(PIECE / 2));
       this.settle(loop.keep(lookUp(this.visited, keys)));
@@ -185,10 +213,12 @@ export class Search {
     let first: Violating | null = null;
     for (let at = 0; at < items.length; at += width) {
       const around = items[at + AROUND] as number;
+      const processes = items.slice(at + AROUND + 1, at + width);
       const property =
         around === STEP
           ? behaviour.judge.note(items[at + SET] as number)
-          : behaviour.judge.onState(items.slice(at + AROUND + 1, at + width), around);
+          : behaviour.judge.onState(processes, around);
+      if (around !== STEP) this.judged?.add(processes, around);
       if (property === null) continue;
       const [parent, ordinal] = [items[at + PARENT] as number, items[at + ORDINAL] as number];
       if (first !== null && !isBefore({ parent, ordinal }, first.parent, first.ordinal)) continue;
@@ -201,6 +231,20 @@ export class Search {
   found(): Found | null {
     const { violation } = this;
     return violation && { property: violation.property, path: this.follow(violation.ordinals) };
+  }
+
+  /** A packet that piles up without end on the way to one of the latest states, or null. */
+  pumped(): number | null {
+    for (let i = 0; i < SAMPLES; i++) {
+      const state = this.distinct - 1 - Math.floor((i * this.queue) / SAMPLES);
+      const run = [this.first];
+      for (const ordinal of this.trail.pathTo(state)) {
+        run.push((this.loop.stepsOf(run.at(-1) as Int32Array)[ordinal] as Step).next);
+      }
+      const packet = pumpedIn(this.task, run);
+      if (packet !== null) return packet;
+    }
+    return null;
   }
 
   /** Follows the successors of these ordinals from the initial state. */

@@ -7,6 +7,7 @@ import { PairTable } from "../../tables/pair-table.ts";
 import { CheckpointError } from "../basics/checkpoint.ts";
 import { Components, type Rename } from "../basics/components.ts";
 import { Interned } from "../basics/interned.ts";
+import { countOf } from "../protocol/plain.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import type { Renaming } from "../protocol/renaming.ts";
 import { IMPOSSIBLE, NO_CHANGE, UNKNOWN } from "./layout.ts";
@@ -98,7 +99,7 @@ export class Surroundings {
   private limitOf(item: string): number | undefined {
     if (item === CRASHES) return this.bounds.crashes ?? 0;
     if (item === DUPLICATIONS) return this.bounds.duplications ?? 0;
-    return this.bounds.inputs?.[item];
+    return countOf(this.bounds.inputs, item);
   }
 
   /** The surroundings after `change`, or `IMPOSSIBLE`. */
@@ -108,7 +109,7 @@ export class Surroundings {
     if (known !== UNKNOWN) return known;
     const { pays, name, seen } = this.changes.values[change] as Change;
     const { spent, history } = this.components.valueOf(surroundings);
-    const used = pays === null ? 0 : (spent[pays] ?? 0) + 1;
+    const used = pays === null ? 0 : (countOf(spent, pays) ?? 0) + 1;
     const isPaid = pays === null || used <= (this.limitOf(pays) ?? 0);
     const later = isPaid ? this.historyAfter(history, name, seen) : { isPossible: false };
     const result = later.isPossible

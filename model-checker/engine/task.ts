@@ -10,6 +10,8 @@ export interface Rules {
   /** Packets at most. */
   readonly capacity: number;
   readonly isFifo: boolean;
+  /** Equal packets in flight count as one. */
+  readonly isSet: boolean;
   /** What arrives stays in flight. */
   readonly isKept: boolean;
   readonly mayRepeat: boolean;

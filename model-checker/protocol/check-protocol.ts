@@ -2,27 +2,31 @@
 import { expectedCollisions } from "../../tables/visited.ts";
 import { Run } from "../basics/drive.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
-import type { StopReason, Verdict } from "../result.ts";
+import type { ProtocolStopReason, Verdict } from "../result.ts";
 import { fateOf } from "./eventually.ts";
 import type { ProtocolState } from "./judge.ts";
 import { demandOptions, type ProtocolOptions } from "./options.ts";
+import { Overrun } from "./overrun.ts";
 import { plainModel } from "./plain.ts";
 import { ProtocolError } from "./plain-data.ts";
 import { type Planned, type Replayed, replayed } from "./plan.ts";
 import type { Protocol, ProtocolAction, ProtocolBounds } from "./protocol.ts";
-import { driven, ProtocolSearch, type SearchOptions } from "./protocol-search.ts";
-import { growingIn, noteOnReductions, remarksOn } from "./remarks.ts";
+import { driven } from "./protocol-search.ts";
+import { growingIn, remarksOn } from "./remarks.ts";
 import { Watched } from "./watched.ts";
+import { WatchedSearch } from "./watched-search.ts";
 
 /** Seconds until a search is long enough to wonder why. */
 const HINT_SECONDS = 5;
+/** States at most of the search on `again` that stands in for an infinite one. */
+const STATES_ON_AGAIN = 1_000_000;
 
 /** The outcome of a check. */
 export interface ProtocolResult<Process, Message, Input = string, History = null> {
   /** `exhausted`: every state within the bounds was visited, and every property holds. */
   readonly verdict: Verdict;
   /** Why not everything was visited, where the verdict is `limit`. */
-  readonly stoppedBy: StopReason | null;
+  readonly stoppedBy: ProtocolStopReason | null;
   /** Whether something was left out that cannot change any answer: then fewer are counted. */
   readonly isReduced: boolean;
   readonly distinct: number;
@@ -64,8 +68,7 @@ export async function checkProtocol<P, M, I, F, H, V>(
   options: ProtocolOptions = {},
 ): Promise<ProtocolResult<P, M, I, H>> {
   demandOptions(options);
-  const watched = new Watched(protocol as unknown as AnyProtocol, bounds, options);
-  const model = plainModel(watched.protocol, bounds, false);
+  const given = protocol as unknown as AnyProtocol;
   const run = new Run({
     ...options,
     onProgress: (status) => {
@@ -74,14 +77,23 @@ export async function checkProtocol<P, M, I, F, H, V>(
       options.onProgress?.({ ...status, hint });
     },
   });
+  const overrun = new Overrun(run, options);
+  const watched = new Watched(given, bounds, { ...options, onCall: overrun.onCall });
+  const model = plainModel(watched.protocol, bounds, false);
   const { exact = false } = options;
-  const search = new WatchedSearch(watched, bounds, options);
-  const stoppedBy = await driven(search, run);
-  const found = search.found();
+  const search: WatchedSearch = new WatchedSearch(watched, bounds, options, () =>
+    holdsOnAgain(given, bounds, options, run),
+  );
+  const reason = await overrun.during(() => driven(search, run));
+  const found = overrun.hasHappened ? null : search.found();
   const malformed = found && watched.watch.malformed.get(found.property);
   if (malformed) throw malformed;
   const violation = found && (await repeated(watched, model, found.path));
-  await watched.watch.askAgain();
+  // A violation was replayed, so it stands if there is no time left to test the premises.
+  const tested = await run.finish(await watched.watch.askingAgain(), search);
+  const isOpen = search.isAbandoned && !search.isDecidedOnAgain;
+  const stoppedBy =
+    reason ?? ("stoppedBy" in tested ? tested.stoppedBy : isOpen ? "unbounded" : null);
   if (found !== null && violation !== null && violation.steps.length > found.path.length) {
     // There was no room for messages that no longer matter. Another way may need less.
     const { checkpoint: _, ...others } = options;
@@ -101,8 +113,49 @@ export async function checkProtocol<P, M, I, F, H, V>(
     expectedCollisions: exact ? 0 : expectedCollisions(search.distinct),
     violation: violation as ProtocolResult<P, M, I, H>["violation"],
   };
-  if (result.verdict !== "exhausted") return result;
-  const { endless, undecided, cutOff } = fateOf(watched.protocol, bounds);
+  return result.verdict === "exhausted" ? withFate(result, watched, bounds, search, run) : result;
+}
+
+/** Whether every `always` holds if each message may arrive any number of times. */
+async function holdsOnAgain(
+  protocol: AnyProtocol,
+  bounds: ProtocolBounds,
+  { checkpoint: _, maxStates = STATES_ON_AGAIN, ...options }: ProtocolOptions,
+  run: Run,
+): Promise<boolean> {
+  const maxSeconds = (options.maxSeconds ?? Number.POSITIVE_INFINITY) - run.seconds;
+  const safety = { ...protocol, sometimes: {}, eventually: {} };
+  try {
+    const limits = { ...options, maxStates, maxSeconds };
+    const { verdict } = await checkProtocol(safety, { ...bounds, network: "again" }, limits);
+    return verdict === "exhausted";
+  } catch (error) {
+    // The protocol may count on what `once` promises.
+    if (error instanceof ProtocolError) return false;
+    throw error;
+  }
+}
+
+/** `safe`, which found no violation, with the answers to `eventually`. */
+async function withFate<P, M, I, H>(
+  safe: ProtocolResult<P, M, I, H>,
+  { protocol }: Watched,
+  bounds: ProtocolBounds,
+  search: WatchedSearch,
+  run: Run,
+): Promise<ProtocolResult<P, M, I, H>> {
+  if (search.isAbandoned) {
+    const advice = 'needs finitely many states: use bounds.mergeEqual, or the network "again"';
+    const gaps = Object.keys(protocol.eventually ?? {}).map((name) => `"${name}" ${advice}`);
+    return { ...safe, gaps: [...safe.gaps, ...gaps] };
+  }
+  const fate = await run.finish(fateOf(protocol, bounds), search);
+  const result = { ...safe, seconds: run.seconds };
+  if ("stoppedBy" in fate) {
+    const notes = [...safe.notes, "Every state was visited, but `eventually` is not decided"];
+    return { ...result, verdict: "limit", stoppedBy: fate.stoppedBy, gaps: [], notes };
+  }
+  const { endless, undecided, cutOff } = fate.value;
   const gaps = [
     ...undecided.map((name) => `"${name}" needs smaller bounds to be decided`),
     ...cutOff.map((name) => `"${name}" is undecided: a bound cuts a fair run off before it`),
@@ -132,25 +185,5 @@ async function repeated(
       "a rule was broken, but not when the same steps were taken once more. Does a function use " +
         `a clock or a variable outside of its arguments? If not, please report it (${error})`,
     );
-  }
-}
-
-/** A search that ends where a function of the protocol is not what it must be. */
-class WatchedSearch extends ProtocolSearch {
-  /** Why reductions are off, as it looked when they were given up; or null. */
-  reductionNote: string | null = null;
-  private readonly watched: Watched;
-
-  constructor(watched: Watched, bounds: ProtocolBounds, options: SearchOptions) {
-    super(watched.protocol, bounds, options);
-    this.watched = watched;
-  }
-
-  override expandSome(count: number): boolean | Promise<boolean> {
-    const isMore = super.expandSome(count);
-    const { fault } = this.watched.watch;
-    if (fault !== null) throw fault;
-    if (this.isClosureAbandoned) this.reductionNote ??= noteOnReductions(this.watched);
-    return isMore;
   }
 }

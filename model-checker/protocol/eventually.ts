@@ -9,7 +9,7 @@ import { Loop, type Step } from "../engine/loop.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
 import { faultIn, firstRecord, packetsIn, processesIn, type Task } from "../engine/task.ts";
 import type { ProtocolState } from "./judge.ts";
-import { kindOf, plainModel } from "./plain.ts";
+import { countOf, kindOf, plainModel } from "./plain.ts";
 import { actionsOf, planOf, replayed } from "./plan.ts";
 import type { ProtocolAction, ProtocolBounds } from "./protocol.ts";
 
@@ -36,22 +36,24 @@ export interface Fate {
 }
 
 /** Decides all that `protocol` says of every fair run, up to the first that is not so. */
-export function fateOf(
+export function* fateOf(
   protocol: AnyProtocol,
   bounds: ProtocolBounds,
   maxStates = MAX_STATES,
-): Fate {
+): Generator<void, Fate> {
   const names = Object.keys(protocol.processes).filter((it) => !bounds.liars?.includes(it));
   const [undecided, cutOff]: [string[], string[]] = [[], []];
   for (const [property, rule] of Object.entries(protocol.eventually ?? {})) {
-    const decideGoal = (goal: Goal): Decision => {
+    const decideGoal = (goal: Goal): Generator<void, Decision> => {
       const asked = { ...protocol, always: { [property]: goal }, sometimes: {} };
       return decide(property, new FairSteps(asked, bounds), maxStates);
     };
     // What all reach together, each reaches: mostly one search is enough.
-    const together = decideGoal(rule);
+    const together = yield* decideGoal(rule);
     const isOpen = together !== "holds" && together !== "too large";
-    const decisions = (isOpen ? instancesOf(rule, names)?.map(decideGoal) : null) ?? [together];
+    const instances = isOpen ? instancesOf(rule, names) : null;
+    const decisions: Decision[] = instances === null ? [together] : [];
+    for (const goal of instances ?? []) decisions.push(yield* decideGoal(goal));
     const endless = decisions.find((it) => typeof it === "object");
     if (endless !== undefined) return { endless, undecided, cutOff };
     if (decisions.includes("too large")) undecided.push(property);
@@ -94,15 +96,16 @@ function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | nu
   }
 }
 
-function decide(property: string, steps: FairSteps, maxStates: number): Decision {
+function* decide(property: string, steps: FairSteps, maxStates: number): Generator<void, Decision> {
   const search = new LivelockSearch(steps, maxStates);
-  const livelock = search.from(steps.first);
+  const livelock = yield* search.inSlicesFrom(steps.first);
   if (livelock !== null) return lassoOf(property, steps, livelock);
   if (search.isFull) return "too large";
   if (!steps.isCut) return "holds";
   // Runs were excused because they leave the bounds. Does the verdict rest on that?
   steps.excusesCutRuns = false;
-  return new LivelockSearch(steps, maxStates).from(steps.first) === null ? "holds" : "cut off";
+  const cut = yield* new LivelockSearch(steps, maxStates).inSlicesFrom(steps.first);
+  return cut === null ? "holds" : "cut off";
 }
 
 function lassoOf(
@@ -184,7 +187,7 @@ class FairSteps {
   }
 
   private inputDuty(name: string, input: unknown): string | null {
-    return kindOf(input) in (this.bounds.inputs ?? {}) ? null : encode([name, input]);
+    return countOf(this.bounds.inputs, kindOf(input)) === undefined ? encode([name, input]) : null;
   }
 
   /** What would have to happen without bounds. */

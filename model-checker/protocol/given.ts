@@ -55,6 +55,7 @@ const BOUNDS = record(
   {},
   {
     network: oneOf("again", "once", "fifo"),
+    mergeEqual: yesOrNo,
     loss: yesOrNo,
     messages: count,
     duplications: count,
@@ -122,6 +123,9 @@ export function checkGiven(protocol: AnyProtocol, bounds: ProtocolBounds): void 
   demandNames(liars, names, "bounds.liars");
   if (liars.length > 0 && protocol.lies === undefined) {
     throw new ProtocolError("bounds.liars: protocol.lies must say what a liar may send");
+  }
+  if (bounds.mergeEqual === true && bounds.network === "fifo") {
+    throw new ProtocolError('bounds.mergeEqual: "fifo" links keep every message in its place');
   }
   if (liars.length === names.length) throw new ProtocolError("bounds.liars: nobody is honest");
 }

@@ -69,12 +69,13 @@ export function plainModel<P, M, I, F, H, V>(
 /** The state before anything happened. */
 function beginningOf<P, M, I, F, H, V>(
   { processes, packets = [], history }: Protocol<P, M, I, F, H, V>,
-  { liars = [], network }: ProtocolBounds,
+  bounds: ProtocolBounds,
 ): ProtocolState<P, M, H> {
+  const { liars = [] } = bounds;
   const honest = Object.entries(processes).filter(([name]) => !liars.includes(name));
   return {
     processes: Object.fromEntries(honest),
-    packets: network === "fifo" ? packets : asSet(packets),
+    packets: inNetwork(packets, bounds),
     history: (history?.initial ?? null) as H,
     spent: {},
   };
@@ -114,6 +115,19 @@ export function symmetriesOf<P, M, I, F, H, V>(
 /** Whether messages may be lost. */
 export function losesMessages({ network = "once", loss }: ProtocolBounds): boolean {
   return network === "fifo" ? loss === true : network === "once" && loss !== false;
+}
+
+/** Whether equal messages in flight count as one. On `again` nothing could tell them apart. */
+export function mergesEqual({ network = "once", mergeEqual = false }: ProtocolBounds): boolean {
+  return network === "again" || (network === "once" && mergeEqual);
+}
+
+/** The number for `item`, which may be a name that every object inherits, such as `toString`. */
+export function countOf(
+  counts: Readonly<Record<string, number>> | undefined,
+  item: string,
+): number | undefined {
+  return counts !== undefined && Object.hasOwn(counts, item) ? counts[item] : undefined;
 }
 
 /** Everything that does not change during a search. */
@@ -159,7 +173,7 @@ function* messagesArrive<P, M, I, F, H, V>(
     const { from, to, message } = packet;
     if (!honest.includes(to)) continue;
     const event = { kind: "message", message, from } as const;
-    const rest = { ...state, packets: state.packets.filter((other) => other !== packet) };
+    const rest = { ...state, packets: state.packets.toSpliced(state.packets.indexOf(packet), 1) };
     const left = network === "again" ? state : rest;
     yield [{ kind: "deliver", ...packet }, take(around, left, to, event)];
     if (losesMessages(bounds)) {
@@ -192,7 +206,7 @@ function* processesAct<P, M, I, F, H, V>(
   for (const name of honest) {
     const process = state.processes[name] as P;
     for (const input of protocol.inputs?.(name, process) ?? []) {
-      const paid = spend(state, kindOf(input), bounds.inputs?.[kindOf(input)]);
+      const paid = spend(state, kindOf(input), countOf(bounds.inputs, kindOf(input)));
       yield [{ kind: "input", name, input }, take(around, paid, name, { kind: "input", input })];
     }
     const crashed = spend(state, "crashes", bounds.crashes ?? 0);
@@ -211,7 +225,7 @@ function spend<S extends { readonly spent: Readonly<Record<string, number>> }>(
   limit: number | undefined,
 ): S | null {
   if (limit === undefined) return state;
-  const used = state.spent[item] ?? 0;
+  const used = countOf(state.spent, item) ?? 0;
   return used >= limit ? null : { ...state, spent: { ...state.spent, [item]: used + 1 } };
 }
 
@@ -252,10 +266,9 @@ function send<P, M, I, F, H, V>(
   from: string,
   sent: readonly Sending<M>[],
 ): ProtocolState<P, M, H> | null {
-  const { bounds, network } = around;
+  const { bounds } = around;
   const known = sent.map((sending) => ({ from, ...sending })).filter(isKept(around));
-  const packets = [...state.packets, ...known];
-  const inFlight = network === "fifo" ? packets : asSet(packets);
+  const inFlight = inNetwork([...state.packets, ...known], bounds);
   return inFlight.length > (bounds.messages ?? Number.POSITIVE_INFINITY)
     ? null
     : { ...state, packets: inFlight };
@@ -279,10 +292,15 @@ export function signed({
   return encode([from, message]);
 }
 
-/** Packets sorted by their text, equal ones once. */
-function asSet<M>(packets: readonly Packet<M>[]): readonly Packet<M>[] {
-  const byText = new Map(packets.map((packet) => [textOf(packet), packet]));
-  return [...byText].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, packet]) => packet);
+/** Packets as the network holds them: a list on `fifo` links, else a sorted multiset or set. */
+function inNetwork<M>(packets: readonly Packet<M>[], bounds: ProtocolBounds): readonly Packet<M>[] {
+  if (bounds.network === "fifo") return packets;
+  const sorted = packets.toSorted((a, b) => (textOf(a) < textOf(b) ? -1 : 1));
+  return mergesEqual(bounds) ? distinct(sorted) : sorted;
+}
+
+function distinct<M>(packets: readonly Packet<M>[]): readonly Packet<M>[] {
+  return [...new Map(packets.map((packet) => [textOf(packet), packet])).values()];
 }
 
 /** Packets sorted by sender and receiver: only the order on each link can be seen. */
@@ -299,8 +317,8 @@ function deliverable<M>(
   packets: readonly Packet<M>[],
   network: ProtocolBounds["network"],
 ): readonly Packet<M>[] {
-  if (network !== "fifo") return packets;
+  if (network !== "fifo") return distinct(packets);
   return packets.filter(
-    (packet) => packets.find(({ from, to }) => from === packet.from && to === packet.to) === packet,
+    (packet, i) => packets.findIndex((it) => it.from === packet.from && it.to === packet.to) === i,
   );
 }

@@ -7,7 +7,7 @@ import type { Edge } from "../engine/search.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
 import type { Task } from "../engine/task.ts";
 import type { ProtocolState, Visit } from "./judge.ts";
-import { losesMessages, symmetriesOf } from "./plain.ts";
+import { losesMessages, mergesEqual, symmetriesOf } from "./plain.ts";
 import type { Packet, ProtocolAction, ProtocolBounds } from "./protocol.ts";
 
 /** How to search. */
@@ -47,6 +47,7 @@ export function planOf(
     rules: {
       capacity: messages,
       isFifo,
+      isSet: mergesEqual(bounds),
       isKept: network === "again",
       mayRepeat: network !== "again" && (bounds.duplications ?? 0) > 0,
       mayLose,
@@ -121,12 +122,18 @@ export function replayed<P, M, I, H>(
   };
   for (const { action, packets } of plan) {
     const text = encode(action);
-    const needed = new Set(packets.map((packet) => encode({ kind: "lose", ...packet })));
+    const isSpare = ({ kind: _, ...packet }: ProtocolAction<M, I>): boolean =>
+      copiesOf(packet, visit.state.packets) > copiesOf(packet, packets);
     while (!take((it) => encode(it) === text)) {
-      if (take((it) => it.kind === "lose" && !needed.has(encode(it)))) continue;
+      if (take((it) => it.kind === "lose" && isSpare(it))) continue;
       throw new Error(`the engine and the plain model differ at ${text}`);
     }
   }
   if (visit.violated === null) throw new Error("the engine and the plain model differ at the end");
   return { property: visit.violated, steps };
+}
+
+function copiesOf(packet: object, packets: readonly Packet<unknown>[]): number {
+  const text = encode(packet);
+  return packets.filter((it) => encode(it) === text).length;
 }

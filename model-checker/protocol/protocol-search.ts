@@ -5,7 +5,9 @@
 import { type Checkpoint, CheckpointError } from "../basics/checkpoint.ts";
 import type { Run, Searching } from "../basics/drive.ts";
 import { Shelf } from "../basics/shelf.ts";
+import type { NamedProcess } from "../engine/behaviour.ts";
 import { Closing, type Closure, type Patience } from "../engine/closure.ts";
+import { JudgedStates } from "../engine/judged-states.ts";
 import { reduced } from "../engine/reduce.ts";
 import { Search } from "../engine/search.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
@@ -13,8 +15,9 @@ import type { CutOffRules, Task } from "../engine/task.ts";
 import { mostThreads, Team } from "../engine/threads/team.ts";
 import { wander } from "../engine/wander.ts";
 import type { StopReason } from "../result.ts";
+import { readHeader, type SearchKey, searchKeyOf, writeHeader } from "./checkpoint-header.ts";
 import { actionsOf, type Planned, type PlanOptions, planOf } from "./plan.ts";
-import type { ProtocolBounds } from "./protocol.ts";
+import type { Packet, ProtocolBounds } from "./protocol.ts";
 
 /** Below this many states it does not pay to know all local behaviour. */
 const MANY_STATES = 100_000;
@@ -28,6 +31,10 @@ const MORE_PATIENCE: Patience = { calls: 4_000_000, processes: 20_000 };
 const SLICE = 2000;
 /** Random steps before the search begins anew. */
 const STEPS = 100_000;
+/** With more renamings than these, each state takes so long that slices get smaller. */
+const FEW_RENAMINGS = 120;
+/** With more than these, all local behaviour under all names is too much to compute. */
+const MOST_RENAMINGS_TO_CLOSE = 5040;
 
 /** How to search. */
 export interface SearchOptions extends PlanOptions {
@@ -47,10 +54,12 @@ export interface SearchOptions extends PlanOptions {
   readonly checkpoint?: Checkpoint;
   /** A folder for the states that wait and for the traces, which then need no memory. */
   readonly spill?: string;
+  /** Whether a search that goes on asks its rules again about the states that were kept. */
+  readonly judgesAgain?: boolean;
 }
 
 /** What no user has to choose. */
-export type Tuning = "isGenerous" | "manyStates" | "statesPerCall";
+export type Tuning = "isGenerous" | "judgesAgain" | "manyStates" | "statesPerCall";
 
 /** Runs `search` to its end or a limit: null, or which one. If it stops early, it is kept. */
 export async function driven(
@@ -84,6 +93,16 @@ export class ProtocolSearch implements Searching {
   private isClosed = false;
   private team: Team | null = null;
   private readonly checkpoint: Checkpoint | null;
+  private readonly bounds: ProtocolBounds;
+  private readonly judged: JudgedStates | null;
+  /** Of a search that may be kept, once its local behaviour is known. */
+  private key: SearchKey | null = null;
+  /** A slice ends at this depth. */
+  protected lastDepth = Number.POSITIVE_INFINITY;
+  /** Whether it went on from a checkpoint that does not say what the rules saw. */
+  trustsCheckpoint = false;
+  /** Whether a class of processes had no image under a renaming, so that none was merged. */
+  isMergeAbandoned = false;
   /** Whether something was left out. */
   isReduced = false;
   /** Whether the local transitions were too many for reductions and threads. */
@@ -110,8 +129,13 @@ export class ProtocolSearch implements Searching {
       throw new CheckpointError("an exact search cannot be kept, nor one on FIFO links");
     }
     this.shelf = new Shelf(options.spill);
-    this.search = new Search(this.task, this.shelf);
-    const mustClose = this.isReducing || this.threads > 1 || this.checkpoint !== null;
+    this.bounds = bounds;
+    const { behaviour, initial } = this.task;
+    const judgesAgain = options.judgesAgain === true && this.checkpoint !== null;
+    this.judged = judgesAgain ? new JudgedStates(behaviour, initial.length) : null;
+    this.search = new Search(this.task, this.shelf, this.judged);
+    const wantsToClose = (this.isReducing || this.threads > 1) && !this.hasManyRenamings;
+    const mustClose = wantsToClose || this.checkpoint !== null;
     const patience = reduce === "at once" || this.checkpoint !== null ? MORE_PATIENCE : PATIENCE;
     this.closing = mustClose ? new Closing(this.task, patience) : null;
   }
@@ -150,20 +174,37 @@ export class ProtocolSearch implements Searching {
     return this.task.behaviour.moves.length;
   }
 
+  /** Whether the symmetry is too large for the other reductions. */
+  get hasManyRenamings(): boolean {
+    return this.task.group.length > MOST_RENAMINGS_TO_CLOSE;
+  }
+  /** All states of single processes that were computed, also those that are in no run. */
+  get processes(): readonly NamedProcess[] {
+    return this.task.behaviour.processes.values;
+  }
+
+  /** A message of which ever more copies can be in flight, if the latest runs show one. */
+  protected pumped(): Packet<unknown> | null {
+    const packet = this.search.pumped();
+    return packet === null ? null : this.task.behaviour.network.components.valueOf(packet);
+  }
+
   bytesToExpand(states: number): number {
     return this.team?.isWorking ? this.team.bytesToGrow : this.search.bytesToExpand(states);
   }
 
-  expandSome(count: number): boolean | Promise<boolean> {
-    const { closing, search } = this;
+  expandSome(states: number): boolean | Promise<boolean> {
+    const { closing, search, lastDepth } = this;
+    const share = Math.min(1, FEW_RENAMINGS / this.task.group.length);
+    const count = Math.ceil(states * share);
     if (this.isClosed && this.threads > 1) return this.expandTogether(count);
-    if (closing === null || search.isViolated) return search.expandSome(count);
+    if (closing === null || search.isViolated) return search.expandSome(count, lastDepth);
     const many = this.isReducing ? this.manyStates : this.threadsFrom;
     const isCheap = closing.calls * this.statesPerCall < search.distinct;
     const isWorthIt = search.distinct > many && (isCheap || this.checkpoint !== null);
-    if (!this.isAtOnce && !isWorthIt) return search.expandSome(count);
+    if (!this.isAtOnce && !isWorthIt) return search.expandSome(count, lastDepth);
     this.looksAhead = true;
-    const closure = closing.advance(SLICE);
+    const closure = closing.advance(SLICE * share);
     if (closure === undefined) return true;
     this.closing = null;
     this.isClosed = closure !== null;
@@ -173,16 +214,20 @@ export class ProtocolSearch implements Searching {
     if (closure === null) {
       throw new CheckpointError("this search cannot be kept: there are too many local states");
     }
-    return this.checkpoint.isUsed ? this.load(this.checkpoint) : true;
+    this.key = searchKeyOf(this.task, this.bounds);
+    return this.checkpoint.isUsed ? this.load(this.checkpoint, this.key) : true;
   }
 
   /** Goes on with the search that is kept. */
-  private async load(from: Checkpoint): Promise<boolean> {
+  private async load(from: Checkpoint, key: SearchKey): Promise<boolean> {
     const { threads } = this;
     // What was found since the beginning was found before, too.
-    const search = new Search(this.task, this.shelf);
+    const search = new Search(this.task, this.shelf, this.judged);
     this.search = search;
-    const keys = search.load(from);
+    const { judged, rest } = readHeader(from, key);
+    // The rules see the first state at least: an empty list says that nobody noted what they saw.
+    this.trustsCheckpoint = judged === null || judged.length === 0;
+    const keys = search.load(rest, this.trustsCheckpoint ? null : judged);
     if (threads === 1) search.takeOver(keys);
     else {
       this.team ??= new Team(this.task, threads);
@@ -194,10 +239,13 @@ export class ProtocolSearch implements Searching {
 
   /** Keeps the search, unless it had only begun. Then nothing but `end` may follow. */
   async save(): Promise<void> {
-    const { search, team, checkpoint } = this;
-    if (checkpoint === null || !this.isClosed) return;
+    const { search, team, checkpoint, key } = this;
+    if (checkpoint === null || key === null) return;
     const keys = team?.isWorking ? await team.handOver() : search.handOver();
-    if (!search.isViolated) await search.save(checkpoint, keys);
+    if (search.isViolated) return;
+    const judged = this.trustsCheckpoint ? undefined : this.judged?.rows.toArray();
+    writeHeader(checkpoint, key, judged ?? new Int32Array(0));
+    await search.save(checkpoint, keys);
   }
 
   /** Other threads start when the search turns out to be long. */
@@ -208,7 +256,7 @@ export class ProtocolSearch implements Searching {
     if (this.threadsFrom === 0 && this.team?.isReady === false) {
       return this.team.started.then(() => true);
     }
-    if (!this.team?.isReady) return search.expandSome(count);
+    if (!this.team?.isReady) return search.expandSome(count, this.lastDepth);
     if (search.isViolated) return false;
     this.team.takeOver(search, search.handOver());
     return true;
@@ -223,10 +271,11 @@ export class ProtocolSearch implements Searching {
   private reduce(closure: Closure): void {
     wander(this.task, Math.min(STEPS, this.calls));
     const task = reduced(this.task, closure);
+    this.isMergeAbandoned = task === null;
     if (task === null) return;
     this.isReduced = true;
     this.task = task;
-    this.search = new Search(task, this.shelf);
+    this.search = new Search(task, this.shelf, this.judged);
   }
 
   /** The names of `sometimes` that were true nowhere. */

@@ -161,12 +161,17 @@ export interface Protocol<
 /** What surrounds the processes, and how far they may go. */
 export interface ProtocolBounds {
   /**
-   * - `once`, the default: a message arrives at most once, in any order. Two equal messages in
-   *   flight count as one.
+   * - `once`, the default: a message arrives at most once, in any order. Two equal messages are
+   *   two messages.
    * - `again`: a message may arrive many times, or never.
    * - `fifo`: between two processes, messages arrive in the order of sending.
    */
   readonly network?: "again" | "once" | "fifo";
+  /**
+   * Whether equal messages in flight count as one, on the network `once`: a set instead of a
+   * multiset. It keeps retries finite, and hides each run in which both copies arrive.
+   */
+  readonly mergeEqual?: boolean;
   /** Whether messages may be lost. By default they may, but on `fifo` links they are not. */
   readonly loss?: boolean;
   /** Messages in flight at most: a step that would exceed them does not happen. */

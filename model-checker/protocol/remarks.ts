@@ -1,8 +1,10 @@
 /** What a search without a finding did not do: its verdict says less than it seems to. */
-import type { StopReason } from "../result.ts";
+import type { ProtocolStopReason } from "../result.ts";
 import type { ProtocolBounds } from "./protocol.ts";
 import type { ProtocolSearch } from "./protocol-search.ts";
+import { textOf } from "./story.ts";
 import type { Watched } from "./watched.ts";
+import type { PileUp, WatchedSearch } from "./watched-search.ts";
 
 /** What to know beside the verdict, in sentences without a full stop. */
 export interface Remarks {
@@ -19,8 +21,8 @@ const MANY = 20;
 export function remarksOn(
   watched: Watched,
   bounds: ProtocolBounds,
-  search: ProtocolSearch & { readonly reductionNote: string | null },
-  stoppedBy: StopReason | null,
+  search: WatchedSearch,
+  stoppedBy: ProtocolStopReason | null,
 ): Remarks {
   const { rules, protocol, inputs, answered, ruledOut } = watched;
   const { mostUnsent } = search;
@@ -34,6 +36,9 @@ export function remarksOn(
     ...(search.generated === 1 ? ["nothing ever happens"] : []),
     ...unasked.map((name) => `"${name}" was asked of nothing`),
     ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
+    ...(search.trustsCheckpoint
+      ? ["the checkpoint is of an earlier release, so the rules were not asked about its states"]
+      : []),
     ...(mostUnsent > messages
       ? [`a step cannot happen that sends ${mostUnsent}: bounds.messages is ${messages}`]
       : []),
@@ -49,6 +54,10 @@ export function remarksOn(
         ? [`Beyond the search, because history.after answers null: ${listed([...ruledOut])}`]
         : []),
       ...(search.reductionNote === null ? [] : [search.reductionNote]),
+      ...(search.pileUp === null ? [] : [noteOnPileUp(search.pileUp)]),
+      ...(watched.isSymmetrySplit
+        ? ["Too many processes are alike: names were exchanged within smaller groups"]
+        : []),
       ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
@@ -57,13 +66,12 @@ export function remarksOn(
   };
 }
 
-/** Reductions need all local transitions, also those of messages that no run repeats. */
-export function noteOnReductions({ recent }: Watched): string {
-  const { where, size } = greatest(Object.fromEntries(recent), "processes");
-  return (
-    "Reductions are off: the local transitions could not be computed in advance. If any message " +
-    `may arrive at any time, ${where} reaches ${size}. If it grows, let step answer null at a cap`
-  );
+/** What a search with infinitely many states can say. */
+function noteOnPileUp({ packet: { from, to, message }, isCovered }: PileUp): string {
+  const what = `Copies of ${textOf(message)} from ${from} to ${to} pile up without end`;
+  return isCovered
+    ? `${what}. Every rule in \`always\` holds on the network "again", which covers them all`
+    : `${what}: limit bounds.messages or bounds.inputs, or set bounds.mergeEqual`;
 }
 
 /** Why a search may not have ended, and what its count means. */

@@ -4,14 +4,38 @@ import { encode } from "../basics/canonical.ts";
 /** Each name with the one that takes its place; names that are missing stay. */
 export type Renaming = ReadonlyMap<string, string>;
 
-/** Every way to exchange names within the groups `alike`; `fixed` names keep their place. */
+/** Those of eight processes. Every local state is encoded under each. */
+const MOST_RENAMINGS = 40_320;
+/** Where there would be more, this many are used. */
+const RENAMINGS_OF_PARTS = 720;
+
+/**
+ * The groups whose names a search exchanges: `alike` without the `fixed` names. If these have too
+ * many renamings, they are split. A subgroup merges fewer states, and is as sound.
+ */
+export function exchangedGroups(
+  alike: readonly (readonly string[])[],
+  fixed: readonly string[] = [],
+): { readonly groups: readonly (readonly string[])[]; readonly isSplit: boolean } {
+  let groups = alike.map((names) => names.filter((name) => !fixed.includes(name)));
+  const count = (): number =>
+    groups.flatMap((names) => names.map((_, i) => i + 1)).reduce((a, b) => a * b, 1);
+  const isSplit = count() > MOST_RENAMINGS;
+  while (isSplit && count() > RENAMINGS_OF_PARTS) {
+    const [largest = [], ...others] = groups.toSorted((a, b) => b.length - a.length);
+    const half = Math.ceil(largest.length / 2);
+    groups = [largest.slice(0, half), largest.slice(half), ...others];
+  }
+  return { groups, isSplit };
+}
+
+/** Every way to exchange names within `exchangedGroups`. */
 export function renamings(
   alike: readonly (readonly string[])[],
   fixed: readonly string[] = [],
 ): readonly Renaming[] {
-  return alike.reduce<readonly Renaming[]>(
-    (all, names) => {
-      const free = names.filter((name) => !fixed.includes(name));
+  return exchangedGroups(alike, fixed).groups.reduce<readonly Renaming[]>(
+    (all, free) => {
       const orders = permutationsOf(free);
       return all.flatMap((renaming) =>
         orders.map(

@@ -4,6 +4,7 @@
  * `alike`: the search relies on all of it, and would miss states otherwise.
  */
 import { encode } from "../basics/canonical.ts";
+import { completed } from "../basics/slices.ts";
 import type { AnyProtocol } from "../engine/surroundings.ts";
 import { KeyOrders } from "./key-orders.ts";
 import { THROWN } from "./plain.ts";
@@ -110,13 +111,22 @@ export class Watch {
 
   /** Asks some questions once more: by now a clock or a variable outside has changed. */
   async askAgain(): Promise<void> {
+    completed(await this.askingAgain());
+  }
+
+  /** The same as work with pauses. */
+  async askingAgain(): Promise<Generator<void, void>> {
     await new Promise((resolve) => setTimeout(resolve, 2));
+    return this.repetitions();
+  }
+
+  private *repetitions(): Generator<void, void> {
     // In another order: else a variable could take the same values again.
-    for (const ask of this.kept.toReversed()) ask();
+    for (const ask of this.kept.toReversed()) yield ask();
     // And in a random one, for a variable that one function writes and another reads.
     const { length } = this.kept;
-    for (let i = 0; i < 2 * MOST_KEPT && length > 0; i++) this.kept[this.draw(length)]?.();
-    if (this.keyOrders.most > 1) for (const ask of this.reorderings) ask();
+    for (let i = 0; i < 2 * MOST_KEPT && length > 0; i++) yield this.kept[this.draw(length)]?.();
+    if (this.keyOrders.most > 1) for (const ask of this.reorderings) yield ask();
   }
 
   /** Asks the same with the keys of one argument in other orders. */

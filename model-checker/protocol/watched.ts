@@ -5,6 +5,7 @@ import { checkGiven, LIES, REACTION } from "./given.ts";
 import { kindOf, symmetriesOf } from "./plain.ts";
 import { settle } from "./plain-data.ts";
 import type { Lie, ProtocolBounds, ProtocolEvent, Reaction, Sending } from "./protocol.ts";
+import { exchangedGroups } from "./renaming.ts";
 import { type Asked, type Rename, Watch } from "./watch.ts";
 import { WatchedRules } from "./watched-rules.ts";
 
@@ -38,8 +39,8 @@ export class Watched {
   readonly answered = new Map<string, { steps: number; refusals: number }>();
   /** The kinds of facts for which `history.after` ruled a step out. */
   readonly ruledOut = new Set<string>();
-  /** By name: the state that the process was last given by a step. */
-  readonly recent = new Map<string, unknown>();
+  /** Whether the search uses a part of the symmetry only. */
+  readonly isSymmetrySplit: boolean;
   /** The last state of a process that was new. */
   latest: Local | null = null;
 
@@ -51,6 +52,8 @@ export class Watched {
     checkGiven(given, bounds);
     // The first leaves all names as they are.
     const [, ...exchanges] = symmetriesOf(given, bounds, options.symmetry ?? true);
+    this.isSymmetrySplit =
+      options.symmetry !== false && exchangedGroups(given.alike ?? [], bounds.liars).isSplit;
     this.given = given;
     this.isFifo = bounds.network === "fifo";
     this.watch = new Watch(given, exchanges, options.onCall);
@@ -109,7 +112,6 @@ export class Watched {
     }
     counts.steps += 1;
     this.watch.keyOrders.note([answer.next, answer.seen, answer.sent?.map((it) => it.message)]);
-    this.recent.set(name, answer.next);
     this.latest = { name, process: answer.next };
   }
 

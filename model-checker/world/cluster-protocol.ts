@@ -160,7 +160,8 @@ export function clusterProtocol(
 /** The bounds that are not the cluster's own. */
 export function networkBounds(bounds: Bounds): ProtocolBounds {
   const { network, messages, duplications, loss } = bounds;
-  return { network: network === "fifo" ? "fifo" : "once", messages, duplications, loss };
+  const mergeEqual = network !== "fifo";
+  return { network: mergeEqual ? "once" : "fifo", mergeEqual, messages, duplications, loss };
 }
 
 /** What happens to the server. */

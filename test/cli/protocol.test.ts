@@ -44,6 +44,13 @@ describe("quorate check FILE.ts", () => {
     expect(code).toBe(0);
   });
 
+  it("names set semantics with the bounds, and only where they ask for it", async () => {
+    const merging = `${counter(2)} export const bounds = { mergeEqual: true };`;
+    const words = "equal messages in flight count as one";
+    expect((await quorate(["check", file("set.mjs", merging)])).stdout).toContain(words);
+    expect((await quorate(["check", file("bag.mjs", counter(2))])).stdout).not.toContain(words);
+  });
+
   it("ends with 3 at a limit", async () => {
     const { code, stdout } = await quorate(["check", PBFT, "--max-states", "10", "--quiet"]);
     expect(stdout).toMatch(/^Stopped at the limit of states \(--max-states\): /);

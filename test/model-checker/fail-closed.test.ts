@@ -94,6 +94,14 @@ test("a budget that names a process breaks its symmetry", async () => {
   }
 });
 
+test("an input may have a name that every object inherits", async () => {
+  const protocol = changed({ inputs: (_: string, n: number) => (n < 3 ? ["toString"] : []) });
+  const limited = (inputs: Record<string, number>) => checkProtocol(protocol, { inputs });
+  expect((await limited({})).verdict).toBe("violated");
+  expect((await limited({ toString: 3 })).verdict).toBe("violated");
+  expect(await limited({ toString: 2 })).toMatchObject(VERIFIED);
+});
+
 test("a rule over steps sees a crash, and can exempt it", async () => {
   const growing = (isExempt: boolean): typeof counter => ({
     ...counter,
@@ -110,9 +118,15 @@ test("a rule over steps sees a crash, and can exempt it", async () => {
 });
 
 test("a note names the value that turns the reductions off", async () => {
-  const protocol = changed({ packets: [{ from: "a", to: "b", message: "add" }], inputs: () => [] });
+  const protocol = changed({
+    processes: { a: 0, b: { port: 65_000, tag: 0 } },
+    packets: [{ from: "a", to: "b", message: "add" }],
+    inputs: () => [],
+    step: (_: string, it: { tag: number }) => ({ next: { ...it, tag: it.tag + 1 } }),
+    always: { any: { over: "process", holds: () => true } },
+  });
   const { notes } = await checkProtocol(protocol, {}, { reduce: "at once" });
-  expect(notes.join()).toMatch(/^Reductions are off: .* processes\.b reaches \d{4}/);
+  expect(notes.join()).toMatch(/^Reductions are off: .* processes\.b\.tag reaches \d{4}/);
 });
 
 describe("eventually", () => {

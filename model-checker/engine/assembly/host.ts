@@ -6,6 +6,7 @@ export declare const threads: i32;
 /** See `Rules`. */
 export declare const capacity: i32;
 export declare const isFifo: bool;
+export declare const isSet: bool;
 export declare const isKept: bool;
 export declare const mayRepeat: bool;
 /** A message may be lost where more than so many are in flight. */

@@ -2,7 +2,7 @@
 import { DROPPED, HEAD, LOSS, NONE } from "../layout.ts";
 import { links, ranks, receivers, sent } from "./columns.ts";
 import { facts, Move } from "./facts.ts";
-import { isDropping, isFifo, processCount } from "./host.ts";
+import { isDropping, isFifo, isSet, processCount } from "./host.ts";
 
 /** The head of a record, in the order of `../layout.ts`. Processes and packets follow. */
 @unmanaged
@@ -41,6 +41,13 @@ export class State {
     return place;
   }
 
+  /** Whether an equal packet stands before the one at `place`. */
+  @inline isCopy(place: i32): bool {
+    const packet = this.packet(place);
+    for (let i = place - 1; i >= 0; i--) if (this.packet(i) === packet) return true;
+    return false;
+  }
+
   /** Writes what `slot` makes of `parent`, whose packet at place `removed` leaves the network. */
   @inline follow(parent: State, slot: i32, removed: i32, surroundings: i32): void {
     this.last = slot;
@@ -65,7 +72,8 @@ export class State {
     for (let i = 0; i < move.sentCount; i++) {
       let packet = sent.at(move.sentFrom + i);
       if (isFifo) packet = this.queued(packet);
-      else if (this.placeOf(packet) !== NONE || (isDropping && this.isDropped(packet))) continue;
+      else if (isSet && this.placeOf(packet) !== NONE) continue;
+      else if (isDropping && this.isDropped(packet)) continue;
       this.setPacket(this.count++, packet);
     }
     this.added = this.count - kept;

@@ -2,7 +2,7 @@
 import { LOSS, NO_CHANGE, NONE } from "../layout.ts";
 import { lists, ranks, receivers, sent, signatures } from "./columns.ts";
 import { facts, Move } from "./facts.ts";
-import { capacity, isFifo, isKept, losesAbove, mayRepeat, processCount } from "./host.ts";
+import { capacity, isFifo, isKept, isSet, losesAbove, mayRepeat, processCount } from "./host.ts";
 import { List } from "./lists.ts";
 import { State } from "./state.ts";
 
@@ -49,6 +49,7 @@ export class Steps {
     const packet = state.packet(place);
     const receiver = receivers.at(packet);
     if (receiver === NONE || (isFifo && ranks.at(packet) !== 0)) return;
+    if (!isSet && !isFifo && state.isCopy(place)) return;
     const slot = facts.onPacket(state.process(receiver), packet);
     if (slot >= 0) {
       this.offer(state, slot, place, isKept ? NONE : place, Move.of(slot).change);
@@ -90,7 +91,7 @@ export class Steps {
 
   /** How many packets of `move` need no room, because they are in flight and stay there. */
   @inline private resent(state: State, move: Move, removed: i32): i32 {
-    if (isFifo || (move.sentBits & this.bits) === 0) return 0;
+    if (!isSet || (move.sentBits & this.bits) === 0) return 0;
     let count = 0;
     for (let i = 0; i < move.sentCount; i++) {
       const place = state.placeOf(sent.at(move.sentFrom + i));

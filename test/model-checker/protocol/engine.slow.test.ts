@@ -75,6 +75,8 @@ test("several threads find the same as one, in the same order", async () => {
   expect([...verdicts].sort()).toEqual(["exhausted", "violated"]);
 });
 
+const MERGED = { mergeEqual: true };
+
 /** Counters that hurry each other, and are seen at it. There are thousands of states at a depth. */
 const counters = (most: number): Protocol<number, "hurry", string, string, readonly string[]> => ({
   processes: { a: 0, b: 0, c: 0, d: 0 },
@@ -100,12 +102,12 @@ test.each([
   ["violated", 30],
 ])("threads and disks change no result of a large search: %s", async (verdict, most) => {
   const options = { reduce: false, symmetry: false } as const;
-  const alone = await checkProtocol(counters(most), {}, { ...options, threads: 1 });
+  const alone = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
   expect(alone.verdict).toBe(verdict);
   const spill = tmpdir();
   for (const way of [{ threads: 1, spill }, { threads: 2 }, { threads: 3, spill }]) {
     const shared = { ...options, ...way, threadsFrom: 0 };
-    const together = await checkProtocol(counters(most), {}, shared);
+    const together = await checkProtocol(counters(most), MERGED, shared);
     expect({ ...together, seconds: 0 }).toEqual({ ...alone, seconds: 0 });
   }
   expect(alone.distinct).toBeGreaterThan(50_000);
@@ -152,7 +154,7 @@ test.each([
   ["violated", 34, 0],
 ])("a search that stops again and again ends the same: %s", async (verdict, most, threadsFrom) => {
   const options = { symmetry: false, reduce: false, threadsFrom } as const;
-  const whole = await checkProtocol(counters(most), {}, { ...options, threads: 1 });
+  const whole = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
   expect(whole.verdict).toBe(verdict);
   const checkpoint = new Kept();
   let stops = 0;
@@ -160,7 +162,7 @@ test.each([
     // Other threads may go on with it, with a disk or without.
     const disk = stops % 2 === 0 ? { spill: tmpdir() } : {};
     const limits = { threads: 1 + (stops % 3), maxStates, checkpoint, ...disk };
-    const part = await checkProtocol(counters(most), {}, { ...options, ...limits });
+    const part = await checkProtocol(counters(most), MERGED, { ...options, ...limits });
     if (part.verdict === "limit") {
       stops += 1;
       continue;

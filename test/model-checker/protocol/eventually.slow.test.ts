@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { encode } from "../../../model-checker/basics/canonical.ts";
 import { explore } from "../../../model-checker/basics/explorer.ts";
 import { LivelockSearch } from "../../../model-checker/basics/livelock.ts";
+import { completed } from "../../../model-checker/basics/slices.ts";
 import type { AnyProtocol } from "../../../model-checker/engine/surroundings.ts";
 import { fateOf } from "../../../model-checker/protocol/eventually.ts";
 import { plainModel } from "../../../model-checker/protocol/plain.ts";
@@ -56,9 +57,8 @@ test("what must come about is decided as in the plain model", async () => {
         over: "processes",
         holds: (all: object) => Object.values(all).every(rule.holds),
       };
-      const { endless } = fateOf(
-        { ...asked, always: {}, eventually: { together } } as never,
-        bounds,
+      const { endless } = completed(
+        fateOf({ ...asked, always: {}, eventually: { together } } as never, bounds),
       );
       expect(endless !== null).toBe(isEndless);
     }),

@@ -37,7 +37,7 @@ const reaction = fc.record({
   ),
   mode: fc.nat(MODES - 1),
   remembers: fc.boolean(),
-  sends: fc.uniqueArray(fc.constantFrom(...MESSAGES), { maxLength: 2 }),
+  sends: fc.array(fc.constantFrom(...MESSAGES), { maxLength: 2 }),
   to: fc.constantFrom("others", "sender", "self", "everybody"),
   seen: fc.option(fc.constantFrom("red", "green"), { freq: 2 }),
 });
@@ -122,6 +122,7 @@ const drawn = fc.record({
   bounds: fc.record({
     network: fc.constantFrom("again", "once", "once", "fifo"),
     messages: fc.integer({ min: 1, max: 3 }),
+    mergeEqual: fc.boolean(),
     isFull: fc.boolean(),
     loss: fc.boolean(),
     duplications: fc.nat(1),
@@ -132,6 +133,10 @@ const drawn = fc.record({
   }),
 });
 type Drawn = typeof drawn extends fc.Arbitrary<infer T> ? T : never;
+
+function isOpenMultiset({ bounds }: Drawn): boolean {
+  return bounds.network === "once" && !bounds.mergeEqual && !bounds.isFull && !bounds.hasLiar;
+}
 
 function stepOf(
   draw: Drawn,
@@ -154,9 +159,12 @@ function stepOf(
     self: [name],
     everybody: names,
   }[made.to];
-  const sent = made.sends.flatMap((message) =>
+  const all = made.sends.flatMap((message) =>
     receivers.map((to): Sending<Message> => ({ to, message })),
   );
+  // In a multiset without a bound, answers must not multiply: the oracle has to end.
+  const answer = made.sends.slice(0, 1).map((message) => ({ to: sender, message }));
+  const sent = isOpenMultiset(draw) && event.kind === "message" ? answer : all;
   const heard = made.remembers ? sender : process.heard;
   return { next: { mode: made.mode, heard }, sent, seen: made.seen === null ? [] : [made.seen] };
 }
@@ -199,11 +207,14 @@ function protocolOf(draw: Drawn): { protocol: RandomProtocol; bounds: ProtocolBo
         }
       : {}),
   };
-  const isUnbounded = !isFull && rest.network !== "fifo";
+  const isUnbounded =
+    isOpenMultiset(draw) ||
+    (!isFull && (rest.network === "again" || (rest.network === "once" && rest.mergeEqual)));
   return {
     protocol,
     bounds: {
       ...rest,
+      mergeEqual: rest.mergeEqual && rest.network !== "fifo",
       inputs: { tick: inputs, work: 1 },
       ...(isUnbounded ? {} : { messages }),
       ...(hasLiar && names.length > 1 ? { liars: [names.at(-1) as string] } : {}),
