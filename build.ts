@@ -1,5 +1,5 @@
 /**
- * What `dist/` holds beside the compiled sources, so that the package needs no other package:
+ * What `dist/` holds beside the compiled sources, so that the package needs few other packages:
  * the command `quorate` and the simulator with all that they use, the explorer's page, and what
  * reads TLA+.
  */
@@ -32,7 +32,7 @@ function bundleCommand(): Promise<readonly string[]> {
     minifySyntax: true,
     // The package has the page, and needs nothing that builds it. A proof needs 35 MB more:
     // whoever wants one installs z3-solver.
-    external: ["#tree-sitter", "*/explorer/build.ts", "z3-solver"],
+    external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver"],
     metafile: true,
     logLevel: "warning",
   }).then(({ metafile }) => {

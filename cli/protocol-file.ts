@@ -6,6 +6,7 @@ import type { AnyProtocol } from "../model-checker/engine/surroundings.ts";
 import { ProtocolError } from "../model-checker/protocol/plain-data.ts";
 import type { ProtocolBounds } from "../model-checker/protocol/protocol.ts";
 import { UsageError } from "./exit-codes.ts";
+import { importUsersFile } from "./user-modules.ts";
 
 /**
  * What `file` exports as `protocol` and `bounds`.
@@ -15,7 +16,7 @@ export async function loadProtocol(
   file: string,
 ): Promise<{ readonly protocol: AnyProtocol; readonly bounds: ProtocolBounds }> {
   if (!existsSync(file)) throw new UsageError("there is no such file");
-  const module = (await import(urlOf(file)).catch((error: unknown) => {
+  const module = (await importUsersFile(file).catch((error: unknown) => {
     const isCommon = /import statement outside a module|Unexpected token 'export'/.test(`${error}`);
     const hint = isCommon ? ' (add "type": "module" to package.json)' : "";
     throw new UsageError(`cannot be loaded: ${String(error)}${hint}`);
@@ -40,7 +41,7 @@ export function refusalOf(
   const stacks = error instanceof Error ? [causeOf(error)?.stack, error.stack] : [];
   const place = stacks
     .flatMap((stack) => stack?.split("\n") ?? [])
-    .find((line) => line.includes(urlOf(file)));
+    .find((line) => line.includes(urlOf(file)) || line.includes(resolve(file)));
   const isKnown = error instanceof UsageError || error instanceof ProtocolError;
   if (error instanceof Error && place === undefined && !isKnown) {
     return { why: error.stack ?? error.message, isRefusal: false };

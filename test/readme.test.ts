@@ -49,11 +49,11 @@ describe("the README", () => {
 
 describe("CONTRIBUTING.md", () => {
   test("says why each dependency is there", () => {
-    const { devDependencies } = JSON.parse(read("package.json"));
+    const { dependencies, devDependencies } = JSON.parse(read("package.json"));
     const listed = rowsUnder(read("CONTRIBUTING.md"), "Package").flatMap(([names = ""]) =>
       [...names.matchAll(/`([^`]+)`/g)].map(([, name]) => name as string),
     );
-    expect(listed.sort()).toEqual(Object.keys(devDependencies).sort());
+    expect(listed.sort()).toEqual(Object.keys({ ...dependencies, ...devDependencies }).sort());
   });
 });
 

@@ -18,7 +18,7 @@ import { UsageError } from "../exit-codes.ts";
 import { switchFlag, textFlag } from "../flags.ts";
 import { readGiven, writeGiven } from "../given-files.ts";
 import { loadProtocol } from "../protocol-file.ts";
-import { ServedModules } from "../served-modules.ts";
+import type { ServedModules } from "../served-modules.ts";
 import { printLines } from "../terminal.ts";
 import { work } from "../work.ts";
 
@@ -62,9 +62,13 @@ function portOf(text = "0"): number {
 }
 
 /** What the page asks for, or null: there is no such thing. Throws where a module has a fault. */
-function answerTo(path: string, page: string, modules: ServedModules | null): Answer | null {
+async function answerTo(
+  path: string,
+  page: string,
+  modules: ServedModules | null,
+): Promise<Answer | null> {
   if (path === "/") return { type: "text/html", text: page };
-  const text = modules?.textAt(path) ?? null;
+  const text = (await modules?.textAt(path)) ?? null;
   return text === null ? null : { type: "text/javascript", text };
 }
 
@@ -75,9 +79,9 @@ interface Answer {
 
 /** Serves the page to this machine alone. */
 async function serve(page: string, port: number, modules: ServedModules | null): Promise<Server> {
-  const server = createServer(({ url = "/" }, response) => {
+  const server = createServer(async ({ url = "/" }, response) => {
     try {
-      const answer = answerTo(url, page, modules);
+      const answer = await answerTo(url, page, modules);
       response.writeHead(answer === null ? 404 : 200, {
         "content-type": `${answer?.type ?? "text/plain"}; charset=utf-8`,
         "cache-control": "no-store",
@@ -111,6 +115,8 @@ function openBrowser(address: string): void {
 /** What the user names if it is a program: a protocol to play with. */
 async function modulesOf(run: string | undefined): Promise<ServedModules | null> {
   if (run === undefined || !/\.[mc]?[jt]s$/.test(run)) return null;
+  // Only this needs esbuild.
+  const { ServedModules } = await import("../served-modules.ts");
   await loadProtocol(run);
   return ServedModules.of(run);
 }

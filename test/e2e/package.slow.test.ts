@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { writeProject } from "../tools/typescript-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MODULES = join(ROOT, "node_modules");
@@ -58,10 +59,21 @@ beforeAll(() => {
   symlinkSync(MODULES, join(copy, "node_modules"));
   run(copy, "npm", "run", "build");
   run(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
-  const [file = ""] = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
+  // No registry is asked: the dependencies are packed from this checkout, too.
+  const binaries = readdirSync(join(MODULES, "@esbuild")).map((name) => `@esbuild/${name}`);
+  const others = ["tsx", "esbuild", ...binaries].map((name) => join(MODULES, name));
+  run(folder, "npm", "pack", "--ignore-scripts", ...others);
+  const files = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  run(project, "npm", "install", "--offline", "--ignore-scripts", join(folder, file));
+  run(
+    project,
+    "npm",
+    "install",
+    "--offline",
+    "--ignore-scripts",
+    ...files.map((it) => join(folder, it)),
+  );
   const { exports } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
   exported = Object.entries(exports)
     .filter(([, to]) => typeof to === "object")
@@ -71,9 +83,11 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the package", () => {
-  it("brings no other package, and is a few megabytes", () => {
-    const names = readdirSync(join(project, "node_modules"));
-    expect(names.filter((name) => !name.startsWith("."))).toEqual(["quorate"]);
+  it("depends only on what loads TypeScript, and is a few megabytes", () => {
+    const { dependencies } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
+    expect(Object.keys(dependencies)).toEqual(["esbuild", "tsx"]);
+    const names = readdirSync(join(project, "node_modules")).filter((it) => !it.startsWith("."));
+    expect(names).toEqual(["@esbuild", "esbuild", "quorate", "tsx"]);
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
     const sizes = files
       .filter((file) => file.isFile())
@@ -97,6 +111,12 @@ describe("the package", () => {
     writeFileSync(join(project, "One.tla"), module.join("\n"));
     writeFileSync(join(project, "One.cfg"), "INIT Init\nNEXT Next");
     expect(run(project, command, "tla", "check", "One.tla")).toContain("all 1 reachable states");
+  });
+
+  it.each(["module", "commonjs"])("checks a protocol in a project of type %s", (type) => {
+    const file = writeProject(join(project, type), type, 'export * from "quorate/model-checker";');
+    const command = join(project, "node_modules/.bin/quorate");
+    expect(run(project, command, "check", file)).toMatch(/^Verified.*Visited 3 states/s);
   });
 
   it("has types for whoever has nothing else installed", () => {

@@ -58,20 +58,16 @@ describe("modules that a page gets from the command", () => {
     );
     const modules = await ServedModules.of(main);
 
-    const text = modules.textAt(modules.url) ?? "";
-    const [, imported = ""] = /from "([^"]+)"/.exec(text) ?? [];
+    const text = (await modules.textAt(modules.url)) ?? "";
 
     expect(text).not.toContain(": number");
-    expect(modules.textAt(imported)).toMatch(/^export const most\s+= 3;/);
-    expect(modules.textAt(`/modules${pathToFileURL(secret).pathname}`)).toBeNull();
-    expect(modules.textAt("/favicon.ico")).toBeNull();
+    expect(text).toContain("most = 3;");
+    expect(await modules.textAt(`/modules${pathToFileURL(secret).pathname}`)).toBeNull();
+    expect(await modules.textAt("/favicon.ico")).toBeNull();
   });
 
   it("name a package that is not installed", async () => {
     const main = write("lost.ts", 'import { x } from "no-such-package";\nexport const y = x;\n');
-    const modules = await ServedModules.of(main);
-    expect(() => modules.textAt(modules.url)).toThrow(
-      "imports no-such-package, which is not installed",
-    );
+    await expect(ServedModules.of(main)).rejects.toThrow('Could not resolve "no-such-package"');
   });
 });
