@@ -152,7 +152,7 @@ function roomFault(folder: string, from: string, to: string): string | null {
 /** These import modules that are made meanwhile: the kernel's with a bug, and a user's protocol. */
 const LOADERS = [
   "model-checker/bugs/load.ts",
-  "cli/protocol-file.ts",
+  "cli/user-modules.ts",
   "explorer/protocols/guests.ts",
 ];
 
