@@ -22,10 +22,16 @@ export function makeIsAllowedHost(
   advertised: () => Iterable<string>,
 ): IsAllowedHost {
   const names = new Set(always.map(nameOf));
+  // Nearly every request has the same header. Advertised names change, so they are not kept.
+  let lastAllowed: string | null = null;
   return (host) => {
     if (host === undefined) return false;
+    if (host === lastAllowed) return true;
     const name = nameOf(host);
-    if (isLoopback(name) || names.has(name)) return true;
+    if (isLoopback(name) || names.has(name)) {
+      lastAllowed = host;
+      return true;
+    }
     for (const url of advertised()) {
       if (nameOf(url.replace(/^https?:\/\/|\/$/g, "")) === name) return name !== "";
     }

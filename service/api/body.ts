@@ -2,6 +2,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Problem } from "./problem.ts";
 
+const JSON_TYPE = "application/json";
+
 /** Whether a request has a body. */
 export function hasBody({ headers }: IncomingMessage): boolean {
   const length = headers["content-length"];
@@ -36,9 +38,10 @@ export function readBody(
     return new Problem({ code: "too-large", detail: `body: more than ${maxBytes} bytes` });
   };
   if (Number(headers["content-length"]) > maxBytes) return use(tooLarge());
-  const type = headers["content-type"]?.split(";", 1)[0]?.trim().toLowerCase();
+  const given = headers["content-type"];
+  const type = given === JSON_TYPE ? given : given?.split(";", 1)[0]?.trim().toLowerCase();
   // This also stops web pages of other sites: a browser asks before it sends JSON there.
-  if (type !== "application/json") {
+  if (type !== JSON_TYPE) {
     const detail = `content-type: expected application/json, got ${type ?? "none"}`;
     return use(new Problem({ code: "unsupported-media-type", detail }));
   }

@@ -78,8 +78,7 @@ function handle(
   metrics.inFlight++;
   turn.atEnd.push(() => {
     metrics.inFlight--;
-    const route =
-      match instanceof Problem ? "none" : `${match.operation.method} ${match.operation.path}`;
+    const route = match instanceof Problem ? "none" : match.label;
     const seconds = (performance.now() - startedAt) / 1000;
     // 499: the client left before the answer was complete.
     metrics.answered(route, response.writableFinished ? response.statusCode : 499, seconds);
@@ -227,7 +226,11 @@ function serve(
   const patience = Math.min(0.9 * limit, wait);
   const milliseconds = Math.min(limit, wait + GRACE);
   const asked: ApiRequest = {
-    ...{ params, query, body, idempotencyKey, patience },
+    params,
+    query,
+    body,
+    idempotencyKey,
+    patience,
     timeout: milliseconds,
     // Its clients save a detour if they ask it next.
     atLeader: (url) => void response.setHeader(LEADER_HEADER, url),
@@ -257,7 +260,9 @@ function serve(
 
 /** The milliseconds that the client wants to wait (RFC 7240, §4.3); null if it does not say. */
 function waitOf({ headers }: IncomingMessage): number | null {
-  const seconds = /(?:^|[,;])\s*wait\s*=\s*(\d{1,6})/i.exec(`${headers["prefer"] ?? ""}`)?.[1];
+  const { prefer } = headers;
+  if (prefer === undefined) return null;
+  const seconds = /(?:^|[,;])\s*wait\s*=\s*(\d{1,6})/i.exec(`${prefer}`)?.[1];
   return seconds === undefined ? null : Number(seconds) * 1000;
 }
 
@@ -273,12 +278,13 @@ function answer(
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
   const fault = memoryFault(options, turn, length ?? 0);
   if (fault !== null) return answerProblem(options.context, response, fault, options.timeout);
-  response.writeHead(200, {
+  const headers: Record<string, string | number> = {
     "content-type": isText ? type : "application/json",
-    ...(length === null ? {} : { "content-length": length }),
     "cache-control": "no-store",
-    ...(isText && type.startsWith("text/html") ? PAGE_HEADERS : {}),
-  });
+  };
+  if (length !== null) headers["content-length"] = length;
+  if (isText && type.startsWith("text/html")) Object.assign(headers, PAGE_HEADERS);
+  response.writeHead(200, headers);
   if (response.req.method === "HEAD") response.end();
   else if (typeof body === "string") response.end(body);
   // If this fails, the connection breaks, so the client sees that the answer is incomplete.

@@ -12,10 +12,14 @@ export interface Match {
   readonly operation: Operation;
   readonly handler: Handler<Operation>;
   readonly params: Readonly<Record<string, string>>;
+  /** Its name in metrics, such as `GET /v1/kv/:key`. */
+  readonly label: string;
 }
 
 interface Route extends Omit<Match, "params"> {
   readonly parts: readonly string[];
+  /** The name of the parameter in each part; null where the part is fixed. */
+  readonly names: readonly (string | null)[];
 }
 
 const HANDLERS: Readonly<Record<string, object>> = {
@@ -42,7 +46,9 @@ export function named(name: string): Named | undefined {
 const ROUTES = ALL.map((it): Route => {
   const { operation, handler } = it;
   const parts = operation.path.split("/");
-  return { operation, parts, handler: operation.byLeader ? forwarding(it) : handler };
+  const names = parts.map((part) => (part.startsWith(":") ? part.slice(1) : null));
+  const label = `${operation.method} ${operation.path}`;
+  return { operation, parts, names, label, handler: operation.byLeader ? forwarding(it) : handler };
 });
 const BY_LENGTH = Map.groupBy(ROUTES, ({ parts }) => parts.length);
 
@@ -54,15 +60,15 @@ export function find(asked: string, path: string): Match | Problem {
   // The answer is the same, and Node leaves its body out.
   const method = asked === "HEAD" ? "GET" : asked;
   const parts = path.split("/");
-  const routes = (BY_LENGTH.get(parts.length) ?? []).filter((route) =>
-    route.parts.every((part, at) => part.startsWith(":") || part === parts[at]),
-  );
+  const candidates = BY_LENGTH.get(parts.length) ?? [];
+  for (const route of candidates) {
+    if (route.operation.method === method && fits(route, parts)) return matched(route, parts);
+  }
+  const routes = candidates.filter((route) => fits(route, parts));
   if (routes.length === 0) {
     const advice = path.startsWith("/v1/kv/") ? ": write %2F for each / of a key" : "";
     return new Problem({ code: "not-found", detail: `no path ${path}${advice}` });
   }
-  const route = routes.find(({ operation }) => operation.method === method);
-  if (route !== undefined) return matched(route, parts);
   const allowed = routes
     .map(({ operation }) => (operation.method === "GET" ? "GET, HEAD" : operation.method))
     .join(", ");
@@ -70,16 +76,24 @@ export function find(asked: string, path: string): Match | Problem {
   return new Problem({ code: "method-not-allowed", detail });
 }
 
-function matched({ operation, handler, parts }: Route, given: readonly string[]): Match | Problem {
+function fits({ parts, names }: Route, given: readonly string[]): boolean {
+  return parts.every((part, at) => names[at] !== null || part === given[at]);
+}
+
+function matched(
+  { operation, handler, names, label }: Route,
+  given: readonly string[],
+): Match | Problem {
   const params: Record<string, string> = {};
-  for (const [at, name] of parts.entries()) {
-    if (!name.startsWith(":")) continue;
+  for (let at = 0; at < names.length; at++) {
+    const [name, text] = [names[at], given[at] as string];
+    if (typeof name !== "string") continue;
     try {
-      params[name.slice(1)] = decodeURIComponent(given[at] as string);
+      params[name] = text.includes("%") ? decodeURIComponent(text) : text;
     } catch {
-      const detail = `path: ${given[at]} is not percent-encoded UTF-8`;
+      const detail = `path: ${text} is not percent-encoded UTF-8`;
       return new Problem({ code: "malformed", detail });
     }
   }
-  return { operation, handler, params };
+  return { operation, handler, params, label };
 }
