@@ -1,12 +1,14 @@
 /** Who leads and goes lets the right one take over, and waits for it only so long. */
+import { setTimeout as sleep } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it } from "vitest";
-import { handOver } from "../../../shell/driver/hand-over.ts";
+import { handOver, successorOf } from "../../../shell/driver/hand-over.ts";
 import type { PeerStatus, Status } from "../../../shell/driver/server.ts";
 import { OutcomeUnknown } from "../../../shell/driver/server.ts";
 import { stub } from "../../service/api/host.ts";
+import { readyCluster } from "../embed/servers.ts";
 
 const peer = (id: string, matchIndex: number): PeerStatus => {
   return { id, matchIndex, mode: "replicate" };
@@ -68,4 +70,18 @@ it("is not waited for longer than two seconds", async () => {
     return before;
   });
   expect(await Effect.runPromise(Effect.provide(program, TestClock.layer()))).toBeUndefined();
+});
+
+it("of a running leader passes over a voter that has fallen silent", async () => {
+  const cluster = await readyCluster(["n1", "n2", "n3"]);
+  const first = await cluster.leader();
+  const frozen = successorOf(first.status()) as string;
+  cluster.network.isolate(frozen);
+  for (; ; await sleep(5)) {
+    const status = (await cluster.leader()).status();
+    const silent = status.peers.filter(({ silentMs }) => silentMs !== undefined);
+    if (silent.length !== 1 || silent[0]?.id !== frozen) continue;
+    expect(status.configuration.voters).toContain(successorOf(status));
+    return expect(successorOf(status)).not.toBe(frozen);
+  }
 });

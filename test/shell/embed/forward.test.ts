@@ -3,8 +3,9 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
 import * as TestClock from "effect/testing/TestClock";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import {
+  LocalCluster,
   LocalNetwork,
   MachineFailed,
   memoryStorage,
@@ -80,6 +81,24 @@ it.each([
   expect(error).toBeInstanceOf(NotLeader);
   expect(error).toMatchObject({ leaderId: "n1" });
   expect(await follower.read()).toBe(0);
+});
+
+it("servers of one process forward too, but not while they are cut off", async () => {
+  const ids = ["n1", "n2", "n3"];
+  const cluster = new LocalCluster({
+    ids,
+    stateMachine: sum,
+    timing: { electionTimeout: 1000 },
+    forwardProposals: true,
+  });
+  onTestFinished(() => cluster.stop());
+  await cluster.startAll();
+  const leader = await cluster.leader();
+  const follower = cluster.servers.find((it) => it !== leader) ?? leader;
+  await follower.ready();
+  expect(await follower.propose("2")).toBe(2);
+  cluster.network.isolate(follower.id);
+  await expect(follower.propose("2")).rejects.toThrow(NotLeader);
 });
 
 it("a transport that cannot forward is refused at the start", async () => {
