@@ -6,6 +6,7 @@
  *   {"maxSessions":2,"opened":3,"sessions":[[1,7,"ok"],[3,0,null]],"machine":"..."}
  *
  * Each session is [client, sequence number, response]. The least recently used one comes first.
+ * After the restore of a backup, `"skipped":N` follows `opened`. Earlier releases refuse that form.
  */
 import type { Json } from "./json.ts";
 import {
@@ -24,18 +25,21 @@ const SLICE = 1 << 16;
 export interface Sessions<S> {
   /** The state of the machine inside. */
   readonly machine: S;
-  /** How many sessions were ever opened. The next one gets the next number. */
+  /** The number of the latest session. The next one gets the next number. */
   readonly opened: number;
+  /** The numbers up to here belong to the cluster of a backup. Absent if there was none. */
+  readonly skipped?: number;
   readonly table: SessionTable;
 }
 
 /** The text of a snapshot in parts. `machineParts` is the snapshot of the machine inside. */
 export function* sessionsParts(
-  { opened, table }: Omit<Sessions<unknown>, "machine">,
+  { opened, skipped, table }: Omit<Sessions<unknown>, "machine">,
   machineParts: Iterable<string>,
   maxSessions: number,
 ): Generator<string> {
-  yield `{"maxSessions":${maxSessions},"opened":${opened},"sessions":[`;
+  const restored = skipped === undefined ? "" : `"skipped":${skipped},`;
+  yield `{"maxSessions":${maxSessions},"opened":${opened},${restored}"sessions":[`;
   let separator = "";
   for (const { client, sequence, response } of sessionsByUse(table)) {
     yield separator + JSON.stringify([client, sequence, response]);
@@ -75,14 +79,16 @@ export function readSessions<S>(
     fail(`maxSessions: the snapshot was made with ${made}, this machine has ${maxSessions}`);
   }
   const opened = countIn(fields["opened"], "opened");
-  const table = readTable(fields["sessions"], opened, maxSessions);
+  const skipped = "skipped" in fields ? countIn(fields["skipped"], "skipped") : undefined;
+  const numbers = { opened, ...(skipped !== undefined && { skipped }) };
+  const table = readTable(fields["sessions"], opened, skipped ?? 0, maxSessions);
   const machineText = fields["machine"];
   if (typeof machineText !== "string") return fail("machine: expected a text");
   // Also refuse extra fields, spaces, and other ways to write a number.
-  const canonical = sessionsParts({ opened, table }, slices(machineText), maxSessions);
+  const canonical = sessionsParts({ ...numbers, table }, slices(machineText), maxSessions);
   const fault = differsAt(text, canonical);
   if (fault >= 0) fail(`not the canonical text from character ${fault}`);
-  return { machine: restore(machineText), opened, table };
+  return { machine: restore(machineText), ...numbers, table };
 }
 
 function fail(fault: string): never {
@@ -107,11 +113,16 @@ function countIn(value: unknown, place: string): number {
   return fail(`${place}: ${JSON.stringify(value)} is not a whole number from 0`);
 }
 
-function readTable(value: unknown, opened: number, maxSessions: number): SessionTable {
+function readTable(
+  value: unknown,
+  opened: number,
+  skipped: number,
+  maxSessions: number,
+): SessionTable {
   if (!Array.isArray(value)) return fail("sessions: expected a list");
-  const expected = Math.min(opened, maxSessions);
+  const expected = Math.min(opened - skipped, maxSessions);
   if (value.length !== expected) {
-    fail(`sessions: ${value.length} of ${opened} that were opened, expected ${expected}`);
+    fail(`sessions: ${value.length} of ${opened - skipped} that were opened, expected ${expected}`);
   }
   return value.reduce((table: SessionTable, item: unknown, i) => {
     const place = `sessions[${i}]`;
@@ -119,7 +130,8 @@ function readTable(value: unknown, opened: number, maxSessions: number): Session
       return fail(`${place}: expected client, sequence number and response`);
     }
     const client = countIn(item[0], `${place}[0]`);
-    if (client < 1 || client > opened) fail(`${place}[0]: session ${client} was never opened`);
+    if (client <= skipped || client > opened)
+      fail(`${place}[0]: session ${client} was never opened`);
     if (sessionOf(table, client) !== undefined) fail(`${place}[0]: session ${client} came before`);
     const sequence = countIn(item[1], `${place}[1]`);
     const response = item[2] as Json;

@@ -15,11 +15,13 @@
  * At most `maxSessions` sessions are open. One more closes the least recently used one. Opening a
  * session and every answered command count as use, so an idle client keeps its session if it
  * repeats its latest command. All of this is part of the replicated state and of every snapshot.
+ * The restore of a backup closes all sessions.
  *
  * With n sessions, a command costs O(log n) and a snapshot O(n log n), besides the machine's work.
  */
 
 import type { LogIndex } from "../kernel/types.ts";
+import { continuedAbove } from "./continued-above.ts";
 import { type Json, jsonFault } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
 import { readSessions, type Sessions, sessionsParts } from "./session-snapshot.ts";
@@ -79,6 +81,13 @@ export function withSessions<S, R extends Json>(
       if (command.kind === "open") return open(state, maxSessions);
       return applyOnce(machine, state, command, index);
     },
+    afterRestore: (state, floor) => {
+      const opened = continuedAbove(state.opened, floor);
+      const inner = machine.afterRestore
+        ? machine.afterRestore(state.machine, floor)
+        : state.machine;
+      return { machine: inner, opened, skipped: opened, table: emptySessionTable };
+    },
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,
     restore: (text) => readSessions(text, maxSessions, (inner) => machine.restore(inner)),
@@ -136,5 +145,7 @@ function refusedWithoutSession<S, R>(state: Sessions<S>, client: number): Step<S
   if (client > state.opened) {
     return refused(state, "unknown-session", `session ${client} was never opened`);
   }
-  return refused(state, "expired", `session ${client} expired: too many were used after it`);
+  const why =
+    client <= (state.skipped ?? 0) ? "the cluster was restored" : "too many were used after it";
+  return refused(state, "expired", `session ${client} expired: ${why}`);
 }

@@ -39,6 +39,12 @@ export interface StateMachine<S, R> {
   snapshotParts?(state: S): Iterable<string>;
   /** The state of a snapshot. Throws `SnapshotError` for any text that `snapshot` cannot return. */
   restore(text: string): S;
+  /**
+   * The state with which a cluster begins that was restored from a backup, before any command.
+   * Clients may hold numbers, such as fencing tokens, that were issued after the backup. Continue
+   * such counters above `floor`: the time of the restore, in microseconds since 1970.
+   */
+  afterRestore?(state: S, floor: number): S;
 }
 
 /** The result of a command. */

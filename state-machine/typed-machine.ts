@@ -40,6 +40,8 @@ export interface TypedMachineOptions<S, R, I, O extends Json> {
   readonly restore?: (text: string) => S;
   /** As `StateMachine.snapshotParts`. With it, `snapshot` may be left out. */
   readonly snapshotParts?: (state: S) => Iterable<string>;
+  /** As `StateMachine.afterRestore`. */
+  readonly afterRestore?: (state: S, floor: number) => S;
 }
 
 /** A state machine that takes commands of type `I`. */

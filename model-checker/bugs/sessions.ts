@@ -18,8 +18,8 @@ export const sessions: readonly Bug[] = [
   {
     name: "snapshot-without-sessions",
     about: "the snapshot leaves out the session table",
-    find: `  return { machine: restore(machineText), opened, table };`,
-    replace: `  return { machine: restore(machineText), opened, table: emptySessionTable };`,
+    find: `  return { machine: restore(machineText), ...numbers, table };`,
+    replace: `  return { machine: restore(machineText), ...numbers, table: emptySessionTable };`,
     harms: "safety",
     within: "sessions",
     breaks: "Exactly Once",

@@ -80,6 +80,10 @@ export function clusterMachine<S, R extends Json>(
       const { state: next, response } = sessions.apply(state.sessions, text, index);
       return { state: next === state.sessions ? state : { ...state, sessions: next }, response };
     },
+    afterRestore: (state, floor) => ({
+      ...state,
+      sessions: sessions.afterRestore?.(state.sessions, floor) ?? state.sessions,
+    }),
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,
     restore: (text) => {

@@ -6,6 +6,7 @@
 import sorted from "sorted-btree";
 import {
   type Applied,
+  continuedAbove,
   differsAt,
   SnapshotError,
   type StateMachine,
@@ -37,7 +38,7 @@ export interface Items {
 
 /** All keys. Ordered by UTF-16 code units. */
 export interface KeyValueState {
-  /** The number of changes so far. */
+  /** It rises by one with each change, and by a leap with the restore of a backup. */
   readonly revision: number;
   /** It is never changed in place: a command changes a clone. */
   readonly items: Items;
@@ -79,6 +80,7 @@ export function keyValueMachine(
       if (parsed.command !== null) return applyCommand(state, parsed.command);
       return { state, response: { kind: "malformed", detail: parsed.fault } };
     },
+    afterRestore: (state, floor) => ({ ...state, revision: continuedAbove(state.revision, floor) }),
     snapshot: (state) => [...partsOf(state)].join(""),
     snapshotParts: partsOf,
     restore: (text) => readSnapshot(text, allLimits),
