@@ -107,6 +107,14 @@ function merged(answers: readonly Answer[]): Survey {
     const fault = url === null ? undefined : answers.find((it) => it.url === originOf(url))?.fault;
     return { id, url, status: null, ...(fault && { fault }) };
   });
+  // Another cluster may use the same names. One server at two addresses counts once.
+  for (const { url, said } of answers) {
+    const isListed = servers.some(
+      ({ status }) =>
+        status?.id === said?.status.id && status?.clusterId === said?.status.clusterId,
+    );
+    if (said && !isListed) servers.push({ id: said.status.id, url, status: said.status });
+  }
   const leaderId = best.leader?.id ?? null;
   const leader = servers.find(({ id, status }) => id === leaderId && status?.role === "leader");
   return {

@@ -153,6 +153,7 @@ export const runService = Effect.fnUntraced(function* (
       peers: peersOf(members),
       kernel: { leaseReads: options.leaseReads },
       ...(options.timing === undefined ? {} : { timing: options.timing }),
+      ignoresUnknownCommands: true,
       onApplied: heed,
       logger: events.before(options.logger ?? processLogger),
     });

@@ -3,6 +3,8 @@
  * `makeServer` and `serverLayer` with Effect.
  * @module quorate/shell
  */
+
+export type { FailureVote, ReplicaReport } from "./divergence/report.ts";
 export type { OnLeader } from "./driver/announcements.ts";
 export type * from "./driver/applied-event.ts";
 export { handOver } from "./driver/hand-over.ts";
@@ -21,6 +23,13 @@ export {
   serverLayer,
   startServer,
 } from "./embed/start-server.ts";
+export type {
+  ClusterIdentity,
+  Credentials,
+  Introduction,
+  PeerRefusal,
+  StoredIdentity,
+} from "./identity/identity.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
 export * from "./storage/index.ts";

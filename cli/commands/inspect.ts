@@ -18,7 +18,7 @@ function linesOf(it: Inspection): readonly string[] {
   const { snapshot } = it;
   const { voters, learners } = snapshot.configuration;
   return [
-    `server ${it.server} of cluster ${it.cluster}`,
+    `server ${it.server} of cluster ${it.cluster}${it.clusterId ? `, id ${it.clusterId}` : ""}`,
     `  term ${it.currentTerm}, voted for ${it.votedFor ?? "nobody"}`,
     `  log ${it.firstIndex}-${it.lastIndex}, the last of term ${it.lastTerm}, ${it.logBytes} bytes`,
     `  begins after entry ${snapshot.lastIndex} of term ${snapshot.lastTerm}`,

@@ -83,6 +83,20 @@ function leadershipOf({ leader, leaderId, servers }: Survey): readonly string[] 
   return [`there is no leader${why}`];
 }
 
+/** Where servers contradict each other, so that clients may see two histories. */
+function disagreementsOf({ servers }: Survey): readonly string[] {
+  const statuses = servers.flatMap(({ status }) => status ?? []);
+  const clusters = Map.groupBy(statuses, ({ clusterId }) => clusterId);
+  clusters.delete(undefined);
+  const named = [...clusters].map(([id, all]) => `${all.map((it) => it.id).join(", ")} to ${id}`);
+  const leaders = statuses.filter(({ role }) => role === "leader");
+  const terms = leaders.map(({ id, term }) => `${id} in term ${term}`);
+  return [
+    ...(named.length > 1 ? [`the servers belong to different clusters: ${named.join("; ")}`] : []),
+    ...(terms.length > 1 ? [`several servers lead: ${terms.join(", ")}`] : []),
+  ];
+}
+
 async function statusOf(context: ClientContext): Promise<Said> {
   const found = await survey(context);
   const { servers, leader, leaderId } = found;
@@ -93,11 +107,12 @@ async function statusOf(context: ClientContext): Promise<Said> {
     return status?.role === "leader" ? context.emphasise(line, "green") : line;
   });
   const remarks = servers.flatMap((it) => [...remarkOn(it, found), ...expiryOf(it)]);
-  const isWell =
-    leader !== null && servers.every(({ status }) => status !== null && !("trouble" in status));
+  const disagreements = disagreementsOf(found);
+  const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
+  const isWell = leader !== null && takePart && disagreements.length === 0;
   return {
-    text: [head, ...painted, ...remarks, ...leadershipOf(found)].join("\n"),
-    json: { leader: leaderId, servers },
+    text: [head, ...painted, ...remarks, ...leadershipOf(found), ...disagreements].join("\n"),
+    json: { leader: leaderId, servers, disagreements },
     code: isWell ? EXIT.ok : EXIT.violated,
   };
 }
@@ -105,7 +120,7 @@ async function statusOf(context: ClientContext): Promise<Said> {
 /** The subcommand. */
 export const command = clientCommand(
   "status",
-  "Print the status of each server; exit code 1 if one does not answer or there is no leader",
+  "Print the status of each server; exit code 1 if one is unwell, they disagree, or none leads",
   {},
   statusOf,
 );

@@ -67,11 +67,13 @@ const informed = new WeakSet<KeyValueServer>();
  * its log are committed. Until it hears that, its state may lack everything.
  */
 function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
-  if (informed.has(server)) return server.stale;
   return Effect.flatMap(
     Effect.zip(server.status, server.counters),
-    ([{ id, appliedIndex, lastIndex }, { entries_applied: applied = 0 }]) => {
-      if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex)) {
+    ([{ id, appliedIndex, lastIndex, trouble }, { entries_applied: applied = 0 }]) => {
+      // Its state may be wrong, not only old.
+      if (trouble !== undefined)
+        return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
+      if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !informed.has(server)) {
         const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
         return Effect.fail(new Problem({ code: "not-ready", detail }));
       }

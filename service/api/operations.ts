@@ -95,6 +95,8 @@ const Status = Schema.Struct({
   configuration: Schema.Struct(configuration),
   /** The server is no member any more since this entry; null if it is, or does not know. */
   removedAt: Schema.NullOr(Int),
+  /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
+  clusterId: optional(Text),
   /** Why the server takes no part although it runs; absent if it does. */
   trouble: optional(Text),
   /** The server is new, and takes part once these have welcomed it; absent if it does. */

@@ -10,7 +10,6 @@ import {
   isMember,
   type Effect as KernelEffect,
   type LogIndex,
-  lastIndex,
   latestConfiguration,
   type Message,
   type PersistEffect,
@@ -19,25 +18,24 @@ import {
   type Snapshot,
   type State,
   step,
+  transferOf,
 } from "../../kernel/index.ts";
+import { snapshotParts } from "../../state-machine/index.ts";
+import { Verifier } from "../divergence/verifier.ts";
+import { Registrar } from "../identity/registrar.ts";
 import { Announcements } from "./announcements.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Fitness } from "./fitness.ts";
+import { successorOf } from "./hand-over.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
+import { Intake, isRejected } from "./intake.ts";
 import { LastHeard } from "./last-heard.ts";
 import type { Tell } from "./log.ts";
 import { Members } from "./members.ts";
-import { Replica, type Restored } from "./replica.ts";
+import { type Outcome, Replica, type Restored } from "./replica.ts";
 import { requestFault } from "./request-fault.ts";
-import { type Answer, type Ask, failureOf, Requests, refused } from "./requests.ts";
-import {
-  type Counters,
-  OutcomeUnknown,
-  removalText,
-  type Status,
-  Stopped,
-  statusOf,
-} from "./server.ts";
+import { type Ask, failureOf, Requests } from "./requests.ts";
+import { type Counters, removalText, type Status, Stopped, statusOf } from "./server.ts";
 import type { Journal } from "./services.ts";
 import { Snapshots } from "./snapshots.ts";
 import { strangerFault } from "./strangers.ts";
@@ -59,24 +57,23 @@ export class Driver<S, R> {
   readonly #stream = new EffectStream<Item<S, R>>();
   readonly #requests = new Requests<S, R>();
   readonly #snapshots: Snapshots;
-  readonly #replica: Replica<S, R>;
+  readonly #intake: Intake<S, R>;
+  readonly #verifier: Verifier<S, R>;
+  readonly #registrar: Registrar | null;
   readonly #members: Members;
   readonly #tell: Tell;
   readonly #announcements: Announcements;
   readonly #fitness: Fitness;
   readonly #lastHeard: LastHeard;
-  readonly #run: string;
   readonly #counters: Record<string, number> = {};
   #state: State;
   #now: number;
   /** What is done at the end of the batch. */
   #ready: Item<S, R>[] = [];
-  #readsAsked: Answer<S>[] = [];
-  #readCount = 0;
   /** Received snapshots that the kernel will install, in that order. */
   readonly #received: Restored<S>[] = [];
-  /** Requests that are not answered yet. */
-  readonly #open = new Set<Ask<S, R>>();
+  /** When a leader that has diverged may next try to hand over. */
+  #nextHandOver = 0;
   #stopped: string | null = null;
   /** Since which entry this server is no member, as others say or its own log. */
   #removedAt: LogIndex | null = null;
@@ -92,10 +89,12 @@ export class Driver<S, R> {
     this.#host = host;
     this.#journal = journal;
     this.#timers = new Timers(options.timing, random);
-    this.#replica = new Replica(options.machine, restored);
     this.#snapshots = new Snapshots(options.snapshots, {
       save: (snapshot) => this.#saveSnapshot(snapshot),
-      compact: (lastIndex) => void this.#step({ kind: "snapshot-taken", lastIndex }),
+      compact: (lastIndex) => {
+        // The entries are what heals a replica that has diverged.
+        if (this.#verifier.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
+      },
     });
     this.#members = new Members(durable.snapshot.configuration, options.acquaintances);
     this.#tell = host.tell ?? (() => {});
@@ -106,16 +105,52 @@ export class Driver<S, R> {
       options.onLeader ?? (() => {}),
     );
     this.#lastHeard = new LastHeard(options.timing, now);
-    this.#run = run;
+    this.#intake = this.#newIntake(run);
+    this.#registrar = options.gate ? new Registrar(options.gate) : null;
+    this.#verifier = new Verifier(
+      new Replica(options.machine, restored),
+      {
+        id: options.config.id,
+        timing: options.timing,
+        tell: this.#tell,
+        reporting: options.reporting ?? null,
+        confirm: (entry, outcome) => this.#confirm(entry, outcome),
+      },
+      now,
+    );
     this.#now = now;
     this.#code = options.code ?? { step, recover };
     const { state, effects } = this.#code.recover(options.config, durable);
     this.#state = state;
+    this.#registrar?.stepped(state);
     journal?.started(options.config, durable, state);
     for (const effect of effects) {
       // The snapshot is restored already, and a start asks for nothing else.
       if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, now);
     }
+  }
+
+  #newIntake(run: string): Intake<S, R> {
+    const { maxRequests, machine } = this.#options;
+    const proposeRecord = (command: string): boolean =>
+      !isRejected(this.#step({ kind: "propose", command }), "propose");
+    return new Intake(
+      {
+        maxRequests,
+        run,
+        state: () => this.#state,
+        step: (event, ask) => this.#step(event, ask),
+        fault: (ask) => requestFault(ask, machine) ?? this.#members.fault(ask),
+        takeSnapshot: (answer) =>
+          this.#verifier.whenCompared(this.#now, () => {
+            if (this.#verifier.divergence !== null) return;
+            this.#snapshots.asked(answer, this.#state, this.#verifier.at);
+          }),
+        beforeProposing: () => this.#registrar?.register(this.#state, proposeRecord),
+        count: (name, by) => this.#count(name, by),
+      },
+      this.#requests,
+    );
   }
 
   /** Handles `inputs` in order at the time `now` (ms). Throws if an invariant is broken. */
@@ -141,18 +176,23 @@ export class Driver<S, R> {
   #finish(now: number): void {
     const hanging = this.#fitness.beginsToHang(now);
     if (hanging !== null) this.#abandon(hanging);
-    this.#askReads();
+    this.#intake.propose();
+    this.#intake.read();
     // Messages that arrived come first: a timeout would say that they did not.
     for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
-      this.#step(due);
+      // A blank server must not campaign: its directory would count as one with data.
+      const isHeld = due.kind === "election-timeout" && this.#options.gate?.isOpen === false;
+      if (isHeld) this.#timers.reset("election", now);
+      else this.#step(due);
     }
     this.#carryOut();
+    this.#verify(now);
     // Reads that came while the last one was open have waited for this.
-    if (this.#askReads()) this.#carryOut();
+    if (this.#intake.read() || this.#ready.length > 0) this.#carryOut();
     this.#noticeRemoval();
     const write = this.#stream.takeWrite();
     if (write !== null) this.#write(write);
-    if (this.#fitness.trouble === null) this.#announcements.at(this.#state);
+    if (this.#trouble === null) this.#announcements.at(this.#state);
   }
 
   /** When `handle` is due even without input. */
@@ -161,20 +201,26 @@ export class Driver<S, R> {
   }
 
   get machineState(): S {
-    return this.#replica.at.state;
+    return this.#verifier.at.state;
   }
 
   get status(): Status {
-    const told = { appliedIndex: this.#replica.at.index, removedAt: this.#removedAt };
+    const told = { appliedIndex: this.#verifier.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, told);
-    const status = { ...plain, peers: this.#lastHeard.annotate(plain.peers, this.#now) };
+    const peers = this.#lastHeard.annotate(plain.peers, this.#now);
+    const status = { ...plain, peers, ...this.#options.gate?.status };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };
-    const trouble = this.#fitness.trouble;
+    const trouble = this.#trouble;
     return trouble === null ? status : { ...status, trouble };
   }
 
+  /** Why this server refuses requests although it runs; null if it takes them. */
+  get #trouble(): string | null {
+    return this.#fitness.trouble ?? this.#fitness.divergence;
+  }
+
   get counters(): Counters {
-    return { ...this.#counters, requests_pending: this.#open.size };
+    return { ...this.#counters, requests_pending: this.#intake.pending };
   }
 
   get hasStopped(): boolean {
@@ -192,19 +238,13 @@ export class Driver<S, R> {
   /** Answers all requests, because nobody knows when this server could. */
   #abandon(reason: string): void {
     this.#announcements.apart();
-    const failure = Effect.fail(new Stopped({ message: reason }));
-    for (const answer of this.#readsAsked) answer(failure);
-    this.#readsAsked = [];
     this.#snapshots.stop(reason);
-    this.#requests.stop(reason);
-    // These were handled, but their answers still waited for a write.
-    const lost = new OutcomeUnknown({ message: `the server stopped meanwhile: ${reason}` });
-    for (const ask of this.#open) ask.answer(Effect.fail(lost));
+    this.#intake.abandon(reason);
   }
 
   /** Answers requests that came after the server stopped. */
   refuseAll(inputs: readonly Input<S, R>[]): void {
-    const message = this.#stopped ?? this.#fitness.trouble ?? "";
+    const message = this.#stopped ?? this.#trouble ?? "";
     const failure = Effect.fail(new Stopped({ message }));
     for (const input of inputs) {
       if (input.kind === "ask") input.ask.answer(failure);
@@ -271,6 +311,11 @@ export class Driver<S, R> {
         this.#count(input.failure._tag === "Refused" ? "snapshots_too_large" : "snapshots_failed");
         this.#tell("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
         return this.#snapshots.impossible(input.failure);
+      case "report":
+        return this.#verifier.reported(input.from, input.report, this.#now);
+      case "digested":
+        this.#count("digests");
+        return this.#verifier.digested(input.digested, this.#now);
       case "outcast":
         return this.#leave(input.why);
       case "wake":
@@ -283,6 +328,7 @@ export class Driver<S, R> {
     if (this.#fitness.isCondemned) return [];
     const { state, effects } = this.#code.step(this.#options.config, this.#state, event);
     this.#state = state;
+    this.#registrar?.stepped(state);
     this.#journal?.stepped(event, state, effects);
     this.#count("kernel_steps");
     for (const effect of effects) {
@@ -303,54 +349,35 @@ export class Driver<S, R> {
     return effects;
   }
 
-  /** The same request, which counts as open until it is answered. */
-  #noted<A extends Ask<S, R>>(ask: A): A {
-    const noted: A = {
-      ...ask,
-      answer: (outcome: Parameters<A["answer"]>[0]) => {
-        if (this.#open.delete(noted)) (ask.answer as (it: unknown) => void)(outcome);
-      },
-    };
-    this.#open.add(noted);
-    return noted;
+  #ask(ask: Ask<S, R>): void {
+    // A replica that has diverged still votes and stores entries, and may hand leadership over.
+    const isExempt = ask.kind === "transfer-leadership" && this.#fitness.trouble === null;
+    if (this.#trouble === null || isExempt) this.#intake.take(ask);
+    else this.refuseAll([{ kind: "ask", ask }]);
   }
 
-  #ask(asked: Ask<S, R>): void {
-    if (this.#fitness.trouble !== null) return this.refuseAll([{ kind: "ask", ask: asked }]);
-    if (this.#open.size >= this.#options.maxRequests) {
-      return asked.answer(refused("overloaded", this.#state));
-    }
-    const ask = this.#noted(asked);
-    if (ask.kind === "read") return void this.#readsAsked.push(ask.answer);
-    if (ask.kind === "take-snapshot") {
-      return this.#snapshots.asked(ask.answer, this.#state, this.#replica.at);
-    }
-    const fault = requestFault(ask, this.#options.machine) ?? this.#members.fault(ask);
-    if (fault !== null) return ask.answer(refused("malformed", this.#state, fault));
-    const { answer, ...event } = ask;
-    const effects = this.#step(event, ask);
-    const isRefused = effects.some((it) => it.kind === "reject" && it.request === ask.kind);
-    // The refusal is answered in its turn, as an effect.
-    if (isRefused) return;
-    const index = lastIndex(this.#state.log);
-    const term = this.#state.currentTerm;
-    if (ask.kind === "propose") this.#requests.proposed(index, term, ask.answer);
-    else if (ask.kind === "propose-configuration") this.#requests.changing(index, term, ask.answer);
-    else this.#requests.transferring(ask.to, term, ask.answer);
+  /** Whether a change to these voters must wait until the log has bound their incarnations. */
+  awaitsIdentityOf(voters: readonly ServerId[]): boolean {
+    return this.#registrar?.mustWait(this.#state, voters) ?? false;
   }
 
-  /**
-   * Asks the kernel once for all reads that wait, unless it is busy with the last one. So however
-   * many clients read, the kernel and its peers handle one name at a time.
-   */
-  #askReads(): boolean {
-    if (this.#readsAsked.length === 0 || this.#requests.isReading) return false;
-    const read = `${this.#run}.${++this.#readCount}`;
-    this.#requests.reading(read, this.#readsAsked);
-    this.#count("reads", this.#readsAsked.length);
-    this.#readsAsked = [];
-    this.#step({ kind: "read", read });
-    return true;
+  /** Lets the verifier decide and report, and acts if this replica has diverged. */
+  #verify(now: number): void {
+    const { index } = this.#verifier.at;
+    this.#verifier.settle(this.#state, now);
+    const why = this.#fitness.diverges(this.#verifier.divergence);
+    if (why !== undefined) {
+      this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
+      if (why !== null) this.#abandon(why);
+    }
+    this.#serve(index);
+    if (this.#verifier.divergence === null || now < this.#nextHandOver) return;
+    const { status } = this;
+    const peers = status.peers.filter(({ id }) => this.#verifier.isSound(id, now));
+    const to = successorOf({ ...status, peers });
+    if (to === null) return;
+    this.#nextHandOver = now + this.#options.timing.electionTimeout;
+    this.#step({ kind: "transfer-leadership", to });
   }
 
   #written(): void {
@@ -374,17 +401,23 @@ export class Driver<S, R> {
   /** Carries out effects in order. What others see of them is in the journal before. */
   #carryOut(): void {
     this.#journal?.flush();
-    const applied = this.#replica.at.index;
+    const applied = this.#verifier.at.index;
     while (this.#ready.length > 0) {
       const items = this.#ready;
       this.#ready = [];
       for (const { effect, ask } of items) this.#perform(effect, ask);
     }
-    const { index, state } = this.#replica.at;
+    this.#serve(applied);
+  }
+
+  /** Lets clients and snapshots see what is confirmed. Before, that was entry `applied`. */
+  #serve(applied: LogIndex): void {
+    if (this.#verifier.divergence !== null) return;
+    const { index, state } = this.#verifier.at;
     this.#requests.serveReads(index, state);
     if (index === applied) return;
     this.#tellApplied(state);
-    this.#snapshots.consider(this.#state, this.#replica.at);
+    this.#snapshots.consider(this.#state, this.#verifier.at);
   }
 
   /** Each server of a cluster may throw at the same entry, so none stops for it. */
@@ -403,7 +436,8 @@ export class Driver<S, R> {
       case "send":
         return this.#fitness.trouble === null ? this.#host.send(effect.message) : undefined;
       case "send-snapshot":
-        return this.#host.sendSnapshot(effect.message);
+        if (this.#verifier.divergence === null) return this.#host.sendSnapshot(effect.message);
+        return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });
       case "apply":
         for (const entry of effect.entries) this.#apply(entry);
         return;
@@ -412,6 +446,8 @@ export class Driver<S, R> {
       case "read-ready":
         return this.#requests.readReady(effect.read, effect.index);
       case "reject":
+        // Its commands are proposed again, one by one.
+        if (effect.request === "propose-batch") return;
         this.#count(`rejected_${effect.reason}`);
         if (ask?.kind === effect.request) return ask.answer(Effect.fail(failureOf(effect)));
         return this.#requests.rejected(effect);
@@ -443,13 +479,18 @@ export class Driver<S, R> {
   }
 
   #apply(entry: Entry): void {
-    const outcome = this.#replica.apply(entry);
-    if (outcome && outcome.failure !== null) this.#count("commands_failed");
-    this.#requests.applied(entry, outcome);
-    this.#options.subscriptions?.applied(entry, outcome, this.#replica.at);
-    this.#snapshots.applied(entry);
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
+    this.#registrar?.applied(entry);
+    this.#verifier.apply(entry, this.#now);
+  }
+
+  /** The outcome of `entry` counts. Returns whether a client has waited for it. */
+  #confirm(entry: Entry, outcome: Outcome<R> | undefined): boolean {
+    if (outcome && outcome.failure !== null) this.#count("commands_failed");
+    this.#options.subscriptions?.applied(entry, outcome, this.#verifier.at);
+    this.#snapshots.applied(entry);
     this.#count("entries_applied");
+    return this.#requests.applied(entry, outcome);
   }
 
   #install(snapshot: Snapshot): void {
@@ -458,16 +499,21 @@ export class Driver<S, R> {
     if (restored?.index !== lastIndex || restored.term !== lastTerm) {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
-    this.#replica.install(restored);
+    this.#members.commit(configuration);
+    if (!this.#verifier.install(restored)) return;
     this.#options.subscriptions?.installed(restored);
     this.#requests.installed(lastIndex);
-    this.#members.commit(configuration);
     this.#count("snapshots_installed");
     this.#tellSnapshot("received", snapshot);
   }
 
   #saveSnapshot(snapshot: Snapshot): void {
-    this.#host.saveSnapshot(snapshot, this.#replica.snapshot());
+    const [{ machine }, { state }] = [this.#options, this.#verifier.at];
+    // Each part is made when it is asked for, also the first.
+    const parts = function* (): Generator<string> {
+      yield* snapshotParts(machine, state);
+    };
+    this.#host.saveSnapshot(snapshot, parts());
     this.#count("snapshots_taken");
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Whether a server takes part. It does not while its disk hangs, and never again once its data is
- * in doubt.
+ * in doubt. While its replica has diverged, it takes part in Raft but serves nobody.
  */
 import type { Tell } from "./log.ts";
 
@@ -15,6 +15,7 @@ export class Fitness {
   #writingSince: number | null = null;
   #hanging: string | null = null;
   #condemned: string | null = null;
+  #divergence: string | null = null;
 
   constructor(electionTimeout: number, tell: Tell) {
     this.#electionTimeout = electionTimeout;
@@ -37,6 +38,21 @@ export class Fitness {
     this.#condemned = why;
     this.#tell("error", "condemned", `takes no part any more: ${why}`);
     return true;
+  }
+
+  /** Why it serves nobody; null if its replica has not diverged. */
+  get divergence(): string | null {
+    return this.#divergence;
+  }
+
+  /** Takes the verifier's verdict. Gives the new `divergence` if it began or ended. */
+  diverges(how: string | null): string | null | undefined {
+    if ((how === null) === (this.#divergence === null)) return undefined;
+    const advice = "run the same state machine on all servers, and restart this one";
+    this.#divergence = how && `its state machine has diverged: ${how}; ${advice}`;
+    if (how === null) this.#tell("info", "diverged", "serves again: a quorum has the same state");
+    else this.#tell("error", "diverged", `serves nobody: ${this.#divergence}`);
+    return this.#divergence;
   }
 
   writeBegins(now: number): void {

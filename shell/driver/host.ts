@@ -7,10 +7,15 @@ import type {
   Message,
   PersistEffect,
   recover,
+  ServerId,
   Snapshot,
   step,
 } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { Digested } from "../divergence/digests.ts";
+import type { ReplicaReport } from "../divergence/report.ts";
+import type { Reporting } from "../divergence/verifier.ts";
+import type { Gate } from "../identity/gate.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { Tell } from "./log.ts";
 import type { Restored } from "./replica.ts";
@@ -37,7 +42,11 @@ export type Input<S, R> =
   | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
   /** It was not stored, because there is none, or because no server could read so many bytes. */
   | { readonly kind: "snapshot-impossible"; readonly failure: Refused | MachineFailed }
-  /** A peer says that this server must not take part. */
+  /** A peer's replica reports; null if it runs a release that sends no reports. */
+  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
+  /** The digest that `Reporting.digest` has begun is made. */
+  | { readonly kind: "digested"; readonly digested: Digested }
+  /** This server has learnt that it must not take part. */
   | { readonly kind: "outcast"; readonly why: string }
   /** A timer may have run out. */
   | { readonly kind: "wake" };
@@ -69,6 +78,9 @@ export interface DriverOptions<S, R> {
   /** How many requests may wait for an answer. More are refused as `overloaded`. */
   readonly maxRequests: number;
   readonly acquaintances?: Acquaintances;
+  readonly gate?: Gate;
+  /** Without it, this replica is not compared with others. */
+  readonly reporting?: Reporting<S>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;

@@ -14,19 +14,28 @@ import * as Option from "effect/Option";
 import * as Queue from "effect/Queue";
 import * as Random from "effect/Random";
 import * as Scope from "effect/Scope";
-import { type KernelConfig, kernelConfig, type ServerId, transferOf } from "../../kernel/index.ts";
+import {
+  type KernelConfig,
+  kernelConfig,
+  type ServerId,
+  type Snapshot,
+  transferOf,
+} from "../../kernel/index.ts";
 import { machineFault } from "../../state-machine/contract.ts";
-import type { StateMachine } from "../../state-machine/index.ts";
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { digestText } from "../divergence/digest-text.ts";
+import type { Reporting } from "../divergence/verifier.ts";
+import type { Gate } from "../identity/gate.ts";
+import { openGate } from "../identity/open-gate.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
 import { Driver } from "./driver.ts";
-import { Founding } from "./founding.ts";
 import type { Host, Input } from "./host.ts";
 import { type Logger, telling } from "./log.ts";
 import { nextTurn } from "./next-turn.ts";
 import { type Restored, restored } from "./replica.ts";
 import type { Answer, Ask } from "./requests.ts";
-import { type RequestError, type Server, Stopped } from "./server.ts";
+import { Refused, type RequestError, type Server, Stopped } from "./server.ts";
 import {
   Journal,
   JournalError,
@@ -62,6 +71,17 @@ export interface ServerOptions<S, R> {
    * needs the option too. Responses arrive as structured clones.
    */
   readonly forwardProposals?: boolean;
+  /**
+   * The text by which replicas compare their states: by default, the snapshot. Give another if
+   * equal states may have different snapshots, as in two versions of your program. `false` compares
+   * only whether `apply` threw.
+   */
+  readonly digest?: ((state: S) => string) | false;
+  /**
+   * The machine leaves its state as it is at a command that it does not know. Then servers of
+   * earlier releases, which give it identity records, may take part after the upgrade too.
+   */
+  readonly ignoresUnknownCommands?: boolean;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied?: (state: S) => void;
   /**
@@ -81,6 +101,9 @@ const snapshotDefaults: SnapshotPolicy = {
   expansion: 4,
   maxLogChars: 1 << 26,
 };
+
+/** Peers hear the number of a server's writes at least this often, in milliseconds. */
+const MARK_INTERVAL = 250;
 
 /** The monotonic time in milliseconds. */
 function timeOf(clock: Clock.Clock): number {
@@ -120,7 +143,9 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const machine = options.stateMachine;
 
   const durable = yield* storage.load;
-  const snapshotState = yield* restoreDurable(storage, machine, durable.snapshot);
+  const hasSnapshot = durable.snapshot.lastIndex > 0;
+  let data = hasSnapshot ? yield* storage.readSnapshot(durable.snapshot) : null;
+  const snapshotState = data && (yield* restoreDurable(machine, durable.snapshot, data));
   let closing: Fiber.Fiber<void> | null = null;
   const stop = (reason: string): Effect.Effect<void> =>
     Effect.sync(() => {
@@ -141,13 +166,29 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ),
     );
   const tell = telling(options.id, options.logger);
-  const isChecked = storage.acquaintances !== undefined && transport.introduces === true;
-  const founding = new Founding(options.id, isChecked ? durable : null, tell);
+  const { acquaintances } = storage;
+  const identity = yield* Effect.try({
+    try: () =>
+      acquaintances &&
+      openGate({
+        ...{ id: options.id, acquaintances, durable, data, tell },
+        isChecked: transport.introduces === true,
+        isRecordHarmless: options.ignoresUnknownCommands === true,
+        wallClock: () => clock.currentTimeMillisUnsafe(),
+        exclude: (why) => void offer({ kind: "outcast", why }),
+        fail: (error) => void run(stop(`the storage failed: ${saidBy(error)}`)),
+      }),
+    catch: (error) => new StorageError({ message: saidBy(error) }),
+  });
+  // The closures below would keep the bytes alive.
+  data = null;
+  const gate = identity?.gate;
+  const reporting = reportingOf(options, transport, offer, () => driver.hasStopped);
   const host: Host = {
     tell,
     condemn: (why) => void run(Effect.ignore(storage.condemn?.(why) ?? Effect.void)),
     send: (message) => {
-      if (founding.isOver) transport.send(message);
+      if (gate?.isOpen !== false) transport.send(message);
     },
     // After the sends of this turn: followers should write to their disks meanwhile (thesis
     // §10.2.1).
@@ -197,14 +238,16 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const subscriptions = new Subscriptions<S, R>(
     snapshotState ?? { index: 0, state: machine.initial },
   );
-  const driver = new Driver<S, R>(
+  const driver: Driver<S, R> = new Driver(
     {
       config: kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
       machine,
       timing,
       snapshots: { ...snapshotDefaults, ...options.snapshots },
       maxRequests: options.maxRequests ?? 10_000,
-      ...(storage.acquaintances && { acquaintances: storage.acquaintances }),
+      ...(acquaintances && { acquaintances }),
+      ...(gate && { gate }),
+      ...(reporting && { reporting }),
       subscriptions,
       onApplied: options.onApplied ?? (() => {}),
       ...(options.onLeader && { onLeader: options.onLeader }),
@@ -228,11 +271,17 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const own = timing.electionTimeout;
   const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
   const room = options.maxArrivals ?? 10_000;
-  const receiver = receiverOf(storage, driver, founding, machine, inbox, room);
-  yield* transport.start({ ...receiver, timeouts, tell }).pipe(Scope.provide(scope));
+  const { reported, ...receiver } = receiverOf(storage, driver, gate, machine, inbox, room);
+  yield* transport
+    .start({ ...receiver, ...identity?.receiver, ...(reporting && { reported }), timeouts, tell })
+    .pipe(Scope.provide(scope));
+  if (gate !== undefined) {
+    const tick = Effect.sync(() => gate.tick());
+    fork(Effect.forever(Effect.delay(tick, Math.min(timing.heartbeatInterval, MARK_INTERVAL))));
+  }
   fork(work(driver, inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
   fork(keepTime(driver, clock, offer));
-  const server = serverOf(options.id, driver, founding, inbox, failed, subscriptions);
+  const server = serverOf(options.id, driver, timing, inbox, failed, subscriptions);
   return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
 });
 
@@ -240,6 +289,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
 function failureIn(cause: Cause.Cause<unknown>): string {
   const error = Cause.squash(cause);
   if (error instanceof JournalError) return `the journal failed: ${error.message}`;
+  if (error instanceof StorageError) return `the storage failed: ${error.message}`;
   return `the server failed: ${Cause.pretty(cause)}`;
 }
 
@@ -284,47 +334,57 @@ function keepTime<S, R>(
   );
 }
 
-/** The state of the durable snapshot; null if there is none. */
+/** The state of the durable snapshot. */
 function restoreDurable<S, R>(
-  storage: typeof Storage.Service,
   machine: StateMachine<S, R>,
-  snapshot: Parameters<typeof storage.readSnapshot>[0],
-): Effect.Effect<Restored<S> | null, StorageError> {
-  if (snapshot.lastIndex === 0) return Effect.succeed(null);
-  return storage.readSnapshot(snapshot).pipe(
-    Effect.flatMap((data) =>
-      Effect.try({
-        try: () => restored(machine, snapshot, data),
-        catch: (error) => {
-          const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
-          const advice = "start this server with the state machine that made it";
-          return new StorageError({ message: `${what}: ${saidBy(error)}; ${advice}` });
-        },
-      }),
-    ),
-  );
+  snapshot: Snapshot,
+  data: Uint8Array,
+): Effect.Effect<Restored<S>, StorageError> {
+  return Effect.try({
+    try: () => restored(machine, snapshot, data),
+    catch: (error) => {
+      const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
+      const advice = "start this server with the state machine that made it";
+      return new StorageError({ message: `${what}: ${saidBy(error)}; ${advice}` });
+    },
+  });
+}
+
+/** How the replica reaches the others; undefined if the transport carries no reports. */
+function reportingOf<S, R>(
+  { stateMachine, digest }: ServerOptions<S, R>,
+  { report }: typeof Transport.Service,
+  offer: (input: Input<S, R>) => boolean,
+  hasStopped: () => boolean,
+): Reporting<S> | undefined {
+  const begin = ({ index, state }: Restored<S>): void =>
+    digestText(
+      () => (digest ? [digest(state)] : snapshotParts(stateMachine, state)),
+      hasStopped,
+      (result) => offer({ kind: "digested", digested: { index, ...result } }),
+    );
+  return report && { send: report, digest: digest === false ? null : begin };
 }
 
 /** Takes what the transport brings. A snapshot is restored and stored before the kernel knows. */
 function receiverOf<S, R>(
   storage: typeof Storage.Service,
   driver: Driver<S, R>,
-  founding: Founding,
+  gate: Gate | undefined,
   machine: StateMachine<S, R>,
   inbox: Queue.Queue<Input<S, R>>,
   maxArrivals: number,
-): Receiver {
-  const hasRoom = (): boolean => founding.isOver && Queue.sizeUnsafe(inbox) < maxArrivals;
+): Required<Pick<Receiver, "receive" | "reported" | "receiveSnapshot">> {
+  const isBlank = (): boolean => gate?.isOpen === false;
+  const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
   return {
     receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
-    ...(storage.acquaintances && { acquaintances: storage.acquaintances }),
-    welcomed: (peer) => founding.welcomed(peer),
-    outcast: (why) => void Queue.offerUnsafe(inbox, { kind: "outcast", why }),
+    reported: (from, report) => {
+      // That a peer sends no reports is said only once.
+      if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });
+    },
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
-      if (!founding.isOver) {
-        const fault = `it waits until ${founding.awaited.join(", ")} have welcomed it`;
-        return yield* new TransportError({ message: fault });
-      }
+      if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
       if (driver.strangerFault(message) !== null) {
         const fault = `${message.from} is not a member, as far as this server knows`;
         return yield* new TransportError({ message: fault });
@@ -350,7 +410,7 @@ function ownList(names: readonly ServerId[]): readonly ServerId[] {
 function serverOf<S, R>(
   id: ServerId,
   driver: Driver<S, R>,
-  founding: Founding,
+  { electionTimeout }: Timing,
   inbox: Queue.Queue<Input<S, R>>,
   failed: Deferred.Deferred<Stopped>,
   subscriptions: Subscriptions<S, R>,
@@ -361,6 +421,13 @@ function serverOf<S, R>(
       if (driver.hasStopped) driver.refuseAll([{ kind: "ask", ask: request }]);
       else Queue.offerUnsafe(inbox, { kind: "ask", ask: request });
     });
+  /** A new voter's incarnation is bound within moments of its first connection. */
+  const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>
+    Effect.suspend(() => {
+      if (!Array.isArray(voters) || !driver.awaitsIdentityOf(voters)) return Effect.void;
+      if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
+      return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
+    });
   return {
     id,
     propose: (command) => ask((answer) => ({ kind: "propose", command, answer })),
@@ -368,19 +435,18 @@ function serverOf<S, R>(
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: ({ voters, learners, force = false }) =>
-      ask((answer) => ({
-        kind: "propose-configuration",
-        voters: ownList(voters),
-        learners: ownList(learners),
-        force,
-        answer,
-      })),
+      Effect.suspend(() => {
+        const wanted = { voters: ownList(voters), learners: ownList(learners), force };
+        const change = ask<void>((answer) => ({
+          kind: "propose-configuration",
+          ...wanted,
+          answer,
+        }));
+        return force ? change : Effect.andThen(identified(wanted.voters), change);
+      }),
     transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
     takeSnapshot: ask((answer) => ({ kind: "take-snapshot", answer })),
-    status: Effect.sync(() => {
-      const { status } = driver;
-      return founding.isOver ? status : { ...status, awaits: founding.awaited };
-    }),
+    status: Effect.sync(() => driver.status),
     counters: Effect.sync(() => driver.counters),
     failed: Deferred.await(failed),
   };

@@ -1,13 +1,9 @@
 /** The state machine of one server, and the last entry that was applied to it. */
 import type { Entry, LogIndex, Snapshot, Term } from "../../kernel/index.ts";
 import { resultFault } from "../../state-machine/contract.ts";
-import {
-  type Applied,
-  SnapshotError,
-  type StateMachine,
-  snapshotParts,
-} from "../../state-machine/index.ts";
+import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
+import { recordOf } from "../identity/record.ts";
 import { MachineFailed } from "./server.ts";
 import { sharedFailure } from "./shared-failure.ts";
 import { saidBy } from "./thrown.ts";
@@ -65,7 +61,10 @@ export class Replica<S, R> {
     }
     let { state } = this.#at;
     let outcome: Outcome<R> | undefined;
-    if (payload.kind === "command") {
+    const record = payload.kind === "command" ? recordOf(payload.command) : null;
+    if (record?.floor !== undefined && this.#machine.afterRestore) {
+      state = this.#machine.afterRestore(state, record.floor);
+    } else if (payload.kind === "command" && record === null) {
       const applied = this.#applied(payload.command, index);
       if (applied instanceof MachineFailed) outcome = { failure: applied };
       else {
@@ -99,13 +98,5 @@ export class Replica<S, R> {
   /** Replaces the state by that of a snapshot. */
   install(at: Restored<S>): void {
     this.#at = at;
-  }
-
-  /** A snapshot of the present state, in parts. Each is made when it is asked for. */
-  snapshot(): Iterable<string> {
-    const [machine, { state }] = [this.#machine, this.#at];
-    return (function* () {
-      yield* snapshotParts(machine, state);
-    })();
   }
 }

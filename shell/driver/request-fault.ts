@@ -1,6 +1,7 @@
 /** Checks what a caller passes. TypeScript does not help if it comes from `request.json()`. */
 import type { StateMachine } from "../../state-machine/index.ts";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
+import { isReserved } from "../identity/record.ts";
 import type { Ask } from "./requests.ts";
 import { saidBy } from "./thrown.ts";
 
@@ -36,6 +37,7 @@ function commandFault<S, R>(command: unknown, machine: StateMachine<S, R>): stri
   }
   // Disks and peers would change it: UTF-8 has no lone surrogates.
   if (!command.isWellFormed()) return "the command has half of a surrogate pair";
+  if (isReserved(command)) return "the command begins as the server's own identity records do";
   if (machine.check === undefined) return null;
   try {
     // A command that would exhaust the stack must fail here, and not when it is committed.

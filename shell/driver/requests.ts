@@ -97,8 +97,11 @@ export class Requests<S, R> {
     this.#reads.set(read, answers);
   }
 
-  /** `entry` is committed and applied. `outcome` is that of its command, if it has one. */
-  applied(entry: Entry, outcome: Outcome<R> | undefined): void {
+  /**
+   * `entry` is committed and applied. `outcome` is that of its command, if it has one. Returns
+   * whether a client has waited for it here.
+   */
+  applied(entry: Entry, outcome: Outcome<R> | undefined): boolean {
     const proposals = this.#proposals.get(entry.index);
     if (proposals !== undefined) {
       this.#proposals.delete(entry.index);
@@ -109,6 +112,7 @@ export class Requests<S, R> {
       }
     }
     if (this.#change !== null && entry.index >= this.#change.index) this.#proceed(entry);
+    return proposals?.some(({ term }) => term === entry.term) ?? false;
   }
 
   /** A change is complete when a configuration that is not joint is committed. */

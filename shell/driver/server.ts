@@ -120,6 +120,8 @@ export interface Status {
   readonly removedAt: LogIndex | null;
   /** Empty if this server is not the leader. */
   readonly peers: readonly PeerStatus[];
+  /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
+  readonly clusterId?: string;
   /** Why this server takes no part although it runs; absent if it does. */
   readonly trouble?: string;
   /** This server is new, and takes part once these have welcomed it; absent if it does. */

@@ -19,6 +19,13 @@ import type {
   Snapshot,
   State,
 } from "../../kernel/index.ts";
+import type { ReplicaReport } from "../divergence/report.ts";
+import type {
+  Credentials,
+  DataIdentity,
+  PeerRefusal,
+  StoredIdentity,
+} from "../identity/identity.ts";
 import type { Tell } from "./log.ts";
 
 /**
@@ -45,20 +52,19 @@ export interface Owner {
   readonly cluster?: string;
 }
 
-/** Which data a server has. */
-export interface DataIdentity {
-  /** A name of its data directory, which no other has. */
-  readonly directory: string;
-  /** A name of this run of the server. */
-  readonly run: string;
-  /** The number of durable writes when this run began. */
-  readonly found: number;
-  /** The number of durable writes so far. It never falls. */
-  readonly writes: number;
+export type { DataIdentity };
+
+/** Where a server keeps its identity. */
+export interface IdentityStore {
+  readonly read: () => StoredIdentity;
+  /** With `mustBeDurable` it returns when the disk has it, or throws `StorageError`. */
+  readonly write: (identity: StoredIdentity, mustBeDurable: boolean) => void;
 }
 
 /** What a server remembers of others, so that none comes back without its data. */
 export interface Acquaintances {
+  /** Without it the server gets no cluster id, and peers treat it as one of an earlier release. */
+  readonly identity?: IdentityStore;
   readonly own: () => DataIdentity;
   /** Why `peer`, which has this data, must not take part; null if it may. */
   readonly meet: (peer: ServerId, data: DataIdentity) => string | null;
@@ -113,10 +119,32 @@ export interface ElectionTimeouts {
   readonly least: number;
 }
 
+/**
+ * Decides whom a transport talks to. Both ends of each connection show their credentials in the
+ * handshake. A connection for messages shows them again before its first message, and whenever the
+ * watcher is called.
+ */
+export interface PeerGate {
+  /** What to tell `peer`. Those of a handshake are short. */
+  readonly credentials: (peer: ServerId, isHandshake: boolean) => Required<Credentials>;
+  /** Takes what `peer` has just said; `hasWelcomed` if that was its answer to a hello. */
+  readonly meet: (peer: ServerId, said: Credentials, hasWelcomed?: boolean) => PeerRefusal | null;
+  /** Whether a connection on which `peer` has last said this may stay open. */
+  readonly admits: (peer: ServerId, said: Credentials) => boolean;
+  /** A peer of an earlier release refuses this server for good. */
+  readonly refusedForGood: (why: string) => void;
+  /** `watcher` is called when credentials or admissions may have changed. */
+  readonly watch: (watcher: () => void) => void;
+}
+
 /** Takes what a transport brings. */
 export interface Receiver {
   /** Takes an arrival. Returns false if there is no room: the transport counts it as lost. */
   readonly receive: (arrival: Received) => boolean;
+  /** A transport that uses it needs neither `acquaintances.meet`, `outcast` nor `welcomed`. */
+  readonly gate?: PeerGate;
+  /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */
+  readonly reported?: (peer: ServerId, report: ReplicaReport | null) => void;
   readonly acquaintances?: Acquaintances;
   readonly timeouts?: ElectionTimeouts;
   /** Tells people of peers that are lost or found, and of connections that were refused. */
@@ -145,7 +173,7 @@ export class Transport extends Context.Service<
   Transport,
   {
     readonly owner?: Owner;
-    /** Whether it shows peers the data of this server, and calls `welcomed`. */
+    /** Whether it shows peers the data of this server, and uses `gate` or calls `welcomed`. */
     readonly introduces?: boolean;
     /**
      * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it
@@ -157,6 +185,8 @@ export class Transport extends Context.Service<
      * dropped and counted. It is not an Effect, because it runs for every message.
      */
     readonly send: (message: Message) => void;
+    /** Sends a report as `send` does. Without it, replicas are not compared. */
+    readonly report?: (peer: ServerId, report: ReplicaReport) => void;
     /**
      * Brings the bytes of a snapshot to the receiver of `message`, and then the message. Completes
      * when the receiver has stored the snapshot. Messages do not wait for it.

@@ -119,6 +119,7 @@ export class Subscriptions<S, R> {
   readonly #all = new Set<Subscription<S, R>>();
   #at: Pick<Restored<S>, "index" | "state">;
   #stopped: End | null = null;
+  #suspended: Stopped | null = null;
 
   /** `at` is the state with which the server starts. */
   constructor(at: Pick<Restored<S>, "index" | "state">) {
@@ -150,6 +151,14 @@ export class Subscriptions<S, R> {
     this.#all.clear();
   }
 
+  /** Ends all subscriptions, and each new one until `why` is null again. */
+  suspend(why: Stopped | null): void {
+    this.#suspended = why;
+    if (why === null) return;
+    for (const subscription of this.#all) subscription.stop(why);
+    this.#all.clear();
+  }
+
   /** Begins a subscription now. */
   open(options: SubscribeOptions = {}): Subscription<S, R> {
     const { index, state } = this.#at;
@@ -157,9 +166,10 @@ export class Subscriptions<S, R> {
     const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>
       this.#all.delete(subscription),
     );
-    subscription.skip("late", index, state);
-    if (this.#stopped === null) this.#all.add(subscription);
-    else subscription.stop(this.#stopped);
+    if (this.#suspended === null) subscription.skip("late", index, state);
+    const end = this.#stopped ?? this.#suspended;
+    if (end === null) this.#all.add(subscription);
+    else subscription.stop(end);
     return subscription;
   }
 

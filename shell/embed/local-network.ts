@@ -6,16 +6,23 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
+import type { ReplicaReport } from "../divergence/report.ts";
 import { OutcomeUnknown } from "../driver/server.ts";
 import { type Receiver, Transport, TransportError } from "../driver/services.ts";
 import { type AnswerPeer, PeerRequests } from "../transport/requests.ts";
+
+interface Reported {
+  readonly from: ServerId;
+  readonly to: ServerId;
+  readonly report: ReplicaReport;
+}
 
 /** A network within this process. */
 export class LocalNetwork {
   private readonly receivers = new Map<ServerId, Receiver>();
   private readonly answerers = new Map<ServerId, AnswerPeer>();
   private readonly isolated = new Set<ServerId>();
-  private inFlight: Message[] = [];
+  private inFlight: (Message | Reported)[] = [];
 
   /**
    * The transport of server `id`. It reaches the peers of `setPeers`, whose addresses may be any
@@ -33,6 +40,9 @@ export class LocalNetwork {
         },
         send: (message) => {
           if (reaches(message.to)) this.send(message);
+        },
+        report: (to, report) => {
+          if (reaches(to)) this.send({ from: id, to, report });
         },
         sendSnapshot: (message, data) =>
           Effect.suspend(() => {
@@ -100,7 +110,7 @@ export class LocalNetwork {
   }
 
   /** Delivers later, because the driver that sends is in the middle of a batch. */
-  private send(message: Message): void {
+  private send(message: Message | Reported): void {
     this.inFlight.push(message);
     if (this.inFlight.length === 1) setImmediate(() => this.deliver());
   }
@@ -110,7 +120,9 @@ export class LocalNetwork {
     this.inFlight = [];
     for (const message of messages) {
       if (this.isCut(message.from, message.to)) continue;
-      this.receivers.get(message.to)?.receive({ kind: "message", message });
+      const receiver = this.receivers.get(message.to);
+      if ("report" in message) receiver?.reported?.(message.from, message.report);
+      else receiver?.receive({ kind: "message", message });
     }
   }
 }

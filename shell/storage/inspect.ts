@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { readIdentityFile } from "./acquaintances.ts";
 import { checkCondemned } from "./condemned.ts";
 import { checkDatabase, databasePath, openToRead } from "./database.ts";
 import { about, REPLACE, storageError } from "./errors.ts";
@@ -51,6 +52,8 @@ export interface InspectedSnapshot extends ListedSnapshot {
 /** What the directory of a server holds. */
 export interface Inspection {
   readonly cluster: string;
+  /** Absent if the directory has not learnt one yet. */
+  readonly clusterId?: string;
   readonly server: ServerId;
   readonly currentTerm: Term;
   readonly votedFor: ServerId | null;
@@ -136,6 +139,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const meta = about(path, () => loadMeta(database, directory));
   checked(faults, directory, () => checkMark(meta, directory));
   checked(faults, directory, () => checkCondemned(directory));
+  const clusterId = checked(faults, directory, () => readIdentityFile(directory))?.cluster?.id;
   const entries = checked(faults, path, () => loadEntries(database, directory, meta));
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;
@@ -149,6 +153,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const { cluster, server, currentTerm, votedFor, lastIndex, lastTerm } = meta;
   return {
     ...{ cluster, server, currentTerm, votedFor, snapshot },
+    ...(clusterId !== undefined && { clusterId }),
     firstIndex: snapshot.lastIndex + 1,
     ...{ lastIndex, lastTerm },
     writes: meta.sequence,

@@ -13,7 +13,7 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
-import { type Acquaintances, StorageError } from "../driver/services.ts";
+import { StorageError } from "../driver/services.ts";
 import { acquaintancesOf } from "./acquaintances.ts";
 import { checkCondemned, condemn } from "./condemned.ts";
 import {
@@ -98,7 +98,7 @@ const openStores = new Set<Store>();
 /** The open store. */
 export class Store {
   readonly directory: string;
-  readonly acquaintances: Acquaintances;
+  readonly acquaintances: ReturnType<typeof acquaintancesOf>;
   readonly #database: DatabaseSync;
   /** The file to which SQLite appends each write. */
   readonly #log: number;
@@ -229,6 +229,7 @@ export class Store {
   /** Closes the files and releases the lock. */
   close(): void {
     openStores.delete(this);
+    this.acquaintances.close();
     this.#mark.close();
     closeSync(this.#log);
     this.#database.close();

@@ -10,13 +10,21 @@ import { identityFault } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
 import { parseAddress } from "./options.ts";
-import { type Hello, type Purpose, RefusalSchema } from "./schema.ts";
+import type { PeerCheck } from "./peer-check.ts";
+import {
+  type Greeting,
+  GreetingSchema,
+  type Hello,
+  type Purpose,
+  RefusalSchema,
+} from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
 /** Bytes of a hello or a refusal at most. */
 export const MAX_HANDSHAKE_BYTES = 4_096;
 const KEEP_ALIVE_MS = 15_000;
 const readRefusal = decoderOf(RefusalSchema);
+const readWelcome = decoderOf(GreetingSchema);
 
 /** The reason that a refusal gives. */
 export function refusalReason(body: Uint8Array): string {
@@ -34,13 +42,15 @@ export function prepare(socket: Socket): void {
 
 /**
  * A connection that `peer` has welcomed, open until the scope closes. Fails with the reason, and
- * counts it, if there is none within the time for a handshake.
+ * counts it, if there is none within the time for a handshake. `onWelcome` gets what the peer
+ * says of itself.
  */
 export function dial(
   settings: Settings,
   peer: ServerId,
   address: string,
   purpose: Purpose,
+  onWelcome: (welcome: Greeting) => void = () => {},
 ): Effect.Effect<Socket, TransportError, Scope.Scope> {
   const { counts, limits, id: from, cluster } = settings;
   const fail = (kind: string, why: string): TransportError => {
@@ -56,13 +66,12 @@ export function dial(
   ).pipe(
     Effect.tap((socket) => {
       const place = settings.address === null ? {} : { address: settings.address };
-      const data = settings.acquaintances?.own();
-      const known = data === undefined ? {} : { data };
+      const known = settings.peerCheck.greeting(peer);
       const electionTimeout = settings.timeouts?.own;
       const timing = electionTimeout === undefined ? {} : { electionTimeout };
       const hello: Hello = { cluster, from, to: peer, purpose, ...place, ...timing, ...known };
       const connected = settings.tls === null ? "connect" : "secureConnect";
-      return greet(socket, connected, hello, fail, settings.onOutcast);
+      return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);
     }),
     Effect.timeoutOrElse({
       duration: limits.handshakeMs,
@@ -101,22 +110,31 @@ function greet(
   connected: "connect" | "secureConnect",
   hello: Hello,
   fail: (kind: string, why: string) => TransportError,
-  onOutcast: (why: string) => void,
-): Effect.Effect<void, TransportError> {
-  return Effect.callback<void, TransportError>((resume) => {
+  peerCheck: PeerCheck,
+): Effect.Effect<Greeting, TransportError> {
+  return Effect.callback<Greeting, TransportError>((resume) => {
     let error = "it closed the connection";
     let isConnected = false;
-    const finish = (result: Effect.Effect<void, TransportError>): false => {
+    const finish = (result: Effect.Effect<Greeting, TransportError>): false => {
       socket.off(connected, onConnected).off("data", onData).off("close", onClose);
       resume(result);
       return false;
     };
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES, false, (type, body) => {
-      if (type === FRAME.welcome) return finish(Effect.void);
+      if (type === FRAME.welcome) {
+        const welcome = body.length === 0 ? Result.succeed({}) : readWelcome(body);
+        if (Result.isFailure(welcome))
+          return finish(Effect.fail(fail("malformed", welcome.failure)));
+        const fault = peerCheck.welcomed(hello.to, welcome.success);
+        return finish(
+          fault === null ? Effect.succeed(welcome.success) : Effect.fail(fail("data", fault)),
+        );
+      }
       const why = type === FRAME.refusal ? refusalReason(body) : `a frame of type ${type}`;
       const refusal = type === FRAME.refusal ? readRefusal(body) : null;
-      if (refusal !== null && Result.isSuccess(refusal) && refusal.success.isFinal) {
-        onOutcast(`${hello.to} refuses this server: ${why}`);
+      if (refusal !== null && Result.isSuccess(refusal)) {
+        const final = refusal.success.isFinal ? `${hello.to} refuses this server: ${why}` : null;
+        peerCheck.refused(hello.to, refusal.success, final);
       }
       return finish(Effect.fail(fail("refused", why)));
     });

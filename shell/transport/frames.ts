@@ -29,6 +29,9 @@ export const FRAME = {
   snapshotStored: 8,
   request: 9,
   answer: 10,
+  /** These two go only to a peer whose welcome shows that it knows them. */
+  credentials: 11,
+  report: 12,
 } as const;
 
 /** The bytes cannot be a frame. */

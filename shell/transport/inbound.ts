@@ -12,20 +12,28 @@ import { decode, decoderOf, encode } from "./codec.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import { Places } from "./places.ts";
-import { type Hello, HelloSchema } from "./schema.ts";
+import {
+  CredentialsSchema,
+  type Greeting,
+  type Hello,
+  HelloSchema,
+  ReportSchema,
+} from "./schema.ts";
 import { contextOptions, type Settings } from "./settings.ts";
 
 const readHello = decoderOf(HelloSchema);
+const readCredentials = decoderOf(CredentialsSchema);
+const readReport = decoderOf(ReportSchema);
 
 /** Takes the frames of a connection after the welcome. To end, it closes it and returns false. */
 export type Conversation = (type: number, body: Buffer) => boolean;
 
-/** Begins a conversation with `peer`, which gives `address` for itself. */
+/** Begins a conversation with `peer`, which has said `hello`. */
 export type Converse = (
   peer: ServerId,
   socket: Socket,
   reader: FrameReader,
-  address: string | null,
+  hello: Hello,
 ) => Conversation;
 
 /** What is wrong with a hello, and the name of its counter. */
@@ -41,6 +49,8 @@ export class Inbound {
   private readonly known: Places;
   /** The latest connection of each peer for each purpose. A new one replaces it. */
   private readonly current = new Map<string, Socket>();
+  /** What the peer has last said of itself on each connection. */
+  private readonly credentials = new Map<Socket, readonly [ServerId, Greeting]>();
   private readonly seldom = new Seldom();
 
   constructor(settings: Settings, conversations: Inbound["conversations"]) {
@@ -92,6 +102,13 @@ export class Inbound {
     this.current.get(`messages ${peer}`)?.destroy();
   }
 
+  /** Ends the connections of peers that are no longer admitted. */
+  recheck(): void {
+    for (const [socket, [peer, said]] of this.credentials) {
+      if (!this.settings.peerCheck.admits(peer, said)) socket.destroy();
+    }
+  }
+
   /** Counts a handshake that failed, and tells people of some: strangers may cause any number. */
   private failed(kind: string, why: string, { remoteAddress }: Socket): void {
     this.settings.counts.add(`handshake_failures_${kind}`);
@@ -122,7 +139,11 @@ export class Inbound {
       socket.destroy();
     }, limits.handshakeMs);
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES, true, (type, body) => {
-      if (converse !== null) return converse(type, body);
+      // One piece may hold frames from after the moment at which the peer was refused.
+      if (socket.destroyed) return false;
+      if (converse !== null) {
+        return type === FRAME.credentials ? this.introduced(socket, body) : converse(type, body);
+      }
       clearTimeout(timer);
       converse = this.greeted(socket, reader, type, body);
       return converse !== null;
@@ -149,6 +170,7 @@ export class Inbound {
     type: number,
     body: Buffer,
   ): Conversation | null {
+    const { peerCheck } = this.settings;
     const hello =
       type === FRAME.hello ? readHello(body) : Result.fail("the first frame is not a hello");
     const fault = Result.isFailure(hello)
@@ -157,21 +179,43 @@ export class Inbound {
     if (Result.isFailure(hello) || fault !== null) {
       const { kind = "", why = "", isFinal } = fault ?? {};
       this.failed(kind, why, socket);
-      refuse(socket, why, isFinal);
+      // Only a peer that has proven its name learns what this server knows of it.
+      const isProven = kind === "data" && Result.isSuccess(hello);
+      const said = isProven ? peerCheck.answer(hello.success.from, hello.success) : null;
+      refuse(socket, why, { ...(isFinal && { isFinal }), ...said });
       return null;
     }
-    const { from, purpose, address = null } = hello.success;
+    const { from, purpose } = hello.success;
     this.strangers.leave(socket);
     this.enter(this.known, socket);
     const key = `${purpose} ${from}`;
     this.current.get(key)?.destroy();
     this.current.set(key, socket);
+    this.credentials.set(socket, [from, hello.success]);
     socket.on("close", () => {
+      this.credentials.delete(socket);
       if (this.current.get(key) === socket) this.current.delete(key);
     });
-    socket.write(frame(FRAME.welcome));
+    const answer = peerCheck.answer(from, hello.success);
+    socket.write(frame(FRAME.welcome, answer === null ? undefined : encode(answer)));
     this.settings.counts.add("accepts");
-    return this.conversations[purpose](from, socket, reader, address);
+    return this.conversations[purpose](from, socket, reader, hello.success);
+  }
+
+  /** Takes the credentials that a peer shows between its messages. */
+  private introduced(socket: Socket, body: Buffer): boolean {
+    const [peer = ""] = this.credentials.get(socket) ?? [];
+    const said = readCredentials(body);
+    if (Result.isFailure(said)) {
+      this.settings.counts.add("refused_malformed");
+    } else {
+      this.credentials.set(socket, [peer, said.success]);
+      const refusal = this.settings.peerCheck.greeted(peer, said.success);
+      if (refusal === null) return true;
+      this.failed("data", refusal.reason, socket);
+    }
+    socket.destroy();
+    return false;
   }
 
   private helloFault(hello: Hello, socket: Socket): HelloFault | null {
@@ -186,22 +230,21 @@ export class Inbound {
       const why = identityFault(names, cluster, hello.from);
       if (why !== null) return { kind: "identity", why: `the certificate: ${why}` };
     }
-    const { acquaintances, timeouts } = this.settings;
+    const { peerCheck, timeouts } = this.settings;
     const { electionTimeout = Infinity } = hello;
     if (timeouts !== null && electionTimeout < timeouts.least) {
       const found = `${hello.from} has an election timeout of ${electionTimeout} ms`;
       const why = `${found}, but lease reads of ${id} need ${timeouts.least} ms`;
       return { kind: "timing", why: `${why}: start all servers with the same --election-timeout` };
     }
-    const impostor = hello.data && acquaintances?.meet(hello.from, hello.data);
-    return impostor ? { kind: "data", why: impostor, isFinal: true } : null;
+    const refusal = peerCheck.greeted(hello.from, hello);
+    return refusal && { kind: "data", why: refusal.reason, isFinal: refusal.isFinal };
   }
 }
 
 /** Sends the reason, and closes the connection. */
-export function refuse(socket: Socket, reason: string, isFinal = false): false {
-  const refusal = isFinal ? { reason, isFinal } : { reason };
-  socket.end(frame(FRAME.refusal, encode(refusal)), () => socket.destroy());
+export function refuse(socket: Socket, reason: string, more: object = {}): false {
+  socket.end(frame(FRAME.refusal, encode({ reason, ...more })), () => socket.destroy());
   return false;
 }
 
@@ -211,9 +254,16 @@ export function refuse(socket: Socket, reason: string, isFinal = false): false {
  */
 export function messagesTo(settings: Settings, admission: Admission, receiver: Receiver): Converse {
   const { counts, limits } = settings;
-  return (peer, socket, reader) => {
+  return (peer, socket, reader, hello) => {
     reader.maxBody = limits.maxFrameBytes;
+    if (hello.reports !== true) receiver.reported?.(peer, null);
     return (type, body) => {
+      if (type === FRAME.report) {
+        const report = readReport(body);
+        if (Result.isFailure(report)) counts.add("refused_malformed");
+        else receiver.reported?.(peer, report.success);
+        return true;
+      }
       if (type !== FRAME.message) {
         counts.add("refused_frame_type");
         socket.destroy();

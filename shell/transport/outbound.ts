@@ -6,9 +6,12 @@ import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
+import type { ReplicaReport } from "../divergence/report.ts";
 import type { TransportError } from "../driver/services.ts";
+import { encode } from "./codec.ts";
 import { dial } from "./dial.ts";
-import { FRAME, FRAME_OVERHEAD, frameHead } from "./frames.ts";
+import { FRAME, FRAME_OVERHEAD, frame, frameHead } from "./frames.ts";
+import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
 /** An attempt hangs if it has taken this part of the time for a handshake. */
@@ -32,6 +35,8 @@ export class Outbound {
   /** Called when an established connection broke. */
   private readonly onLost: () => void;
   private socket: Socket | null = null;
+  /** What the peer has said of itself on this connection. */
+  private welcome: Greeting = {};
   /** Why the peer cannot be reached, as people were told since it was last connected. */
   private readonly told = new Set<string>();
   /** When the connection was made, in milliseconds of a clock that only goes forward. */
@@ -67,6 +72,28 @@ export class Outbound {
     if (this.pending.length === 0) setImmediate(() => this.flush());
     this.pending.push(frameHead(FRAME.message, body.length), body);
     this.pendingBytes += bytes;
+  }
+
+  /** Sends a report at once, if the peer takes reports and keeps up. */
+  report(report: ReplicaReport): void {
+    const { socket } = this;
+    if (socket === null || this.welcome.reports !== true) return;
+    if (socket.writableLength > this.settings.limits.maxQueuedBytes) return;
+    socket.write(frame(FRAME.report, encode(report)));
+  }
+
+  /**
+   * Ends the connection if the peer is no longer admitted. Otherwise it sends this server's
+   * credentials, ahead of all later messages. They are never dropped while messages go on.
+   */
+  introduce(): void {
+    const { socket, peer, welcome } = this;
+    const { peerCheck, limits } = this.settings;
+    if (socket === null) return;
+    const isStuck = socket.writableLength > 2 * limits.maxQueuedBytes;
+    if (isStuck || !peerCheck.admits(peer, welcome)) return void socket.destroy();
+    const credentials = welcome.identity && peerCheck.credentials(peer);
+    if (credentials) socket.write(frame(FRAME.credentials, encode(credentials)));
   }
 
   /** Keeps the connection open until interrupted. */
@@ -140,12 +167,14 @@ export class Outbound {
   private connection = Effect.fnUntraced({ self: this }, function* () {
     this.dialledAt = performance.now();
     const { peer, at } = this;
-    const socket = yield* dial(this.settings, peer, at, "messages");
+    const socket = yield* dial(this.settings, peer, at, "messages", (welcome) => {
+      this.welcome = welcome;
+    });
     this.settings.tell("info", "peer-found", `reaches ${peer} at ${at}`, { peer, address: at });
     this.told.clear();
-    this.settings.onWelcome(peer);
     yield* Effect.addFinalizer(() => Effect.sync(() => this.detach()));
     this.attach(socket);
+    this.introduce();
     yield* Effect.callback<void>((resume) => {
       // It may be closed already.
       if (socket.closed) resume(Effect.void);

@@ -4,6 +4,8 @@
  */
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
+import { MAX_DIGESTS } from "../divergence/digests.ts";
+import { MAX_REPORTED } from "../divergence/failures.ts";
 import { parseAddress } from "./options.ts";
 
 const Name = Schema.String.check(Schema.isMinLength(1));
@@ -20,10 +22,50 @@ const Place = Schema.String.check(
   Schema.makeFilter((text) => parseAddress(text) !== null, { expected: "host:port" }),
 );
 
+const Short = Name.check(Schema.isMaxLength(64));
+const Data = Schema.Struct({ directory: Short, run: Short, found: Count, writes: Count });
+
+const credentials = {
+  data: Schema.optionalKey(Data),
+  identity: Schema.optionalKey(
+    Schema.Struct({
+      cluster: Schema.optionalKey(
+        Schema.Struct({
+          id: Short,
+          incarnations: Schema.Record(Name, Short),
+          isLogged: Schema.Boolean,
+        }),
+      ),
+      backup: Schema.optionalKey(Short),
+      promised: Schema.optionalKey(Short),
+      founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),
+      isPartial: Schema.optionalKey(Schema.Boolean),
+      seen: Schema.optionalKey(Data),
+      isMember: Schema.Boolean,
+    }),
+  ),
+};
+
+/** `Credentials`, in a frame of their own. */
+export const CredentialsSchema = Schema.Struct({
+  data: credentials.data.schema,
+  identity: credentials.identity.schema,
+});
+
+/**
+ * What both ends of a connection say of themselves. `reports`: it takes reports of replicas. A
+ * welcome or a refusal has these fields only if the hello had `identity` or `reports`.
+ */
+export const GreetingSchema = Schema.Struct({
+  ...credentials,
+  reports: Schema.optionalKey(Schema.Boolean),
+});
+export type Greeting = typeof GreetingSchema.Type;
+
 /**
  * The first frame of a connection: who connects, to which server, and for what. `address` is where
- * other servers reach the one that connects, if it knows. `data` says which data it has.
- * `electionTimeout` is in milliseconds. Older servers neither send nor read these three.
+ * other servers reach the one that connects, if it knows. `electionTimeout` is in milliseconds.
+ * Older servers neither send nor read the optional fields.
  */
 export const HelloSchema = Schema.Struct({
   cluster: Name,
@@ -32,21 +74,26 @@ export const HelloSchema = Schema.Struct({
   purpose: PurposeSchema,
   address: Schema.optionalKey(Place),
   electionTimeout: Schema.optionalKey(Schema.Finite),
-  data: Schema.optionalKey(
-    Schema.Struct({
-      directory: Name.check(Schema.isMaxLength(64)),
-      run: Name.check(Schema.isMaxLength(64)),
-      found: Count,
-      writes: Count,
-    }),
-  ),
+  ...GreetingSchema.fields,
 });
 export type Hello = typeof HelloSchema.Type;
 
-/** Why a hello or a snapshot is refused. `isFinal` means that the sender must not take part. */
+/** Why a hello or a snapshot is refused. `isFinal` means that the sender has lost data. */
 export const RefusalSchema = Schema.Struct({
   reason: Schema.String,
   isFinal: Schema.optionalKey(Schema.Boolean),
+  ...GreetingSchema.fields,
+});
+
+/** `ReplicaReport`. */
+export const ReportSchema = Schema.Struct({
+  confirmed: Count,
+  failures: Schema.Array(Count).check(Schema.isMaxLength(MAX_REPORTED)),
+  votes: Schema.Array(
+    Schema.Tuple([Count, Schema.Literals(["failed", "succeeded", "acknowledged", "unknown"])]),
+  ).check(Schema.isMaxLength(MAX_REPORTED)),
+  digests: Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLength(MAX_DIGESTS)),
+  health: Schema.Literals(["sound", "diverged", "stopped"]),
 });
 
 /**

@@ -12,6 +12,7 @@ import {
   type TransportLimits,
   type TransportOptions,
 } from "./options.ts";
+import { PeerCheck } from "./peer-check.ts";
 import { Counts } from "./status.ts";
 
 /** The settings that all connections of one transport share. */
@@ -28,10 +29,7 @@ export interface Settings {
   timeouts: ElectionTimeouts | null;
   /** Tells people what happens to connections. */
   tell: Tell;
-  /** Called when a peer says that this server must not take part. */
-  onOutcast: (why: string) => void;
-  /** Called when a peer accepts this server. */
-  onWelcome: (peer: ServerId) => void;
+  peerCheck: PeerCheck;
   /** Where peers reach this server, `host:port`. It tells them. Null if it does not know. */
   address: string | null;
 }
@@ -55,8 +53,7 @@ export function settingsOf(options: TransportOptions): Settings {
     acquaintances: null,
     timeouts: null,
     tell: () => {},
-    onOutcast: () => {},
-    onWelcome: () => {},
+    peerCheck: new PeerCheck({}),
     address: null,
   };
 }

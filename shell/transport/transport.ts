@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
+import type { ReplicaReport } from "../divergence/report.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../driver/services.ts";
 import { Admission } from "./admission.ts";
 import { replacementFault, TransportCertificates } from "./certificates.ts";
@@ -14,6 +15,7 @@ import { encode } from "./codec.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { parseAddress, type TransportOptions } from "./options.ts";
 import { Outbound } from "./outbound.ts";
+import { PeerCheck } from "./peer-check.ts";
 import { PeerRequests, Requests } from "./requests.ts";
 import { contextOptions, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
@@ -29,7 +31,6 @@ interface Running {
   readonly fork: <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
 }
 
-/** What a transport over TCP does. */
 /** What the layer of `tcpTransport` provides. */
 export type TcpServices = Transport | TransportStatus | TransportCertificates | PeerRequests;
 
@@ -52,6 +53,7 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
     introduces: true,
     start: transport.start,
     send: transport.send,
+    report: transport.report,
     sendSnapshot: transport.sendSnapshot,
     setPeers: transport.setPeers,
   }).pipe(
@@ -106,15 +108,14 @@ class TcpTransport {
     this.settings.acquaintances = receiver.acquaintances ?? null;
     this.settings.timeouts = receiver.timeouts ?? null;
     this.settings.tell = receiver.tell ?? (() => {});
-    this.settings.onOutcast = receiver.outcast ?? (() => {});
-    this.settings.onWelcome = receiver.welcomed ?? (() => {});
+    this.settings.peerCheck = new PeerCheck(receiver);
     const snapshots = new SnapshotReceiver(this.settings, this.admission, receiver, fork);
     const messages = messagesTo(this.settings, this.admission, receiver);
     const inbound = new Inbound(this.settings, {
-      messages: (peer, socket, reader, address) => {
-        this.claimed.heard(peer, socket, address);
+      messages: (peer, socket, reader, hello) => {
+        this.claimed.heard(peer, socket, hello.address ?? null);
         this.outbound.get(peer)?.[0].heard();
-        return messages(peer, socket, reader, address);
+        return messages(peer, socket, reader, hello);
       },
       snapshots: snapshots.converse,
       requests: this.requests.converse(fork),
@@ -130,6 +131,10 @@ class TcpTransport {
     );
     const address = server.address() as AddressInfo;
     this.running = { receiver, inbound, server, address, fork };
+    receiver.gate?.watch(() => {
+      inbound.recheck();
+      for (const [outbound] of this.outbound.values()) outbound.introduce();
+    });
     this.connect();
   });
 
@@ -155,6 +160,10 @@ class TcpTransport {
     // Encoding the message would be wasted work.
     if (!outbound.isConnected) return counts.add("dropped_not_connected");
     outbound.send(encode(message));
+  };
+
+  readonly report = (peer: ServerId, report: ReplicaReport): void => {
+    this.outbound.get(peer)?.[0].report(report);
   };
 
   /** The address at which `peer` is reached now, or else where it should be. */

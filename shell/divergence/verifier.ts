@@ -1,0 +1,243 @@
+/**
+ * Keeps a replica from diverging in silence. It applies each committed entry at once, but from a
+ * failure on it holds the outcomes back until the other replicas have confirmed that failure.
+ * Clients, reads and snapshots see only what is confirmed. `docs/divergence.md` explains the rules.
+ */
+import type { Entry, LogIndex, ServerId, State } from "../../kernel/index.ts";
+import type { Tell } from "../driver/log.ts";
+import type { Outcome, Replica, Restored } from "../driver/replica.ts";
+import type { Timing } from "../driver/timers.ts";
+import { type Digested, Digests } from "./digests.ts";
+import { Failures, type Objection, type OpenFailure } from "./failures.ts";
+import { type ReplicaReport, ReplicaSet } from "./report.ts";
+
+/** How a replica reaches the others. */
+export interface Reporting<S> {
+  readonly send: (peer: ServerId, report: ReplicaReport) => void;
+  /** Begins a digest, for `digested`. Null: states are not compared. */
+  readonly digest: ((at: Restored<S>) => void) | null;
+}
+
+/** What a verifier needs of its driver. */
+export interface VerifierHost<S, R> {
+  readonly id: ServerId;
+  readonly timing: Timing;
+  readonly tell: Tell;
+  /** Null if the transport carries no reports: then every outcome counts at once. */
+  readonly reporting: Reporting<S> | null;
+  /** The outcome of `entry` counts now. Returns whether a client was given it. */
+  readonly confirm: (entry: Entry, outcome: Outcome<R> | undefined) => boolean;
+}
+
+interface Held<S, R> {
+  readonly entry: Entry;
+  readonly outcome: Outcome<R> | undefined;
+  readonly at: Restored<S>;
+  readonly failure: OpenFailure | null;
+}
+
+interface Heard {
+  readonly at: number;
+  /** Null if it runs an earlier release. */
+  readonly report: ReplicaReport | null;
+}
+
+/** The checked state machine of one server. */
+export class Verifier<S, R> {
+  readonly #replica: Replica<S, R>;
+  readonly #host: VerifierHost<S, R>;
+  readonly #digests: Digests;
+  readonly #heard = new Map<ServerId, Heard>();
+  readonly #startedAt: number;
+  #failures: Failures;
+  #at: Restored<S>;
+  #held: Held<S, R>[] = [];
+  /** Why it applies nothing any more. */
+  #stopped: string | null = null;
+  #differs: string | null = null;
+  /** The peers that were last told of as different. */
+  #differing = "";
+  #takesDigests = false;
+  /** There is something to decide or to report before the next heartbeat. */
+  #isDirty = false;
+  #lastRound: { readonly at: number; readonly index: LogIndex };
+  #waiting: { index: LogIndex; until: number; done: () => void }[] = [];
+
+  constructor(replica: Replica<S, R>, host: VerifierHost<S, R>, now: number) {
+    this.#replica = replica;
+    this.#host = host;
+    this.#at = replica.at;
+    this.#failures = new Failures(replica.at.index);
+    this.#digests = new Digests(host.timing.electionTimeout);
+    this.#startedAt = now;
+    this.#lastRound = { at: Number.NEGATIVE_INFINITY, index: -1 };
+  }
+
+  /** The state after the last entry that is confirmed. */
+  get at(): Restored<S> {
+    return this.#at;
+  }
+
+  /** Why this replica must serve nobody; null if it may. */
+  get divergence(): string | null {
+    return this.#stopped ?? this.#digests.outvote ?? this.#differs;
+  }
+
+  /** Whether `peer` has lately reported that it serves. */
+  isSound(peer: ServerId, now: number): boolean {
+    return this.#isLive(peer, now) && this.#heard.get(peer)?.report?.health === "sound";
+  }
+
+  /** Applies the next entry. Throws as `Replica.apply` does. */
+  apply(entry: Entry, now: number): void {
+    if (this.#stopped !== null) return;
+    const outcome = this.#replica.apply(entry);
+    const { at } = this.#replica;
+    const isOpen = Boolean(outcome?.failure) && this.#host.reporting !== null;
+    const failure = isOpen ? this.#failures.add(entry.index, now) : null;
+    if (failure === null && this.#held.length === 0) this.#confirm(entry, outcome, at);
+    else this.#held.push({ entry, outcome, at, failure });
+    this.#isDirty ||= isOpen;
+    if (this.#takesDigests && this.#digests.isCheckpoint(entry.index, now)) this.#digest();
+  }
+
+  /** Replaces the state by that of a snapshot. Returns false if it applies nothing any more. */
+  install(at: Restored<S>): boolean {
+    if (this.#stopped !== null) return false;
+    this.#replica.install(at);
+    this.#at = at;
+    this.#held = [];
+    this.#failures = new Failures(at.index);
+    this.#digests.forget();
+    return true;
+  }
+
+  /** Takes the report of `peer`; null says that it sends none. */
+  reported(peer: ServerId, report: ReplicaReport | null, now: number): void {
+    this.#heard.set(peer, { at: now, report });
+    if (report === null) return;
+    const outvoted = this.#failures.takeFailures(peer, report, this.#at.index);
+    if (this.#stopped !== null) return;
+    this.#digests.take(peer, report);
+    if (outvoted !== null) this.#digests.outvoted(outvoted);
+    this.#isDirty ||= outvoted !== null;
+    const objection = this.#failures.takeVotes(peer, report);
+    if (objection !== null) this.#stop(objection);
+  }
+
+  digested(digested: Digested, now: number): void {
+    this.#digests.made(digested, now);
+    this.#isDirty = true;
+  }
+
+  /** Calls `done` when the others had their chance to compare the present state. */
+  whenCompared(now: number, done: () => void): void {
+    if (!this.#takesDigests) return done();
+    const until = now + this.#host.timing.electionTimeout;
+    this.#waiting.push({ index: this.#replica.at.index, until, done });
+  }
+
+  /** Decides what can be decided, and reports. Called after each batch of inputs. */
+  settle(state: State, now: number): void {
+    const { id, reporting, timing } = this.#host;
+    if (reporting === null) return;
+    const isRound = now - this.#lastRound.at >= timing.heartbeatInterval;
+    if (!isRound && !this.#hasNews && this.#held.length + this.#waiting.length === 0) return;
+    const replicas = new ReplicaSet(id, state, (peer) => this.#isLive(peer, now));
+    const canCompare = replicas.members.some((peer) => !this.#isMute(peer));
+    this.#takesDigests = reporting.digest !== null && canCompare;
+    this.#release(replicas, now);
+    if (this.#stopped === null) this.#compare(replicas, isRound, now);
+    if (isRound) this.#lastRound = { at: now, index: this.#replica.at.index };
+    if (!isRound && !this.#hasNews) return;
+    this.#isDirty = false;
+    for (const peer of new Set([...replicas.members, ...this.#failures.askers])) {
+      reporting.send(peer, this.#reportFor(peer));
+    }
+  }
+
+  get #hasNews(): boolean {
+    return this.#isDirty || this.#failures.hasVotes(this.#at.index);
+  }
+
+  #reportFor(peer: ServerId): ReplicaReport {
+    const confirmed = this.#at.index;
+    const votes = this.#failures.takeOwnVotes(peer, confirmed, this.divergence === null);
+    if (this.#stopped !== null) {
+      return { confirmed, failures: [], votes, digests: [], health: "stopped" };
+    }
+    const digests = this.#digests.upTo(confirmed);
+    const failures = this.#failures.unvotedBy(peer);
+    const health = this.divergence === null ? "sound" : "diverged";
+    return { confirmed, failures, votes, digests, health };
+  }
+
+  #confirm(entry: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
+    this.#at = at;
+    const isTold = this.#host.confirm(entry, outcome) && outcome?.failure === null;
+    if (isTold) this.#failures.acknowledged(entry.index, entry.term);
+  }
+
+  /** Confirms the outcomes up to the first failure that is still open. */
+  #release(replicas: ReplicaSet, now: number): void {
+    const isMute = (peer: ServerId): boolean => this.#isMute(peer);
+    let count = 0;
+    for (const { entry, outcome, at, failure } of this.#held) {
+      if (failure !== null) {
+        const hasWaited = now - failure.since >= this.#host.timing.electionTimeout;
+        const verdict = this.#failures.verdictOn(failure, replicas, hasWaited, isMute);
+        if (verdict === "open") break;
+        if (verdict !== "confirmed") return this.#stop(verdict);
+        this.#isDirty = true;
+      }
+      this.#confirm(entry, outcome, at);
+      count++;
+    }
+    if (count > 0) this.#held = this.#held.slice(count);
+  }
+
+  #compare(replicas: ReplicaSet, isRound: boolean, now: number): void {
+    const { index } = this.#replica.at;
+    const isAtRest = isRound && index === this.#lastRound.index && index > 0;
+    const isWanted = this.#waiting.some((it) => it.index === index);
+    if (this.#takesDigests && this.#digests.isDueAt(index, isAtRest, isWanted, now)) this.#digest();
+    this.#differs = this.#digests.verdict(replicas, this.#at.index, now);
+    const differing = this.#digests.differing(replicas).map(([peer]) => peer);
+    if (differing.length > 0 && differing.join() !== this.#differing) {
+      const text = `has a state that differs from that of ${differing.join(", ")}`;
+      this.#host.tell("warn", "state-differs", text, { peers: differing });
+    }
+    this.#differing = differing.join();
+    const isAwaited = (peer: ServerId, at: LogIndex): boolean => {
+      const report = this.#heard.get(peer)?.report;
+      const mayCompare = report && report.health !== "stopped" && report.confirmed <= at;
+      return Boolean(mayCompare) && replicas.isLive(peer) && !this.#digests.isSettled(at, peer);
+    };
+    const before = this.#waiting;
+    this.#waiting = before.filter(
+      (it) => now < it.until && replicas.members.some((peer) => isAwaited(peer, it.index)),
+    );
+    for (const it of before) if (!this.#waiting.includes(it)) it.done();
+  }
+
+  #digest(): void {
+    this.#digests.begun();
+    this.#host.reporting?.digest?.(this.#replica.at);
+  }
+
+  #stop({ index, by }: Objection): void {
+    const thrown = this.#held.find(({ entry }) => entry.index === index)?.outcome?.failure?.message;
+    this.#stopped = `${thrown ?? `the state machine threw at entry ${index}`}, but not on ${by}`;
+    this.#held = [];
+    this.#waiting = [];
+    this.#isDirty = true;
+  }
+
+  #isLive(peer: ServerId, now: number): boolean {
+    return now - (this.#heard.get(peer)?.at ?? this.#startedAt) < this.#host.timing.electionTimeout;
+  }
+
+  #isMute(peer: ServerId): boolean {
+    return this.#heard.get(peer)?.report === null;
+  }
+}

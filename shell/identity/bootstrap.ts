@@ -1,0 +1,133 @@
+/**
+ * How a blank server comes to belong to a cluster.
+ *
+ * Founders run a two-phase commit. The first by name coordinates, and proposes the name of its run
+ * as the cluster id. Each other founder durably promises to accept no other id from a coordinator.
+ * With all promises, the coordinator binds the founders' incarnations. It needs every founder,
+ * because a majority may be blank only for lack of their disks.
+ *
+ * A server that is no founder joins the cluster of the first peer that has it as a member.
+ */
+import type { ServerId } from "../../kernel/index.ts";
+import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } from "./identity.ts";
+
+/** What a blank server knows in this run. */
+export interface Blank {
+  /** Sorted. Empty if this server waits to be added. */
+  readonly founders: readonly ServerId[];
+  readonly founding: string;
+  readonly met: Readonly<Record<ServerId, Founder>>;
+}
+
+/** Another founder, as it was last met. */
+interface Founder {
+  readonly data?: DataIdentity;
+  /**
+   * - `blank`: it has the same founders. `promised`: it has also promised this run's id.
+   * - `earlier`: it runs an earlier release, which chooses no id.
+   */
+  readonly stance: "blank" | "promised" | "earlier" | "none";
+  /** It takes this server for a founder of a cluster without an id. */
+  readonly hasWelcomed: boolean;
+}
+
+interface Server {
+  readonly id: ServerId;
+  readonly data: DataIdentity;
+  readonly stored: StoredIdentity;
+  readonly blank: Blank;
+}
+
+type Peer = Credentials & { readonly id: ServerId; readonly hasWelcomed?: boolean };
+type Outcome = { readonly stored: StoredIdentity; readonly blank: Blank | null };
+
+/** What becomes of a blank server that starts, or that meets a peer which it does not refuse. */
+export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
+  const { stored, blank } = self;
+  if (peer === null) return decided(self);
+  if (blank.founders.length === 0) return joined(self, peer);
+  if (!blank.founders.includes(peer.id)) return { stored, blank };
+  const { cluster, isPartial, founding } = peer.identity ?? {};
+  const isCoordinator = peer.id === blank.founders[0];
+  if (cluster !== undefined && !isPartial) {
+    const names = (id: ServerId, data?: DataIdentity): boolean =>
+      valueFor(cluster.incarnations, id) === data?.directory;
+    // A coordinator that was replaced may have decided in vain. Any other founder kept a promise.
+    const isValid = !isCoordinator || cluster.id === stored.promised;
+    if (isValid && names(self.id, self.data) && names(peer.id, peer.data)) {
+      return { stored: { peers: stored.peers, cluster }, blank: null };
+    }
+  }
+  const asked = isCoordinator && founding === blank.founding ? peer.data?.run : undefined;
+  return decided({
+    ...self,
+    stored: asked === undefined ? stored : withPromise(stored, asked),
+    blank: { ...blank, met: { ...blank.met, [peer.id]: founderOf(self, peer) } },
+  });
+}
+
+/** The founders that a blank founder waits for. */
+export function awaitedFounders(id: ServerId, { founders, met }: Blank): readonly ServerId[] {
+  const others = founders.filter((other) => other !== id);
+  const missing = others.filter((other) => !isReady(valueFor(met, other)));
+  if (missing.length > 0) return missing;
+  return id === founders[0]
+    ? others.filter((other) => valueFor(met, other)?.stance !== "promised")
+    : others.slice(0, 1);
+}
+
+function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
+  const { promised, superseded = [] } = stored;
+  if (promised === undefined) return { ...stored, promised: id };
+  if (id === promised || superseded.includes(id)) return stored;
+  return { ...stored, promised: id, superseded: [...superseded, promised] };
+}
+
+function founderOf({ data: own, blank }: Server, peer: Peer): Founder {
+  const { data, identity, hasWelcomed = false } = peer;
+  if (identity === undefined) {
+    // Its hello and its welcome come on two connections, in either order.
+    const before = valueFor(blank.met, peer.id);
+    if (hasWelcomed) return { stance: "none", ...before, hasWelcomed };
+    return { ...(data && { data }), stance: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
+  }
+  const known = data && { data };
+  if (identity.founding === blank.founding) {
+    const stance = identity.promised === own.run ? "promised" : "blank";
+    return { ...known, stance, hasWelcomed: false };
+  }
+  const goesOnWithoutId = !identity.cluster && identity.seen?.directory === own.directory;
+  return { ...known, stance: goesOnWithoutId ? "earlier" : "none", hasWelcomed: goesOnWithoutId };
+}
+
+function isReady(founder: Founder | undefined): boolean {
+  if (founder === undefined || founder.stance === "none") return false;
+  return founder.stance !== "earlier" || founder.hasWelcomed;
+}
+
+/** Ends the bootstrap if all other founders have agreed. */
+function decided({ id, data, stored, blank }: Server): Outcome {
+  const others = blank.founders.filter((other) => other !== id);
+  const met = Object.entries(blank.met);
+  const areAllReady = others.every((other) => isReady(valueFor(blank.met, other)));
+  if (blank.founders.length === 0 || !areAllReady) return { stored, blank };
+  const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
+  if (met.some(([, { stance }]) => stance === "earlier")) {
+    // The cluster gets its id when its last server is upgraded.
+    return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
+  }
+  const isDecided = id === blank.founders[0] && met.every(([, it]) => it.stance === "promised");
+  if (!isDecided) return { stored, blank };
+  const bound = [...all, [id, data] as const].map(([name, it]) => [name, it.directory]);
+  const cluster = { id: data.run, incarnations: Object.fromEntries(bound), isLogged: false };
+  return { stored: { peers: stored.peers, cluster }, blank: null };
+}
+
+function joined({ stored, blank }: Server, { identity, hasWelcomed }: Peer): Outcome {
+  // An earlier release connects only to servers whose addresses it was given.
+  if (identity === undefined) return { stored, blank: hasWelcomed ? blank : null };
+  const { cluster, backup, founding, isMember, isPartial } = identity;
+  if (founding !== undefined || !isMember || isPartial) return { stored, blank };
+  const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
+  return { stored: { peers: stored.peers, ...origin }, blank: null };
+}

@@ -1,0 +1,210 @@
+/**
+ * Runs the admission protocol in one server: it stores what must be durable, tells the transport
+ * whom to admit, and tells a leader which identity records are due.
+ */
+import {
+  type Configuration,
+  isMember,
+  isQuorum,
+  noConfiguration,
+  otherMembers,
+  type ServerId,
+} from "../../kernel/index.ts";
+import type { Tell } from "../driver/log.ts";
+import type { IdentityStore, PeerGate } from "../driver/services.ts";
+import {
+  type Admission,
+  afterFinalRefusal,
+  afterRecord,
+  introduction,
+  meet,
+  type Start,
+  started,
+} from "./admission.ts";
+import { awaitedFounders } from "./bootstrap.ts";
+import {
+  type Credentials,
+  type DataIdentity,
+  hasWritten,
+  type PeerRefusal,
+  valueFor,
+} from "./identity.ts";
+import { floorAt, type IdentityRecord } from "./record.ts";
+
+/** What a gate needs of its server. */
+export interface GateHost {
+  readonly store: IdentityStore;
+  readonly own: () => DataIdentity;
+  readonly isRemoved: (id: ServerId) => boolean;
+  /** Whether the transport calls `meet`. If not, nobody is held back. */
+  readonly isChecked: boolean;
+  readonly tell: Tell;
+  /** Milliseconds since 1970. */
+  readonly wallClock: () => number;
+  /** This server must take no part any more. */
+  readonly exclude: (why: string) => void;
+}
+
+/** The gate of one server. Its methods throw `StorageError` if the identity cannot be stored. */
+export class Gate implements PeerGate {
+  readonly #host: GateHost;
+  #self: Admission;
+  #configuration: Configuration = noConfiguration;
+  /** The incarnation with which each peer was last admitted; null if it runs an earlier release. */
+  readonly #admitted = new Map<ServerId, string | null>();
+  /** Why each peer was last refused, unless it has lost data: then this server is not in doubt. */
+  readonly #foreign = new Map<ServerId, string>();
+  #watcher: () => void = () => {};
+  #awaits = "";
+
+  /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
+  constructor(host: GateHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
+    this.#host = host;
+    const found = host.store.read();
+    const stored = backup === null || found.cluster ? found : { backup, ...found };
+    const self = started({ ...start, data: host.own(), stored });
+    this.#self = { ...self, stored: found };
+    this.#become(host.isChecked ? self : { ...self, blank: null });
+    const isNew = !hasWritten(self.data) && found.cluster === undefined;
+    if (isNew && self.stored.cluster !== undefined) this.#tellBootstrap();
+  }
+
+  /** Whether the kernel may run: a blank server neither hears, speaks nor writes. */
+  get isOpen(): boolean {
+    return this.#self.blank === null;
+  }
+
+  /** The fields of `Status` that the gate knows. */
+  get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
+    const { id, stored, blank, excluded } = this.#self;
+    const trouble = excluded ?? this.#isolation();
+    return {
+      ...(stored.cluster && { clusterId: stored.cluster.id }),
+      ...(blank !== null && blank.founders.length > 0 && { awaits: awaitedFounders(id, blank) }),
+      ...(trouble !== null && { trouble }),
+    };
+  }
+
+  readonly credentials = (peer: ServerId, isHandshake: boolean): Required<Credentials> => {
+    const identity = introduction(this.#self, peer, isMember(this.#configuration, peer));
+    const [data, { cluster }] = [this.#host.own(), identity];
+    if (cluster === undefined) return { data, identity };
+    const told = Object.entries(cluster.incarnations).filter(
+      ([id]) => id === peer || !(isHandshake || this.#host.isRemoved(id)),
+    );
+    const shorter = { ...cluster, incarnations: Object.fromEntries(told) };
+    return { data, identity: { ...identity, cluster: shorter, isPartial: isHandshake } };
+  };
+
+  readonly meet = (id: ServerId, said: Credentials, hasWelcomed = false): PeerRefusal | null => {
+    const before = { ...this.#self, data: this.#host.own() };
+    const { next, refusal } = meet(before, { ...said, id, hasWelcomed });
+    if (refusal === null) this.#admitted.set(id, (said.identity && said.data?.directory) ?? null);
+    else this.#admitted.delete(id);
+    if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
+    else this.#foreign.set(id, refusal.reason);
+    this.#become(next);
+    if (before.blank?.founders.length && next.blank === null) this.#tellBootstrap();
+    return refusal;
+  };
+
+  readonly admits = (id: ServerId, said: Credentials): boolean =>
+    meet({ ...this.#self, data: this.#host.own() }, { ...said, id }).refusal === null;
+
+  readonly refusedForGood = (why: string): void => {
+    this.#become(afterFinalRefusal({ ...this.#self, data: this.#host.own() }, why));
+  };
+
+  readonly watch = (watcher: () => void): void => {
+    this.#watcher = watcher;
+  };
+
+  /** Lets peers learn how many writes this server has. Called every heartbeat interval. */
+  tick(): void {
+    this.#watcher();
+  }
+
+  /** The kernel's latest configuration is this one. */
+  configured(configuration: Configuration): void {
+    if (configuration === this.#configuration) return;
+    this.#configuration = configuration;
+    this.#watcher();
+  }
+
+  /** A record of the log is committed. */
+  applied({ id, incarnations }: IdentityRecord): void {
+    const before = this.#self.stored.cluster;
+    this.#become(afterRecord(this.#self, { id, incarnations, isLogged: true }));
+    if (before !== undefined) return;
+    this.#host.tell("info", "identity", `belongs to the cluster ${id}`, { clusterId: id });
+  }
+
+  /**
+   * The record that this server must propose if it leads; null if none is due. `isCaughtUp`: it has
+   * applied the entries of earlier leaders, and so their records.
+   */
+  due(isCaughtUp: boolean): IdentityRecord | null {
+    const { id, data, stored } = this.#self;
+    const { cluster, backup } = stored;
+    // A restored cluster cannot wait: its first record must come before the first command.
+    if (backup === undefined && !(isCaughtUp && this.#host.isChecked)) return null;
+    const members = otherMembers(this.#configuration, id);
+    // A restored cluster admits no earlier release. In any other, a member that is down may be one.
+    const mayBeEarlier = (member: ServerId): boolean => {
+      const admitted = this.#admitted.get(member);
+      return admitted === null || (admitted === undefined && cluster === undefined);
+    };
+    if (backup === undefined && members.some(mayBeEarlier)) return null;
+    const unbound = [id, ...members].flatMap((member) => {
+      const incarnation = member === id ? data.directory : this.#admitted.get(member);
+      const isBound = valueFor(cluster?.incarnations, member) !== undefined;
+      return incarnation && !isBound ? [[member, incarnation] as const] : [];
+    });
+    if (unbound.length === 0) return null;
+    const record = { id: cluster?.id ?? data.run, incarnations: Object.fromEntries(unbound) };
+    const isFirstAfterRestore = cluster === undefined && backup !== undefined;
+    return isFirstAfterRestore ? { ...record, floor: floorAt(this.#host.wallClock()) } : record;
+  }
+
+  #become(next: Admission): void {
+    const before = this.#self;
+    const { cluster, backup, promised } = next.stored;
+    // Peers hear of these before any message that depends on them, and only once they are durable.
+    const isNews =
+      cluster !== before.stored.cluster ||
+      backup !== before.stored.backup ||
+      promised !== before.stored.promised ||
+      (next.blank === null) !== (before.blank === null);
+    if (next.stored !== before.stored) this.#host.store.write(next.stored, isNews);
+    this.#self = next;
+    if (next.excluded !== null && before.excluded === null) this.#host.exclude(next.excluded);
+    this.#tellAwaited();
+    if (isNews || next.excluded !== before.excluded) this.#watcher();
+  }
+
+  /** Why the peers that this server refuses leave it no cluster; null if they do. */
+  #isolation(): string | null {
+    if (this.#foreign.size === 0) return null;
+    const { id, blank } = this.#self;
+    const members = blank?.founders ?? [id, ...otherMembers(this.#configuration, id)];
+    const others = members.filter((member) => !this.#foreign.has(member));
+    if (blank === null && isQuorum(this.#configuration, others)) return null;
+    return members.map((member) => this.#foreign.get(member)).find(Boolean) ?? null;
+  }
+
+  #tellAwaited(): void {
+    const { awaits = [] } = this.status;
+    if (awaits.length === 0 || awaits.join() === this.#awaits) return;
+    this.#awaits = awaits.join();
+    const text = "is new: it takes part once all other founders have welcomed it";
+    this.#host.tell("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
+  }
+
+  /** If all disks were lost at once, no server is left that could know better. But people may. */
+  #tellBootstrap(): void {
+    if (!this.#host.isChecked) return;
+    const advice = "if there was one with data, stop all servers and mount their disks";
+    const { clusterId } = this.status;
+    this.#host.tell("warn", "founding", `founds a new, empty cluster: ${advice}`, { clusterId });
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Who a server is, beyond its name. Raft assumes that a name stands for one disk that forgets
+ * nothing, and that all servers descend from one bootstrap. These types let servers check both.
+ */
+import type { ServerId } from "../../kernel/index.ts";
+
+/** Which data a server has. */
+export interface DataIdentity {
+  /** Its incarnation: a random name of its data directory, which no other has. */
+  readonly directory: string;
+  /** A name of this run of the server. */
+  readonly run: string;
+  /** The number of durable writes when this run began. Making the directory is the first. */
+  readonly found: number;
+  /** The number of durable writes so far. It never falls. */
+  readonly writes: number;
+}
+
+/** What a cluster has agreed on, at its bootstrap or in its log. It only grows. */
+export interface ClusterIdentity {
+  /** Random. A bootstrap, a restore and the upgrade of an older cluster each choose one. */
+  readonly id: string;
+  /** The incarnation of each member. A name is bound once. */
+  readonly incarnations: Readonly<Record<ServerId, string>>;
+  /** The log holds identity records, which an earlier release would take for commands. */
+  readonly isLogged: boolean;
+}
+
+/** What a server keeps on its disk, beside its log. */
+export interface StoredIdentity {
+  readonly cluster?: ClusterIdentity;
+  /** The fingerprint of the backup from which its cluster was restored. */
+  readonly backup?: string;
+  /** Before the bootstrap: the one cluster id that it would accept from the coordinator. */
+  readonly promised?: string;
+  /** The ids that it had promised before. A late message must not revive one. */
+  readonly superseded?: readonly string[];
+  /** The high-water mark of each peer: the most writes that it was seen with. */
+  readonly peers: Readonly<Record<ServerId, DataIdentity>>;
+}
+
+/** What a server tells a peer in the handshake, and again whenever it changes. */
+export interface Introduction extends Omit<StoredIdentity, "peers" | "superseded"> {
+  /** Present while it is blank: the fingerprint of its founders, or "" if it waits to be added. */
+  readonly founding?: string;
+  /** `cluster` names only the receiver's incarnation, because a handshake is short. */
+  readonly isPartial?: boolean;
+  /** Its high-water mark of the receiver. */
+  readonly seen?: DataIdentity;
+  /** Whether its configuration has the receiver. */
+  readonly isMember: boolean;
+}
+
+/** All that a peer says of itself. Earlier releases send no `identity`, and the first no `data`. */
+export interface Credentials {
+  readonly data?: DataIdentity;
+  readonly identity?: Introduction;
+}
+
+/** Why a peer is not admitted. */
+export interface PeerRefusal {
+  readonly reason: string;
+  /** The peer has lost data that it had under this name. */
+  readonly isFinal: boolean;
+}
+
+/** The value of `id`. A server may be called `constructor`. */
+export function valueFor<V>(
+  record: Readonly<Record<ServerId, V>> | undefined,
+  id: ServerId,
+): V | undefined {
+  return record !== undefined && Object.hasOwn(record, id) ? record[id] : undefined;
+}
+
+/** Whether Raft has ever written to this directory. */
+export function hasWritten({ writes }: DataIdentity): boolean {
+  return writes > 1;
+}
+
+/** `known` with the bindings of `news` that it lacks. It is `known` itself if there are none. */
+export function mergedIdentity(
+  known: ClusterIdentity | undefined,
+  news: ClusterIdentity,
+): ClusterIdentity {
+  if (known === undefined) return news;
+  const isNews =
+    (news.isLogged && !known.isLogged) ||
+    Object.keys(news.incarnations).some((id) => !Object.hasOwn(known.incarnations, id));
+  if (!isNews) return known;
+  const incarnations = { ...news.incarnations, ...known.incarnations };
+  return { id: known.id, incarnations, isLogged: known.isLogged || news.isLogged };
+}

@@ -1,0 +1,47 @@
+/**
+ * Identity records: the log entries by which a cluster binds the incarnation of a new member, and
+ * by which a restored or upgraded cluster gets its id. The state machine never sees them.
+ */
+import type { ServerId } from "../../kernel/index.ts";
+
+/** The number is the version of the format. */
+const PREFIX = "quorate-identity/1 ";
+
+/** What a record says. */
+export interface IdentityRecord {
+  readonly id: string;
+  readonly incarnations: Readonly<Record<ServerId, string>>;
+  /** In the first entry of a restored cluster: the argument of `StateMachine.afterRestore`. */
+  readonly floor?: number;
+}
+
+/** The command of a record. */
+export function recordCommand(record: IdentityRecord): string {
+  return PREFIX + JSON.stringify(record);
+}
+
+/** Whether only the server itself may propose this text. */
+export function isReserved(command: string): boolean {
+  return command.startsWith(PREFIX);
+}
+
+/** The record that `command` is; null if it is for the state machine. */
+export function recordOf(command: string): IdentityRecord | null {
+  if (!isReserved(command)) return null;
+  try {
+    const record = JSON.parse(command.slice(PREFIX.length)) as IdentityRecord;
+    const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");
+    return isWhole && typeof record.id === "string" ? record : null;
+  } catch {
+    // An earlier release let clients propose any text.
+    return null;
+  }
+}
+
+/**
+ * A number above all that any cluster has issued before `now`, in milliseconds since 1970. That
+ * holds while a cluster issues fewer than a million numbers a second, and no clock went back.
+ */
+export function floorAt(now: number): number {
+  return Math.max(Math.floor(now) * 1000, 2 ** 40);
+}

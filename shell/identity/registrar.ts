@@ -1,0 +1,59 @@
+/** Connects a gate with the log: a leader proposes the identity records that are due. */
+import {
+  configurationOf,
+  type Entry,
+  isVoter,
+  type LogIndex,
+  lastIndex,
+  type ServerId,
+  type State,
+  type Term,
+} from "../../kernel/index.ts";
+import type { Gate } from "./gate.ts";
+import { recordCommand, recordOf } from "./record.ts";
+
+/** The identity records of one server. */
+export class Registrar {
+  readonly #gate: Gate;
+  /** The record that this leader has proposed last. One is under way at a time. */
+  #proposed: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
+  #applied: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
+
+  constructor(gate: Gate) {
+    this.#gate = gate;
+  }
+
+  /** Called after each step of the kernel. */
+  stepped(state: State): void {
+    this.#gate.configured(configurationOf(state));
+  }
+
+  /** Called for each committed entry. Throws `StorageError`. */
+  applied(entry: Entry): void {
+    this.#applied = entry;
+    const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
+    if (record !== null) this.#gate.applied(record);
+  }
+
+  /** Proposes the record that is due, if one is. `propose` says whether the kernel has taken it. */
+  register(state: State, propose: (command: string) => boolean): void {
+    const { role, currentTerm: term, log } = state;
+    if (role.kind !== "leader" || role.transferTo !== null) return;
+    if (this.#proposed.term === term && this.#proposed.index > this.#applied.index) return;
+    const record = this.#gate.due(this.#applied.term === term);
+    if (record === null) return;
+    // After a refusal, the next attempt waits until the log has moved on.
+    const isTaken = propose(recordCommand(record));
+    this.#proposed = { index: (isTaken ? lastIndex(log) : this.#applied.index) + 1, term };
+  }
+
+  /**
+   * Whether a change to these voters must wait for a record. So whoever has the entry that makes a
+   * server a voter has heard of its incarnation before.
+   */
+  mustWait(state: State, voters: readonly ServerId[]): boolean {
+    if (state.role.kind !== "leader") return false;
+    const due = this.#gate.due(this.#applied.term === state.currentTerm)?.incarnations ?? {};
+    return voters.some((id) => Object.hasOwn(due, id) && !isVoter(configurationOf(state), id));
+  }
+}
