@@ -1,0 +1,24 @@
+/** The bootstrap with credentials that overtake each other, which takes millions of states. */
+import { expect, it } from "vitest";
+import { checkProtocol } from "../../../model-checker/index.ts";
+import { type Code, rightCode } from "./model.ts";
+import { checkOf, SCENARIOS } from "./scenarios.ts";
+
+const scenario = {
+  ...SCENARIOS["the coordinator changes disks during the bootstrap"],
+  messages: 2,
+};
+
+it("all holds if the coordinator changes disks, and its credentials come late", async () => {
+  const { verdict, violation, unreached } = await checkProtocol(...checkOf(scenario));
+  expect([verdict, violation?.property, unreached]).toEqual(["exhausted", undefined, []]);
+});
+
+it("two clusters are founded if a late message revives a promise", async () => {
+  const meet: Code["meet"] = (self, peer) => {
+    const { superseded, ...stored } = self.stored;
+    return rightCode.meet({ ...self, stored }, peer);
+  };
+  const { violation } = await checkProtocol(...checkOf(scenario, { ...rightCode, meet }));
+  expect(violation?.property).toBe("one bootstrap at most gets a majority");
+});

@@ -1,0 +1,103 @@
+/** The admission protocol, model-checked. Each planted bug must show in the same bounds. */
+import { describe, expect, it } from "vitest";
+import { checkProtocol, storyOf } from "../../../model-checker/index.ts";
+import { type Code, rightCode, type Server } from "./model.ts";
+import { checkOf, SCENARIOS } from "./scenarios.ts";
+
+it.each(Object.entries(SCENARIOS))("all holds if %s", async (_, scenario) => {
+  const [protocol, bounds] = checkOf(scenario);
+  const { verdict, violation, unreached, gaps } = await checkProtocol(protocol, bounds);
+  expect(violation && [violation.property, ...storyOf(protocol, violation.steps)]).toBeNull();
+  expect({ verdict, unreached, gaps }).toEqual({ verdict: "exhausted", unreached: [], gaps: [] });
+});
+
+it.each(["n1", "n3"])(
+  "the others get one id in every fair run, although %s is wiped",
+  async (id) => {
+    const scenario = SCENARIOS["a founder changes disks during the bootstrap"];
+    const mistakes = { [id]: ["wipe", "restart"] as const };
+    const [protocol, bounds] = checkOf({ ...scenario, mistakes, restarts: 1, witnesses: {} });
+    const holds = (all: Readonly<Record<string, Server>>): boolean => {
+      const [one, other] = Object.values(all).filter(({ self }) => self.id !== id);
+      const ids = [one, other].map((it) => !it?.self.excluded && it?.self.stored.cluster?.id);
+      return Boolean(ids[0]) && ids[0] === ids[1];
+    };
+    const eventually = { "one id": { over: "all", holds } } as const;
+    const { verdict, violation, gaps } = await checkProtocol({ ...protocol, eventually }, bounds);
+    expect(violation && [violation.property, ...storyOf(protocol, violation.steps)]).toBeNull();
+    expect({ verdict, gaps }).toEqual({ verdict: "exhausted", gaps: [] });
+  },
+);
+
+describe("a planted bug breaks a property", () => {
+  const { meet } = rightCode;
+  const majority = "a majority runs on empty and foreign disks, and gets its own again";
+  const bugs: readonly (readonly [string, keyof typeof SCENARIOS, string, Code["meet"]])[] = [
+    [
+      "a founder accepts an id that it has not promised",
+      "the coordinator changes disks during the bootstrap",
+      "one bootstrap at most gets a majority",
+      (self, peer) => {
+        const promised = self.blank && peer.identity?.cluster?.id;
+        return meet(promised ? { ...self, stored: { ...self.stored, promised } } : self, peer);
+      },
+    ],
+    [
+      "a server trusts the first directory that it sees",
+      "a newcomer meets empty and foreign disks",
+      "healthy members admit each other",
+      (self, peer) => {
+        const { cluster, peers } = self.stored;
+        if (self.id !== "n3" || !cluster || !peer.data) return meet(self, peer);
+        const first = peers[peer.id] ?? peer.data;
+        const incarnations = { ...cluster.incarnations, [peer.id]: first.directory };
+        const stored = {
+          cluster: { ...cluster, incarnations },
+          peers: { ...peers, [peer.id]: first },
+        };
+        return meet({ ...self, stored }, peer);
+      },
+    ],
+    [
+      "a server believes whoever refuses it",
+      majority,
+      "a healthy member is never excluded",
+      (self, peer) => {
+        const expected = peer.identity?.cluster?.incarnations[self.id] ?? self.data.directory;
+        return meet(expected === self.data.directory ? self : { ...self, excluded: "" }, peer);
+      },
+    ],
+    [
+      "backups are not compared",
+      "servers are restored from two backups",
+      "histories never mix",
+      (self, peer) => {
+        const backup = self.stored.backup as string;
+        return meet(self, { ...peer, identity: { ...peer.identity, isMember: true, backup } });
+      },
+    ],
+    [
+      "a server joins under a name that is bound",
+      majority,
+      "a founder writes to a log with one directory only",
+      (self, { identity, ...peer }) => {
+        const { seen, cluster, ...rest } = identity as NonNullable<typeof identity>;
+        const { [self.id]: own, ...incarnations } = cluster?.incarnations ?? {};
+        const blind = { ...rest, ...(cluster && { cluster: { ...cluster, incarnations } }) };
+        return meet(self, { ...peer, identity: self.blank ? blind : (identity as typeof blind) });
+      },
+    ],
+    [
+      "no high-water mark is kept",
+      "a disk is rolled back",
+      "nobody hears an old copy of what it has heard",
+      (self, peer) => meet({ ...self, stored: { ...self.stored, peers: {} } }, peer),
+    ],
+  ];
+
+  it.each(bugs)("%s", async (_, scenario, property, planted) => {
+    const code = { ...rightCode, meet: planted };
+    const { violation } = await checkProtocol(...checkOf(SCENARIOS[scenario], code));
+    expect(violation?.property).toBe(property);
+  });
+});

@@ -1,0 +1,129 @@
+/** The bounds within which the admission protocol is checked, and what each check must reach. */
+import type { ProtocolBounds } from "../../../model-checker/index.ts";
+import {
+  type Code,
+  type Disk,
+  emptyDisk,
+  type IdentityProtocol,
+  identityProtocol,
+  memberDisk,
+  type Scenario,
+  type Server,
+} from "./model.ts";
+
+const founders = ["n1", "n2", "n3"];
+const each = (disk: (id: string) => Disk) =>
+  Object.fromEntries(founders.map((id) => [id, disk(id)]));
+const blank = { founders, disks: each((id) => emptyDisk(`first/${id}`)) };
+const running = { founders, disks: each((id) => memberDisk("real", id, founders)) };
+
+const isExcluded = ({ self }: Server) => self.excluded !== null;
+const hasId = ({ self }: Server) => self.stored.cluster !== undefined;
+
+interface Check extends Scenario {
+  readonly messages: number;
+  readonly witnesses: Readonly<Record<string, (server: Server) => boolean>>;
+}
+
+export const SCENARIOS = {
+  "the coordinator changes disks during the bootstrap": {
+    ...blank,
+    mistakes: { n1: ["wipe", "remount"] },
+    restarts: 2,
+    messages: 1,
+    witnesses: {
+      "a promise is superseded": (it) => it.self.stored.superseded !== undefined,
+      "the second disk founds the cluster": (it) => it.self.id === "n2" && it.ghostLog === "n1#1",
+      "the second disk is excluded": isExcluded,
+    },
+  },
+  "a founder changes disks during the bootstrap": {
+    ...blank,
+    mistakes: { n3: ["wipe", "wipe-and-join", "remount"] },
+    restarts: 2,
+    messages: 1,
+    witnesses: {
+      "the second disk is excluded": isExcluded,
+      "the first disk comes back as a member": (it) => it.runs === 2 && it.ghostLog !== null,
+    },
+  },
+  "a majority runs on empty and foreign disks, and gets its own again": {
+    ...running,
+    mistakes: Object.fromEntries(
+      ["n1", "n2"].map((id) => [id, ["wipe", "wipe-and-join", "foreign", "remount"] as const]),
+    ),
+    restarts: 2,
+    messages: 1,
+    witnesses: {
+      "an empty disk is excluded": isExcluded,
+      "a foreign disk runs": (it) => it.ghostLog === "foreign",
+      "the own disk is back": (it) => it.runs === 2 && it.ghostIsHealthy,
+    },
+  },
+  "a disk is rolled back": {
+    ...running,
+    counted: ["n3"],
+    mistakes: { n3: ["copy", "remount", "restart"] },
+    restarts: 2,
+    messages: 1,
+    witnesses: { "the old copy is excluded": isExcluded },
+  },
+  "a newcomer meets empty and foreign disks": {
+    founders: ["n1", "n2"],
+    disks: {
+      n1: memberDisk("real", "n1", ["n1", "n2"]),
+      n2: memberDisk("real", "n2", ["n1", "n2"]),
+      n3: emptyDisk("first/n3", true),
+    },
+    leader: "n1",
+    mistakes: { n2: ["wipe", "wipe-and-join", "remount"] },
+    restarts: 2,
+    messages: 1,
+    witnesses: {
+      "the newcomer learns that it is bound": ({ self }) =>
+        self.id === "n3" && self.stored.cluster?.incarnations["n3"] !== undefined,
+      "the own disk is back": (it) => it.runs === 2 && it.ghostIsHealthy,
+    },
+  },
+  "an upgraded cluster gets its id, and a disk is lost": {
+    founders,
+    disks: each((id) => {
+      const marks = founders
+        .filter((it) => it !== id)
+        .map((peer) => {
+          return [peer, { directory: `real/${peer}`, run: "earlier", found: 1, writes: 1 }];
+        });
+      return { ...memberDisk("real", id, founders), stored: { peers: Object.fromEntries(marks) } };
+    }),
+    leader: "n1",
+    mistakes: { n3: ["wipe", "wipe-and-join", "foreign", "remount"] },
+    restarts: 2,
+    messages: 1,
+    witnesses: {
+      "a follower learns the id": (it) => it.self.id === "n2" && hasId(it),
+      "an empty disk is excluded": isExcluded,
+    },
+  },
+  "servers are restored from two backups": {
+    founders,
+    disks: each((id) => {
+      const backup = id === "n3" ? "tuesday" : "monday";
+      return { ...emptyDisk(`restored/${id}`), stored: { peers: {}, backup }, ghostLog: backup };
+    }),
+    leader: "n1",
+    mistakes: { n2: ["restart"], n3: ["restart"] },
+    restarts: 1,
+    messages: 1,
+    witnesses: { "a follower learns the id": (it) => it.self.id === "n2" && hasId(it) },
+  },
+} as const satisfies Record<string, Check>;
+
+/** The arguments of `checkProtocol`. */
+export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, ProtocolBounds] {
+  const sometimes = Object.fromEntries(
+    Object.entries(check.witnesses).map(
+      ([name, holds]) => [name, { over: "process", holds }] as const,
+    ),
+  );
+  return [{ ...identityProtocol(check, code), sometimes }, { messages: check.messages }];
+}
