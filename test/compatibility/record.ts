@@ -2,11 +2,11 @@
  * Pins a release: `node test/compatibility/record.ts COMMIT [CHECKOUT]`. Without CHECKOUT it clones
  * the commit and installs its dependencies. It writes only the sections that are missing.
  */
-import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { checkoutAt } from "./checkout.ts";
+import { cloneAndBuild, git, REPOSITORY } from "./clone.ts";
 import { pack, writeFixtures } from "./fixtures.ts";
 import { jsonFacts } from "./json.ts";
 import { pinned, RELEASES_FOLDER } from "./releases.ts";
@@ -19,19 +19,10 @@ if (revision === undefined) {
   process.exit(2);
 }
 
-const git = (cwd: string, ...args: string[]): string =>
-  execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
-
-const repository = join(import.meta.dirname, "../..");
-const commit = git(repository, "rev-parse", "--verify", `${revision}^{commit}`);
+const commit = git(REPOSITORY, "rev-parse", "--verify", `${revision}^{commit}`);
 using temporary = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
 const root = resolve(given ?? temporary.path);
-if (given === undefined) {
-  git(root, "clone", "--quiet", "--no-checkout", repository, ".");
-  git(root, "checkout", "--quiet", commit);
-  execFileSync("npm", ["ci", "--ignore-scripts"], { cwd: root, stdio: "inherit" });
-  execFileSync("npm", ["run", "build"], { cwd: root, stdio: "inherit" });
-}
+if (given === undefined) cloneAndBuild(commit, root);
 if (git(root, "rev-parse", "HEAD") !== commit || git(root, "status", "--porcelain") !== "") {
   throw new Error(`${root} is not a clean checkout of ${revision}`);
 }

@@ -61,6 +61,8 @@ export class Load {
   readonly #urls: readonly string[];
   readonly #clients: readonly Promise<void>[];
   #isStopping = false;
+  #pause: Promise<void> | null = null;
+  #underWay = 0;
   #processes = 0;
   #leader = 0;
   /** Names of keys begin with this. Few operations on each key make a history easy to check. */
@@ -91,6 +93,19 @@ export class Load {
       };
       this.#waiting.add(look);
     });
+  }
+
+  /** Does `work` while no client has a request under way. */
+  async pausedFor<T>(work: () => Promise<T>): Promise<T> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#pause = promise;
+    try {
+      await this.until(() => this.#underWay === 0);
+      return await work();
+    } finally {
+      this.#pause = null;
+      resolve();
+    }
   }
 
   async stop(): Promise<void> {
@@ -124,6 +139,8 @@ export class Load {
     const { staying = 0, restMs = 0, retryMs = 20, token, plant } = this.#options;
     let process = ++this.#processes;
     for (let turn = 0; !this.#isStopping; turn++) {
+      while (this.#pause !== null) await this.#pause;
+      this.#underWay++;
       const key = `${this.prefix}${(client + turn) % 3}`;
       const isPut = turn % 2 === 0;
       const value = `${client}.${turn}`;
@@ -144,6 +161,7 @@ export class Load {
       // Whoever does not know how it went goes on as somebody else.
       if (outcome === "info") process = ++this.#processes;
       if (outcome === "ok") this.succeeded++;
+      this.#underWay--;
       this.answers.push({ url, invoked, outcome });
       for (const look of this.#waiting) look();
       const rest = outcome === "ok" ? restMs : retryMs;

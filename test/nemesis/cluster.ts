@@ -1,5 +1,8 @@
 /** A cluster of real servers on hosts and disks of their own, and what a nemesis needs of it. */
+import { execFile } from "node:child_process";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import { Load, request } from "../e2e/load.ts";
 import { Namespaces, placeOf } from "../e2e/partitions/namespaces.ts";
@@ -55,6 +58,12 @@ export class Server {
   }
 }
 
+/** What an operator gets wrong when starting a server. */
+export interface Mistake {
+  readonly dataDir?: string;
+  readonly joins?: boolean;
+}
+
 /** How it went with a server that was started on doubtful data. */
 export type Fate =
   | { readonly kind: "well" }
@@ -72,7 +81,10 @@ export class Cluster {
   readonly #tokens: readonly string[];
   readonly #program: readonly string[];
   readonly #servers = new Set<Server>();
-  readonly journals: string[] = [];
+  /** The name of the cluster, and the journals of its servers. A restore begins another one. */
+  readonly generations: { readonly name: string; readonly journals: string[] }[] = [
+    { name: CLUSTER, journals: [] },
+  ];
   #names = 0;
   /** Why changes of the members did not happen at once. */
   readonly refusals: string[] = [];
@@ -85,7 +97,7 @@ export class Cluster {
     this.#program = program;
     this.#tokens = tokenFlags(directory);
     const { urls } = this.network;
-    this.client = makePromiseClient({ endpoints: urls, token: TOKEN, deadline: 30_000 });
+    this.client = this.newClient();
     const rests = { restMs: 40, retryMs: 200 };
     this.load = new Load(urls, 8, { staying: urls.length, token: TOKEN, ...rests, ...load });
   }
@@ -99,6 +111,11 @@ export class Cluster {
     for (let at = 0; at < FOUNDERS; at++) cluster.#add(true);
     await cluster.startAll();
     return cluster;
+  }
+
+  /** A client with sessions of its own. */
+  newClient(): PromiseClient {
+    return makePromiseClient({ endpoints: this.network.urls, token: TOKEN, deadline: 30_000 });
   }
 
   /** The members. */
@@ -116,20 +133,37 @@ export class Cluster {
     if (host === undefined) throw new Error("no host is left");
     const server = new Server(id, host, new Disk(this.directory, id), isFounder);
     this.#servers.add(server);
-    this.journals.push(join(this.directory, "journals", id));
     return server;
   }
 
-  /** Starts a server. Without a journal, where its data is not what it should be. */
-  async begin(server: Server, isJournaled = true): Promise<"serves" | Ending> {
-    const { id, host, disk, isFounder } = server;
+  get #generation(): Cluster["generations"][number] {
+    return this.generations.at(-1) as Cluster["generations"][number];
+  }
+
+  /** The flags that say who a server is, and where all are. */
+  #placeFlags({ id }: Server, dataDir: string): readonly string[] {
     const members = this.servers.map(({ place: it }) => `${it.id}=${it.peer}@${it.client}`);
+    const names = ["--id", id, "--cluster", this.#generation.name];
+    return [...names, "--members", members.join(","), "--data-dir", dataDir];
+  }
+
+  /** Starts a server. Without a journal, where its data is not what it should be. */
+  async begin(
+    server: Server,
+    isJournaled = true,
+    mistake: Mistake = {},
+  ): Promise<"serves" | Ending> {
+    const { id, host, disk, isFounder } = server;
+    const { dataDir = disk.data, joins = !isFounder } = mistake;
+    const { name, journals } = this.#generation;
+    const journal = join(this.directory, "journals", name, id);
+    if (isJournaled && !journals.includes(journal)) journals.push(journal);
     this.starts++;
     const flags = [
-      ...["--id", id, "--cluster", CLUSTER, "--members", members.join(",")],
-      ...["--data-dir", disk.data, ...this.#tokens, ...(isFounder ? [] : ["--join"])],
-      ...(await this.network.flags(id, this.directory)),
-      ...(isJournaled ? ["--journal", join(this.directory, "journals", id)] : []),
+      ...this.#placeFlags(server, dataDir),
+      ...[...this.#tokens, ...(joins ? ["--join"] : [])],
+      ...(await this.network.flags(id, this.directory, name)),
+      ...(isJournaled ? ["--journal", journal] : []),
     ];
     server.process = new ServerProcess([
       ...this.network.prefix(host),
@@ -229,8 +263,8 @@ export class Cluster {
   }
 
   /** What becomes of a server that was started on data of which nobody knows whether it is good. */
-  async fateOf(server: Server, isJournaled: boolean): Promise<Fate> {
-    const begun = await this.begin(server, isJournaled);
+  async fateOf(server: Server, isJournaled: boolean, mistake: Mistake = {}): Promise<Fate> {
+    const begun = await this.begin(server, isJournaled, mistake);
     if (begun !== "serves") return refused(server, begun);
     const { commitIndex = 0 } = (await this.status(await this.leader(server))) ?? {};
     const { process: own } = server;
@@ -247,6 +281,28 @@ export class Cluster {
     const server = this.#add(false);
     await this.start(server);
     return server;
+  }
+
+  /** A new server that does not run yet, and that takes itself for a founder. */
+  falseFounder(): Server {
+    return this.#add(true);
+  }
+
+  /** Ends all servers. */
+  async killAll(): Promise<void> {
+    await Promise.all(this.servers.map((server) => server.kill()));
+  }
+
+  /** Loses all data, and starts a cluster of another name from `file`, as an operator does. */
+  async restore(file: string): Promise<void> {
+    await this.killAll();
+    this.generations.push({ name: `${CLUSTER}-${this.generations.length + 1}`, journals: [] });
+    for (const server of this.servers) {
+      rmSync(server.disk.data, { recursive: true });
+      const words = ["restore", file, ...this.#placeFlags(server, server.disk.data)];
+      await promisify(execFile)(process.execPath, [...this.#program, ...words]);
+    }
+    await this.startAll();
   }
 
   /** Lets a new server take the place of `old`, which may be dead. */

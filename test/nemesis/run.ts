@@ -108,10 +108,19 @@ function saveHistory({ directory, load }: Cluster): string {
 async function judge(cluster: Cluster): Promise<number> {
   const history = saveHistory(cluster);
   const clients = ["--history", history, "--model", "key-value"];
-  const words = [MAIN, "audit", ...cluster.journals, ...clients];
+  // The clients outlive each restore, so their history is checked once, as a whole.
+  for (const [at, { journals }] of cluster.generations.entries()) {
+    const code = await audit([...journals, ...(at === 0 ? clients : [])]);
+    if (code !== 0) return code;
+  }
+  return 0;
+}
+
+async function audit(given: readonly string[]): Promise<number> {
+  const words = [MAIN, "audit", ...given];
   for (let attempt = 1; attempt <= 3; attempt++) {
-    const audit = spawn(process.execPath, words, { stdio: "inherit" });
-    const [code] = (await once(audit, "close")) as [number | null];
+    const child = spawn(process.execPath, words, { stdio: "inherit" });
+    const [code] = (await once(child, "close")) as [number | null];
     if (code !== null) return code;
     // Node.js itself crashed, which it does rarely when threads end. That is no verdict.
     say("the audit crashed, and is repeated");

@@ -84,10 +84,14 @@ export class Namespaces implements Network {
 
   readonly prefix = (id: string): readonly string[] => ["nsenter", `--net=/run/netns/${id}`];
 
-  readonly flags = async (id: string, directory: string): Promise<readonly string[]> => {
+  readonly flags = async (
+    id: string,
+    directory: string,
+    cluster: string = CLUSTER,
+  ): Promise<readonly string[]> => {
     this.#authority ??= makeAuthority("the authority of a test");
     const authority = await this.#authority;
-    const tls = await authority.issue({ names: [identityUri(CLUSTER, id)] });
+    const tls = await authority.issue({ names: [identityUri(cluster, id)] });
     return Object.entries(tls).flatMap(([name, text]) => {
       const file = join(directory, `${id}.${name}.pem`);
       writeFileSync(file, String(text));

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { Broken, type Cluster, type Server } from "../cluster.ts";
-import type { Dice, Fault } from "../fault.ts";
+import type { Dice, Fault, Injected } from "../fault.ts";
 
 /** Copies a directory, as a careful operator does it: a power failure must not undo it. */
 function copy(from: string, to: string): void {
@@ -54,6 +54,27 @@ async function isRefused(cluster: Cluster, server: Server, data: string): Promis
   const fate = await cluster.fateOf(server, false);
   if (fate.kind === "refused") return fate.why;
   throw new Broken(`${server.id} takes part with ${data}`);
+}
+
+/** Starts a server on `old`, which it must refuse. Healing gives it its latest data again. */
+async function rollBack(cluster: Cluster, server: Server, old: string): Promise<Injected> {
+  const { data, directory } = server.disk;
+  const latest = join(directory, "latest");
+  await server.process?.end("SIGTERM");
+  copy(data, latest);
+  const put = (from: string): void => {
+    rmSync(data, { recursive: true });
+    copy(from, data);
+    rmSync(from, { recursive: true });
+  };
+  put(old);
+  const why = await isRefused(cluster, server, "an old copy of its data");
+  const heal = async (): Promise<void> => {
+    await server.kill();
+    put(latest);
+    await cluster.start(server);
+  };
+  return { what: `${server.id}: ${why}`, heal };
 }
 
 /** Stops a server, and starts it again so that the others learn what data it has now. */
@@ -99,27 +120,27 @@ export const directoryFaults: readonly Fault[] = [
     isServed: true,
     inject: async (cluster, dice) => {
       const server = await dice.server(cluster);
-      const { data, directory } = server.disk;
-      const [old, latest] = [join(directory, "old"), join(directory, "latest")];
+      const old = join(server.disk.directory, "old");
       await server.process?.end("SIGTERM");
-      copy(data, old);
+      copy(server.disk.data, old);
       await meetsAgain(cluster, server);
       await meetsAgain(cluster, server);
-      await server.process?.end("SIGTERM");
-      copy(data, latest);
-      const put = (from: string): void => {
-        rmSync(data, { recursive: true });
-        copy(from, data);
-        rmSync(from, { recursive: true });
-      };
-      put(old);
-      const why = await isRefused(cluster, server, "an old copy of its data");
-      const heal = async (): Promise<void> => {
-        await server.kill();
-        put(latest);
-        await cluster.start(server);
-      };
-      return { what: `${server.id}: ${why}`, heal };
+      return await rollBack(cluster, server, old);
+    },
+  },
+  {
+    name: "a data directory is a disk snapshot from the present run",
+    isServed: true,
+    inject: async (cluster, dice) => {
+      const server = await dice.server(cluster);
+      const old = join(server.disk.directory, "old");
+      server.process?.child.kill("SIGSTOP");
+      copy(server.disk.data, old);
+      server.process?.child.kill("SIGCONT");
+      await cluster.isWell();
+      // Its peers hear of its writes within a heartbeat interval, and this takes many.
+      await cluster.works(200);
+      return await rollBack(cluster, server, old);
     },
   },
   {

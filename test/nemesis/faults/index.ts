@@ -5,6 +5,7 @@ import { directoryFaults } from "./directories.ts";
 import { diskFaults } from "./disks.ts";
 import { memberFaults } from "./members.ts";
 import { networkFaults } from "./networks.ts";
+import { operatorFaults } from "./operators.ts";
 import { processFaults } from "./processes.ts";
 
 export const FAULTS: readonly Fault[] = [
@@ -12,6 +13,7 @@ export const FAULTS: readonly Fault[] = [
   ...networkFaults,
   ...diskFaults,
   ...directoryFaults,
+  ...operatorFaults,
   ...memberFaults,
   ...clientFaults,
 ];

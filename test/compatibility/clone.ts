@@ -1,0 +1,16 @@
+/** Builds a commit of this repository in another folder. It needs git's history, and a registry. */
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+
+export const REPOSITORY = join(import.meta.dirname, "../..");
+
+export const git = (cwd: string, ...args: string[]): string =>
+  execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
+
+/** `root` must be an empty folder. */
+export function cloneAndBuild(commit: string, root: string): void {
+  git(root, "clone", "--quiet", "--no-checkout", REPOSITORY, ".");
+  git(root, "checkout", "--quiet", commit);
+  execFileSync("npm", ["ci", "--ignore-scripts"], { cwd: root, stdio: "inherit" });
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio: "inherit" });
+}

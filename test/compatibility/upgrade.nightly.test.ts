@@ -1,0 +1,84 @@
+/** A rolling upgrade under load from each release, which is built from git's history. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterEach, expect, it } from "vitest";
+import { quorate } from "../cli/run.ts";
+import { Load, request } from "../e2e/load.ts";
+import { ServerProcess, serve } from "../e2e/server-process.ts";
+import { cleanUp, newFolder, place } from "../service/running.ts";
+import { cloneAndBuild } from "./clone.ts";
+import { RELEASES } from "./releases.ts";
+
+const IDS = ["n1", "n2", "n3"];
+const running = new Map<string, ServerProcess>();
+
+afterEach(async () => {
+  for (const server of running.values()) await server.end("SIGKILL");
+  running.clear();
+  await cleanUp();
+});
+
+it.each(RELEASES)("a cluster of %s is upgraded under load, and gets an id", async (release) => {
+  const [root, folder] = [newFolder(), newFolder()];
+  cloneAndBuild(release, root);
+  const earlier = [join(root, "dist/cli/main.js")];
+  const places = await Promise.all([...IDS, "n4"].map(place));
+  const urls = places.map(({ client }) => client);
+  const items = places.map(({ peer, client }, at) => `n${at + 1}=${peer}@${client}`);
+  const urlOf = (id: string): string => urls[Number(id.slice(1)) - 1]!;
+  const run = async (id: string, program?: readonly string[], disk = id): Promise<void> => {
+    await running.get(id)?.end("SIGTERM");
+    const members = id === "n4" ? [items.join(), "--join"] : [items.slice(0, 3).join()];
+    const flags = ["--id", id, "--insecure", "--data-dir", join(folder, disk), "--members"];
+    running.set(id, new ServerProcess(serve([...flags, ...members], program)));
+  };
+  const statusOf = async (id: string) => {
+    const reply = await request("GET", `${urlOf(id)}/v1/status`);
+    return reply.status === 200 ? reply.body : {};
+  };
+  const until = async (isTrue: () => Promise<unknown>): Promise<void> => {
+    while (!(await isTrue())) await sleep(50);
+  };
+  const isReady = (id: string) =>
+    until(async () => (await request("GET", `${urlOf(id)}/ready`)).status === 200);
+  const ask = (...words: string[]) => quorate([...words, "--endpoints", urls.slice(0, 2).join()]);
+  const isWell = async (ids: readonly string[]): Promise<void> => {
+    await Promise.all(ids.map(isReady));
+    await load.progress(100);
+    // An election may come between.
+    await until(async () => (await ask("status")).code === 0);
+    for (const { code, stdout } of [await ask("status"), await ask("members")]) {
+      for (const id of ids) expect(stdout, `exit code ${code}`).toContain(urlOf(id));
+    }
+  };
+
+  await Promise.all(IDS.map((id) => run(id, earlier)));
+  const load = new Load(urls.slice(0, 3), 4, { staying: 3, restMs: 10 });
+  await isWell(IDS);
+  for (const id of IDS) {
+    expect((await statusOf("n1"))["clusterId"]).toBeUndefined();
+    await run(id);
+    await isWell(IDS);
+  }
+  for (const id of IDS) await until(async () => (await statusOf(id))["clusterId"]);
+  const { clusterId } = await statusOf("n1");
+
+  await run("n2", earlier);
+  await isWell(IDS);
+  await run("n2");
+  await run("n3", undefined, "empty");
+  await until(async () => (await statusOf("n3"))["trouble"]);
+  await run("n4");
+  await until(async () => (await ask("members", "replace", "n3", items[3]!)).code === 0);
+  await running.get("n3")?.end("SIGTERM");
+  await isWell(["n1", "n2", "n4"]);
+  for (const id of ["n2", "n4"]) expect(await statusOf(id)).toMatchObject({ clusterId });
+  await load.stop();
+  await load.readAll();
+
+  const history = join(folder, "history.jsonl");
+  writeFileSync(history, load.events.map((event) => `${JSON.stringify(event)}\n`).join(""));
+  const { stdout, code } = await quorate(["linearizability", history, "--model", "key-value"]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("Linearizable")]);
+});

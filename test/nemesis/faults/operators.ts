@@ -1,0 +1,114 @@
+/** Operators who mount disks late, mix up clusters, edit the members, and restore backups. */
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Broken, type Cluster, type Server } from "../cluster.ts";
+import type { Fault } from "../fault.ts";
+
+/** Another directory on the disk of a server. */
+const beside = ({ disk }: Server, name: string): string => join(disk.directory, name);
+
+/** Gives a server its own directory again, and deletes the one called `name`. */
+async function remount(cluster: Cluster, server: Server, name: string): Promise<void> {
+  await server.kill();
+  rmSync(beside(server, name), { recursive: true, force: true });
+  await cluster.start(server);
+}
+
+/** Clients with sessions, which hold their numbers from before a restore. */
+async function restoreUnderClients(cluster: Cluster): Promise<string> {
+  const { client: early, load } = cluster;
+  const file = join(cluster.directory, "backup");
+  const key = (name: string): string => `restore.${load.prefix}${name}`;
+  // What the other clients have written is in the backup, so their history goes on.
+  const lost = await load.pausedFor(async () => {
+    await early.put(key("kept"), "1");
+    writeFileSync(file, await early.backup());
+    const { revision } = await early.put(key("fenced"), "lost");
+    await cluster.restore(file);
+    return revision;
+  });
+  await cluster.isWell();
+  const late = cluster.newClient();
+  for (let turn = 0; turn < 10; turn++) {
+    const client = turn % 2 === 0 ? late : early;
+    const { revision } = await client.put(key(turn === 0 ? "fenced" : `${turn}`), "new");
+    const found = await client.get(key(turn === 0 ? "fenced" : `${turn}`));
+    if (found?.revision !== revision) throw new Broken(`acknowledged put ${turn} is absent`);
+    if (revision <= lost) throw new Broken(`revision ${revision} is not above ${lost}`);
+  }
+  if ((await late.get(key("kept"))) === null) throw new Broken("the backup lacks a key");
+  await late.close();
+  return `revision ${lost} was the last before it`;
+}
+
+export const operatorFaults: readonly Fault[] = [
+  {
+    name: "a server starts before its disk is mounted",
+    isServed: true,
+    inject: async (cluster, dice) => {
+      const server = await dice.server(cluster);
+      await server.kill();
+      const mistake = { dataDir: beside(server, "empty"), joins: dice.below(2) === 0 };
+      const fate = await cluster.fateOf(server, false, mistake);
+      if (fate.kind === "well") throw new Broken(`${server.id} takes part without its disk`);
+      return { what: `${server.id}: ${fate.why}`, heal: () => remount(cluster, server, "empty") };
+    },
+  },
+  {
+    name: "all servers start before their disks are mounted",
+    isServed: false,
+    inject: async (cluster) => {
+      await cluster.killAll();
+      for (const server of cluster.servers) {
+        await cluster.begin(server, false, { dataDir: beside(server, "empty"), joins: true });
+      }
+      const heal = async (): Promise<void> => {
+        for (const server of cluster.servers) await remount(cluster, server, "empty");
+      };
+      return { what: "each gets its disk in turn", heal };
+    },
+  },
+  {
+    name: "a server gets the disk of another cluster with the same names",
+    isServed: true,
+    inject: async (cluster, dice) => {
+      const server = await dice.server(cluster);
+      const foreign = (it: Server) => ({ dataDir: beside(it, "foreign"), joins: false });
+      await cluster.load.pausedFor(async () => {
+        await cluster.killAll();
+        await Promise.all(cluster.servers.map((it) => cluster.begin(it, false, foreign(it))));
+        await cluster.until("all belong to the other cluster", async () => {
+          const all = await Promise.all(cluster.servers.map((it) => cluster.status(it)));
+          return all.every((it) => (it?.appliedIndex ?? 0) > 0) || null;
+        });
+        await cluster.killAll();
+      });
+      for (const other of cluster.servers)
+        if (other !== server) await remount(cluster, other, "foreign");
+      const fate = await cluster.fateOf(server, false, foreign(server));
+      if (fate.kind === "well") throw new Broken(`${server.id} takes part with a foreign disk`);
+      return { what: `${server.id}: ${fate.why}`, heal: () => remount(cluster, server, "foreign") };
+    },
+  },
+  {
+    name: "the cluster is grown by editing --members",
+    isServed: true,
+    inject: async (cluster) => {
+      const added = cluster.spareHosts.map(() => cluster.falseFounder());
+      const fates = await Promise.all(added.map((it) => cluster.fateOf(it, false)));
+      const reasons = fates.map((fate) => {
+        if (fate.kind === "well") throw new Broken("a server that was never added takes part");
+        return fate.why;
+      });
+      const heal = async (): Promise<void> => {
+        for (const server of added) await cluster.retire(server);
+      };
+      return { what: reasons.join("; "), heal };
+    },
+  },
+  {
+    name: "the cluster is restored from a backup, and its clients go on",
+    isServed: true,
+    inject: async (cluster) => ({ what: await restoreUnderClients(cluster), heal: async () => {} }),
+  },
+];
