@@ -20,6 +20,8 @@ export interface LocalClusterOptions<S, R> {
   readonly timing?: Partial<Timing>;
   /** As the option of `startServer`. */
   readonly forwardProposals?: boolean;
+  /** As the option of `startServer`. */
+  readonly digest?: ((state: S) => string) | false;
 }
 
 /** A cluster whose servers store everything in memory, which survives their crashes. */
@@ -46,13 +48,14 @@ export class LocalCluster<S, R> {
     const storage = this.storages.get(id);
     if (storage === undefined) throw new RangeError(`${id} is not a server of this cluster`);
     if (this.running.has(id)) throw new RangeError(`${id} runs already`);
-    const { ids, stateMachine, timing = {}, forwardProposals = false } = this.options;
+    const { ids, stateMachine, timing = {}, forwardProposals = false, digest } = this.options;
     const server = await startServer({
       id,
       stateMachine,
       peers: new Map(ids.filter((it) => it !== id).map((it) => [it, "here"])),
       timing,
       forwardProposals,
+      ...(digest !== undefined && { digest }),
       storage,
       transport: this.network.transport(id),
     });

@@ -201,7 +201,7 @@ test("no session and no revision is issued again, however often a backup is rest
   for (const [backup, cluster] of [
     ["first", "second"],
     ["first", "third"],
-    ["second", "fourth"],
+    ["second.backup", "fourth"],
   ] as const) {
     await it.restore(backup, "n1", ["n1"], cluster);
     await it.start(["n1"], ["n1"], cluster, { cluster });
@@ -213,7 +213,7 @@ test("no session and no revision is issued again, however often a backup is rest
       last = revision;
     }
     expect(await clients[0]!.get("kept")).toMatchObject({ revision: kept.revision });
-    writeFileSync(join(it.folder, cluster), await clients[0]!.backup());
+    writeFileSync(join(it.folder, `${cluster}.backup`), await clients[0]!.backup());
     // The numbers stay the same when the log is applied again, and when a snapshot is.
     for (const isCompacted of [false, true]) {
       if (isCompacted) await clients[0]!.snapshot();

@@ -1,0 +1,83 @@
+/** The identity of embedded servers: after a restore, and beside servers of earlier releases. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { meet, started } from "../../../shell/identity/admission.ts";
+import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
+import { checksumOf } from "../../../shell/storage/records.ts";
+import {
+  continuedAbove,
+  openSession,
+  sessionCommand,
+  withSessions,
+} from "../../../state-machine/index.ts";
+import { owned, sum } from "../embed/servers.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-identity-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const machine = withSessions({ ...sum, afterRestore: continuedAbove }, { maxSessions: 2 });
+const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+const start = async (cluster: string) => {
+  const place = {
+    id: "n1",
+    cluster,
+    members: { n1: "127.0.0.1:0" },
+    dataDir: join(folder, cluster),
+  };
+  const server = owned(await startServer({ ...place, machine, timing: { electionTimeout: 50 } }));
+  await server.ready();
+  return server;
+};
+
+it("a restore closes all sessions, and the machine's own counter goes on above the old", async () => {
+  const opened = machine.apply(machine.initial, openSession, 1).state;
+  const data = new TextEncoder().encode(machine.snapshot(opened));
+  const file = join(folder, "backup");
+  await saveBackup(file, "old", { lastIndex: 2, lastTerm: 1, configuration: founding }, data);
+  await restoreBackup(file, {
+    directory: join(folder, "new"),
+    cluster: "new",
+    server: "n1",
+    founding,
+  });
+  const floor = Date.now() * 1000;
+  const server = await start("new");
+  const { client } = (await server.propose(openSession)) as { client: number };
+  expect(client).toBeGreaterThan(floor);
+  // The second was opened after the backup.
+  for (const old of [1, 2]) {
+    expect(await server.propose(sessionCommand(old, 1, "1"))).toMatchObject({ reason: "expired" });
+  }
+  expect(await server.propose(sessionCommand(client, 1, "1"))).toMatchObject({ response: client });
+  const text = machine.snapshot(await server.read());
+  expect(machine.snapshot(machine.restore(text))).toBe(text);
+});
+
+it("a counter that is ahead of the clock still leaps", () => {
+  expect(continuedAbove(2 ** 50, 2 ** 45)).toBe(2 ** 50 + 2 ** 40);
+});
+
+it("a server refuses the identity file of a later release", async () => {
+  await (await start("later")).stop();
+  const path = join(folder, "later", "peers.json");
+  const text = readFileSync(path, "utf8").trim().slice(23).replace('"format":2', '"format":3');
+  writeFileSync(path, `${checksumOf(text)} ${text}\n`);
+  await expect(start("later")).rejects.toThrow("peers.json: its format is 3, not 2");
+});
+
+it.each([
+  ["no record", { isLogged: false }, false, true],
+  ["a record", { isLogged: true }, false, false],
+  ["a record that its machine ignores", { isLogged: true }, true, true],
+  ["a restore", { isLogged: true, backup: "b" }, true, false],
+])("after %s, an earlier release is admitted or not", (_, facts, isRecordHarmless, isAdmitted) => {
+  const { isLogged, ...origin } = facts;
+  const self = started({
+    ...{ id: "n1", founders: [], founding: "", isAlone: false, isRecordHarmless },
+    data: { directory: "d1", run: "r1", found: 5, writes: 5 },
+    stored: { peers: {}, cluster: { id: "c", incarnations: { n1: "d1" }, isLogged }, ...origin },
+  });
+  expect(meet(self, { id: "n2" }).refusal === null).toBe(isAdmitted);
+});
