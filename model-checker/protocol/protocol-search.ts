@@ -174,6 +174,10 @@ export class ProtocolSearch implements Searching {
     return this.task.behaviour.moves.length;
   }
 
+  /** Whether it has begun to compute all local behaviour, and is not done. */
+  get isClosing(): boolean {
+    return this.looksAhead && this.closing !== null;
+  }
   /** Whether the symmetry is too large for the other reductions. */
   get hasManyRenamings(): boolean {
     return this.task.group.length > MOST_RENAMINGS_TO_CLOSE;

@@ -13,7 +13,7 @@ interface Growth {
 /** Enough to tell a field that grows from one that does not. */
 const SAMPLE = 5000;
 
-/** Why `search` gave its reductions up, or null if it did not. */
+/** Why `search` has no reductions though it has tried, or null. */
 export function noteOnReductions(search: ProtocolSearch): string | null {
   if (search.isMergeAbandoned) {
     return "Reductions are off: processes that are alike differ in states that no run reaches";
@@ -21,12 +21,13 @@ export function noteOnReductions(search: ProtocolSearch): string | null {
   if (search.hasManyRenamings) {
     return "Reductions other than symmetry are off: too many processes are alike";
   }
-  if (!search.isClosureAbandoned) return null;
+  if (!search.isClosureAbandoned && !search.isClosing) return null;
+  const why = search.isClosing ? "are not all known yet" : "could not be computed in advance";
   // Reductions need all local transitions, also those of messages that no run repeats.
   const { where, values, greatest } = growthIn(search.processes);
   const size = greatest === null ? `takes ${values} values` : `reaches ${greatest}`;
   return (
-    "Reductions are off: the local transitions could not be computed in advance. If any message " +
+    `Reductions are off: the local transitions ${why}. If any message ` +
     `may arrive at any time, ${where} ${size}. If it grows, let step answer null at a cap`
   );
 }

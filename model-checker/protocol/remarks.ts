@@ -25,7 +25,7 @@ export function remarksOn(
   stoppedBy: ProtocolStopReason | null,
 ): Remarks {
   const { rules, protocol, inputs, answered, ruledOut } = watched;
-  const { mostUnsent } = search;
+  const { mostUnsent, reductionNote } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
   const unasked = Object.keys(protocol.always).filter((name) => !rules.asked.has(name));
   const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
@@ -53,7 +53,10 @@ export function remarksOn(
       ...(ruledOut.size > 0
         ? [`Beyond the search, because history.after answers null: ${listed([...ruledOut])}`]
         : []),
-      ...(search.reductionNote === null ? [] : [search.reductionNote]),
+      // A search that ended before it knew all local transitions has not missed them.
+      ...(reductionNote === null || (search.isClosing && stoppedBy === null)
+        ? []
+        : [reductionNote]),
       ...(search.pileUp === null ? [] : [noteOnPileUp(search.pileUp)]),
       ...(watched.isSymmetrySplit
         ? ["Too many processes are alike: names were exchanged within smaller groups"]
@@ -78,11 +81,12 @@ function noteOnPileUp({ packet: { from, to, message }, isCovered }: PileUp): str
 function notesOnStop(
   watched: Watched,
   { network, messages }: ProtocolBounds,
-  { isReduced }: ProtocolSearch,
+  { isReduced, isClosing }: ProtocolSearch,
 ): readonly string[] {
   const mayQueue = network === "fifo" && messages === undefined;
   return [
-    growingIn(watched),
+    // While it looks ahead, the latest state of a process may be in no run.
+    isClosing ? null : growingIn(watched),
     mayQueue ? "Queues on fifo links may grow for ever: limit bounds.messages" : null,
     isReduced ? "The search began anew with fewer states, and counts only those" : null,
   ].filter((note) => note !== null);

@@ -28,8 +28,6 @@ export interface PileUp {
 
 /** A search in progress. */
 export class WatchedSearch extends ProtocolSearch {
-  /** Why reductions are off, as it looked when they were given up; or null. */
-  reductionNote: string | null = null;
   pileUp: PileUp | null = null;
   /** Whether the search ended before its states did, because these are infinitely many. */
   isAbandoned = false;
@@ -37,6 +35,8 @@ export class WatchedSearch extends ProtocolSearch {
   private readonly holdsOnAgain: () => Promise<boolean>;
   private readonly wantsReductions: boolean;
   private readonly hasLimit: boolean;
+  /** Why reductions are off, as it looked when they were given up; or null. */
+  private finalNote: string | null = null;
   private nextLook = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -55,11 +55,16 @@ export class WatchedSearch extends ProtocolSearch {
     this.nextLook = FIRST_LOOK.distinct;
   }
 
+  /** Why reductions are off, or null. */
+  get reductionNote(): string | null {
+    return this.finalNote ?? (this.wantsReductions ? noteOnReductions(this) : null);
+  }
+
   override async expandSome(count: number): Promise<boolean> {
     const isMore = await super.expandSome(count);
     const { fault } = this.watched.watch;
     if (fault !== null) throw fault;
-    if (this.wantsReductions) this.reductionNote ??= noteOnReductions(this);
+    if (!this.isClosing) this.finalNote ??= this.reductionNote;
     if (!isMore || this.queue === 0) return isMore;
     if (this.depth >= this.lastDepth || this.distinct >= this.nextLook) await this.look();
     this.isAbandoned = this.pileUp !== null && (this.isDecidedOnAgain || this.hasSeenEnough);
