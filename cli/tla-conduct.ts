@@ -7,6 +7,7 @@ import {
   explore,
   type TlaResult,
 } from "../tla-checker/exploration/explore.ts";
+import { gapsOf, withReductionsTested } from "../tla-checker/exploration/premises.ts";
 import {
   type SimulateOptions,
   type SimulationResult,
@@ -53,6 +54,7 @@ type Loaded = Omit<TlaRun, "result">;
 
 interface Report {
   readonly result: TlaResult | SimulationResult;
+  readonly isIncomplete?: boolean;
   readonly lines: readonly string[];
 }
 
@@ -83,15 +85,18 @@ export async function conductTla(settings: TlaSettings): Promise<void> {
     const loaded = await loadWithin(settings.limits, module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
     const check = settings.simulation === null ? runSearch : runSimulation;
-    const { result, lines, signalCode } = await attended(quiet, async (attendance) => {
-      const report = await check({ file: module, config, model }, settings, attendance);
-      const isInterrupted = report.result.stoppedBy === "interrupted";
-      return { ...report, signalCode: isInterrupted ? attendance.exitCode() : null };
-    });
+    const { result, isIncomplete, lines, signalCode } = await attended(
+      quiet,
+      async (attendance) => {
+        const report = await check({ file: module, config, model }, settings, attendance);
+        const isInterrupted = report.result.stoppedBy === "interrupted";
+        return { ...report, signalCode: isInterrupted ? attendance.exitCode() : null };
+      },
+    );
     const error = result.violation?.error ?? null;
     // Without a behaviour to show, it is like any other fault of the module.
     if (!json && result.verdict === "error" && result.violation?.trace.length === 0) throw error;
-    process.exitCode = signalCode ?? EXIT_CODES[result.verdict];
+    process.exitCode = signalCode ?? (isIncomplete ? EXIT.violated : EXIT_CODES[result.verdict]);
     printLines(lines);
   } catch (error) {
     throw inputFault(error) ?? error;
@@ -106,15 +111,16 @@ async function runSearch(
   const { limits, json, quiet, verbose, canColor } = settings;
   const onProgress: ExploreOptions["onProgress"] = (progress) =>
     show(progressLine({ ...progress, memoryBytes: process.memoryUsage.rss() }));
-  const result = await explore(loaded.model, {
-    ...limits,
-    signal,
-    onProgress,
-    breakOnSigint: true,
-  });
-  const run = { ...loaded, result };
-  if (json) return { result, lines: [JSON.stringify(jsonOf(run), null, 2)] };
-  return { result, lines: quiet ? [sentenceOf(run)] : tlaLines(run, paint(canColor), verbose) };
+  const options = { ...limits, signal, onProgress, breakOnSigint: true };
+  const reduced = await explore(loaded.model, options);
+  // The module has printed what it has to say.
+  setPrintSink(() => {});
+  const result = await withReductionsTested(loaded.model, reduced, options);
+  const isHidden = result.violation !== reduced.violation;
+  const run = { ...loaded, result, isHidden };
+  const about = { result, isIncomplete: gapsOf(loaded.model, result).length > 0 };
+  if (json) return { ...about, lines: [JSON.stringify(jsonOf(run), null, 2)] };
+  return { ...about, lines: quiet ? [sentenceOf(run)] : tlaLines(run, paint(canColor), verbose) };
 }
 
 async function runSimulation(

@@ -5,6 +5,7 @@ import { counted } from "../model-checker/schedule/render/words.ts";
 import { expectedCollisions } from "../tables/visited.ts";
 import type { TlaResult, TlaViolation } from "../tla-checker/exploration/explore.ts";
 import type { LeftOut, TlaModel } from "../tla-checker/exploration/model.ts";
+import { gapsOf } from "../tla-checker/exploration/premises.ts";
 import type { SimulationResult } from "../tla-checker/exploration/simulate.ts";
 import type { TraceStep } from "../tla-checker/exploration/trail.ts";
 import type { Span } from "../tla-checker/syntax/tree.ts";
@@ -21,6 +22,8 @@ export interface TlaRun<Result = TlaResult> {
   readonly config: string;
   readonly model: TlaModel;
   readonly result: Result;
+  /** Whether only a search without SYMMETRY and VIEW found the violation. */
+  readonly isHidden?: boolean;
 }
 
 type AnyRun = TlaRun<TlaResult | SimulationResult>;
@@ -33,9 +36,12 @@ export const STOPPED: Readonly<Record<StopReason, string>> = {
 };
 
 /** The verdict in one sentence. */
-export function sentenceOf({ model, result }: TlaRun): string {
+export function sentenceOf({ model, result, isHidden }: TlaRun): string {
   const { verdict, distinct, stoppedBy, violation } = result;
-  if (violation !== null) return violationSentence(violation);
+  const hidden = isHidden ? `, which is hidden by ${model.reductions?.join(" or ")}` : "";
+  if (violation !== null) return violationSentence(violation) + hidden;
+  const gaps = gapsOf(model, result);
+  if (gaps.length > 0) return `Incomplete: no violation was found, but ${gaps.join("; and ")}`;
   if (verdict === "exhausted" && model.leftOut.length > 0) {
     const notChecked = model.leftOut.map(leftOutText).join("; ");
     const all = `all ${grouped(distinct)} reachable states`;
@@ -111,6 +117,7 @@ export function jsonOf(run: TlaRun): object {
     expectedCollisions: expectedCollisions(distinct),
     peakMemoryBytes: peakMemory(),
     actions: result.actions,
+    gaps: gapsOf(run.model, result),
     ...findingsOf(run),
   };
 }
@@ -149,7 +156,7 @@ function traceData({ trace }: TlaViolation, model: TlaModel): readonly object[] 
 
 /** The whole outcome in lines. */
 export function tlaLines(run: TlaRun, paint: Paint, verbose: boolean): readonly string[] {
-  const figures = figureLines(run.result);
+  const figures = [...figureLines(run.result), ...premiseLines(run)];
   const parts = { sentence: sentenceOf(run), figures, actions: actionLines(run) };
   return reportLines(run, parts, paint, verbose);
 }
@@ -176,7 +183,8 @@ export function reportLines(
     error: "red",
   } as const;
   const colon = sentence.indexOf(":");
-  const head = paint(sentence.slice(0, colon), colour[result.verdict]);
+  const word = sentence.slice(0, colon);
+  const head = paint(word, word === "Incomplete" ? "red" : colour[result.verdict]);
   const { violation } = result;
   const asked = [...askedLines(run, verbose), ...witnessLines(run)];
   return [
@@ -191,6 +199,16 @@ export function reportLines(
     ...(violation === null || violation.trace.length === 0
       ? []
       : ["", ...traceLines(violation, model)]),
+  ];
+}
+
+/** What bounds a verdict, and what it takes on trust. */
+function premiseLines({ model, result }: TlaRun): readonly string[] {
+  const { constraints = [], reductions = [] } = model;
+  if (result.verdict !== "exhausted") return [];
+  return [
+    ...(constraints.length === 0 ? [] : [`  within the constraints: ${constraints.join(", ")}`]),
+    ...(reductions.length === 0 ? [] : [`  assumed to hide nothing: ${reductions.join(", ")}`]),
   ];
 }
 

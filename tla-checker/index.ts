@@ -29,6 +29,7 @@ export {
 export type { LastingGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
 export type { Fingerprint } from "./exploration/identity.ts";
 export type { LeftOut, TlaAction, TlaModel } from "./exploration/model.ts";
+export { gapsOf, withReductionsTested } from "./exploration/premises.ts";
 export {
   type SimulateOptions,
   type SimulationProgress,

@@ -65,6 +65,7 @@ describe("quorate tla check, where everything holds", () => {
     expect(code).toBe(0);
     expect(JSON.parse(stdout)).toEqual({
       verdict: "exhausted",
+      gaps: [],
       witnesses: [],
       stoppedBy: null,
       module: join(MODELS, "Messages.tla"),

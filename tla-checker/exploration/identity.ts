@@ -59,9 +59,14 @@ export function permutationsIn(value: Value, named: ConfigName): readonly Permut
       throw new TlaError(`SYMMETRY ${named.name} should be a set of functions`, named.at);
     }
     const keys = element.domain().elements();
-    return new Map(
+    const permutation = new Map(
       keys.map((key) => [modelValueOf(key, named), modelValueOf(element.apply(key), named)]),
     );
+    const images = new Set(permutation.values());
+    const missed = [...permutation.keys()].find((key) => !images.has(key));
+    if (missed === undefined) return permutation;
+    const why = `one of its functions maps nothing to ${missed.name}`;
+    throw new TlaError(`SYMMETRY ${named.name} should be a set of permutations: ${why}`, named.at);
   });
 }
 
@@ -79,15 +84,20 @@ function permutationGroup(given: readonly Permutation[]): readonly Permutation[]
       .map(([from, to]) => `${from.name}>${to.name}`)
       .sort()
       .join();
-  const generators = given.map(moved).filter((p) => p.size > 0);
-  const group = new Map<string, Permutation>();
-  let fresh: readonly Permutation[] = generators;
-  while (fresh.length > 0) {
-    for (const p of fresh) group.set(keyOf(p), p);
-    const products = fresh.flatMap((p) => generators.map((q) => moved(after(p, q))));
-    fresh = products.filter((p) => p.size > 0 && !group.has(keyOf(p)));
+  const generators: Permutation[] = [];
+  const group = new Map<string, Permutation>([["", new Map()]]);
+  for (const generator of given.map(moved)) {
+    // `Permutations(S)` lists the whole group: to multiply all by all would take |S|!^2 steps.
+    if (group.has(keyOf(generator))) continue;
+    generators.push(generator);
+    // A map that grows while it is walked through.
+    for (const p of group.values()) {
+      for (const product of generators.map((q) => moved(after(p, q)))) {
+        if (!group.has(keyOf(product))) group.set(keyOf(product), product);
+      }
+    }
   }
-  return [...group.values()];
+  return [...group.values()].slice(1);
 }
 
 /** The images of states: one that shares values with the state before it shares their images. */

@@ -9,6 +9,7 @@ import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { link } from "../scopes/link.ts";
 import type { Linker } from "../scopes/linker.ts";
+import { variablesOf } from "../scopes/resolve.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
@@ -80,6 +81,12 @@ export interface TlaModel {
   readonly fingerprint: (state: TlaState) => Fingerprint;
   /** The same without SYMMETRY, for formulas that tell symmetrical values apart. */
   readonly plainFingerprint: (state: TlaState) => Fingerprint;
+  /** The statements by which different states count as one, such as `SYMMETRY Perms`. */
+  readonly reductions?: readonly string[];
+  /** The names of the constraints. */
+  readonly constraints?: readonly string[];
+  /** Variables that the subscript of `[][Next]_v` lacks: the specification leaves them free. */
+  readonly freeVariables?: readonly string[];
   /** What to show of a state in a trace, given the state after it; null: all variables. */
   readonly alias: ((state: TlaState, following: TlaState, level: number) => Value) | null;
   readonly checksDeadlock: boolean;
@@ -127,7 +134,7 @@ class Assembler {
 
   assemble(): TlaModel {
     const { config } = this;
-    const { init, next } = this.behaviour();
+    const { init, next, free = [] } = this.behaviour();
     const properties = config.properties.map((named) => this.property(named));
     const parts = <T>(pick: (part: SafetyPart) => readonly T[]) =>
       properties.flatMap(({ name, part }) => pick(part).map((goal) => ({ name, goal })));
@@ -157,6 +164,12 @@ class Assembler {
       witnesses: config.witnesses.map((named) => this.witness(named)),
       isInside: this.constraints(),
       ...this.fingerprints(),
+      reductions: [
+        ...(config.symmetry === null ? [] : [`SYMMETRY ${config.symmetry.name}`]),
+        ...(config.view === null ? [] : [`VIEW ${config.view.name}`]),
+      ],
+      constraints: [...config.constraints, ...config.actionConstraints].map(({ name }) => name),
+      freeVariables: free,
       alias: this.alias(),
       checksDeadlock: config.checkDeadlock ?? true,
       leftOut: this.leftOut,
@@ -223,7 +236,11 @@ class Assembler {
       (before === null || steps.every(({ holds }) => holds(before, after)));
   }
 
-  private behaviour(): { readonly init: readonly Goal[]; readonly next: readonly Goal[] } {
+  private behaviour(): {
+    readonly init: readonly Goal[];
+    readonly next: readonly Goal[];
+    readonly free?: readonly string[];
+  } {
     const { specification, init, next } = this.config;
     if (specification === null) {
       if (init === null && next === null && this.linker.variables.length === 0) {
@@ -248,7 +265,9 @@ class Assembler {
     }
     const { expression, scope } = step;
     if (expression.kind !== "square-action") throw new Error("a step is a square action");
-    return { init: part.initial, next: [{ expression: expression.action, scope }] };
+    const listed = variablesOf(expression.subscript, scope);
+    const free = this.linker.variables.filter((_, i) => listed !== null && !listed.includes(i));
+    return { init: part.initial, next: [{ expression: expression.action, scope }], free };
   }
 
   private reader(): Reader {
