@@ -10,7 +10,7 @@ import { explore } from "../../../model-checker/basics/explorer.ts";
 import { checkProtocol } from "../../../model-checker/protocol/check-protocol.ts";
 import { plainModel, THROWN } from "../../../model-checker/protocol/plain.ts";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
-import { randomProtocol } from "./random-protocol.ts";
+import { type RandomProtocol, randomProtocol } from "./random-protocol.ts";
 
 /** More takes the oracle too long. */
 const MAX_STATES = 1500;
@@ -46,6 +46,21 @@ test("every combination of switches agrees with the oracle", async () => {
   );
   expect(seen.exhausted).toBeGreaterThan(50);
   expect(seen.violated).toBeGreaterThan(50);
+});
+
+test("where messages pile up, no violation of a bounded network is verified away", async () => {
+  const seen = { covered: 0, violated: 0 };
+  const alone = randomProtocol.filter(({ draw }) => draw.count === 1);
+  const agrees = async ({ protocol }: { readonly protocol: RandomProtocol }): Promise<void> => {
+    const oracle = explore(plainModel(protocol, { messages: 5 }), MAX_STATES);
+    const { verdict, notes } = await checkProtocol(protocol, {}, { maxStates: 5000 });
+    if (verdict === "exhausted" && notes.join().includes("pile up")) seen.covered += 1;
+    if (oracle.verdict !== "violated") return;
+    seen.violated += 1;
+    expect(verdict).not.toBe("exhausted");
+  };
+  await fc.assert(fc.asyncProperty(alone, agrees), { numRuns: 150 });
+  expect(Math.min(seen.covered, seen.violated)).toBeGreaterThan(0);
 });
 
 test("several threads find the same as one, in the same order", async () => {
