@@ -84,7 +84,9 @@ const ENDS: Readonly<Record<string, Meanings>> = {
   tla: {
     ...INTERRUPTED,
     0: "check: all that is demanded holds in all states, or on all walks; prove: it is proved",
-    1: "check: a violation, a deadlock or an unreached witness; prove: a step breaks the invariant",
+    1:
+      'check: a violation, a deadlock, an unreached witness or "Incomplete"; ' +
+      "prove: a step breaks the invariant",
     3: "check: stopped at a limit; prove: some condition is neither proved nor refuted",
   },
 };

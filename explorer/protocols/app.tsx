@@ -290,11 +290,14 @@ function said(): string {
 
 /** What the check leaves out: nothing is shown beyond it. */
 function limits(): string {
-  const { crashes = 0, duplications = 0, inputs = {}, liars = [] } = game.value.guest.bounds;
-  const most = Object.entries({ crashes, "repeated messages": duplications, ...inputs })
+  const { bounds } = game.value.guest;
+  const { crashes = 0, duplications = 0, messages, inputs = {}, liars = [] } = bounds;
+  const room = messages === undefined ? {} : { "messages in flight": messages };
+  const merged = bounds.mergeEqual === true ? " Equal messages in flight count as one." : "";
+  const most = Object.entries({ crashes, "repeated messages": duplications, ...room, ...inputs })
     .map(([name, count]) => `${name} ${count}`)
     .join(", ");
-  return `At most: ${most}.${liars.length > 0 ? ` Only ${liars.join(", ")} lies.` : ""}`;
+  return `At most: ${most}.${merged}${liars.length > 0 ? ` Only ${liars.join(", ")} lies.` : ""}`;
 }
 
 /** What must always be true, and what must happen somewhere. */

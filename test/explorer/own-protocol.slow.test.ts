@@ -1,0 +1,29 @@
+/** `quorate explore FILE.ts` in a real browser. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { expect, it, onTestFinished } from "vitest";
+import { file } from "../cli/run.ts";
+import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
+import { writeProject } from "../tools/typescript-project.ts";
+
+const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
+
+it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", async () => {
+  // This entry needs Node, so the page gets the part of it that concerns protocols.
+  const more = `export { toAll } from ${JSON.stringify(pathOf("model-checker/index.ts"))};`;
+  const protocol = writeProject(file("project"), "module", more);
+  const words = [pathOf("cli/main.ts"), "explore", "--no-open", protocol];
+  const server = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(() => void server.kill());
+  const [line] = await Promise.race([once(server.stdout, "data"), once(server, "exit")]);
+  const browser = await launchChromium();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(PATIENCE);
+  await page.goto(/http:\S+/.exec(String(line))?.[0] ?? "");
+  await page.getByRole("button", { name: "Check every order of events" }).click();
+  expect(await page.getByText(/Every rule|failed/).textContent()).toMatch(
+    /^Every rule holds in all 3/,
+  );
+});
