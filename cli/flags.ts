@@ -38,6 +38,7 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   window: "AppendEntries in flight to one follower",
   batch: "Entries in one AppendEntries",
   commands: "Commands in one proposal: more than one are a batch",
+  settings: "mixed: a server may restart without leases and CheckQuorum, with shorter timeouts",
 };
 
 /** Fails with a message that names the flag, the value and what is expected. */

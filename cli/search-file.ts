@@ -27,7 +27,12 @@ import { defaultBounds } from "../model-checker/world/bounds.ts";
 const MAGIC = "quorate search 2\n";
 /** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
 const MAGIC_1 = "quorate search 1\n";
-const IMPLIED_IN_1: About = { "--commands": "1", "--properties": "all", witnesses: "none" };
+const IMPLIED_IN_1: About = {
+  "--commands": "1",
+  "--settings": "same",
+  "--properties": "all",
+  witnesses: "none",
+};
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 

@@ -4,6 +4,7 @@
  */
 import { commitUpTo } from "./commit.ts";
 import { hearLeader } from "./leader-contact.ts";
+import { leaseRequestOf, roundOf } from "./lease-promise.ts";
 import { firstIndexOfTerm, hasMatchingPrevious, lastIndex, termAt } from "./log.ts";
 import type { AppendEntriesRequest, HeartbeatRequest } from "./messages.ts";
 import { envelope, ignore, replaceLogSuffix, send, type Transition } from "./transition.ts";
@@ -62,8 +63,9 @@ export function handleHeartbeatRequest(t: Transition, message: HeartbeatRequest)
   if (message.leaderCommit > lastIndex(t.state.log)) {
     return ignore(t, "impossible-commit", `entry ${message.leaderCommit} was never acknowledged`);
   }
-  if (!hearLeader(t, message.from)) return;
+  if (!hearLeader(t, message.from, leaseRequestOf(message))) return;
   commitUpTo(t, message.leaderCommit);
-  const { from, context } = message;
+  const { from } = message;
+  const context = roundOf(from, message.context);
   send(t, { kind: "heartbeat-response", ...envelope(t, from), context });
 }

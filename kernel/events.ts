@@ -53,7 +53,7 @@ export type Event =
   | (SnapshotTransfer & { readonly kind: "snapshot-sent" })
   /** The host could not deliver what `send-snapshot` asked for. */
   | (SnapshotTransfer & { readonly kind: "snapshot-failed" })
-  /** The connection to `peer` broke, so messages in flight are probably lost. */
+  /** The connection to `peer` broke: messages in flight are probably lost, and it may be dead. */
   | { readonly kind: "peer-unreachable"; readonly peer: ServerId }
   /** A `persist` is durable. The fields are copied from that effect. */
   | {
@@ -81,8 +81,11 @@ export type Effect =
   | SendEffect
   /** Apply these committed entries to the state machine, in order. */
   | { readonly kind: "apply"; readonly entries: readonly Entry[] }
-  /** Start this timer, or start it again. */
-  | { readonly kind: "reset-timer"; readonly timer: Timer }
+  /**
+   * Start this timer, or start it again. With `atLeast`, it must not run out within so many
+   * milliseconds from now, even if it is started again meanwhile: a lease rests on that.
+   */
+  | { readonly kind: "reset-timer"; readonly timer: Timer; readonly atLeast?: number }
   /**
    * Send the bytes of a snapshot and then `message`. The receiver's host stores the bytes before it
    * gives the message to its kernel. Report `snapshot-sent` or `snapshot-failed`.
@@ -112,6 +115,8 @@ export interface PersistEffect {
   readonly kind: "persist";
   readonly currentTerm: Term;
   readonly votedFor: ServerId | null;
+  /** Store it like the vote. If it is absent, none is stored any more (§6.4.1). */
+  readonly leasePromise?: number;
   /** The log now begins after this snapshot. Null: it begins where it did. */
   readonly snapshot: Snapshot | null;
   readonly replaceFrom: LogIndex;
@@ -170,7 +175,7 @@ export type RejectReason =
   | "unchanged"
   /** Servers that must agree to the change have not answered lately. `silent` names them. */
   | "silent"
-  /** A learner that should become a voter lacks committed entries. */
+  /** A learner that should become a voter lags by more than an election timeout (§4.2.1). */
   | "not-caught-up"
   | "already-leader"
   | "not-a-voter"

@@ -6,7 +6,10 @@
  * heartbeats to a majority of its cluster" (§6.2). Implementations call this CheckQuorum.
  * TLA+: leaderContact, HasLeader, HearLeader, MinimumElectionTimeout, CheckQuorum.
  */
+
+import { withNewRound } from "./catch-up.ts";
 import { isQuorumOf } from "./configuration.ts";
+import { givePromise, withoutPromise } from "./lease-promise.ts";
 import { leaderRole, type Peer } from "./state.ts";
 import { becomeFollower } from "./term.ts";
 import { ignore, resetTimer, type Transition, update, updateLeader } from "./transition.ts";
@@ -17,23 +20,35 @@ export function hasLeader(t: Transition): boolean {
   return t.state.role.kind === "leader" || t.state.leaderContact;
 }
 
+/** Whether this server disregards RequestVote now: by its settings, or because it promised to. */
+export function refusesVotes(t: Transition): boolean {
+  const { leaderContact, leasePromise } = t.state;
+  return (t.config.checkQuorum && hasLeader(t)) || (leaderContact && leasePromise !== undefined);
+}
+
 /**
  * Follows `leaderId`, which sent a message as leader of the current term. "If AppendEntries RPC
  * received from new leader: convert to follower" (Figure 3.1). Returns false and changes nothing if
- * the term has another leader, which cannot happen while all servers are correct.
+ * the term has another leader, which cannot happen while all servers are correct. `promise` is
+ * what the leader asks for a lease, if anything.
  */
-export function hearLeader(t: Transition, leaderId: ServerId): boolean {
+export function hearLeader(
+  t: Transition,
+  leaderId: ServerId,
+  promise: number | null = null,
+): boolean {
   const { leaderId: known } = t.state;
   if (known !== null && known !== leaderId) {
     ignore(t, "second-leader-of-term", `${leaderId} in term ${t.state.currentTerm}`);
     return false;
   }
   becomeFollower(t, leaderId);
-  resetTimer(t, "election");
-  // Without these two rules nothing reads `leaderContact`, so it stays false.
-  if (t.config.preVote || t.config.checkQuorum) {
+  if (promise !== null) givePromise(t, promise);
+  resetTimer(t, "election", promise ?? 0);
+  // Without these three rules nothing reads `leaderContact`, so it stays false.
+  if (t.config.preVote || t.config.checkQuorum || t.state.leasePromise !== undefined) {
     update(t, { leaderContact: true });
-    resetTimer(t, "minimum-election");
+    resetTimer(t, "minimum-election", promise ?? 0);
   }
   return true;
 }
@@ -41,7 +56,7 @@ export function hearLeader(t: Transition, leaderId: ServerId): boolean {
 /** The server has not heard its leader for the minimum election timeout, and may vote again. */
 export function onMinimumElectionTimeout(t: Transition): void {
   if (!t.state.leaderContact) ignore(t, "no-leader-contact");
-  else update(t, { leaderContact: false });
+  else t.state = { ...withoutPromise(t.state), leaderContact: false };
 }
 
 /**
@@ -58,6 +73,6 @@ export function checkQuorum(t: Transition): void {
   const peers = leader.peers.map(
     (peer): Peer => ({ ...peer, silentFor: peer.silentFor === 0 ? 1 : 2 }),
   );
-  updateLeader(t, { peers });
+  updateLeader(t, { peers: peers.map((peer) => withNewRound(t.state, peer)) });
   resetTimer(t, "election");
 }

@@ -1,16 +1,16 @@
 /**
  * Leases: for a short time after a round of heartbeats, a leader knows by its clock alone that no
  * other leader can exist. Every follower that responded refuses votes for the minimum election
- * timeout. The lease timer starts before the heartbeats leave, and is shorter by as much as clocks
- * may differ. Thesis §6.4.1. TLA+: UsesLeases, MayLease, WithoutLease, LeaseTimeout,
- * LeaseSafetyInv.
+ * timeout (lease-promise.ts). The lease timer starts before the heartbeats leave, and is shorter by
+ * as much as clocks may differ. Thesis §6.4.1. TLA+: UsesLeases, MayLease, WithoutLease,
+ * LeaseTimeout, LeaseSafetyInv.
  */
 import type { ReadName } from "./messages.ts";
 import { leaderRole } from "./state.ts";
 import { asLeader, ignore, type Transition, updateLeader } from "./transition.ts";
 import type { KernelConfig } from "./types.ts";
 
-/** Whether leases are on. They need `checkQuorum`, which makes followers refuse votes. */
+/** Whether leases are on. They need `checkQuorum`, which makes the leader refuse votes. */
 export function usesLeases({ leaseReads, checkQuorum }: KernelConfig): boolean {
   return leaseReads && checkQuorum;
 }

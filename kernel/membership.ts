@@ -8,6 +8,7 @@
  * ever. The leader refuses it before it appends anything, unless the operator insists.
  */
 import { assert } from "./assert.ts";
+import { isCaughtUp } from "./catch-up.ts";
 import { advanceCommitIndex, hasCommittedInTerm } from "./commit.ts";
 import {
   configurationFault,
@@ -16,7 +17,7 @@ import {
   latestConfiguration,
 } from "./configuration.ts";
 import type { Event, RejectReason } from "./events.ts";
-import { heardLately, matchIndexOf } from "./peers.ts";
+import { heardLately } from "./peers.ts";
 import { isQuorum, isVoter, otherVoters } from "./quorum.ts";
 import { appendAsLeader } from "./replication.ts";
 import { leaderRole } from "./state.ts";
@@ -79,13 +80,11 @@ function silentVoters(t: Transition, next: Configuration): readonly ServerId[] {
   return added.filter(isSilent);
 }
 
-/**
- * Whether all new voters have all committed entries. Otherwise commits might have to wait for them
- * (§4.2.1).
- */
+/** Whether all new voters keep pace. Otherwise commits might have to wait for them (§4.2.1). */
 function hasCaughtUp(t: Transition, voters: readonly ServerId[]): boolean {
   const added = voters.filter((id) => !isVoter(configurationOf(t.state), id));
-  return added.every((id) => matchIndexOf(t, id) >= t.state.commitIndex);
+  const { peers } = asLeader(t, "only a leader knows who has caught up");
+  return added.every((id) => peers.some((peer) => peer.id === id && isCaughtUp(t.state, peer)));
 }
 
 function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boolean {

@@ -95,15 +95,18 @@ function isOf(type: Type, value: unknown): boolean {
   }
 }
 
-function isCount(value: unknown): value is number {
+/** Whether `value` is a whole number from 0. */
+export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-function isName(value: unknown): boolean {
+/** Whether `value` can name a server. */
+export function isName(value: unknown): boolean {
   return typeof value === "string" && value !== "";
 }
 
-function isRecord(value: unknown): value is Fields {
+/** Whether `value` has fields. */
+export function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null;
 }
 
@@ -144,7 +147,8 @@ function entriesFault(message: Fields): string | null {
   return null;
 }
 
-function payloadFault(value: unknown): string | null {
+/** The first fault of `value` as the payload of an entry, or null. */
+export function payloadFault(value: unknown): string | null {
   if (!isRecord(value)) return "a malformed payload";
   const { kind, command, configuration } = value;
   if (kind === "configuration") {

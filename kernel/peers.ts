@@ -3,6 +3,7 @@
  * Thesis §3.5 (nextIndex, matchIndex), §10.2.2 (pipelining). TLA+: matchIndex.
  */
 import { assert } from "./assert.ts";
+import { withRound } from "./catch-up.ts";
 import { configurationOf } from "./configuration.ts";
 import type { Event } from "./events.ts";
 import { otherMembers } from "./quorum.ts";
@@ -20,7 +21,9 @@ export function trackPeers(
   nextIndex: LogIndex,
 ): readonly Peer[] {
   const peers = [...otherMembers(configurationOf(t.state), t.config.id)].sort();
-  return peers.map((id) => known.find((peer) => peer.id === id) ?? newPeer(id, nextIndex));
+  return peers
+    .map((id) => known.find((peer) => peer.id === id) ?? newPeer(id, nextIndex))
+    .map((peer) => withRound(t.state, peer, peer.roundEnd ?? nextIndex));
 }
 
 function newPeer(id: ServerId, nextIndex: LogIndex): Peer {
@@ -41,11 +44,12 @@ export function matchIndexOf(t: Transition, member: ServerId): LogIndex {
 
 /**
  * The leader itself, and the peers that it heard since its last election timeout but one: just
- * after a timeout, nobody has had the time to answer.
+ * after a timeout, nobody has had the time to answer. A peer that it has lost since does not count.
  */
 export function heardLately(t: Transition): readonly ServerId[] {
   const { peers } = asLeader(t, "only a leader knows who answered");
-  return [t.config.id, ...peers.filter((peer) => peer.silentFor < 2).map((peer) => peer.id)];
+  const heard = peers.filter((peer) => peer.silentFor < 2 && !peer.isUnreachable);
+  return [t.config.id, ...heard.map((peer) => peer.id)];
 }
 
 /** Replaces the peer that has the same name. */
@@ -63,7 +67,9 @@ export function answeringPeer(t: Transition, id: ServerId): Peer | undefined {
     ignore(t, leaderRole(t.state) === null ? "not-leader" : "unknown-peer", `answer of ${id}`);
     return undefined;
   }
-  const heard: Peer = { ...peer, silentFor: 0 };
+  if (peer.silentFor === 0 && !peer.isUnreachable) return peer;
+  const { isUnreachable: _, ...reachable } = peer;
+  const heard: Peer = { ...reachable, silentFor: 0 };
   setPeer(t, heard);
   return heard;
 }
@@ -90,5 +96,5 @@ export function onPeerUnreachable(
   if (peer === undefined) return ignore(t, "unknown-peer", id);
   if (peer.mode === "snapshot") return ignore(t, "awaits-snapshot", id);
   const nextIndex = peer.mode === "probe" ? peer.nextIndex : peer.matchIndex + 1;
-  setPeer(t, { ...peer, mode: "probe", nextIndex, inFlight: [] });
+  setPeer(t, { ...peer, mode: "probe", nextIndex, inFlight: [], isUnreachable: true });
 }

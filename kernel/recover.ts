@@ -5,10 +5,14 @@
  */
 import { assert } from "./assert.ts";
 import { configurationsAfter, configurationsOfSnapshot } from "./configuration.ts";
+import { durableFault } from "./durable-fault.ts";
 import type { Effect, StepResult } from "./events.ts";
 import { usesLeases } from "./lease.ts";
+import { promiseOf } from "./lease-promise.ts";
 import { appendEntries, logAfter } from "./log.ts";
+import { checkSettings } from "./settings.ts";
 import { assertState, type State } from "./state.ts";
+import { timerEffect } from "./transition.ts";
 import type { Configuration, Durable, KernelConfig } from "./types.ts";
 
 /** The configuration of a new server that a running cluster will add. */
@@ -25,11 +29,14 @@ export function initialDurable(founding: Configuration): Durable {
 
 /**
  * The first state of a server that starts with `durable`, and its first effects. O(log).
- * Throws `InvariantError` if the entries are no log that follows the snapshot (L1, L2): a host must
- * not start a server on damaged storage.
+ * Throws RangeError for a bad setting, and `InvariantError` for stored state that no kernel can
+ * have left: a host must not start a server on damaged storage. Each error names the field.
  */
 export function recover(config: KernelConfig, durable: Durable): StepResult<State> {
-  const { currentTerm, votedFor, entries, snapshot } = durable;
+  checkSettings(config);
+  const fault = durableFault(durable);
+  assert(fault === null, `${fault}`);
+  const { currentTerm, votedFor, entries, snapshot, leasePromise } = durable;
   const state: State = {
     currentTerm,
     votedFor,
@@ -38,13 +45,14 @@ export function recover(config: KernelConfig, durable: Durable): StepResult<Stat
     configurations: configurationsAfter(configurationsOfSnapshot(snapshot), entries),
     leaderId: null,
     // Before the restart this server may have acknowledged a lease, which still binds it (§6.4.1).
-    leaderContact: usesLeases(config),
+    // Leaders of older releases do not ask for a promise, and their hosts do not store one.
+    leaderContact: leasePromise !== undefined || usesLeases(config),
     role: { kind: "follower", reads: [] },
+    ...promiseOf(durable),
   };
-  assert((snapshot.lastIndex === 0) === (snapshot.lastTerm === 0), "only index 0 has term 0");
   assertState(state);
-  const effects: Effect[] = [{ kind: "reset-timer", timer: "election" }];
+  const effects: Effect[] = [timerEffect("election", leasePromise)];
   if (snapshot.lastIndex > 0) effects.unshift({ kind: "install-snapshot", snapshot });
-  if (state.leaderContact) effects.push({ kind: "reset-timer", timer: "minimum-election" });
+  if (state.leaderContact) effects.push(timerEffect("minimum-election", leasePromise));
   return { state, effects };
 }

@@ -65,10 +65,11 @@ export function onSnapshotSent(t: Transition, report: SnapshotTransfer): void {
   if (peer !== undefined) setPeer(t, { ...peer, mode: "probe" });
 }
 
-/** The transfer failed. The next heartbeat response or entry starts it again. */
+/** The transfer failed. The peer may be dead, so only its next answer starts another. */
 export function onSnapshotFailed(t: Transition, report: SnapshotTransfer): void {
   const peer = awaitingPeer(t, report);
-  if (peer !== undefined) setPeer(t, { ...peer, mode: "probe", nextIndex: peer.matchIndex + 1 });
+  if (peer === undefined) return;
+  setPeer(t, { ...peer, mode: "probe", nextIndex: peer.matchIndex + 1, isUnreachable: true });
 }
 
 /** The peer that waits for this very transfer. Late reports of earlier ones are ignored. */

@@ -71,8 +71,13 @@ export function envelope(
 }
 
 /** Starts `timer`, or starts it again. */
-export function resetTimer(t: Transition, timer: Timer): void {
-  t.effects.push({ kind: "reset-timer", timer });
+export function resetTimer(t: Transition, timer: Timer, atLeast = 0): void {
+  t.effects.push(timerEffect(timer, atLeast));
+}
+
+/** The effect that starts `timer`. With `atLeast` 0, the host's own time is enough. */
+export function timerEffect(timer: Timer, atLeast = 0): Effect {
+  return atLeast > 0 ? { kind: "reset-timer", timer, atLeast } : { kind: "reset-timer", timer };
 }
 
 /** Reports that an input is ignored, and why. */

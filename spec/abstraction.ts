@@ -13,11 +13,13 @@ import {
   type Entry,
   type LeaderRole,
   type Log,
+  leaseRequestOf,
   type Message,
   type PersistEffect,
   type ReadName,
   type ReadRound,
   type Role,
+  roundOf,
   type SendEffect,
   type ServerId,
   type Snapshot,
@@ -71,7 +73,9 @@ export function abstractServer(
   const disk = abstractDurable(durable);
   if (state === null) {
     return {
-      ...disk,
+      currentTerm: disk.currentTerm,
+      votedFor: disk.votedFor,
+      log: disk.log,
       role: "down",
       commitIndex: durable.snapshot.lastIndex,
       votesGranted: nobody,
@@ -170,11 +174,14 @@ function replacesAll(write: PersistEffect): write is PersistEffect & Durable {
 }
 
 /** What is on a disk. */
-const abstractDurable = once(({ currentTerm, votedFor, snapshot, entries }: Durable) => ({
-  currentTerm,
-  votedFor,
-  log: { base: abstractSnapshot(snapshot), entries: entries.map(abstractEntry) },
-}));
+const abstractDurable = once(
+  ({ currentTerm, votedFor, snapshot, entries, leasePromise }: Durable) => ({
+    currentTerm,
+    votedFor,
+    promised: leasePromise !== undefined,
+    log: { base: abstractSnapshot(snapshot), entries: entries.map(abstractEntry) },
+  }),
+);
 
 const abstractEntries = once((log: Log) => entriesOf(log).map(abstractEntry));
 
@@ -213,9 +220,12 @@ export function abstractMessage(message: Message): Abstract {
       const { kind, from, to, term, prevLogIndex } = message;
       return { kind, from, to, term, prevLogIndex };
     }
-    case "heartbeat-request":
+    case "heartbeat-request": {
+      const context = abstractNames(roundOf(message.from, message.context));
+      return { ...message, context, lease: leaseRequestOf(message) !== null };
+    }
     case "heartbeat-response":
-      return { ...message, context: abstractNames(message.context) };
+      return { ...message, context: abstractNames(roundOf(message.to, message.context)) };
     case "pre-vote-response":
     case "request-vote-response": {
       const { kind, from, to, term, voteGranted } = message;

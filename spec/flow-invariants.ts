@@ -15,6 +15,7 @@ import { charsOf, entryAt, spanOf } from "./logs.ts";
 import { type Always, must, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, proposed, received, sends } from "./steps.ts";
+import { underWayTo } from "./under-way.ts";
 
 export const flowInvariants: readonly Always[] = [
   must(
@@ -67,13 +68,16 @@ export const flowInvariants: readonly Always[] = [
     "step",
     "Messages Are As Full As They May Be",
     "An AppendEntries has as many entries as its limits of entries and characters allow, and no " +
-      "more. A single entry may have more characters (§10.2).",
+      "more. A single entry may have more characters. Into a full window go none (§10.2).",
     (fault, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "append-entries-request") return true;
         const { log } = step.after;
         const { entries, prevLogIndex, to } = message;
         const { maxEntriesPerMessage, maxCharsPerMessage } = step.config;
+        const peer = leadersPeers(step.after).find(({ id }) => id === to);
+        const hasNoRoom = peer !== undefined && isFull(step.config, peer.mode, peer.inFlight);
+        if (entries.length === 0 && hasNoRoom) return true;
         const fits = (some: readonly Entry[]): boolean =>
           some.length <= maxEntriesPerMessage &&
           (some.length <= 1 || charsOf(some) <= maxCharsPerMessage);
@@ -208,6 +212,20 @@ export const flowInvariants: readonly Always[] = [
           nextIndex > lastIndex(state.log) ||
           isFull(config, mode, inFlight) ||
           fault`${SERVER} does not send ${id} the entry at ${nextIndex}, although it may`
+        );
+      }),
+  ),
+  whileUp(
+    "The Network Holds No More Than The Window",
+    "The AppendEntries with entries that a leader has sent a peer, and that are neither answered " +
+      "nor known to be lost, stay within the limits of messages and characters (§10.2.2).",
+    (fault, { state, config, host }) =>
+      leadersPeers(state).every(({ id, mode }) => {
+        const underWay = underWayTo(id, state, host);
+        return (
+          !isFull(config, mode, underWay.slice(0, -1)) ||
+          fault`${SERVER} has ${underWay.length} AppendEntries under way to ${id}: more than its
+            window allows`
         );
       }),
   ),

@@ -140,7 +140,9 @@ const mustStart: readonly (readonly [Timer, (step: KernelStep) => boolean])[] = 
   ["election", (step) => hearsLeader(step) || votes(step) || campaigns(step) || leads(step)],
   [
     "minimum-election",
-    (step) => (step.config.preVote || step.config.checkQuorum) && hearsLeader(step),
+    (step) =>
+      (step.config.preVote || step.config.checkQuorum || step.after.leasePromise !== undefined) &&
+      hearsLeader(step),
   ],
   [
     "heartbeat",

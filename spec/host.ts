@@ -22,6 +22,7 @@ import {
   transferOf,
 } from "../kernel/index.ts";
 import type { HostRecord, KernelStep } from "./property.ts";
+import { underWayAfter } from "./under-way.ts";
 
 export const allTimers: readonly Timer[] = ["election", "minimum-election", "heartbeat", "lease"];
 
@@ -37,8 +38,8 @@ export function reliesOnLease(role: Role): boolean {
 }
 
 /** Whether the server asks for pre-votes only to learn whether it is still a member (§4.2.3). */
-export function asksForMembership({ preVote, id }: KernelConfig, state: State): boolean {
-  return preVote && state.role.kind !== "leader" && configurationOf(state).learners.includes(id);
+export function asksForMembership({ id }: KernelConfig, state: State): boolean {
+  return state.role.kind !== "leader" && configurationOf(state).learners.includes(id);
 }
 
 /** The timers without which a server in this state would wait for ever (§3.4, §4.2.3, §6.2). */
@@ -92,6 +93,7 @@ export function hostAfter(step: KernelStep): HostRecord {
     transfers: awaitedTransfers(after).filter((it) => isAmong(open, it)),
     heard: heardAfter(step),
     applied: appliedAfter(host.applied, effects),
+    ...underWayAfter(step),
   };
 }
 

@@ -8,6 +8,7 @@ import { flowInvariants } from "./flow-invariants.ts";
 import { hostInvariants } from "./host-invariants.ts";
 import { membershipInvariants } from "./membership-invariants.ts";
 import { messageInvariants } from "./message-invariants.ts";
+import { peerInvariants } from "./peer-invariants.ts";
 import type { Always } from "./property.ts";
 import { readsAreLinearizable } from "./reads.ts";
 import { readsInvariants } from "./reads-invariants.ts";
@@ -68,4 +69,5 @@ export const always: readonly Always[] = [
   ...transferInvariants,
   ...membershipInvariants,
   ...hostInvariants,
+  ...peerInvariants,
 ];

@@ -5,6 +5,7 @@
 import {
   type Configuration,
   lastIndex,
+  type Peer,
   type ServerId,
   type State,
   termAt,
@@ -56,6 +57,17 @@ function isRemoved(state: State, id: ServerId): boolean {
 /** Whether the leader knows what is committed: it has committed an entry of its term. */
 function hasCommittedInTerm({ log, commitIndex, currentTerm }: State): boolean {
   return termAt(log, commitIndex) === currentTerm;
+}
+
+/** Whether a peer has answered lately, and was not lost since. */
+function hasAnswered({ silentFor, isUnreachable }: Peer): boolean {
+  return silentFor < 2 && !isUnreachable;
+}
+
+/** Whether a learner has all that is committed, or is past its round in a pipeline. */
+function keepsPace({ matchIndex, mode, roundEnd }: Peer, commitIndex: number): boolean {
+  const hasFinished = roundEnd !== undefined && matchIndex > roundEnd;
+  return matchIndex >= commitIndex || (hasFinished && mode === "replicate");
 }
 
 export const membershipInvariants: readonly Always[] = [
@@ -248,7 +260,7 @@ export const membershipInvariants: readonly Always[] = [
       if (event.kind !== "propose-configuration" || event.force) return true;
       if (before.role.kind !== "leader" || lastIndex(after.log) === lastIndex(before.log))
         return true;
-      const heard = before.role.peers.flatMap(({ id, silentFor }) => (silentFor < 2 ? [id] : []));
+      const heard = before.role.peers.filter(hasAnswered).map(({ id }) => id);
       const alive = [config.id, ...heard];
       const { voters } = latest(before).configuration;
       const next = { voters: event.voters, outgoingVoters: voters, learners: [] };
@@ -275,8 +287,8 @@ export const membershipInvariants: readonly Always[] = [
       const isReady = hasCommittedInTerm(before) && index <= commitIndex && !role.transferTo;
       const isGood = (id: ServerId): boolean =>
         voters.includes(id) ||
-        role.peers.some((it) => it.id === id && it.silentFor < 2 && it.matchIndex >= commitIndex);
-      const isHeard = role.peers.every(({ silentFor }) => silentFor < 2);
+        role.peers.some((it) => it.id === id && hasAnswered(it) && keepsPace(it, commitIndex));
+      const isHeard = role.peers.every(hasAnswered);
       if (event.voters.length === 0) return true;
       const mayRefuse =
         isSame || !isReady || !(event.force || (isHeard && event.voters.every(isGood)));
@@ -355,8 +367,8 @@ export const membershipInvariants: readonly Always[] = [
   must(
     "step",
     "Only Caught-Up Learners Are Promoted",
-    "A learner becomes a voter only once it holds all that is committed, unless an operator " +
-      "insists (thesis §4.2.1).",
+    "A learner becomes a voter only once it holds all that is committed, or more than its round " +
+      "brings, unless an operator insists (thesis §4.2.1).",
     (fault, { before, after, event }) => {
       if (event.kind !== "propose-configuration" || event.force) return true;
       if (before.role.kind !== "leader") return true;
@@ -364,10 +376,11 @@ export const membershipInvariants: readonly Always[] = [
       const { learners } = latest(before).configuration;
       const { peers } = before.role;
       return learners.every((id) => {
-        const matchIndex = peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
+        const peer = peers.find((it) => it.id === id);
+        const matchIndex = peer?.matchIndex ?? 0;
         return (
           !voters.includes(id) ||
-          matchIndex >= before.commitIndex ||
+          (peer !== undefined && keepsPace(peer, before.commitIndex)) ||
           fault`${SERVER} makes ${id} a voter, but ${id} has only ${matchIndex} of
             ${before.commitIndex} committed entries`
         );

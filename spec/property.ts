@@ -30,6 +30,15 @@ export interface HostRecord {
   readonly heard: readonly ServerId[];
   /** The last entry that the state machine was given, by itself or in a snapshot. */
   readonly applied: LogIndex;
+  /** The AppendEntries on the network; absent while the leader counts the same. */
+  readonly underWay?: readonly UnderWay[];
+}
+
+/** An AppendEntries with entries that was sent to `peer`, and is neither answered nor lost. */
+export interface UnderWay {
+  readonly peer: ServerId;
+  readonly lastIndex: LogIndex;
+  readonly chars: number;
 }
 
 /** One server as properties see it: what it has stored, and, while it runs, its state. */

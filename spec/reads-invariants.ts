@@ -7,14 +7,16 @@ import {
   type Effect,
   isQuorum,
   type LeaderReads,
+  leaseRequestOf,
   type ReadName,
+  roundOf,
   type ServerId,
   type State,
 } from "../kernel/index.ts";
 import { sameConfiguration } from "./logs.ts";
 import { type Always, type KernelStep, must, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
-import { received, sends } from "./steps.ts";
+import { hearsLeader, received, sends } from "./steps.ts";
 
 function readsOf({ role }: State): LeaderReads | null {
   return role.kind === "leader" ? role.reads : null;
@@ -46,7 +48,7 @@ function confirming(step: KernelStep): readonly ServerId[] {
   const isAnswer =
     message?.kind === "heartbeat-response" &&
     message.term === step.before.currentTerm &&
-    isSameList(message.context, round.context);
+    isSameList(roundOf(step.config.id, message.context), round.context);
   return isAnswer ? [...round.acknowledgedBy, message.from] : round.acknowledgedBy;
 }
 
@@ -140,6 +142,42 @@ export const readsInvariants: readonly Always[] = [
         !(isTold || wasTold) ||
         fault`${SERVER} forgets that it told another server to campaign in term
           ${after.currentTerm}`
+      );
+    },
+  ),
+  must(
+    "step",
+    "A Lease Rests On Promises",
+    "Each heartbeat of a round that may give a lease asks for a promise. A follower notes it, " +
+      "runs its election timers for that long, and keeps it until they run out (thesis §6.4.1).",
+    (fault, step) => {
+      const { before, after, event, effects, config } = step;
+      const round = readsOf(after)?.round;
+      const wanted = config.minimumElectionTimeout ?? 0;
+      const isLeftOut = sends(step).some(
+        ({ message }) =>
+          message.kind === "heartbeat-request" &&
+          round?.givesLease &&
+          leaseRequestOf(message) !== wanted,
+      );
+      if (isLeftOut) return fault`${SERVER} wants a lease, and asks for no promise of ${wanted} ms`;
+      const message = received(step);
+      const isHeard = message?.kind === "heartbeat-request" && hearsLeader(step);
+      const asked = isHeard ? leaseRequestOf(message) : null;
+      const isOver = event.kind === "minimum-election-timeout" && before.leaderContact;
+      const kept = isOver ? undefined : before.leasePromise;
+      const due = asked === null ? kept : Math.max(asked, kept ?? 0);
+      const isLong = (timer: string): boolean =>
+        effects.some(
+          (it) =>
+            it.kind === "reset-timer" && it.timer === timer && (it.atLeast ?? 0) >= (asked ?? 0),
+        );
+      if (asked !== null && !(isLong("election") && isLong("minimum-election"))) {
+        return fault`${SERVER} starts a timer that is shorter than its promise`;
+      }
+      return (
+        after.leasePromise === due ||
+        fault`${SERVER} notes the promise ${after.leasePromise ?? "none"}, not ${due ?? "none"}`
       );
     },
   ),

@@ -155,6 +155,7 @@ export const stepInvariants: readonly Always[] = [
       const isChanged =
         before.currentTerm !== after.currentTerm ||
         before.votedFor !== after.votedFor ||
+        before.leasePromise !== after.leasePromise ||
         baseIndex(before.log) !== baseIndex(after.log) ||
         lastIndex(before.log) !== lastIndex(after.log) ||
         !samePrefix(before.log, after.log, lastIndex(before.log));
@@ -166,6 +167,7 @@ export const stepInvariants: readonly Always[] = [
           first?.kind === "persist" &&
           first.currentTerm === after.currentTerm &&
           first.votedFor === after.votedFor &&
+          first.leasePromise === after.leasePromise &&
           first.lastIndex === lastIndex(after.log)) ||
         fault`${SERVER} changes its term, vote or log, but does not write all of that first`
       );
@@ -401,7 +403,8 @@ export const stepInvariants: readonly Always[] = [
   must(
     "step",
     "A Stale Acknowledgement Changes Nothing",
-    "An acknowledgement of what a leader knows to be stored moves nothing (thesis §3.5).",
+    "An acknowledgement of what a leader knows to be stored moves nothing, unless it says that " +
+      "the logs agree where a probe in flight begins (thesis §3.5).",
     (fault, step) => {
       const { before, after } = step;
       const message = received(step);
@@ -409,6 +412,8 @@ export const stepInvariants: readonly Always[] = [
       const was = before.role.peers.find(({ id }) => id === message.from);
       if (was === undefined || message.matchIndex > was.matchIndex) return true;
       if (message.term !== before.currentTerm) return true;
+      const isProbed = was.mode === "probe" && was.inFlight.length > 0;
+      if (isProbed && message.matchIndex === was.nextIndex - 1) return true;
       const peers = after.role.kind === "leader" ? after.role.peers : [];
       const now = peers.find(({ id }) => id === message.from);
       return (

@@ -2,7 +2,7 @@
  * Leadership transfers (thesis §3.10), and requests that are refused. TLA+: the `...Prop` of
  * `tla/Raft.tla`.
  */
-import { type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
+import { baseIndex, type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
 import { samePrefix } from "./logs.ts";
 import { type Always, type KernelStep, must } from "./property.ts";
 import { SERVER } from "./reason.ts";
@@ -70,6 +70,7 @@ export const transferInvariants: readonly Always[] = [
       const isServed = target?.mode === "snapshot" || target?.inFlight.length !== 0;
       return (
         isServed ||
+        (target.isUnreachable === true && target.nextIndex <= baseIndex(after.log)) ||
         isTargetReady(after) ||
         fault`${SERVER} hands over to ${event.to}, but does not send what it lacks`
       );

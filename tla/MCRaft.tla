@@ -47,7 +47,7 @@ CONSTANT FirstLeader
 
 Led(holders) ==
     LET noOp == [term |-> 1, kind |-> "no-op"]
-        disk(s) == [currentTerm |-> 1, votedFor |-> FirstLeader,
+        disk(s) == [currentTerm |-> 1, votedFor |-> FirstLeader, promised |-> FALSE,
                     log |-> IF s \in holders THEN AppendTo(EmptyLog(s), noOp) ELSE EmptyLog(s)]
         isCommitted == IsQuorum(Founding, holders)
     IN  /\ currentTerm = [s \in Server |-> 1]
@@ -69,6 +69,12 @@ Led(holders) ==
         /\ leaders = {[term |-> 1, server |-> FirstLeader]}
         /\ committed = IF isCommitted THEN <<[entry |-> noOp, term |-> 1]>> ELSE <<>>
         /\ reads = {}
+
+(* For ACTION_CONSTRAINT: only while the first leader relies on a lease does anything happen. *)
+UnderALease == ReliesOnLease(FirstLeader)'
+
+(* For Unguarded. *)
+Followers == Server \ {FirstLeader}
 
 (* Nothing is committed yet; *)
 InitLed == Led({FirstLeader})

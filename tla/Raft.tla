@@ -19,7 +19,9 @@ CONSTANTS
     Learners,             \*   and those who receive entries only; the other servers
                           \*   wait to be added and know no configuration
     Targets,              \* what operators may ask the members to be: [voters, learners]
-    Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch"}
+    Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch",
+                          \*   "inquiry": whether a learner is still a member, without PreVote,
+                          \*   "promise": of followers, for a lease; older leaders ask for none}
     Query,                \* the names of reads that clients may ask for, each once
     PreVoteEnabled,       \* ask whether an election could be won first [9.6]
     LeaseReads,           \* leaders answer reads by their clock where CheckQuorum is on
@@ -30,7 +32,7 @@ CONSTANTS
 
 ASSUME Nil \notin Server
 ASSUME (Voters \cup OutgoingVoters \cup Learners) \subseteq Server
-ASSUME Requests \subseteq {"snapshot", "transfer", "batch"}
+ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise"}
 ASSUME LeaseReads \in BOOLEAN /\ ClocksBounded \in BOOLEAN
 ASSUME PreVoteEnabled \in BOOLEAN /\ CheckQuorumEnabled \in BOOLEAN
 
@@ -65,7 +67,7 @@ leaderVars == <<matchIndex, transferTo, yielded>>
 
 VARIABLES
     leaderContact,        \* a leader was heard within the minimum election timeout;
-                          \*   FALSE where neither PreVote nor CheckQuorum reads it
+                          \*   FALSE where no PreVote, CheckQuorum or promise reads it
     bound                 \* <<l, s>>: since the lease timer of l was started, s heard a
                           \*   leader, or started. No server knows this: clocks do
 contactVars == <<leaderContact, bound>>
@@ -81,10 +83,10 @@ VARIABLE
                           \*      lease that holds]
 
 VARIABLES
-    durable,              \* on disk: [currentTerm, votedFor, log]
+    durable,              \* on disk: [currentTerm, votedFor, promised, log]
     pending               \* the sequence of writes in progress, oldest first, each
-                          \*   [currentTerm, votedFor, log, messages]: what is about to
-                          \*   become durable, and the messages held until it is
+                          \*   [currentTerm, votedFor, promised, log, messages]: what is about
+                          \*   to become durable, and the messages held until it is
 durableVars == <<durable, pending>>
 
 VARIABLE
@@ -204,6 +206,17 @@ IsQuorum(configuration, members) ==
 -------------------------------------------------------------------------------
 (* Parts of actions. *)
 
+(* The servers that run without CheckQuorum, and so without leases, whatever the others do. An
+   instance replaces this. *)
+Unguarded == {}
+
+ChecksQuorum(s) == CheckQuorumEnabled /\ s \notin Unguarded
+
+(* A lease may rest on the server: it has promised to refuse votes while it hears a leader,
+   whatever its settings are. Each write holds this, like the vote [6.4.1]. *)
+IsPromised(s) ==
+    IF pending[s] = <<>> THEN durable[s].promised ELSE pending[s][Len(pending[s])].promised
+
 IsUp(s) == role[s] # "down"
 
 NoMatch == [t \in Server |-> 0]
@@ -231,15 +244,16 @@ CommittedInTerm(s) == TermAt(log[s], commitIndex[s]) = currentTerm[s]
 (* Whether the server leads, or heard a leader lately [4.2.3]. *)
 HasLeader(s) == role[s] = "leader" \/ leaderContact[s]
 
-(* A change of term, vote or log starts one write, and the messages of the step wait
+(* A change of term, vote, promise or log starts one write, and the messages of the step wait
    for it; without a change they wait for the last write in progress, if any [3.8]. The
    early ones promise nothing, and leave at once [9.6, 10.2.1]. *)
-PersistAndSend(s, held, early) ==
+Write(s, promised, held, early) ==
     LET changed == \/ currentTerm'[s] # currentTerm[s]
                    \/ votedFor'[s] # votedFor[s]
                    \/ log'[s] # log[s]
+                   \/ promised # IsPromised(s)
         write == [currentTerm |-> currentTerm'[s], votedFor |-> votedFor'[s],
-                  log |-> log'[s], messages |-> held]
+                  promised |-> promised, log |-> log'[s], messages |-> held]
         last == Len(pending[s])
     IN  /\ CASE changed ->
                   /\ pending' = [pending EXCEPT ![s] = Append(@, write)]
@@ -251,6 +265,8 @@ PersistAndSend(s, held, early) ==
                   /\ messages' = messages \cup held \cup early
                   /\ UNCHANGED pending
         /\ UNCHANGED durable
+
+PersistAndSend(s, held, early) == Write(s, IsPromised(s), held, early)
 
 Persist(s, held) == PersistAndSend(s, held, {})
 
@@ -294,7 +310,7 @@ AbandonReads(s) ==
         /\ reads' = EndReads(reads, OwnReads(s, reading[s]), rejected)
 
 (* Leases rest on servers that refuse votes while they hear a leader [6.4.1]. *)
-UsesLeases == LeaseReads /\ CheckQuorumEnabled
+UsesLeases(s) == LeaseReads /\ ChecksQuorum(s)
 
 (* What names a round. A follower's read may come again once it was answered, so a round of
    those alone is named by all of them: an earlier one of that name was for the same reads. A
@@ -307,7 +323,7 @@ ContextOf(s, names) ==
    name promise too little. Nor where the leader hands over, or has told another to campaign
    whatever leader is heard [4.2.3, 6.4.1]. *)
 MayLease(s, context) ==
-    /\ UsesLeases
+    /\ UsesLeases(s)
     /\ \E name \in Elements(context) : name.origin = s
     /\ transferTo[s] = Nil /\ ~yielded[s]
 
@@ -413,15 +429,17 @@ AdoptTerm(s, term) ==
 
 (* Follows the leader of a term not below its own [3.4]. Who hears its leader once more
    still waits for that leader's answers. *)
-HearLeader(s, term) ==
+HearAndPromise(s, term, promised) ==
     /\ term = currentTerm[s] => role[s] # "leader"
     /\ currentTerm' = [currentTerm EXCEPT ![s] = term]
     /\ votedFor' = [votedFor EXCEPT ![s] = VoteIn(s, term)]
     /\ IF role[s] = "follower" /\ term = currentTerm[s]
        THEN UNCHANGED <<role, candidateVars, leaderVars, readVars>>
        ELSE BecomeFollower(s)
-    /\ leaderContact' = [leaderContact EXCEPT ![s] = PreVoteEnabled \/ CheckQuorumEnabled]
+    /\ leaderContact' = [leaderContact EXCEPT ![s] = PreVoteEnabled \/ ChecksQuorum(s) \/ promised]
     /\ StartElectionTimers(s)
+
+HearLeader(s, term) == HearAndPromise(s, term, IsPromised(s))
 
 (* Votes for itself in a new term and asks the other voters; its own vote counts, and the
    requests leave, once the vote is durable [3.4, 3.8]. wished: the leader asked for it. *)
@@ -538,7 +556,7 @@ Init ==
     /\ reading = [s \in Server |-> NoReads]
     /\ reads = {}
     /\ durable = [s \in Server |-> [currentTerm |-> 0, votedFor |-> Nil,
-                                     log |-> EmptyLog(s)]]
+                                     promised |-> FALSE, log |-> EmptyLog(s)]]
     /\ pending = [s \in Server |-> <<>>]
     /\ messages = {}
     /\ leaders = {}
@@ -576,7 +594,7 @@ Timeout(s) ==
 (* A leader that heard no quorum for an election timeout steps down; whom it heard is left
    out [6.2]. Kernel: checkQuorum. *)
 CheckQuorum(s) ==
-    /\ CheckQuorumEnabled
+    /\ ChecksQuorum(s)
     /\ role[s] = "leader"
     /\ ~IsQuorum(ConfigurationOf(log[s]), {s})
     /\ BecomeFollower(s)
@@ -584,13 +602,14 @@ CheckQuorum(s) ==
                    historyVars>>
 
 (* The minimum election timeout passed since a leader was heard: votes may be granted
-   again [4.2.3]. Kernel: onMinimumElectionTimeout. *)
+   again, and a promise is over [4.2.3, 6.4.1]. Kernel: onMinimumElectionTimeout. *)
 MinimumElectionTimeout(s) ==
     /\ leaderContact[s]
     /\ ~IsBoundByLease(s)
     /\ leaderContact' = [leaderContact EXCEPT ![s] = FALSE]
     /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, bound, readVars,
-                   durableVars, messages, historyVars>>
+                   historyVars>>
+    /\ Write(s, FALSE, {}, {})
 
 (* A server that may not campaign heard no leader for an election timeout: nobody will answer
    what it asked for [6.4]. Kernel: onElectionTimeout. *)
@@ -677,7 +696,7 @@ ReadAtFollower(s, q) ==
 (* A leader begins to change the members: no other change is open, and it has committed in
    its term. Where the voters change, both sets must agree until the change is committed
    [4.1, 4.3]. A lease rests on the members of before, and ends. That who is to vote has
-   answered lately and holds what is committed is a matter of progress: the kernel asks for
+   answered lately and keeps pace with the log is a matter of progress: the kernel asks for
    it unless it is forced [4.2.1]. Kernel: onProposeConfiguration. *)
 ProposeConfiguration(s, voters, learners) ==
     LET old == ConfigurationOf(log[s])
@@ -746,7 +765,8 @@ SnapshotTaken(s, index) ==
    leader, for a refusal tells it if it was removed. Kernel: sendPreVoteRequests. *)
 SendPreVoteRequest(s, t) ==
     /\ \/ role[s] = "pre-candidate"
-       \/ PreVoteEnabled /\ role[s] = "follower" /\ s \in ConfigurationOf(log[s]).learners
+       \/ /\ PreVoteEnabled \/ "inquiry" \in Requests
+          /\ role[s] = "follower" /\ s \in ConfigurationOf(log[s]).learners
     /\ t \in VotersOf(ConfigurationOf(log[s])) \ {s}
     /\ SendEarly([kind |-> "pre-vote-request", from |-> s, to |-> t,
                   term |-> currentTerm[s] + 1,
@@ -801,29 +821,34 @@ SendTimeoutNow(s, t) ==
     /\ matchIndex[s][t] = LastIndex(log[s])
     /\ messages' = messages \cup {[kind |-> "timeout-now-request", from |-> s, to |-> t,
                                    term |-> currentTerm[s]]}
-    /\ yielded' = [yielded EXCEPT ![s] = UsesLeases]
+    /\ yielded' = [yielded EXCEPT ![s] = UsesLeases(s)]
     /\ UNCHANGED <<serverVars, logVars, candidateVars, matchIndex, transferTo, contactVars,
                    readVars, durableVars, historyVars>>
 
 (* The name of the round of reads that is running; empty where none is. *)
 RunningContext(s) == IF reading[s].round = Nil THEN <<>> ELSE reading[s].round.context
 
+WantsLease(s) ==
+    IF reading[s].round = Nil \/ "promise" \notin Requests THEN FALSE ELSE reading[s].round.isFresh
+
 (* A leader keeps its authority; beyond what the peer acknowledged the peer's log may
    differ, and it must not commit that [3.4]. It asks on behalf of the round that is running;
    a leader that decides alone has confirmed a round before it asks, and heeds no answer
-   [6.4]. Kernel: sendHeartbeats. *)
-HeartbeatFor(s, t, context) ==
+   [6.4]. A round that may give a lease asks for a promise [6.4.1]. Kernel: sendHeartbeats. *)
+HeartbeatFor(s, t, context, lease) ==
     /\ role[s] = "leader"
     /\ t \in MembersOf(ConfigurationOf(log[s])) \ {s}
-    /\ context # RunningContext(s) => IsQuorum(ConfigurationOf(log[s]), {s})
+    /\ context # RunningContext(s) \/ lease # WantsLease(s) =>
+         IsQuorum(ConfigurationOf(log[s]), {s})
     /\ \E commit \in CommitsToSend(s) :
          SendEarly([kind |-> "heartbeat-request", from |-> s, to |-> t,
                     term |-> currentTerm[s],
-                    leaderCommit |-> Min(commit, matchIndex[s][t]), context |-> context])
+                    leaderCommit |-> Min(commit, matchIndex[s][t]), context |-> context,
+                    lease |-> lease])
 
 Heartbeat(s, t) ==
     /\ role[s] = "leader"
-    /\ HeartbeatFor(s, t, RunningContext(s))
+    /\ HeartbeatFor(s, t, RunningContext(s), WantsLease(s))
 
 (* A follower asks for a read; whom, for it knows its leader, is left out here [6.4]. Kernel:
    onRead, forwardReadsAgain. *)
@@ -890,7 +915,10 @@ HandlePreVoteResponse ==
 
 (* A server that hears a leader is not to be disrupted: it disregards RequestVote, the
    term included, unless that leader wished for it [4.2.3]. Kernel: ignoreDisruption. *)
-IgnoreDisruption(m) == CheckQuorumEnabled /\ HasLeader(m.to) /\ ~m.leadershipTransfer
+IgnoreDisruption(m) ==
+    /\ \/ ChecksQuorum(m.to) /\ HasLeader(m.to)
+       \/ IsPromised(m.to) /\ leaderContact[m.to]
+    /\ ~m.leadershipTransfer
 
 (* A server that was removed while it was away is refused in so many words, or it would
    campaign for ever [4.2.3]. Kernel: ignoreDisruption. *)
@@ -993,19 +1021,20 @@ HandleAppendEntriesRejected ==
       /\ \/ AdoptTerm(s, m.term)
          \/ m.term = currentTerm[s] /\ role[s] = "leader" /\ UNCHANGED vars
 
-(* A follower hears its leader, and commits what the leader knows it has [3.4]. Kernel:
-   handleHeartbeatRequest. *)
+(* A follower hears its leader, and commits what the leader knows it has [3.4]. It stores a
+   promise before it answers [6.4.1]. Kernel: handleHeartbeatRequest. *)
 HandleHeartbeatRequest ==
     \E m \in messages : LET s == m.to IN
       /\ m.kind = "heartbeat-request"
       /\ m.term >= currentTerm[s]
       /\ IsUp(s)
-      /\ HearLeader(s, m.term)
+      /\ HearAndPromise(s, m.term, m.lease \/ IsPromised(s))
       /\ commitIndex' = [commitIndex EXCEPT ![s] = Max(@, m.leaderCommit)]
       /\ UNCHANGED log
       /\ RecordHistory(s)
-      /\ Persist(s, {[kind |-> "heartbeat-response", from |-> s, to |-> m.from,
-                      term |-> m.term, context |-> m.context]})
+      /\ Write(s, m.lease \/ IsPromised(s),
+               {[kind |-> "heartbeat-response", from |-> s, to |-> m.from,
+                 term |-> m.term, context |-> m.context]}, {})
 
 (* A member has heard the leader for the round that is running [6.4]. *)
 AcknowledgeReads(s, from) ==
@@ -1099,9 +1128,10 @@ Persisted(s) ==
     /\ LET w == Head(pending[s])
            rest == Tail(pending[s])
            noOp == [currentTerm |-> currentTerm[s], votedFor |-> votedFor[s],
-                    log |-> log'[s], messages |-> {}]
+                    promised |-> IsPromised(s), log |-> log'[s], messages |-> {}]
        IN  /\ durable' = [durable EXCEPT ![s] = [currentTerm |-> w.currentTerm,
-                                                 votedFor |-> w.votedFor, log |-> w.log]]
+                                                 votedFor |-> w.votedFor,
+                                                 promised |-> w.promised, log |-> w.log]]
            /\ CASE role[s] = "candidate" /\ w.currentTerm = currentTerm[s] ->
                      /\ CountVote(s, s)
                      /\ messages' = messages \cup w.messages
@@ -1143,7 +1173,7 @@ Crash(s) ==
 Restart(s) ==
     /\ role[s] = "down"
     /\ role' = [role EXCEPT ![s] = "follower"]
-    /\ leaderContact' = [leaderContact EXCEPT ![s] = UsesLeases]
+    /\ leaderContact' = [leaderContact EXCEPT ![s] = IsPromised(s) \/ UsesLeases(s)]
     /\ StartElectionTimers(s)
     /\ UNCHANGED <<currentTerm, votedFor, logVars, candidateVars, leaderVars, readVars,
                    durableVars, messages, historyVars>>
@@ -1259,6 +1289,7 @@ TypeOKInv ==
          /\ IsReading(reading[s])
          /\ durable[s].currentTerm \in Nat
          /\ durable[s].votedFor \in Server \cup {Nil}
+         /\ durable[s].promised \in BOOLEAN
          /\ IsLog(durable[s].log)
          /\ \A i \in 1..Len(pending[s]) :
               /\ pending[s][i].currentTerm \in Nat

@@ -109,6 +109,15 @@ CommitJoint(c) ==
     IN  IF leaving = {} \/ \A l \in leaving : IsJoint(ConfigurationOf(log'[l])) THEN c
         ELSE Commit(c, s, 1 + CHOOSE i \in own : \A j \in own : i <= j)
 
+(* The core appends a batch entry by entry. These are the states before the last entry. *)
+WithinBatch(c, logs) ==
+    LET growing == {t \in DOMAIN logs : Len(logs[t]) > Len(c.leaderLog[t]) + 1}
+        t == CHOOSE u \in growing : TRUE
+        before == Len(c.leaderLog[t])
+    IN  IF growing = {} THEN <<>>
+        ELSE [i \in 1..(Len(logs[t]) - before - 1) |->
+                [c EXCEPT !.leaderLog[t] = SubSeq(logs[t], 1, before + i)]]
+
 (* A leader appends one entry, which may change the members. *)
 Extend(c, logs) ==
     LET changing == {t \in DOMAIN logs :
@@ -142,7 +151,8 @@ TakeSteps ==
     \E elected \in {Elect(stored, logs)} :
     \E joint \in {CommitJoint(elected)} :
     \E extended \in {Extend(joint, logs)} :
-    \E steps \in {Steps(core, <<voted, stored, elected, joint, extended, Apply(extended)>>)} :
+    \E steps \in {Steps(core, <<voted, stored, elected, joint>> \o WithinBatch(joint, logs)
+                               \o <<extended, Apply(extended)>>)} :
       IF steps = <<>> THEN UNCHANGED <<core, ahead>>
       ELSE core' = Head(steps) /\ ahead' = Tail(steps)
 

@@ -33,6 +33,9 @@ RefusesVote ==
 
 (* Replication. *)
 
+AppendsBatch ==
+    \E s \in Server : role[s] = "leader" /\ LastIndex(log'[s]) > LastIndex(log[s]) + 1
+
 CommitsEntry == NewCommits # {}
 
 CommitsCommand == \E c \in NewCommits : c.entry.kind = "command"

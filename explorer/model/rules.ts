@@ -122,6 +122,12 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
     "ClientBatch",
     "onPropose",
   ),
+  "restart-other": rule(
+    "A server keeps its promise to a leader, even if it restarts with other settings.",
+    "§6.4.1",
+    "Restart",
+    "recover",
+  ),
   "lease-timeout": rule(
     "A leader answers reads by its clock alone only as long as nobody else can be elected.",
     "§6.4.1",

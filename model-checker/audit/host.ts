@@ -15,6 +15,7 @@ import {
   logAfter,
   type Message,
   type PersistEffect,
+  promiseOf,
   type Snapshot,
   type State,
   termAt,
@@ -27,6 +28,7 @@ export interface Disk {
   readonly votedFor: string | null;
   readonly snapshot: Snapshot;
   readonly log: Log;
+  readonly leasePromise?: number;
 }
 
 /** A write that was asked for and is not confirmed yet. */
@@ -46,15 +48,17 @@ export interface Host {
 }
 
 /** What `durable` is as a disk. Throws where its entries are no log. */
-export function diskOf({ currentTerm, votedFor, snapshot, entries }: Durable): Disk {
+export function diskOf(durable: Durable): Disk {
+  const { currentTerm, votedFor, snapshot, entries } = durable;
   const log = appendEntries(logAfter(snapshot.lastIndex, snapshot.lastTerm), entries);
-  return { currentTerm, votedFor, snapshot, log };
+  return { currentTerm, votedFor, snapshot, log, ...promiseOf(durable) };
 }
 
 /** What a kernel is started with from a disk. */
-export function durableOf({ currentTerm, votedFor, snapshot, log }: Disk): Durable {
+export function durableOf(disk: Disk): Durable {
+  const { currentTerm, votedFor, snapshot, log } = disk;
   const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));
-  return { currentTerm, votedFor, snapshot, entries };
+  return { currentTerm, votedFor, snapshot, entries, ...promiseOf(disk) };
 }
 
 /** The disk once `write` is durable. */
@@ -66,7 +70,7 @@ export function stored(disk: Disk, write: PersistEffect): Disk {
   const { lastIndex: base, lastTerm } = snapshot;
   if (base > lastIndex(log)) log = logAfter(base, lastTerm);
   else if (base > baseIndex(log)) log = { ...compactTo(log, base), baseTerm: lastTerm };
-  return { currentTerm, votedFor, snapshot, log: appendEntries(log, entries) };
+  return { currentTerm, votedFor, snapshot, log: appendEntries(log, entries), ...promiseOf(write) };
 }
 
 /** Whether `durable` is what is on the disk. O(log). */

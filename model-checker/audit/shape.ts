@@ -83,11 +83,13 @@ const CONFIG: Readonly<Record<keyof KernelConfig, Check>> = {
   maxUncommittedChars: count,
   // Older journals have no such limit.
   maxPendingReads: countOrNothing,
+  minimumElectionTimeout: countOrNothing,
 };
 
 const DURABLE: Readonly<Record<keyof Durable, Check>> = {
   currentTerm: count,
   votedFor: textOrNull,
+  leasePromise: countOrNothing,
   snapshot: record({ lastIndex: count, lastTerm: count, configuration }),
   entries: check("list", Array.isArray),
 };

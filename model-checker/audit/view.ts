@@ -20,6 +20,7 @@ import {
   lastIndex,
   type Message,
   type PersistEffect,
+  promiseOf,
   type Snapshot,
   type State,
   termAt,
@@ -123,10 +124,11 @@ export class View {
 
   readonly #log = once((log: Log): Log => compactTo(log, this.window));
 
-  readonly #durable = once(({ currentTerm, votedFor, snapshot, log }: Disk): Durable => {
+  readonly #durable = once((disk: Disk): Durable => {
+    const { currentTerm, votedFor, snapshot, log } = disk;
     const base = this.#begin ?? snapshot;
     const entries = entriesBetween(log, base.lastIndex + 1, lastIndex(log));
-    return { currentTerm, votedFor, snapshot: base, entries };
+    return { currentTerm, votedFor, snapshot: base, entries, ...promiseOf(disk) };
   });
 
   /** The write as if it wrote all that is durable after it. */

@@ -58,10 +58,9 @@ export const durability: readonly Bug[] = [
   {
     name: "restart-as-leader",
     about: "a leader that restarts goes on leading its term",
-    find: `    role: { kind: "follower", reads: [] },
-  };
-  assert(`,
-    replace: `    role: { kind: "follower", reads: [] },
+    find: `    ...promiseOf(durable),
+`,
+    replace: `    ...promiseOf(durable),
     ...(votedFor === config.id && entries.at(-1)?.term === currentTerm && {
       leaderId: votedFor,
       leaderContact: false,
@@ -76,8 +75,7 @@ export const durability: readonly Bug[] = [
         }),
       },
     }),
-  };
-  assert(`,
+`,
     harms: "safety",
     within: "late writes of proposals",
     breaks: "Needed Timers Run",
@@ -86,8 +84,8 @@ export const durability: readonly Bug[] = [
   {
     name: "log-not-written",
     about: "a step that changes only the log writes nothing",
-    find: `  if (sameVote && t.newEntries.length === 0 && t.newBase === null) return null;`,
-    replace: `  if (sameVote) return null;`,
+    find: `sameVote && sameLog &&`,
+    replace: `sameVote &&`,
     harms: "safety",
     within: "two terms",
     breaks: "Changes Are Persisted First",
@@ -114,7 +112,7 @@ export const durability: readonly Bug[] = [
   {
     name: "restart-arms-no-election-timer",
     about: "a server that restarts does not start its election timer, so it may never campaign",
-    find: `const effects: Effect[] = [{ kind: "reset-timer", timer: "election" }];`,
+    find: `const effects: Effect[] = [timerEffect("election", leasePromise)];`,
     replace: `const effects: Effect[] = [];`,
     harms: "liveness",
     within: "late writes",
@@ -124,10 +122,10 @@ export const durability: readonly Bug[] = [
   {
     name: "disk-keeps-truncated-tail",
     about: "a write overwrites entries on disk, but leaves those behind them",
-    find: "[...kept, ...entries] }",
+    find: "[...kept, ...entries]",
     replace: `[
     ...kept, ...entries, ...stored.entries.filter(({ index }) => index > write.lastIndex),
-  ] }`,
+  ]`,
     harms: "safety",
     within: "a lost proposal",
     breaks: "Kernel Invariants",

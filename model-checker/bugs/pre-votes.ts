@@ -181,8 +181,9 @@ export const preVotes: readonly Bug[] = [
   {
     name: "heartbeats-do-not-renew-contact",
     about: "a follower counts only the first message of its leader as contact",
-    find: `  if (t.config.preVote || t.config.checkQuorum) {`,
-    replace: `  if ((t.config.preVote || t.config.checkQuorum) && known === null) {`,
+    find: `    update(t, { leaderContact: true });`,
+    replace: `    if (known !== null) return true;
+    update(t, { leaderContact: true });`,
     harms: "safety",
     within: "quorum checks",
     breaks: "Timers Start When They Must",

@@ -193,11 +193,9 @@ export const reads: readonly Bug[] = [
   {
     name: "read-forwarded-needlessly",
     about: "a follower forwards all its reads again with every heartbeat of its leader",
-    find: `  const { from, context } = message;
-  send(`,
-    replace: `  forwardReadsAgain(t);
-  const { from, context } = message;
-  send(`,
+    find: `  const context = roundOf(from, message.context);`,
+    replace: `  const context = roundOf(from, message.context);
+  forwardReadsAgain(t);`,
     harms: "design",
     within: "reads",
     breaks: "A Read Is Taken To The Leader",

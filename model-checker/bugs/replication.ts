@@ -169,7 +169,7 @@ export const replication: readonly Bug[] = [
   {
     name: "count-acknowledgement-messages",
     about: "a leader adds one to matchIndex for every acknowledgement, whatever it says",
-    find: `  if (matchIndex <= peer.matchIndex) return ignore(t, "stale-acknowledgement");
+    find: `  if (isStale) return ignore(t, "stale-acknowledgement");
   setPeer(t, advancePeer(peer, matchIndex));`,
     replace: `  const counted = Math.min(peer.matchIndex + 1, lastIndex(t.state.log));
   if (counted === peer.matchIndex) return ignore(t, "stale-acknowledgement");
@@ -238,9 +238,11 @@ export const replication: readonly Bug[] = [
   {
     name: "lost-entries-not-resent",
     about: "a leader does not resend lost AppendEntries that fill the window",
-    find: `  let waiting = peer;`,
-    replace: `  let waiting = peer;
-  if (isWindowFull(t.config, peer)) return;`,
+    find: `  sendAppendEntries(t, peer);
+  replicateTo(`,
+    replace: `  if (isWindowFull(t.config, peer)) return;
+  sendAppendEntries(t, peer);
+  replicateTo(`,
     harms: "liveness",
     within: "heartbeats",
     breaks: "A Peer That Lags Is Served",
@@ -357,12 +359,38 @@ export const replication: readonly Bug[] = [
   {
     name: "retry-forgets-the-window",
     about: "when a peer answers a heartbeat, the leader forgets all that is in flight to it",
-    find: `waiting.inFlight.length > 0 && isWindowFull(t.config, waiting)`,
-    replace: `waiting.inFlight.length > 0`,
+    find: `  sendAppendEntries(t, peer);
+  replicateTo(`,
+    replace: `  setPeer(t, { ...peer, inFlight: [] });
+  sendAppendEntries(t, { ...peer, inFlight: [] });
+  replicateTo(`,
     harms: "design",
     within: "heartbeats in a window",
     breaks: "A Retry Frees Only The Room It Needs",
     unspecified: "windows",
+  },
+  {
+    name: "heartbeat-frees-the-window",
+    about: "each answer to a heartbeat lets a leader send entries into a full window",
+    find: `  sendAppendEntries(t, peer);
+  replicateTo(`,
+    replace: `  const lost = isWindowFull(t.config, peer) ? 1 : 0;
+  sendAppendEntries(t, { ...peer, inFlight: peer.inFlight.slice(lost) });
+  replicateTo(`,
+    harms: "design",
+    within: "heartbeats in a window",
+    breaks: "The Network Holds No More Than The Window",
+    unspecified: "windows",
+  },
+  {
+    name: "lost-probe-not-resent",
+    about: "a leader that lost its probe ignores the answer that the logs agree",
+    find: ` && !endsProbe(peer, matchIndex)`,
+    replace: ``,
+    harms: "liveness",
+    within: "heartbeats",
+    breaks: "Progress",
+    unspecified: "when AppendEntries is sent again",
   },
   {
     name: "disconnection-moves-back-too-far",

@@ -59,8 +59,8 @@ export const transfers: readonly Bug[] = [
   {
     name: "voters-refuse-transfer-target",
     about: "servers that hear the leader refuse their vote to the target that it chose",
-    find: `!hasLeader(t) || message.leadershipTransfer) return false;`,
-    replace: `!hasLeader(t)) return false;`,
+    find: `!refusesVotes(t) || message.leadershipTransfer) return false;`,
+    replace: `!refusesVotes(t)) return false;`,
     harms: "liveness",
     within: "transfers",
     breaks: "Conformance To The Specification",

@@ -1,5 +1,13 @@
 /** Which action of `tla/Raft.tla` takes what happens to a server, and with which arguments. */
-import type { KernelConfig, Message, Role, ServerId, State } from "../../kernel/index.ts";
+import {
+  type KernelConfig,
+  leaseRequestOf,
+  type Message,
+  type Role,
+  roundOf,
+  type ServerId,
+  type State,
+} from "../../kernel/index.ts";
 import { abstractNames } from "../../spec/index.ts";
 import { finiteSet, tlaString, tuple, type Value } from "../../tla-checker/values/index.ts";
 import { valueOfPlain } from "../../tla-checker/values/plain.ts";
@@ -35,8 +43,9 @@ export function permissionOf(message: Message): Permission | null {
   const ends = [tlaString(message.from), tlaString(message.to)];
   switch (message.kind) {
     case "heartbeat-request": {
-      const context = valueOfPlain(abstractNames(message.context));
-      return { action, part: "HeartbeatFor", given: [...ends, context] };
+      const context = valueOfPlain(abstractNames(roundOf(message.from, message.context)));
+      const lease = leaseRequestOf(message) !== null;
+      return { action, part: "HeartbeatFor", given: [...ends, context, lease] };
     }
     case "read-index-request":
       return { action, part: action, given: [...ends, tlaString(message.read)] };
@@ -123,6 +132,7 @@ const ACTIONS: Readonly<Record<Exclude<ServerEvent["kind"], "message">, readonly
   flush: ["Persisted"],
   crash: ["Crash"],
   restart: ["Restart"],
+  "restart-other": ["Restart"],
 };
 
 /** The actions by which the specification may take an event; the first that fits counts. */

@@ -75,12 +75,13 @@ export interface Specification {
 /** The conformance check for clusters of these bounds. */
 export function conformanceWithin(specification: Specification, bounds: Bounds): Conformance {
   const [name = "n1"] = serverNames(bounds);
-  return conformanceOf(
-    specification,
-    serverNames(bounds),
-    foundingConfiguration(bounds),
-    kernelConfigOf(bounds, name),
-  );
+  const [servers, founding] = [serverNames(bounds), foundingConfiguration(bounds)];
+  const usual = kernelConfigOf(bounds, name);
+  if (bounds.settings !== "mixed") return conformanceOf(specification, servers, founding, usual);
+  // A step depends on the settings of its own server alone.
+  const checkerOf = (settings: Settings): StepChecker =>
+    checkerFor(specification.modules, constantsOf(servers, founding, settings));
+  return new SpecificationConformance(checkerOf(usual), servers, specification.text, checkerOf);
 }
 
 /** What conformance must know of the kernel's configuration: the same for every server. */
@@ -126,7 +127,7 @@ function constantsOf(
     Server: names(servers),
     Value: { kind: "set", elements: [] },
     Targets: { kind: "set", elements: [] },
-    Requests: { kind: "set", elements: [] },
+    Requests: names(["inquiry", "promise"]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
     Voters: names(founding.voters),
@@ -149,7 +150,9 @@ function constantsOf(
 
 /** Checks steps one by one, and counts. */
 class SpecificationConformance implements Conformance {
-  private readonly checker: StepChecker;
+  private checker: StepChecker;
+  /** Where servers differ in their settings: the checker for each. */
+  private readonly checkerOf: ((settings: Settings) => StepChecker) | undefined;
   /** The text of the specification, to quote. */
   private readonly text: string;
   private readonly servers: readonly ServerId[];
@@ -164,7 +167,13 @@ class SpecificationConformance implements Conformance {
   private conforming = 0;
   private stutters = 0;
 
-  constructor(checker: StepChecker, servers: readonly ServerId[], text: string) {
+  constructor(
+    checker: StepChecker,
+    servers: readonly ServerId[],
+    text: string,
+    checkerOf?: (settings: Settings) => StepChecker,
+  ) {
+    this.checkerOf = checkerOf;
     this.text = text;
     this.checker = checker;
     this.servers = servers;
@@ -188,6 +197,7 @@ class SpecificationConformance implements Conformance {
   /** Checks one step; null where it conforms. */
   check(step: ServerStep, take?: (action: string) => void): ConformanceFault | null {
     this.transitions += 1;
+    this.checker = this.checkerOf?.(step.config) ?? this.checker;
     const fault = this.faultOf(step, (action) => {
       this.exercised.add(action);
       take?.(action);
@@ -304,8 +314,9 @@ class SpecificationConformance implements Conformance {
     to: readonly Value[],
   ): ConformanceFault {
     const showMessage = (message: Message): string => show(this.messageValue(message));
+    const { checker } = this;
     const falsePart = (): string | null => {
-      const part = tried && this.checker.firstFalse(...tried, from, this.open(to));
+      const part = tried && checker.firstFalse(...tried, from, this.open(to));
       return part && this.quoted(part);
     };
     const abstraction = (): readonly string[] => this.changesOf(tlaString(before.id), from, to);

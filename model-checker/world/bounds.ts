@@ -90,6 +90,11 @@ export interface Bounds {
   readonly batch: number;
   /** Most commands in one proposal: more than one are a `propose-batch`. Absent: 1. */
   readonly commands?: number;
+  /**
+   * `mixed`: a server may also restart with other settings: without leases and CheckQuorum, and
+   * with election timeouts that are shorter than a lease. Absent: `same`.
+   */
+  readonly settings?: "same" | "mixed";
 }
 
 /** A small cluster with everything on: the starting point of every scope. */
@@ -125,6 +130,7 @@ export const defaultBounds: Required<Bounds> = {
   window: 1,
   batch: 2,
   commands: 1,
+  settings: "same",
 };
 
 /** Bounds that are one of a few words. */
@@ -132,6 +138,7 @@ export const boundChoices = {
   network: ["unordered", "fifo"],
   storage: ["synchronous", "asynchronous"],
   clocks: ["bounded", "free"],
+  settings: ["same", "mixed"],
 } as const satisfies { readonly [K in keyof Bounds]?: readonly Bounds[K][] };
 
 /** Bounds that must be at least 1. */
@@ -232,7 +239,21 @@ export function kernelConfigOf(bounds: Bounds, id: ServerId): KernelConfig {
     maxCharsPerMessage: bounds.chars,
     maxCharsInFlight: bounds.chars,
     maxPendingReads: bounds.pending,
+    ...(bounds.settings === "mixed" && { minimumElectionTimeout: LONG_TIMEOUT }),
   });
+}
+
+/** A minimum election timeout that outlasts a lease, and one that does not. */
+export const [LONG_TIMEOUT, SHORT_TIMEOUT] = [2, 1];
+
+/** What a server runs with after `restart-other`. */
+export function otherSettings(config: KernelConfig): KernelConfig {
+  return {
+    ...config,
+    leaseReads: false,
+    checkQuorum: false,
+    minimumElectionTimeout: SHORT_TIMEOUT,
+  };
 }
 
 /** What the changes do where each follows the one before it. */

@@ -7,7 +7,8 @@
  *
  * This leaves out no real run. Steps are one sequence, so it is clear which timer was started
  * first. Only the timers that start when a server hears its leader, or restarts, count here. A
- * server that is down stays bound, because its timers start anew when it is back.
+ * server that is down stays bound, because its timers start anew when it is back. The timers of a
+ * server with other settings are too short to bind it, unless its kernel asks for more (`atLeast`).
  *
  * This is also enough for leases to be safe: the majority that confirmed a round heard of it after
  * the lease timer had started, so all of them are bound. Leases on which no leader relies any more
@@ -15,6 +16,7 @@
  */
 import type { Effect, Event, ServerId, Timer } from "../../kernel/index.ts";
 import { reliesOnLease, startedTimers } from "../../spec/index.ts";
+import { LONG_TIMEOUT } from "./bounds.ts";
 import type { Process, ServerEvent } from "./process.ts";
 
 /** A lease timer that runs, and on which the leader `id` relies, or may come to. */
@@ -27,10 +29,20 @@ export interface RunningLease {
 /** What a server does with the timers of leases, and of the promises they rest on. */
 export type ClockObservation =
   | { readonly kind: "lease-started" | "lease-over"; readonly id: ServerId }
-  | { readonly kind: "minimum-election-started"; readonly id: ServerId };
+  | { readonly kind: "minimum-election-started" | "timers-shortened"; readonly id: ServerId };
 
 function hasLease(process: Process): boolean {
   return process.kind === "up" && reliesOnLease(process.state.role);
+}
+
+/** Whether `effects` start both election timers for longer than a lease. */
+function outlastLease(effects: readonly Effect[]): boolean {
+  const long = effects.filter(
+    (it) => it.kind === "reset-timer" && (it.atLeast ?? 0) >= LONG_TIMEOUT,
+  );
+  return (["election", "minimum-election"] as const).every((it) =>
+    startedTimers(long).includes(it),
+  );
 }
 
 /**
@@ -46,7 +58,9 @@ export function clockObservations(
   const { id } = after;
   const starts = (timer: Timer): boolean => startedTimers(effects).includes(timer);
   const result: ClockObservation[] = [];
-  if (starts("minimum-election")) result.push({ kind: "minimum-election-started", id });
+  const isLong = after.kind === "down" || !after.hasOtherSettings || outlastLease(effects);
+  if (starts("minimum-election") && isLong) result.push({ kind: "minimum-election-started", id });
+  if (before.kind === "down" && !isLong) result.push({ kind: "timers-shortened", id });
   if (!hasLease(after)) {
     if (hasLease(before)) result.push({ kind: "lease-over", id });
   } else if (starts("lease")) {
@@ -64,6 +78,9 @@ export function leasesAfter(
 ): readonly RunningLease[] {
   if (kind === "minimum-election-started") {
     return leases.map((lease) => ({ ...lease, bound: withServer(lease.bound, id) }));
+  }
+  if (kind === "timers-shortened") {
+    return leases.map((lease) => ({ ...lease, bound: lease.bound.filter((it) => it !== id) }));
   }
   const others = leases.filter((lease) => lease.id !== id);
   if (kind === "lease-over") return others;

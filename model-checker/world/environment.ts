@@ -91,6 +91,7 @@ function recordOne(environment: Environment, observation: Observation): Environm
     case "lease-started":
     case "lease-over":
     case "minimum-election-started":
+    case "timers-shortened":
       return { ...environment, leases: leasesAfter(environment.leases, observation) };
     default:
       return { ...environment, history: historyAfter(environment.history, observation) };

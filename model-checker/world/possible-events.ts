@@ -28,6 +28,7 @@ import {
 import { type Budget, limitOf } from "./environment.ts";
 import type { Kernel } from "./kernel.ts";
 import type { Process, ServerEvent, Up } from "./process.ts";
+import { settingsOf } from "./step-process.ts";
 
 /** An event, and what of the budget it uses. */
 export interface PossibleEvent {
@@ -73,7 +74,10 @@ export function possibleEvents(
   bounds: Bounds,
   budget: Budget | null,
 ): readonly PossibleEvent[] {
-  if (process.kind === "down") return [free({ kind: "restart" })];
+  if (process.kind === "down") {
+    const others = bounds.settings === "mixed" ? [free({ kind: "restart-other" })] : [];
+    return [free({ kind: "restart" }), ...others];
+  }
   return [
     ...timers(kernel, process, bounds),
     ...requests(process, { bounds, budget }),
@@ -89,7 +93,7 @@ export function possibleEvents(
  */
 function timers(kernel: Kernel, process: Up, bounds: Bounds): readonly PossibleEvent[] {
   const { state, host, id } = process;
-  const config = kernelConfigOf(bounds, id);
+  const config = settingsOf(kernelConfigOf(bounds, id), process);
   const needed = neededTimers(config, state);
   const isPossible = (timer: Timer): boolean => {
     const event = { kind: `${timer}-timeout` } as const;
@@ -185,7 +189,7 @@ function mayRead({ role, leaderId }: State): boolean {
 function reports(kernel: Kernel, process: Up, bounds: Bounds): readonly PossibleEvent[] {
   const { state, host, id } = process;
   if (state.role.kind !== "leader") return [];
-  const config = kernelConfigOf(bounds, id);
+  const config = settingsOf(kernelConfigOf(bounds, id), process);
   const late = lateTransfers(state).filter((it) => !isAmong(awaitedTransfers(state), it));
   const isTaken = (event: Event): boolean => !isIgnored(kernel, config, state, event);
   // A peer that gets a snapshot is only of interest if the kernel reacts, which is a fault.

@@ -20,6 +20,8 @@ export interface Up {
   readonly host: HostRecord;
   readonly durable: Durable;
   readonly stream: readonly (PersistEffect | SendEffect)[];
+  /** It was started by `restart-other`. */
+  readonly hasOtherSettings?: true;
 }
 
 /** A crashed server. */
@@ -37,4 +39,6 @@ export type ServerEvent =
   /** The write in progress completes. */
   | { readonly kind: "flush" }
   | { readonly kind: "crash" }
-  | { readonly kind: "restart" };
+  | { readonly kind: "restart" }
+  /** A restart with `otherSettings`. */
+  | { readonly kind: "restart-other" };

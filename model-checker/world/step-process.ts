@@ -23,7 +23,7 @@ import {
   nothingKnown,
   type ServerView,
 } from "../../spec/index.ts";
-import { asksWhoAnswered, type Bounds } from "./bounds.ts";
+import { asksWhoAnswered, type Bounds, otherSettings } from "./bounds.ts";
 import { clockObservations } from "./clocks.ts";
 import { type HistoryObservation, historyAfter, type Observation } from "./environment.ts";
 import type { Kernel } from "./kernel.ts";
@@ -64,9 +64,15 @@ export function start(
   return { process: { kind: "up", id: config.id, state, host, durable, stream: [] }, effects };
 }
 
+/** The settings that `process` runs with, if `usual` are those of its bounds. */
+export function settingsOf(usual: KernelConfig, process: Process): KernelConfig {
+  return process.kind === "up" && process.hasOtherSettings ? otherSettings(usual) : usual;
+}
+
 /** What properties see of a process. */
-export function viewOf(config: KernelConfig, process: Process): ServerView {
+export function viewOf(usual: KernelConfig, process: Process): ServerView {
   const { id, durable } = process;
+  const config = settingsOf(usual, process);
   const { state, host } = process.kind === "up" ? process : { state: null, host: nothingKnown };
   return { id, config, state, host, durable };
 }
@@ -77,6 +83,8 @@ interface Draft {
   readonly kernel: Kernel;
   readonly config: KernelConfig;
   readonly bounds: Pick<Bounds, "storage" | "changes">;
+  /** Whether some server uses leases. */
+  readonly hasClocks: boolean;
   readonly sent: Message[];
   readonly serverSteps: ServerStep[];
   readonly observations: Observation[];
@@ -86,13 +94,14 @@ interface Draft {
 /** Lets `event` happen to `process`. Total: what the kernel throws is in the outcome. */
 export function stepProcess(
   kernel: Kernel,
-  config: KernelConfig,
+  usual: KernelConfig,
   process: Process,
   event: ServerEvent,
   bounds: Pick<Bounds, "storage" | "changes">,
 ): ServerOutcome {
+  const config = event.kind === "restart-other" ? otherSettings(usual) : settingsOf(usual, process);
   const empty = { sent: [], serverSteps: [], observations: [], steps: [] };
-  const draft: Draft = { process, kernel, config, bounds, ...empty };
+  const draft: Draft = { process, kernel, config, bounds, hasClocks: usual.leaseReads, ...empty };
   let broken: string | null = null;
   try {
     carryOut(draft, event);
@@ -124,9 +133,10 @@ function carryOutEvent(draft: Draft, event: ServerEvent): void {
   if (event.kind === "crash") {
     draft.process = { kind: "down", id, durable };
     observeClocks(draft, process, [], event);
-  } else if (event.kind === "restart") {
+  } else if (event.kind === "restart" || event.kind === "restart-other") {
     const started = start(kernel, config, durable);
-    draft.process = started.process;
+    draft.process =
+      event.kind === "restart" ? started.process : { ...started.process, hasOtherSettings: true };
     observeClocks(draft, process, started.effects, event);
   } else if (event.kind === "flush") {
     flush(draft);
@@ -160,7 +170,8 @@ function callKernel(draft: Draft, event: Event): void {
 
 /**
  * The state without what no rule reads within the bounds, which would only split equal states: how
- * long a peer was silent matters to a quorum check, and to a change that is not forced.
+ * long a peer was silent matters to a quorum check, and to a change that is not forced. Only such a
+ * change reads the round of a learner.
  */
 export function withoutUnread(
   config: KernelConfig,
@@ -171,7 +182,10 @@ export function withoutUnread(
   if (role.kind !== "leader" || asksWhoAnswered(bounds)) return state;
   const isKept = config.checkQuorum;
   const peers = role.peers.map(
-    (peer): Peer => ({ ...peer, silentFor: isKept && peer.silentFor === 0 ? 0 : 2 }),
+    ({ roundEnd: _, ...peer }): Peer => ({
+      ...peer,
+      silentFor: isKept && peer.silentFor === 0 ? 0 : 2,
+    }),
   );
   return { ...state, role: { ...role, peers } };
 }
@@ -183,8 +197,8 @@ function observeClocks(
   effects: readonly Effect[],
   event: ServerEvent | Event,
 ): void {
-  const { config, process, observations } = draft;
-  if (config.leaseReads) observations.push(...clockObservations(before, process, effects, event));
+  const { hasClocks, process, observations } = draft;
+  if (hasClocks) observations.push(...clockObservations(before, process, effects, event));
 }
 
 /** What an effect puts on the network: here a snapshot's bytes take no time. */

@@ -75,6 +75,7 @@ export const PLAIN_ACTIONS = [
   "flush",
   "crash",
   "restart",
+  "restart-other",
   "campaign",
   "snapshot",
 ] as const;
@@ -294,6 +295,9 @@ function performOnServer(world: World, action: ServerAction): WorldStep | Refusa
   if (isTooEarly(world, action.server, event)) {
     return refuse("clocks that run alike allow it only once the leader's lease has ended", true);
   }
+  if (event.kind === "restart-other" && bounds.settings !== "mixed") {
+    return refuse("all servers have the same settings", true);
+  }
   if (event.kind === "read" && isNameUsed(environment, event.read)) {
     return refuse(`a read named ${event.read} was asked before`);
   }
@@ -312,8 +316,9 @@ function isNameUsed({ history }: Environment, name: string): boolean {
 
 /** Why `process` cannot take `event`, or null. */
 function impossible(config: KernelConfig, process: Process, event: ServerEvent): string | null {
-  if (process.kind === "down") return event.kind === "restart" ? null : `${process.id} is down`;
-  if (event.kind === "restart") return `${process.id} is not down`;
+  const isRestart = event.kind === "restart" || event.kind === "restart-other";
+  if (process.kind === "down") return isRestart ? null : `${process.id} is down`;
+  if (isRestart) return `${process.id} is not down`;
   if (event.kind === "flush" && process.stream.length === 0) {
     return `${process.id} has no write in progress`;
   }

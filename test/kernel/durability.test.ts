@@ -255,7 +255,7 @@ describe("the random runs cover the rules", () => {
       for (const effect of effects) seen.add(isSend(effect) ? effect.message.kind : effect.kind);
       for (const reason of ignoredFor(result)) seen.add(reason);
     };
-    const all = fc.sample(scenario, { numRuns: 2000, seed: 1 });
+    const all = fc.sample(scenario, { numRuns: 6000, seed: 1 });
     for (const { founding, moves, ...options } of all) {
       const start = boot(kernelConfig("n1", options), initialDurable(founding));
       for (const taken of run(start, moves)) note(taken);

@@ -217,6 +217,7 @@ describe("a connection breaks", () => {
       mode: "probe",
       nextIndex: 2,
       inFlight: [],
+      isUnreachable: true,
     });
   });
 

@@ -108,9 +108,9 @@ describe("a learner that hears no leader", () => {
     expect(receive(result.state, granted).state).toEqual(result.state);
   });
 
-  it("without PreVote a learner asks nobody", () => {
+  it("without PreVote a learner asks all the same", () => {
     const result = happens(server({ founding }), electionTimeout, { preVote: false });
-    expect(sent(result)).toEqual([]);
-    expect(ignoredFor(result)).toEqual(["not-a-voter"]);
+    expect(result).toEqual(happens(server({ founding }), electionTimeout));
+    expect(sent(result)).not.toEqual([]);
   });
 });

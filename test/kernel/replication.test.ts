@@ -334,20 +334,22 @@ describe("if AppendEntries fails because of log inconsistency: decrement nextInd
 describe("the leader retries AppendEntries RPCs indefinitely until all followers store all entries (§3.5)", () => {
   const alive = message("heartbeat-response");
 
-  it("a peer that responds to heartbeats but is behind gets its probe again", () => {
+  it("a peer that responds to heartbeats but is behind is asked whether its probe fits", () => {
     const leader = leaderOf(2);
     const result = receive(leader, alive);
-    expect(appendsOf(result)).toEqual([[0, 1]]);
+    expect(appendsOf(result)).toEqual([[0, 0]]);
     expect(peerOf(result.state, "n2")).toEqual({ ...peerOf(leader, "n2"), silentFor: 0 });
+    const fits = message("append-entries-accepted", { matchIndex: 0 });
+    expect(appendsOf(receive(result.state, fits))).toEqual([[0, 1]]);
   });
 
-  it("if the window is full, the oldest message in flight counts as lost", () => {
+  it("if the window is full, an AppendEntries without entries finds out what arrived", () => {
     const options = { maxInFlight: 2 };
     const full = after(open, [propose("x"), propose("y"), propose("z")], options);
     expect(inFlightTo(full, "n2")).toEqual([2, 3]);
     const result = receive(full, alive, options);
-    expect(appendsOf(result)).toEqual([[3, 1]]);
-    expect(inFlightTo(result.state, "n2")).toEqual([3, 4]);
+    expect(appendsOf(result)).toEqual([[3, 0]]);
+    expect(inFlightTo(result.state, "n2")).toEqual([2, 3]);
   });
 
   it("when all entries are sent, an AppendEntries without entries finds out what arrived", () => {

@@ -251,11 +251,12 @@ describe("the leader sends a snapshot when it has discarded the next entry to se
     expect(snapshotsTo(receive(purged, answer))).toEqual([["n3", 5]]);
   });
 
-  it("a leader sends its snapshot in the middle of a pipeline", () => {
+  it("a leader sends its snapshot in the middle of a pipeline, once the peer answers", () => {
     const pipelined = receive(lead, accepted(2)).state;
     const behind = happens(pipelined, { kind: "peer-unreachable", peer: "n3" }).state;
     const cut = happens(behind, snapshotTaken(4)).state;
-    expect(snapshotsTo(happens(cut, propose("x")))).toEqual([["n3", 4]]);
+    expect(snapshotsTo(happens(cut, propose("x")))).toEqual([]);
+    expect(snapshotsTo(receive(cut, answer))).toEqual([["n3", 4]]);
   });
 
   it("while a snapshot is sent, the peer gets heartbeats but no entries", () => {

@@ -41,7 +41,7 @@ function run(bounds: Bounds, lines: readonly string[]): { world: World; refused:
 describe("reads under leases", () => {
   test("are linearizable where clocks run alike", async () => {
     const { verdict, distinct } = await check({ bounds: small });
-    expect({ verdict, distinct }).toEqual({ verdict: "exhausted", distinct: 169_084 });
+    expect({ verdict, distinct }).toEqual({ verdict: "exhausted", distinct: 236_675 });
   });
 
   test("are not where clocks are free, and the counterexample is found in seconds", async () => {

@@ -46,6 +46,7 @@ const bounds: fc.Arbitrary<Bounds> = fc
     pending: count,
     window: count,
     batch: count,
+    settings: fc.constantFrom("same" as const, "mixed" as const),
     commands: fc.integer({ min: 1, max: 3 }),
   })
   .filter((drawn) => boundsFault(drawn) === null);

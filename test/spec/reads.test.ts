@@ -94,6 +94,10 @@ const badSteps: readonly (readonly [string, KernelStep])[] = [
   ],
   ["A Lease Ends In Time", spoilt(stepOf(leased, leaseTimeout, leases), { role: leased.role })],
   ["A Lease Ends In Time", spoilt(stepOf(running, leaseTimeout, leases), { role: running.role })],
+  [
+    "A Lease Rests On Promises",
+    spoilt(stepOf(leader, electionTimeout, leases), { leasePromise: 1 }),
+  ],
   ["A Lease Ends In Time", spoilt(changed, withReads(changed.after, { lease: true }))],
   [
     "A Told Target Costs The Term's Leases",
@@ -175,6 +179,9 @@ describe("the invariants of reads and leases", () => {
       A Lease Ends In Time
         n1 keeps its lease although it ran out.
         n1 keeps its lease although it ran out.
+      A Lease Rests On Promises
+        n1 notes the promise 1, not none.
+      A Lease Ends In Time
         n1 keeps its lease although the members change.
       A Told Target Costs The Term's Leases
         n1 forgets that it told another server to campaign in term 1.

@@ -319,6 +319,8 @@ describe("invariants of steps", () => {
       A Transfer Brings What Is Missing
         n1 waits for n3 to get a snapshot up to index 2. n3 has 2 entries, and the log of n1 begins after 2.
         n1 waits for n3 to get a snapshot up to index 3. n3 has 0 entries, and the log of n1 begins after 2.
+      The Network Holds No More Than The Window
+        n1 has 3 AppendEntries under way to n3: more than its window allows.
       The Window Is Kept And Used
         n1 sent n3 more although what was in flight had reached a limit.
         n1 does not send n3 the entry at 1, although it may.
@@ -346,6 +348,13 @@ const flights = [1, 1, 1].map((chars, i) => ({ lastIndex: i + 1, chars }));
 const badStates: readonly (readonly [string, ServerView])[] = [
   ["A Transfer Brings What Is Missing", knowing(transfers.after, { matchIndex: 2 })],
   ["A Transfer Brings What Is Missing", knowing(transfers.after, { nextIndex: 4 })],
+  [
+    "The Network Holds No More Than The Window",
+    {
+      ...viewOf(leader),
+      host: { ...viewOf(leader).host, underWay: flights.map((it) => ({ peer: "n3", ...it })) },
+    },
+  ],
   ["The Window Is Kept And Used", knowing(leader, { inFlight: flights })],
   ["The Window Is Kept And Used", knowing(leader, { mode: "replicate", nextIndex: 1 })],
 ];

@@ -154,6 +154,25 @@ export const readScopes: readonly Scope[] = [
     ],
   },
   {
+    name: "lease-settings",
+    about: "a server restarts without leases and CheckQuorum, and with shorter timeouts",
+    bounds: { ...leases, preVote: false, crashes: 1, settings: "mixed" },
+    prefix: [...READY_FOR_LEASES, "read n1 r1"],
+    witnesses: [
+      "read sees a command",
+      "read answered under a lease",
+      "disruption ignored",
+      "stale leader",
+    ],
+    canaries: [
+      "promise-needs-lease-setting",
+      "promise-needs-check-quorum",
+      "promise-shortened-by-restart",
+      "promise-not-written",
+      "lease-without-promise",
+    ],
+  },
+  {
     name: "lease-higher-term",
     about: "a follower that is bound by a lease hears from a candidate of a higher term",
     bounds: { ...leases, messages: 3 },

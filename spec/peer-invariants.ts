@@ -1,0 +1,72 @@
+/** What a leader notes of its peers for later: who is lost, and learners' rounds. Thesis §4.2.1. */
+import { configurationOf, isVoter, lastIndex, type Peer, type State } from "../kernel/index.ts";
+import { awaitedTransfers, isAmong, isAnswerToLeader } from "./host.ts";
+import { type Always, type KernelStep, must } from "./property.ts";
+import { SERVER } from "./reason.ts";
+import { received } from "./steps.ts";
+
+function peersOf({ role }: State): readonly Peer[] {
+  return role.kind === "leader" ? role.peers : [];
+}
+
+/** Whether the host has reported `id` as lost, in this step or since its last answer. */
+function isLost(step: KernelStep, id: string): boolean {
+  const { before, event } = step;
+  // The host reports on a snapshot by itself.
+  const isAwaited = awaitedTransfers(before).some(({ peer }) => peer === id);
+  if (event.kind === "peer-unreachable" && event.peer === id && !isAwaited) return true;
+  const isFailure = event.kind === "snapshot-failed" && event.peer === id;
+  if (isFailure && isAmong(awaitedTransfers(before), event)) return true;
+  const message = received(step);
+  const isAnswer =
+    message?.from === id && isAnswerToLeader(message) && message.term === before.currentTerm;
+  return !isAnswer && peersOf(before).some((it) => it.id === id && it.isUnreachable);
+}
+
+export const peerInvariants: readonly Always[] = [
+  must(
+    "step",
+    "A Lost Peer Stays Lost Until It Answers",
+    "After a broken connection or a failed snapshot, a leader counts the peer as unreachable " +
+      "until its next answer, and at no other time.",
+    (fault, step) =>
+      peersOf(step.after).every(
+        ({ id, isUnreachable = false }) =>
+          isUnreachable === isLost(step, id) ||
+          fault`${SERVER} counts ${id} as ${isUnreachable ? "unreachable" : "reachable"}, against
+            what it was told last`,
+      ),
+  ),
+  must(
+    "step",
+    "A Lost Peer Gets No Snapshot",
+    "A leader starts no snapshot transfer to a peer that is lost and has not answered (§5.1).",
+    (fault, step) =>
+      step.effects.every(
+        (effect) =>
+          effect.kind !== "send-snapshot" ||
+          !isLost(step, effect.message.to) ||
+          fault`${SERVER} sends ${effect.message.to} a snapshot, although it has lost that peer`,
+      ),
+  ),
+  must(
+    "step",
+    "A Round Lasts An Election Timeout",
+    "A learner's round brings the whole log as it was at the leader's last election timeout, or " +
+      "when the leader began to track the learner (§4.2.1).",
+    (fault, { before, after, event }) =>
+      peersOf(after).every(({ id, roundEnd }) => {
+        if (isVoter(configurationOf(after), id)) return true;
+        const was = peersOf(before).find((it) => it.id === id);
+        const isNew = event.kind === "election-timeout" || was === undefined;
+        // A search keeps no rounds where nothing reads them.
+        const kept = was?.roundEnd ?? (roundEnd && lastIndex(after.log));
+        const end = isNew ? lastIndex(after.log) : kept;
+        return (
+          roundEnd === end ||
+          fault`${SERVER} ends the round of ${id} at index ${roundEnd ?? "none"}, not
+            ${end ?? "none"}`
+        );
+      }),
+  ),
+];

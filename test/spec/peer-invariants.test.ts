@@ -1,0 +1,50 @@
+/** What is demanded of a leader's notes on its peers holds of the kernel, and can fail. */
+import { expect, it } from "vitest";
+import type { Effect, Peer, State } from "../../kernel/index.ts";
+import type { KernelStep } from "../../spec/index.ts";
+import { peerInvariants } from "../../spec/peer-invariants.ts";
+import {
+  acknowledgedBy,
+  cluster,
+  electionTimeout,
+  leaderOf,
+  leaderRoleOf,
+  message,
+  propose,
+} from "../kernel/build.ts";
+import { receiptOf, spoilt, stepOf } from "./build.ts";
+
+const leader = acknowledgedBy(leaderOf(cluster(2, { learners: ["n3"] })), ["n2", "n3"]);
+const loses = stepOf(leader, { kind: "peer-unreachable", peer: "n2" });
+const hears = receiptOf(loses.after, message("heartbeat-response"));
+const writes = stepOf(loses.after, propose("a"));
+const checks = stepOf(writes.after, electionTimeout);
+const snapshot: Effect = {
+  kind: "send-snapshot",
+  message: message("install-snapshot-request", { from: "n1", to: "n2" }),
+};
+
+function withPeers(state: State, change: Partial<Peer>): Partial<State> {
+  const role = leaderRoleOf(state);
+  return { role: { ...role, peers: role.peers.map((peer) => ({ ...peer, ...change })) } };
+}
+
+function violatedIn(step: KernelStep): readonly string[] {
+  return peerInvariants
+    .filter((it) => it.over === "step" && !it.holds(step))
+    .map(({ name }) => name);
+}
+
+it("the kernel keeps them", () => {
+  expect([loses, hears, writes, checks].flatMap(violatedIn)).toEqual([]);
+});
+
+it.each([
+  ["A Lost Peer Stays Lost Until It Answers", spoilt(loses, leader)],
+  ["A Lost Peer Stays Lost Until It Answers", spoilt(hears, loses.after)],
+  ["A Lost Peer Gets No Snapshot", spoilt(writes, {}, [snapshot])],
+  ["A Round Lasts An Election Timeout", spoilt(checks, withPeers(checks.after, { roundEnd: 1 }))],
+  ["A Round Lasts An Election Timeout", spoilt(writes, withPeers(writes.after, { roundEnd: 2 }))],
+])("%s can fail (%#)", (name, step) => {
+  expect(violatedIn(step)).toEqual([name]);
+});
