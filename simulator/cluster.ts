@@ -22,12 +22,12 @@ import type { Host, Input } from "../shell/driver/host.ts";
 import { type Restored, restored } from "../shell/driver/replica.ts";
 import type { Journal } from "../shell/driver/services.ts";
 import type { SnapshotPolicy } from "../shell/driver/snapshots.ts";
-import { defaultTiming, type Timing } from "../shell/driver/timers.ts";
+import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/driver/timers.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { Agreement, type Finding } from "./agreement.ts";
-import type { DiskBugs, KernelCode } from "./subject.ts";
+import type { Bugs, DiskBugs, KernelCode } from "./subject.ts";
 
 type Sent = { readonly barrier: number; readonly early: boolean };
 
@@ -53,6 +53,12 @@ export interface Server<S, R> {
   runs: number;
   /** Its clock showed `local` at the time `since`, and runs `rate` times as fast as time. */
   clock: { readonly since: number; readonly local: number; readonly rate: number };
+  /** What it starts with next time, in place of the cluster's settings. */
+  settings?: Pick<ClusterOptions<S, R>, "kernel" | "timing"> | undefined;
+  /** While its machine is suspended: since when, and the inputs that wait. */
+  suspended?: { readonly since: number; readonly inputs: Input<S, R>[] } | undefined;
+  /** How long it was suspended in all. Only its wall clock shows that time. */
+  slept?: number;
 }
 
 /** A message on its way, or a snapshot with its bytes. */
@@ -79,7 +85,7 @@ export interface ClusterOptions<S, R> {
   readonly snapshots?: SnapshotPolicy;
   /** Another kernel, such as one with a seeded bug. */
   readonly code?: KernelCode;
-  readonly diskBugs?: DiskBugs;
+  readonly diskBugs?: DiskBugs & Pick<Bugs, "ignoresWallClock">;
   /** Makes the journal of one run of a server. */
   readonly journalOf?: (id: ServerId) => typeof Journal.Service;
 }
@@ -152,11 +158,16 @@ export class Cluster<S, R> {
     if (snapshot.lastIndex > 0 && data === undefined) {
       return this.find("Storage", `${server.id} lost the snapshot of entry ${snapshot.lastIndex}`);
     }
-    const { kernel, timing, snapshots, code } = this.#options;
+    const { snapshots, code } = this.#options;
+    const own = server.settings;
+    const kernel = { maxInFlight: 2, ...this.#options.kernel, ...own?.kernel };
+    const timing = own?.timing
+      ? timingOf(own.timing)
+      : { ...defaultTiming, ...this.#options.timing };
     const options = {
-      config: kernelConfig(server.id, { maxInFlight: 2, ...kernel }),
+      config: withTiming(kernelConfig(server.id, kernel), timing),
       machine: this.#machineOf(server),
-      timing: { ...defaultTiming, ...timing },
+      timing,
       snapshots: snapshots ?? { every: 4, trailing: 1, expansion: 0.1, maxLogChars: 1 << 26 },
       maxRequests: 100,
       onApplied: () => {},
@@ -169,6 +180,8 @@ export class Cluster<S, R> {
         restored: state,
         run: `${server.id}.${server.runs}`,
         now: this.timeOf(server),
+        wallClock: () =>
+          this.#options.diskBugs?.ignoresWallClock ? 0 : this.timeOf(server) + (server.slept ?? 0),
         random: () => this.random(),
       });
     });
@@ -253,8 +266,23 @@ export class Cluster<S, R> {
   }
 
   /** What the clock of a server shows, in milliseconds. */
-  timeOf({ clock }: Server<S, R>): number {
-    return clock.local + (this.now - clock.since) * clock.rate;
+  timeOf({ clock, suspended }: Server<S, R>): number {
+    return clock.local + Math.max(0, (suspended?.since ?? this.now) - clock.since) * clock.rate;
+  }
+
+  /** Stops a server and its monotonic clock. Messages to it are lost; all other inputs wait. */
+  suspend(server: Server<S, R>): void {
+    server.suspended ??= { since: this.now, inputs: [] };
+  }
+
+  /** Lets a suspended server go on. */
+  resume(server: Server<S, R>): void {
+    const { suspended } = server;
+    if (suspended === undefined) return;
+    this.setClockRate(server, server.clock.rate);
+    server.slept = (server.slept ?? 0) + this.now - suspended.since;
+    server.suspended = undefined;
+    this.input(server, ...suspended.inputs);
   }
 
   /** Lets the clock of a server run `rate` times as fast as time. */
@@ -264,7 +292,8 @@ export class Cluster<S, R> {
 
   /** Lets something happen to a server. One that is down ignores it. */
   input(server: Server<S, R>, ...inputs: Input<S, R>[]): void {
-    const { driver } = server;
+    const { driver, suspended } = server;
+    if (driver !== null && suspended !== undefined) return void suspended.inputs.push(...inputs);
     if (driver !== null) this.#guarded(server, () => driver.handle(inputs, this.timeOf(server)));
   }
 
@@ -275,7 +304,8 @@ export class Cluster<S, R> {
   deliver(flight: InFlight): void {
     const { message, data } = flight;
     const server = this.serverNamed(message.to);
-    if (server === undefined || server.driver === null) return this.lose(flight);
+    if (server === undefined || server.driver === null || server.suspended)
+      return this.lose(flight);
     if (message.kind !== "install-snapshot-request" || data === null) {
       return this.input(server, { kind: "event", event: { kind: "message", message } });
     }
@@ -335,6 +365,8 @@ export class Cluster<S, R> {
     const { driver, writing } = server;
     server.driver = null;
     driver?.stop("crashed");
+    driver?.refuseAll(server.suspended?.inputs ?? []);
+    this.resume(server);
     server.writing = server.saving = null;
     if (kind !== "kept") server.durable = server.synced;
     else if (writing !== null) server.durable = durableAfter(server.durable, writing.write);

@@ -9,6 +9,12 @@ const PAUSE = 100;
 /** How much faster or slower than time a clock runs that drifts. */
 const DRIFT = 0.2;
 
+/** A server with these settings would elect another leader while a lease still runs. */
+const OTHER_SETTINGS = {
+  kernel: { leaseReads: false, checkQuorum: false },
+  timing: { electionTimeout: 60 },
+};
+
 /** What a crash leaves of the write in flight. */
 const CRASHES = { crash: "kept", "lost-write": "lost", "torn-write": "torn" } as const;
 
@@ -72,7 +78,14 @@ export class Faults<S, R> {
       this.#tell(`the clock of ${server.id} runs at ${rate} times its speed for ${lasts} ms`);
     } else if (kind === "member-change") this.#changeMembers(active);
     else if (kind === "leader-change") this.#transfer(fault);
-    else if (kind === "partition") {
+    else if (kind === "settings-change") {
+      for (const other of this.#cluster.servers)
+        if (other !== server) this.#restart(other, OTHER_SETTINGS);
+    } else if (kind === "suspend") {
+      this.#cluster.suspend(server);
+      this.#count("suspends");
+      this.#tell(`the machine of ${server.id} sleeps for ${lasts} ms`);
+    } else if (kind === "partition") {
       const side = this.#cluster.servers
         .map(({ id }) => id)
         .filter((id) => this.#weather.sideOf(active, id));
@@ -91,12 +104,27 @@ export class Faults<S, R> {
     if (kind === "clock-drift" && !this.#weather.find(kind, server.id)) {
       this.#cluster.setClockRate(server, 1);
     }
+    if (kind === "suspend") this.#cluster.resume(server);
+    if (kind === "settings-change") {
+      for (const other of this.#cluster.servers)
+        if (other.settings) this.#restart(other, undefined);
+    }
     const isDown = Object.keys(CRASHES).some((it) => {
       return this.#weather.find(it as keyof typeof CRASHES, server.id);
     });
     if (server.driver !== null || isDown) return;
     this.#cluster.start(server);
     this.#tell(`${server.id} starts again`);
+  }
+
+  /** Restarts a server with `settings`. One that is down has them when it is back. */
+  #restart(server: Server<S, R>, settings: Server<S, R>["settings"]): void {
+    server.settings = settings;
+    if (server.driver === null) return;
+    this.#cluster.crash(server, "kept");
+    this.#cluster.start(server);
+    this.#count("settings changed");
+    this.#tell(`${server.id} restarts with ${settings ? "other" : "its usual"} settings`);
   }
 
   /**

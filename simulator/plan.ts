@@ -19,6 +19,8 @@ export const faultKinds = {
   "clock-drift": "the clock of a server runs 20 % too fast or too slow",
   "member-change": "servers leave the cluster, or join it",
   "leader-change": "the leader is asked to hand leadership over",
+  "settings-change": "servers restart without leases and CheckQuorum, and with shorter timeouts",
+  suspend: "the machine of a server sleeps, and its monotonic clock stands still",
 } as const;
 
 export type FaultKind = keyof typeof faultKinds;
@@ -124,6 +126,24 @@ function drawLeaps(seed: number, span: number): readonly Leap[] {
   });
 }
 
+/** The faults that threaten leases most. */
+const AGAINST_LEASES: readonly FaultKind[] = ["settings-change", "suspend"];
+
+/** One of them hits half of the runs at the time `at`. They too have chance of their own. */
+function drawAgainstLeases(
+  seed: number,
+  at: number,
+  faults: readonly FaultKind[],
+): readonly Fault[] {
+  const random = randomNumbers(seed ^ 0x5bd1e995);
+  const below = (end: number): number => Math.floor(random() * end);
+  const kinds = AGAINST_LEASES.filter((kind) => faults.includes(kind));
+  const kind = kinds[below(2 * kinds.length)];
+  if (kind === undefined) return [];
+  // An even number chooses the leader.
+  return [{ kind, at: at + below(40), lasts: LONGEST_FAULT - below(500), pick: 2 * below(500) }];
+}
+
 /** What a client sends at `time`. */
 function made(commands: Exclude<Commands, readonly string[]>, random: () => number, time: number) {
   return pure(
@@ -162,7 +182,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     return { at, client, command: checked(command) };
   });
   // Some kinds are left out of each run, so that the others show what they do alone.
-  const kinds = faults.filter(() => random() < 0.5);
+  const kinds = faults.filter((kind) => !AGAINST_LEASES.includes(kind) && random() < 0.5);
   const count = kinds.length === 0 ? 0 : below(Math.ceil(span / 200) + 2);
   const drawn = Array.from({ length: count }, (): Fault => {
     const lasts = 20 + below(LONGEST_FAULT);
@@ -175,7 +195,9 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     // An even number chooses the leader.
     return { kind, at: rush + below(40), lasts, pick: 2 * below(500) };
   });
-  const all = [...drawn, ...together].sort((a, b) => a.at - b.at);
+  const all = [...drawn, ...together, ...drawAgainstLeases(seed, rush, faults)].sort(
+    (a, b) => a.at - b.at,
+  );
   return { seed, servers, leases, orders, faults: all };
 }
 

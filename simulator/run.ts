@@ -206,7 +206,7 @@ class Running<S, R> {
     let [time, waking]: [number, Outer<S> | null] = [next, null];
     for (const server of this.#cluster.servers) {
       const { driver, clock } = server;
-      if (driver === null) continue;
+      if (driver === null || server.suspended) continue;
       const local = this.#cluster.timeOf(server);
       // Rounded up, so that the timer has run out by then.
       const wait = Math.max(1, Math.ceil((driver.nextLook(local) - local) / clock.rate));

@@ -30,6 +30,8 @@ export interface DiskBugs {
 
 /** Bugs around the state machine, to see that a simulation notices them. */
 export interface Bugs extends DiskBugs {
+  /** A host ends leases by its monotonic clock alone, which stands still in a suspend. */
+  readonly ignoresWallClock?: boolean;
   /** A kernel with a bug. */
   readonly kernel?: KernelCode & { readonly withSessions?: typeof withSessions };
   readonly timing?: Partial<Timing>;

@@ -35,6 +35,7 @@ import { Members } from "./members.ts";
 import { type Outcome, Replica, type Restored } from "./replica.ts";
 import { requestFault } from "./request-fault.ts";
 import { type Ask, failureOf, Requests } from "./requests.ts";
+import { RollCall } from "./roll-call.ts";
 import { type Counters, removalText, type Status, Stopped, statusOf } from "./server.ts";
 import type { Journal } from "./services.ts";
 import { Snapshots } from "./snapshots.ts";
@@ -83,12 +84,12 @@ export class Driver<S, R> {
     options: DriverOptions<S, R>,
     host: Host,
     journal: typeof Journal.Service | null,
-    { durable, restored, run, now, random }: Boot<S>,
+    { durable, restored, run, now, random, wallClock }: Boot<S>,
   ) {
     this.#options = options;
     this.#host = host;
     this.#journal = journal;
-    this.#timers = new Timers(options.timing, random);
+    this.#timers = new Timers(options.timing, random, wallClock);
     this.#snapshots = new Snapshots(options.snapshots, {
       save: (snapshot) => this.#saveSnapshot(snapshot),
       compact: (lastIndex) => {
@@ -126,18 +127,19 @@ export class Driver<S, R> {
     journal?.started(options.config, durable, state);
     for (const effect of effects) {
       // The snapshot is restored already, and a start asks for nothing else.
-      if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, now);
+      if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, now, effect.atLeast);
     }
   }
 
   #newIntake(run: string): Intake<S, R> {
-    const { maxRequests, machine } = this.#options;
+    const { maxRequests, machine, config, timing } = this.#options;
     const proposeRecord = (command: string): boolean =>
       !isRejected(this.#step({ kind: "propose", command }), "propose");
     return new Intake(
       {
         maxRequests,
         run,
+        rollCall: new RollCall(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
         step: (event, ask) => this.#step(event, ask),
         fault: (ask) => requestFault(ask, machine) ?? this.#members.fault(ask),
@@ -177,6 +179,7 @@ export class Driver<S, R> {
     const hanging = this.#fitness.beginsToHang(now);
     if (hanging !== null) this.#abandon(hanging);
     this.#intake.propose();
+    this.#intake.change();
     this.#intake.read();
     // Messages that arrived come first: a timeout would say that they did not.
     for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
@@ -275,6 +278,7 @@ export class Driver<S, R> {
     const fault = this.strangerFault(event.message);
     if (fault !== null) this.#count(fault);
     else this.#lastHeard.heard(event.message.from, this.#now);
+    if (fault === null) this.#intake.heard(event.message);
     return fault === null;
   }
 
@@ -336,7 +340,8 @@ export class Driver<S, R> {
         if (event.kind === "message") this.#condemn(event.message, effect.detail);
       }
       if (effect.kind === "persist") this.#stream.pushWrite(effect);
-      else if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, this.#now);
+      else if (effect.kind === "reset-timer")
+        this.#timers.reset(effect.timer, this.#now, effect.atLeast);
       else {
         const item = { effect, ask };
         if (overtakes(effect) || this.#stream.mayPass(item)) this.#ready.push(item);
@@ -475,7 +480,7 @@ export class Driver<S, R> {
       this.#tell("warn", "removed", removalText(this.status), { removedAt: index });
     }
     this.#removedAt = index;
-    this.#requests.abandon("this server was removed meanwhile");
+    this.#intake.giveUp("this server was removed meanwhile");
   }
 
   #apply(entry: Entry): void {

@@ -99,4 +99,6 @@ export interface Boot<S> {
   readonly run: string;
   readonly now: number;
   readonly random: () => number;
+  /** Milliseconds of a clock that goes on while the machine is suspended. */
+  readonly wallClock?: () => number;
 }

@@ -7,9 +7,11 @@ import {
   type Event,
   type Effect as KernelEffect,
   lastIndex,
+  type Message,
   type State,
 } from "../../kernel/index.ts";
 import { type Answer, type Ask, type Requests, refused } from "./requests.ts";
+import type { RollCall } from "./roll-call.ts";
 import { OutcomeUnknown, Stopped } from "./server.ts";
 
 type AskOf<S, R, K> = Extract<Ask<S, R>, { kind: K }>;
@@ -19,6 +21,7 @@ export interface IntakeHost<S, R> {
   readonly maxRequests: number;
   /** A unique name of this run of the server. The names of reads begin with it. */
   readonly run: string;
+  readonly rollCall: RollCall<AskOf<S, R, "propose-configuration">>;
   readonly state: () => State;
   /** Steps the kernel. If it rejects `ask`, the driver answers that in its turn. */
   readonly step: (event: Event, ask?: Ask<S, R>) => readonly KernelEffect[];
@@ -62,7 +65,30 @@ export class Intake<S, R> {
     if (ask.kind === "propose") return void this.#proposals.push(ask);
     // Requests reach the kernel in the order of their arrival.
     this.propose();
-    this.#give(ask);
+    const isHeld = ask.kind === "propose-configuration" && host.rollCall.holds(ask, host.state());
+    if (isHeld) host.step({ kind: "heartbeat-timeout" });
+    else this.#give(ask);
+  }
+
+  /** Notes a peer's message for the changes of members that wait. */
+  heard(message: Message): void {
+    this.#host.rollCall.heard(message, this.#host.state().currentTerm);
+  }
+
+  /** Gives the kernel the changes of members whose servers have answered, or refuses them. */
+  change(): void {
+    const { rollCall, state } = this.#host;
+    for (const { change, silent } of rollCall.take(state())) {
+      if (silent.length === 0) this.#give(change);
+      else change.answer(refused("silent", state(), silent.join(", ")));
+    }
+  }
+
+  /** Answers the requests whose outcome this server will not learn. */
+  giveUp(message: string): void {
+    const failure = Effect.fail(new OutcomeUnknown({ message }));
+    for (const { answer } of this.#host.rollCall.clear()) answer(failure);
+    this.#requests.abandon(message);
   }
 
   /** Gives the kernel the proposals that wait. */
@@ -102,6 +128,7 @@ export class Intake<S, R> {
     const failure = Effect.fail(new Stopped({ message: reason }));
     for (const answer of this.#reads.splice(0)) answer(failure);
     for (const { answer } of this.#proposals.splice(0)) answer(failure);
+    for (const { answer } of this.#host.rollCall.clear()) answer(failure);
     this.#requests.stop(reason);
     // These were handled, but their answers still waited for a write.
     const lost = new OutcomeUnknown({ message: `the server stopped meanwhile: ${reason}` });

@@ -50,7 +50,7 @@ import { chunksOfBytes, MadeSnapshot } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { saidBy } from "./thrown.ts";
-import { type Timing, timingFault, timingOf } from "./timers.ts";
+import { type Timing, timingFault, timingOf, withTiming } from "./timers.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
@@ -240,7 +240,10 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   );
   const driver: Driver<S, R> = new Driver(
     {
-      config: kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
+      config: withTiming(
+        kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
+        timing,
+      ),
       machine,
       timing,
       snapshots: { ...snapshotDefaults, ...options.snapshots },
@@ -259,6 +262,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       restored: snapshotState,
       run: `${options.id}-${randomBytes(9).toString("base64url")}`,
       now: timeOf(clock),
+      wallClock: () => clock.currentTimeMillisUnsafe(),
       random: () => random.nextDoubleUnsafe(),
     },
   );

@@ -2,7 +2,7 @@
  * The timers that a kernel asks for, kept as deadlines, because nearly every message resets one.
  * Times are milliseconds of a clock that only goes forward.
  */
-import type { Event, Timer } from "../../kernel/index.ts";
+import type { Event, KernelConfig, Timer } from "../../kernel/index.ts";
 
 /** How long timers run, in milliseconds. */
 export interface Timing {
@@ -31,9 +31,15 @@ export const defaultTiming: Timing = {
 export function timingOf(given: Partial<Timing> = {}): Timing {
   const { electionTimeout = defaultTiming.electionTimeout } = given;
   const scale = electionTimeout / defaultTiming.electionTimeout;
-  const heartbeatInterval = defaultTiming.heartbeatInterval * scale;
-  const leaseDuration = defaultTiming.leaseDuration * scale;
-  return { electionTimeout, heartbeatInterval, leaseDuration, ...given };
+  const { heartbeatInterval = defaultTiming.heartbeatInterval * scale } = given;
+  const { leaseDuration = defaultTiming.leaseDuration * scale } = given;
+  return { ...given, electionTimeout, heartbeatInterval, leaseDuration };
+}
+
+/** `config` with the time for which a leader asks its followers to refuse votes (§6.4.1). */
+export function withTiming(config: KernelConfig, { electionTimeout }: Timing): KernelConfig {
+  if (!config.leaseReads) return config;
+  return { ...config, minimumElectionTimeout: Math.ceil(electionTimeout) };
 }
 
 /** What is wrong with `timing`; null if nothing is. */
@@ -57,20 +63,38 @@ export class Timers {
   readonly #timing: Timing;
   readonly #random: () => number;
   readonly #deadlines = new Map<Timer, number>();
+  /** Until when a promise to a leader holds each timer back. */
+  readonly #promised = new Map<Timer, number>();
+  readonly #wallClock: () => number;
+  /** What the wall clock showed when the lease timer started. */
+  #leaseStart = 0;
 
-  /** `random` gives numbers from 0 up to 1. */
-  constructor(timing: Timing, random: () => number) {
+  /** `random` gives numbers from 0 up to 1. `wallClock` goes on while the machine is suspended. */
+  constructor(timing: Timing, random: () => number, wallClock: () => number = () => 0) {
     this.#timing = timing;
     this.#random = random;
+    this.#wallClock = wallClock;
   }
 
-  /** Arms `timer` at the time `now`. */
-  reset(timer: Timer, now: number): void {
-    this.#deadlines.set(timer, now + this.#duration(timer));
+  /** Arms `timer` at the time `now`. No later call lets it run out before `atLeast` has passed. */
+  reset(timer: Timer, now: number, atLeast = 0): void {
+    const promised = Math.max(this.#promised.get(timer) ?? now, now + atLeast);
+    if (atLeast > 0) this.#promised.set(timer, promised);
+    // The timer starts later instead of running longer, so election timeouts stay random.
+    const start = Math.max(now, promised - this.#timing.electionTimeout);
+    this.#deadlines.set(timer, start + this.#duration(timer));
+    if (timer === "lease") this.#leaseStart = this.#wallClock();
   }
 
-  /** Whether the lease has run out. If so, its timer is no longer armed. */
+  /**
+   * Whether the lease has run out. If so, its timer is no longer armed. The monotonic clock stands
+   * still in a suspend, so the wall clock ends a lease too. If somebody sets that clock, in either
+   * direction, the lease at worst ends early.
+   */
   takeLease(now: number): boolean {
+    if (!this.#deadlines.has("lease")) return false;
+    const passed = this.#wallClock() - this.#leaseStart;
+    if (passed < 0 || passed >= this.#timing.leaseDuration) return this.#deadlines.delete("lease");
     return this.#take("lease", now);
   }
 

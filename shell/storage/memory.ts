@@ -5,6 +5,7 @@ import {
   type Entry,
   initialDurable,
   type LogIndex,
+  promiseOf,
   type Snapshot,
 } from "../../kernel/index.ts";
 import { nextTurn } from "../driver/next-turn.ts";
@@ -17,6 +18,7 @@ function nameOf({ lastIndex, lastTerm }: Snapshot): string {
 /** A storage that begins with `founding`. It forgets snapshots from before its log. */
 export function memoryStorage(founding: Configuration): Storage["Service"] {
   let { currentTerm, votedFor, snapshot: base } = initialDurable(founding);
+  let promise = promiseOf({});
   // Changed in place: `durableAfter` would copy the whole log at each write.
   const entries: Entry[] = [];
   const snapshots = new Map<string, { readonly index: LogIndex; readonly data: Uint8Array }>();
@@ -26,10 +28,17 @@ export function memoryStorage(founding: Configuration): Storage["Service"] {
     }
   };
   return {
-    load: Effect.sync(() => ({ currentTerm, votedFor, snapshot: base, entries: [...entries] })),
+    load: Effect.sync(() => ({
+      currentTerm,
+      votedFor,
+      snapshot: base,
+      entries: [...entries],
+      ...promise,
+    })),
     write: (write) =>
       Effect.sync(() => {
         ({ currentTerm, votedFor } = write);
+        promise = promiseOf(write);
         while ((entries.at(-1)?.index ?? 0) >= write.replaceFrom) entries.pop();
         if (write.snapshot !== null) {
           entries.splice(0, write.snapshot.lastIndex - base.lastIndex);

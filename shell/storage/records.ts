@@ -18,6 +18,8 @@ export interface Meta extends Identity {
   readonly sequence: number;
   readonly currentTerm: Term;
   readonly votedFor: ServerId | null;
+  /** Releases that do not know it keep it as it is. */
+  readonly leasePromise?: number;
   readonly snapshot: Snapshot;
   /** The checksum of the entry at the snapshot's index, where the chain begins. */
   readonly baseChecksum: string;

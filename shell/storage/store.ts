@@ -10,6 +10,7 @@ import {
   type Durable,
   initialDurable,
   type PersistEffect,
+  promiseOf,
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
@@ -159,7 +160,7 @@ export class Store {
     return this.#guarded(() => {
       const { currentTerm, votedFor, snapshot } = this.#meta;
       const entries = loadEntries(this.#database, this.directory, this.#meta);
-      return { currentTerm, votedFor, snapshot, entries };
+      return { currentTerm, votedFor, snapshot, entries, ...promiseOf(this.#meta) };
     });
   }
 
@@ -276,7 +277,15 @@ export class Store {
     const chain = { baseChecksum: base, lastChecksum: last };
     const end = { lastIndex: write.lastIndex, lastTerm: write.lastTerm };
     const hard = { currentTerm, votedFor, snapshot: at };
-    const meta: Meta = { ...old, sequence: old.sequence + 1, ...hard, ...chain, ...end };
+    const { leasePromise: _, ...kept } = old;
+    const meta: Meta = {
+      ...kept,
+      sequence: old.sequence + 1,
+      ...hard,
+      ...chain,
+      ...end,
+      ...promiseOf(write),
+    };
     const { changes } = statements.meta.run(...encodeMeta(meta));
     if (changes !== 1) fail(databasePath(this.directory), "the meta record is missing", REPLACE);
     this.#pages += pages;

@@ -89,6 +89,16 @@ const CASES: Readonly<Record<FaultKind, Case>> = {
     bugs: "lease-during-transfer",
     plan: leased(20, [fault("leader-change", CUT - 1, 100, 0)], [cut]),
   },
+  "settings-change": {
+    what: "a leader that asks its followers for no promise",
+    bugs: "lease-without-promise",
+    plan: leased(100, [fault("settings-change", CUT + 1, 700, LEADER_ALONE)], [cut]),
+  },
+  suspend: {
+    what: "a host that ends leases by its monotonic clock alone",
+    bugs: { ignoresWallClock: true },
+    plan: leased(340, [fault("suspend", CUT, 900, LEADER_ALONE)], []),
+  },
 };
 
 it.each(allFaults.map((kind) => [kind, CASES[kind].what] as const))(

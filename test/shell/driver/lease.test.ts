@@ -93,3 +93,25 @@ it("go on while the leader is cut off, and end before another can have been elec
   expect(cluster.findings).toEqual([]);
   expect(checkLinearizability(register, cluster.observed).verdict).toBe("linearizable");
 });
+
+it("end while the leader's machine is suspended, although its monotonic clock stands still", () => {
+  const { cluster, leader, read } = confirmed(true);
+  cluster.suspend(leader);
+  cluster.now += 4000;
+  cluster.resume(leader);
+  expect(read()).toEqual(byRound);
+});
+
+it("outlast followers that restart without leases, and with shorter timeouts", () => {
+  const { cluster, leader, read } = confirmed(true);
+  cluster.isolated = leader.id;
+  for (const server of cluster.servers.filter((it) => it !== leader)) {
+    server.settings = { kernel: { leaseReads: false }, timing: { electionTimeout: 20 } };
+    cluster.crash(server);
+    cluster.start(server);
+  }
+  const started = cluster.now;
+  for (; cluster.leader() === leader; cluster.round()) cluster.pass(1);
+  expect(cluster.now - started).toBeGreaterThanOrEqual(400);
+  expect(read().answered).toBe(0);
+});

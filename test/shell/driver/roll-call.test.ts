@@ -1,0 +1,52 @@
+/** A change of members waits for answers that are newer than the request. */
+import * as Effect from "effect/Effect";
+import { expect, it } from "vitest";
+import { Cluster } from "./cluster.ts";
+
+/** Three servers. The leader is asked to remove one follower just after `dying` died. */
+function removal(dying: "nobody" | "the removed" | "the other") {
+  const cluster = new Cluster({ servers: 3, seed: 1 });
+  expect(cluster.calm(() => cluster.leader() !== undefined)).toBe(true);
+  const leader = cluster.leader() as NonNullable<ReturnType<typeof cluster.leader>>;
+  cluster.ask(leader, "write");
+  expect(cluster.calm(() => cluster.outcomes.success === 1 && cluster.network.length === 0)).toBe(
+    true,
+  );
+  const [removed = "", other = ""] = cluster.servers
+    .map(({ id }) => id)
+    .filter((id) => id !== leader.id);
+  cluster.isolated = { nobody: null, "the removed": removed, "the other": other }[dying];
+  const answers: unknown[] = [];
+  cluster.input(leader, {
+    kind: "ask",
+    ask: {
+      kind: "propose-configuration",
+      voters: [leader.id, other],
+      learners: [],
+      answer: (outcome) =>
+        answers.push(Effect.runSync(Effect.catch(Effect.as(outcome, "done"), Effect.succeed))),
+    },
+  });
+  return { cluster, leader, other, answers };
+}
+
+it.each(["nobody", "the removed"] as const)("a change is made if %s has just died", (dying) => {
+  const { cluster, answers } = removal(dying);
+  for (; answers.length === 0; cluster.pass(5)) cluster.round();
+  expect(answers).toEqual(["done"]);
+});
+
+it("a change that needs a server that has just died is refused, and the cluster goes on", () => {
+  const { cluster, leader, other, answers } = removal("the other");
+  for (; answers.length === 0; cluster.pass(5)) cluster.round();
+  expect(answers).toMatchObject([{ reason: "silent", detail: other }]);
+  cluster.ask(leader, "write");
+  for (let round = 0; round < 10; round++) cluster.round();
+  expect(cluster.outcomes.success).toBe(2);
+});
+
+it("a change that waits is answered once if the leader stops", () => {
+  const { cluster, leader, answers } = removal("the other");
+  cluster.crash(leader);
+  expect(answers).toMatchObject([{ _tag: "Stopped" }]);
+});
