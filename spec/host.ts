@@ -76,7 +76,11 @@ export function hostAtStart(
   state: State,
   effects: readonly Effect[],
 ): HostRecord {
-  const started = startedTimers(effects);
+  // A timer that is shorter than a stored promise is not the one that the server needs.
+  const promise = state.leasePromise ?? 0;
+  const started = startedTimers(
+    effects.filter((it) => it.kind === "reset-timer" && (it.atLeast ?? 0) >= promise),
+  );
   const timers = neededTimers(config, state).filter((timer) => started.includes(timer));
   return { ...nothingKnown, timers, applied: appliedAfter(0, effects) };
 }

@@ -234,11 +234,12 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "No Vote Under A Leader",
     "With CheckQuorum, a server that leads, or hears a leader, grants no vote, unless that " +
-      "leader asked for the campaign (thesis §4.2.3).",
+      "leader asked for the campaign (thesis §4.2.3). Nor does one on which a lease may rest.",
     (fault, step) => {
       const request = received(step);
+      const hasPromised = step.before.leaderContact && step.before.leasePromise !== undefined;
       return (
-        !step.config.checkQuorum ||
+        !(step.config.checkQuorum || hasPromised) ||
         request?.kind !== "request-vote-request" ||
         request.leadershipTransfer ||
         !hadLeader(step) ||

@@ -95,7 +95,7 @@ export const leases: readonly Bug[] = [
     replace: `leaderContact: usesLeases(config),`,
     harms: "safety",
     within: "leases and other settings",
-    breaks: "Reads Are Linearizable",
+    breaks: "Conformance To The Specification",
   },
   {
     name: "promise-needs-check-quorum",
@@ -104,7 +104,7 @@ export const leases: readonly Bug[] = [
     replace: ``,
     harms: "safety",
     within: "leases and other settings",
-    breaks: "Reads Are Linearizable",
+    breaks: "No Vote Under A Leader",
   },
   {
     name: "promise-shortened-by-restart",
@@ -113,7 +113,7 @@ export const leases: readonly Bug[] = [
     replace: `timerEffect("minimum-election")`,
     harms: "safety",
     within: "leases and other settings",
-    breaks: "Reads Are Linearizable",
+    breaks: "Needed Timers Run",
     unspecified: "how long timers run",
   },
   {

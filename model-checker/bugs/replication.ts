@@ -361,8 +361,9 @@ export const replication: readonly Bug[] = [
     about: "when a peer answers a heartbeat, the leader forgets all that is in flight to it",
     find: `  sendAppendEntries(t, peer);
   replicateTo(`,
-    replace: `  setPeer(t, { ...peer, inFlight: [] });
-  sendAppendEntries(t, { ...peer, inFlight: [] });
+    replace: `  const waiting = peer.mode === "replicate" ? { ...peer, inFlight: [] } : peer;
+  setPeer(t, waiting);
+  sendAppendEntries(t, waiting);
   replicateTo(`,
     harms: "design",
     within: "heartbeats in a window",

@@ -262,7 +262,9 @@ const all = {
   "leases and a crash": { ...leases, messages: 3, heartbeats: false, crashes: 1 },
   "leases and other settings": {
     ...leases,
-    messages: 3,
+    reads: 1,
+    log: 1,
+    loss: true,
     heartbeats: false,
     crashes: 1,
     settings: "mixed",
