@@ -28,12 +28,18 @@ export const scripts: Readonly<Record<string, string>> = Object.fromEntries(
 
 /** `tla/Raft.tla`, to check steps against it. */
 const written = await readSpecification();
-/** Without its comments. All else stays in its line and column. */
+/** After `Spec` come only properties, which the check of a step does not read. */
+const lines = written.text.split("\n");
+const lastLine = lines.findIndex((line) => line.startsWith("Spec ==")) + 1;
+/** Without its properties and comments. All else stays in its line and column. */
 export const specification: Packed = packed({
-  ...written,
-  text: written.text.replace(/\\\*.*$|^\(\*[\s\S]*?\*\)$/gm, (comment) =>
-    comment.replace(/./g, ""),
-  ),
+  modules: written.modules
+    .filter(({ name }) => name === "Raft")
+    .map((it) => ({ ...it, units: it.units.filter(({ at }) => at.line <= lastLine) })),
+  text: lines
+    .slice(0, lastLine)
+    .join("\n")
+    .replace(/\\\*.*$|^\(\*[\s\S]*?\*\)$/gm, (comment) => comment.replace(/./g, "")),
 });
 
 const sources = kernelSources();

@@ -7,7 +7,7 @@ export interface Splice {
 }
 
 /** Fewer characters than these are not worth a range. */
-const SHORTEST = 80;
+const SHORTEST = 40;
 
 /** What turns `before` into `after`. */
 export function spliceOf(path: string, before: string, after: string): Splice {
