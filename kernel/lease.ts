@@ -10,7 +10,7 @@ import { leaderRole } from "./state.ts";
 import { asLeader, ignore, type Transition, updateLeader } from "./transition.ts";
 import type { KernelConfig } from "./types.ts";
 
-/** Whether leases are on. They need `checkQuorum`, which makes the leader refuse votes. */
+/** Whether leases are on. They need `checkQuorum`: older followers refuse votes only with it. */
 export function usesLeases({ leaseReads, checkQuorum }: KernelConfig): boolean {
   return leaseReads && checkQuorum;
 }

@@ -4,12 +4,12 @@ import type { Bug } from "./bug.ts";
 export const leases: readonly Bug[] = [
   {
     name: "lease-without-check-quorum",
-    about: "a leader uses leases although no follower is bound by them",
+    about: "a leader uses leases without CheckQuorum, although its settings rule that out",
     find: `  return leaseReads && checkQuorum;`,
     replace: `  return leaseReads;`,
-    harms: "safety",
+    harms: "design",
     within: "leases without quorum checks",
-    breaks: "Reads Are Linearizable",
+    breaks: "Conformance To The Specification",
     source: "etcd 926a44a; raft-rs#141",
   },
   {

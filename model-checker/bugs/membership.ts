@@ -104,7 +104,7 @@ export const membership: readonly Bug[] = [
     replace: `  const latest = configurationAt(state.configurations, state.commitIndex);`,
     harms: "safety",
     within: "a learner promoted",
-    breaks: "Changes Start In A Committed Term",
+    breaks: "Durability",
     source: "etcd#7280, #7625, #11284; raft-rs#226",
   },
   {

@@ -90,6 +90,11 @@ describe("every kernel transition is a step of the specification", () => {
     ["a server with a learner", { servers: 1, learners: 1 }],
     ["reads, handing over, snapshots", { learners: 1, reads: 9, transfers: 3, snapshots: 3 }],
     ["leases", { reads: 9, leaseReads: true, preVote: false, transfers: 2 }],
+    [
+      "batches, leases and other settings",
+      { commands: 3, reads: 9, leaseReads: true, settings: "mixed", storage: "asynchronous" },
+    ],
+    ["a learner without PreVote", { servers: 2, learners: 1, preVote: false }],
     ["leases of a server with a learner", { servers: 1, learners: 1, reads: 9, leaseReads: true }],
     [
       "members that change, reads, and writes that complete late",

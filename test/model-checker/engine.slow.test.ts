@@ -34,6 +34,16 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
   crashes: { ...plain, crashes: 1 },
   "a message delivered twice": { ...plain, duplications: 1 },
   "one proposal, batch 2": { ...plain, proposals: 1, log: 2 },
+  "a batch of two commands": { ...plain, servers: 2, proposals: 1, commands: 2, log: 3 },
+  "a lease, and a restart with other settings": {
+    servers: 2,
+    preVote: false,
+    leaseReads: true,
+    reads: 1,
+    crashes: 1,
+    messages: 2,
+    settings: "mixed",
+  },
   "window 2, batch 1": {
     ...plain,
     servers: 2,

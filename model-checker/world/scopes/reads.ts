@@ -232,7 +232,7 @@ export const readScopes: readonly Scope[] = [
     bounds: { ...basic, leaseReads: true, reads: 2 },
     prefix: N1_LEADS,
     witnesses: ["read sees a command", "read confirmed by a round", "stale leader"],
-    canaries: ["lease-without-check-quorum"],
+    canaries: ["read-without-quorum"],
   },
   {
     name: "lease-transfer-lagging",
