@@ -1,7 +1,7 @@
 /** A replicated lock service. When the leader dies, everybody keeps their place in the queue. */
 
 import { LocalCluster } from "quorate/shell";
-import { SnapshotError, type StateMachine } from "quorate/state-machine";
+import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-machine";
 
 /**
  * The first in the queue owns the lock. Each owner gets a higher token. What the lock protects
@@ -11,7 +11,11 @@ interface Lock {
   readonly queue: readonly string[];
   readonly token: number;
 }
-type Locks = Readonly<Record<string, Lock>>;
+interface Locks {
+  /** One counter for all locks, so that it can leap when a backup is restored. */
+  readonly lastToken: number;
+  readonly byName: Readonly<Record<string, Lock>>;
+}
 
 /** Sending a command twice does no harm, so a client may retry when it gets no answer. */
 interface Command {
@@ -25,33 +29,30 @@ type Response = { readonly token: number } | { readonly before: number };
 
 const unused: Lock = { queue: [], token: 0 };
 
-function apply(locks: Locks, { kind, lock, owner }: Command): Locks {
-  const { queue, token } = locks[lock] ?? unused;
-  if (kind === "acquire") {
-    if (queue.includes(owner)) return locks;
-    return {
-      ...locks,
-      [lock]: { queue: [...queue, owner], token: token + (queue.length ? 0 : 1) },
-    };
-  }
-  const rest = queue.filter((it) => it !== owner);
-  const isNext = queue[0] === owner && rest.length > 0;
-  return { ...locks, [lock]: { queue: rest, token: token + (isNext ? 1 : 0) } };
+function apply({ lastToken, byName }: Locks, { kind, lock, owner }: Command): Locks {
+  const before = byName[lock] ?? unused;
+  const others = before.queue.filter((it) => it !== owner);
+  const isWaiting = others.length < before.queue.length;
+  const queue = kind === "release" ? others : isWaiting ? before.queue : [...others, owner];
+  const hasNewOwner = queue.length > 0 && queue[0] !== before.queue[0];
+  const token = hasNewOwner ? lastToken + 1 : before.token;
+  return { lastToken: Math.max(lastToken, token), byName: { ...byName, [lock]: { queue, token } } };
 }
 
 function positionOf(locks: Locks, { lock, owner }: Command): Response {
-  const { queue, token } = locks[lock] ?? unused;
+  const { queue, token } = locks.byName[lock] ?? unused;
   return queue[0] === owner ? { token } : { before: queue.indexOf(owner) };
 }
 
 const lockMachine: StateMachine<Locks, Response> = {
-  initial: {},
+  initial: { lastToken: 0, byName: {} },
   apply: (locks, text) => {
     // Only `ask` below makes commands. A service for others would check them here.
     const command = JSON.parse(text) as Command;
     const state = apply(locks, command);
     return { state, response: positionOf(state, command) };
   },
+  afterRestore: (locks, floor) => ({ ...locks, lastToken: continuedAbove(locks.lastToken, floor) }),
   snapshot: (locks) => JSON.stringify(locks),
   restore: (text) => {
     if (!text.startsWith("{")) throw new SnapshotError(`not locks: ${text}`);
@@ -98,7 +99,7 @@ print("bob", (await acquire("bob")) ?? 0);
 print("alice", token ?? 0); // alice does not know that she lost it
 
 await cluster.startAll();
-console.log("queue:", ...((await cluster.read())["printer"] ?? unused).queue);
+console.log("queue:", ...((await cluster.read()).byName["printer"] ?? unused).queue);
 await cluster.stop();
 
 /* It prints:

@@ -63,6 +63,7 @@ export function typedMachine<S, R, I, O extends Json>(
     snapshot,
     snapshotParts,
     restore,
+    afterRestore,
     ...rest
   } = options;
   const whole = (state: S): string =>
@@ -75,6 +76,7 @@ export function typedMachine<S, R, I, O extends Json>(
     ...(check && { check: (text: string) => checked(text, (it: O) => check.call(options, it)) }),
     snapshot: snapshot?.bind(options) ?? whole,
     ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),
+    ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
     restore: restore?.bind(options) ?? ((text) => parsed(text) as S),
   };
 }

@@ -2,14 +2,14 @@
  * A task board for a group of agents, any of which may crash at any time. A task is claimed by one
  * agent, taken over when that agent is silent, and finished once. Its result survives.
  */
-import { SnapshotError, type StateMachine } from "quorate/state-machine";
+import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-machine";
 
 export interface Task {
   readonly name: string;
   readonly state: "open" | "claimed" | "finished";
   /** The agent that claimed it last. */
   readonly agent: string | null;
-  /** How many agents had it. Each shows its number, so the board refuses one that lost the task. */
+  /** A fencing token. Each agent shows its own, so the board refuses one that lost the task. */
   readonly claim: number;
   /** When that agent was last heard from, in the time of the board. */
   readonly heardAt: number;
@@ -22,6 +22,8 @@ export interface Board {
   readonly time: number;
   /** What the clock showed at the last command. */
   readonly clock: number;
+  /** After the restore of a backup, new claims are above this: agents may hold lower ones. */
+  readonly claimFloor?: number;
 }
 
 /** What agents ask for. If no answer comes, they ask again: that does no harm. */
@@ -68,7 +70,7 @@ function answer(board: Board, request: Request): Answer {
     const task = taskFor(board, agent);
     if (task === undefined) return { refused: "no task" };
     const isOwn = task.state === "claimed" && task.agent === agent;
-    const claim = isOwn ? task.claim : task.claim + 1;
+    const claim = isOwn ? task.claim : Math.max(task.claim, board.claimFloor ?? 0) + 1;
     return { task: { ...task, state: "claimed", agent, claim, heardAt } };
   }
   const task = board.tasks.find(({ name }) => name === request.task);
@@ -100,6 +102,10 @@ export const taskBoard: StateMachine<Board, Answer> = {
   initial: { tasks: [], time: 0, clock: 0 },
   // Only `agent.ts` makes commands. A service for others would check them here.
   apply: (board, text) => apply(board, JSON.parse(text) as Command),
+  afterRestore: (board, floor) => ({
+    ...board,
+    claimFloor: continuedAbove(board.claimFloor ?? 0, floor),
+  }),
   snapshot: (board) => JSON.stringify(board),
   restore: (text) => {
     if (!text.startsWith('{"tasks":')) throw new SnapshotError(`not a task board: ${text}`);

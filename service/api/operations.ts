@@ -2,6 +2,7 @@
  * The operations of the HTTP API, version 1: one table. The server dispatches by it, the client
  * makes its requests from it, and `document.ts` describes it to others. It imports no server.
  */
+import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 
 /** What a token allows. `write` includes `read`, and `admin` includes both. */
@@ -93,8 +94,11 @@ const Status = Schema.Struct({
   /** Bytes of the files of the log and of snapshots; absent if the server cannot tell. */
   disk: optional(Schema.Struct({ log: Int, snapshots: Int })),
   configuration: Schema.Struct(configuration),
-  /** The server is no member any more since this entry; null if it is, or does not know. */
-  removedAt: Schema.NullOr(Int),
+  /**
+   * The server is no member any more since this entry; null if it is, or does not know. The first
+   * release does not send it.
+   */
+  removedAt: Schema.NullOr(Int).pipe(Schema.withDecodingDefaultKey(Effect.succeed(null))),
   /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
   clusterId: optional(Text),
   /** Why the server takes no part although it runs; absent if it does. */

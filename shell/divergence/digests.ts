@@ -145,7 +145,8 @@ export class Digests {
     const mayAgree = replicas.isQuorumWith((id) => !differing.some(([other]) => other === id));
     if (mayAgree && now - this.#undecidedSince < this.#pause) return null;
     const names = differing.map(([id]) => id).join(", ");
-    return `its state after entry ${doubt} differs from that of ${names}`;
+    const hint = "if only the snapshots differ, see the option `digest`";
+    return `its state after entry ${doubt} differs from that of ${names} (${hint})`;
   }
 
   #compare(peer: ServerId, confirmed: LogIndex): void {

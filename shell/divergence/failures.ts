@@ -66,23 +66,36 @@ export class Failures {
 
   /**
    * Whether a failure is confirmed; an objection if it is refuted. Until `hasWaited`, every live
-   * member must vote. `isMute` holds of members that run an earlier release, and cannot.
+   * member must vote. `reportOf` gives a member's latest report, or null for an earlier release.
    */
   verdictOn(
     { index, votes }: OpenFailure,
     replicas: ReplicaSet,
     hasWaited: boolean,
-    isMute: (id: ServerId) => boolean,
+    reportOf: (id: ServerId) => ReplicaReport | null | undefined,
   ): "confirmed" | "open" | Objection {
-    const hasVoted = (id: ServerId): boolean => votes.has(id) || isMute(id);
+    const hasVoted = (id: ServerId): boolean => votes.has(id) || reportOf(id) === null;
     const isAwaited = (id: ServerId): boolean =>
       !hasVoted(id) && replicas.isLive(id) && (!hasWaited || id === replicas.leaderId);
     if (replicas.members.some(isAwaited)) return "open";
     const by = replicas.members.find((id) => votes.get(id) === "succeeded");
     const agrees = by === undefined ? hasVoted : (id: ServerId) => votes.get(id) === "failed";
-    if (!replicas.isQuorumWith(agrees)) return by === undefined ? "open" : { index, by };
+    // Raft lets a follower work that reaches only its leader, so the word of one must do.
+    const vouches = (id: ServerId): boolean => {
+      const report = reportOf(id);
+      if (report === null) return id === replicas.leaderId;
+      return report?.health === "sound" && report.confirmed >= index;
+    };
+    const isVouched = replicas.members.some((id) => agrees(id) && vouches(id));
+    if (!isVouched && !replicas.isQuorumWith(agrees))
+      return by === undefined ? "open" : { index, by };
     this.#open.delete(index);
     return "confirmed";
+  }
+
+  /** `peer` has restarted, so it is asked about all failures again. */
+  restarted(peer: ServerId): void {
+    this.#agreed.delete(peer);
   }
 
   /** Takes the votes of `peer`. Gives its objection if it has acknowledged an entry. */

@@ -16,6 +16,8 @@ export type FailureVote = "failed" | "succeeded" | "acknowledged" | "unknown";
 
 /** A replica sends one to each member every heartbeat interval. Any may be lost. */
 export interface ReplicaReport {
+  /** Names this run of the sender. After a restart it applies its log again, maybe otherwise. */
+  readonly run: string;
   /** It has applied the entries up to here, and the others have confirmed its failures there. */
   readonly confirmed: LogIndex;
   /** Entries at which its `apply` threw, and on which the receiver has not voted. */

@@ -11,6 +11,10 @@ import { type Digested, Digests } from "./digests.ts";
 import { Failures, type Objection, type OpenFailure } from "./failures.ts";
 import { type ReplicaReport, ReplicaSet } from "./report.ts";
 
+/** Election timeouts after which requests no longer wait for a failure to be confirmed. */
+const UNCONFIRMED = 10;
+const ADVICE = "run the same state machine on all servers, and restart this one";
+
 /** How a replica reaches the others. */
 export interface Reporting<S> {
   readonly send: (peer: ServerId, report: ReplicaReport) => void;
@@ -21,6 +25,8 @@ export interface Reporting<S> {
 /** What a verifier needs of its driver. */
 export interface VerifierHost<S, R> {
   readonly id: ServerId;
+  /** A unique name of this run of the server. */
+  readonly run: string;
   readonly timing: Timing;
   readonly tell: Tell;
   /** Null if the transport carries no reports: then every outcome counts at once. */
@@ -55,6 +61,9 @@ export class Verifier<S, R> {
   /** Why it applies nothing any more. */
   #stopped: string | null = null;
   #differs: string | null = null;
+  /** A failure has stayed open for too long. */
+  #unconfirmed: string | null = null;
+  #progressAt = 0;
   /** The peers that were last told of as different. */
   #differing = "";
   #takesDigests = false;
@@ -80,6 +89,11 @@ export class Verifier<S, R> {
 
   /** Why this replica must serve nobody; null if it may. */
   get divergence(): string | null {
+    const how = this.#difference;
+    return how === null ? this.#unconfirmed : `its state machine has diverged: ${how}; ${ADVICE}`;
+  }
+
+  get #difference(): string | null {
     return this.#stopped ?? this.#digests.outvote ?? this.#differs;
   }
 
@@ -107,6 +121,7 @@ export class Verifier<S, R> {
     this.#replica.install(at);
     this.#at = at;
     this.#held = [];
+    this.#unconfirmed = null;
     this.#failures = new Failures(at.index);
     this.#digests.forget();
     return true;
@@ -114,6 +129,7 @@ export class Verifier<S, R> {
 
   /** Takes the report of `peer`; null says that it sends none. */
   reported(peer: ServerId, report: ReplicaReport | null, now: number): void {
+    if (this.#heard.get(peer)?.report?.run !== report?.run) this.#failures.restarted(peer);
     this.#heard.set(peer, { at: now, report });
     if (report === null) return;
     const outvoted = this.#failures.takeFailures(peer, report, this.#at.index);
@@ -161,15 +177,15 @@ export class Verifier<S, R> {
   }
 
   #reportFor(peer: ServerId): ReplicaReport {
-    const confirmed = this.#at.index;
-    const votes = this.#failures.takeOwnVotes(peer, confirmed, this.divergence === null);
+    const [{ run }, confirmed] = [this.#host, this.#at.index];
+    const votes = this.#failures.takeOwnVotes(peer, confirmed, this.#difference === null);
     if (this.#stopped !== null) {
-      return { confirmed, failures: [], votes, digests: [], health: "stopped" };
+      return { run, confirmed, failures: [], votes, digests: [], health: "stopped" };
     }
     const digests = this.#digests.upTo(confirmed);
     const failures = this.#failures.unvotedBy(peer);
     const health = this.divergence === null ? "sound" : "diverged";
-    return { confirmed, failures, votes, digests, health };
+    return { run, confirmed, failures, votes, digests, health };
   }
 
   #confirm(entry: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
@@ -180,12 +196,12 @@ export class Verifier<S, R> {
 
   /** Confirms the outcomes up to the first failure that is still open. */
   #release(replicas: ReplicaSet, now: number): void {
-    const isMute = (peer: ServerId): boolean => this.#isMute(peer);
+    const reportOf = (peer: ServerId): Heard["report"] | undefined => this.#heard.get(peer)?.report;
     let count = 0;
     for (const { entry, outcome, at, failure } of this.#held) {
       if (failure !== null) {
         const hasWaited = now - failure.since >= this.#host.timing.electionTimeout;
-        const verdict = this.#failures.verdictOn(failure, replicas, hasWaited, isMute);
+        const verdict = this.#failures.verdictOn(failure, replicas, hasWaited, reportOf);
         if (verdict === "open") break;
         if (verdict !== "confirmed") return this.#stop(verdict);
         this.#isDirty = true;
@@ -194,6 +210,13 @@ export class Verifier<S, R> {
       count++;
     }
     if (count > 0) this.#held = this.#held.slice(count);
+    // The wait counts from the last progress, because a replay may bring many failures at once.
+    if (count > 0 || this.#held.length === 0) this.#progressAt = now;
+    const open = this.#held[0]?.failure;
+    const patience = UNCONFIRMED * this.#host.timing.electionTimeout;
+    const isStuck = open && now - Math.max(open.since, this.#progressAt) >= patience;
+    const what = "and too few servers say whether theirs did; see that this one reaches the others";
+    this.#unconfirmed = isStuck ? `its state machine threw at entry ${open.index}, ${what}` : null;
   }
 
   #compare(replicas: ReplicaSet, isRound: boolean, now: number): void {

@@ -25,8 +25,11 @@ export interface FailedCommand {
 /** The subscriber misses the entries after `after`, up to `index`. It goes on from `state`. */
 export interface Gap<S> {
   readonly kind: "gap";
-  /** A snapshot replaced the entries, the buffer was full, or the subscription began after them. */
-  readonly reason: "snapshot" | "overflow" | "late";
+  /**
+   * A snapshot replaced the entries, the buffer was full, the subscription began after them, or the
+   * cluster was restored from a backup.
+   */
+  readonly reason: "snapshot" | "overflow" | "late" | "restore";
   readonly after: LogIndex;
   readonly index: LogIndex;
   /** The machine's state after entry `index`. */

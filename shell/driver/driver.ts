@@ -112,6 +112,7 @@ export class Driver<S, R> {
       new Replica(options.machine, restored),
       {
         id: options.config.id,
+        run,
         timing: options.timing,
         tell: this.#tell,
         reporting: options.reporting ?? null,
@@ -133,11 +134,13 @@ export class Driver<S, R> {
 
   #newIntake(run: string): Intake<S, R> {
     const { maxRequests, machine, config, timing } = this.#options;
+    const { maxCommandChars = Number.POSITIVE_INFINITY } = this.#options;
     const proposeRecord = (command: string): boolean =>
       !isRejected(this.#step({ kind: "propose", command }), "propose");
     return new Intake(
       {
         maxRequests,
+        maxCommandChars,
         run,
         rollCall: new RollCall(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,

@@ -48,9 +48,8 @@ export class Fitness {
   /** Takes the verifier's verdict. Gives the new `divergence` if it began or ended. */
   diverges(how: string | null): string | null | undefined {
     if ((how === null) === (this.#divergence === null)) return undefined;
-    const advice = "run the same state machine on all servers, and restart this one";
-    this.#divergence = how && `its state machine has diverged: ${how}; ${advice}`;
-    if (how === null) this.#tell("info", "diverged", "serves again: a quorum has the same state");
+    this.#divergence = how;
+    if (how === null) this.#tell("info", "diverged", "serves again: the others agree with it");
     else this.#tell("error", "diverged", `serves nobody: ${this.#divergence}`);
     return this.#divergence;
   }

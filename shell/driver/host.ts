@@ -77,6 +77,8 @@ export interface DriverOptions<S, R> {
   readonly snapshots: SnapshotPolicy;
   /** How many requests may wait for an answer. More are refused as `overloaded`. */
   readonly maxRequests: number;
+  /** The limit for the commands of clients, if it is below the kernel's. */
+  readonly maxCommandChars?: number;
   readonly acquaintances?: Acquaintances;
   readonly gate?: Gate;
   /** Without it, this replica is not compared with others. */

@@ -19,6 +19,7 @@ type AskOf<S, R, K> = Extract<Ask<S, R>, { kind: K }>;
 /** What an intake needs of its driver. */
 export interface IntakeHost<S, R> {
   readonly maxRequests: number;
+  readonly maxCommandChars: number;
   /** A unique name of this run of the server. The names of reads begin with it. */
   readonly run: string;
   readonly rollCall: RollCall<AskOf<S, R, "propose-configuration">>;
@@ -62,7 +63,11 @@ export class Intake<S, R> {
     if (ask.kind === "take-snapshot") return host.takeSnapshot(ask.answer);
     const fault = host.fault(ask);
     if (fault !== null) return ask.answer(refused("malformed", host.state(), fault));
-    if (ask.kind === "propose") return void this.#proposals.push(ask);
+    if (ask.kind === "propose") {
+      if (ask.command.length <= host.maxCommandChars) return void this.#proposals.push(ask);
+      host.count("rejected_too-large", 1);
+      return ask.answer(refused("too-large", host.state()));
+    }
     // Requests reach the kernel in the order of their arrival.
     this.propose();
     const isHeld = ask.kind === "propose-configuration" && host.rollCall.holds(ask, host.state());
@@ -105,7 +110,7 @@ export class Intake<S, R> {
         return;
       }
     }
-    // One command that is too large must not take the others with it.
+    // One command for which there is no room must not take the others with it.
     for (const ask of proposals) this.#give(ask);
   }
 

@@ -23,15 +23,16 @@ import {
 } from "../../kernel/index.ts";
 import { machineFault } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
-import { digestText } from "../divergence/digest-text.ts";
+import { Digester } from "../divergence/digester.ts";
 import type { Reporting } from "../divergence/verifier.ts";
 import type { Gate } from "../identity/gate.ts";
 import { openGate } from "../identity/open-gate.ts";
+import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
 import { Driver } from "./driver.ts";
 import type { Host, Input } from "./host.ts";
-import { type Logger, telling } from "./log.ts";
+import { type Logger, type Tell, telling } from "./log.ts";
 import { nextTurn } from "./next-turn.ts";
 import { type Restored, restored } from "./replica.ts";
 import type { Answer, Ask } from "./requests.ts";
@@ -126,6 +127,10 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   if (fault !== null) throw new RangeError(fault);
   const wrong = machineFault(options.stateMachine);
   if (wrong !== null) throw new TypeError(wrong);
+  const { digest = false } = options;
+  if (digest !== false && typeof digest !== "function") {
+    throw new TypeError("digest: expected a function that gives the text of a state, or false");
+  }
   const storage = yield* Storage;
   const transport = yield* Transport;
   checkOwners(options.id, { storage: storage.owner, transport: transport.owner });
@@ -183,7 +188,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   // The closures below would keep the bytes alive.
   data = null;
   const gate = identity?.gate;
-  const reporting = reportingOf(options, transport, offer, () => driver.hasStopped);
+  const reporting = reportingOf(options, transport, offer, tell, () => driver.hasStopped);
   const host: Host = {
     tell,
     condemn: (why) => void run(Effect.ignore(storage.condemn?.(why) ?? Effect.void)),
@@ -238,12 +243,19 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const subscriptions = new Subscriptions<S, R>(
     snapshotState ?? { index: 0, state: machine.initial },
   );
+  const config = withTiming(
+    kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
+    timing,
+  );
+  const { maxCommandChars } = config;
   const driver: Driver<S, R> = new Driver(
     {
-      config: withTiming(
-        kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
-        timing,
-      ),
+      // The user's limit is for commands. An identity record must always fit.
+      config:
+        gate && maxCommandChars > 0
+          ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
+          : config,
+      maxCommandChars,
       machine,
       timing,
       snapshots: { ...snapshotDefaults, ...options.snapshots },
@@ -359,15 +371,19 @@ function reportingOf<S, R>(
   { stateMachine, digest }: ServerOptions<S, R>,
   { report }: typeof Transport.Service,
   offer: (input: Input<S, R>) => boolean,
-  hasStopped: () => boolean,
+  tell: Tell,
+  isCancelled: () => boolean,
 ): Reporting<S> | undefined {
-  const begin = ({ index, state }: Restored<S>): void =>
-    digestText(
-      () => (digest ? [digest(state)] : snapshotParts(stateMachine, state)),
-      hasStopped,
-      (result) => offer({ kind: "digested", digested: { index, ...result } }),
-    );
-  return report && { send: report, digest: digest === false ? null : begin };
+  if (report === undefined) return undefined;
+  if (digest === false) return { send: report, digest: null };
+  const textOf = (state: S): Iterable<string> =>
+    digest ? [digest(state)] : snapshotParts(stateMachine, state);
+  const digester = new Digester({ textOf, initial: stateMachine.initial, tell, isCancelled });
+  return {
+    send: report,
+    digest: ({ index, state }) =>
+      digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),
+  };
 }
 
 /** Takes what the transport brings. A snapshot is restored and stored before the kernel knows. */

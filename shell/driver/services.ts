@@ -59,6 +59,8 @@ export interface IdentityStore {
   readonly read: () => StoredIdentity;
   /** With `mustBeDurable` it returns when the disk has it, or throws `StorageError`. */
   readonly write: (identity: StoredIdentity, mustBeDurable: boolean) => void;
+  /** Makes earlier releases refuse this storage: they would misread its log. */
+  readonly lockOutEarlierReleases?: () => void;
 }
 
 /** What a server remembers of others, so that none comes back without its data. */

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Stream from "effect/Stream";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
 import { demandNames } from "../../state-machine/known-names.ts";
+import { recordOf } from "../identity/record.ts";
 import type {
   AppliedCommand,
   AppliedEvent,
@@ -129,8 +130,14 @@ export class Subscriptions<S, R> {
   /** The server has applied `entry`, which led to `at`. */
   applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
     this.#at = at;
-    if (this.#all.size === 0 || outcome === undefined || payload.kind !== "command") return;
+    if (this.#all.size === 0 || payload.kind !== "command") return;
     const { command } = payload;
+    if (outcome === undefined) {
+      // `afterRestore` has changed the state without a command.
+      if (recordOf(command)?.floor === undefined) return;
+      for (const subscription of this.#all) subscription.skip("restore", index, at.state);
+      return;
+    }
     const event: AppliedCommand<R> | FailedCommand =
       outcome.failure === null
         ? { kind: "applied", index, term, command, result: outcome.response }

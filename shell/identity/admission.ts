@@ -52,8 +52,8 @@ export interface Start extends Omit<Admission, "blank" | "excluded"> {
 /** The state of a server that has just started. */
 export function started({ founders, founding, isAlone, ...start }: Start): Admission {
   const { id, stored, data } = start;
-  const self = { ...start, blank: null, excluded: null };
-  if (stored.cluster !== undefined || stored.backup !== undefined) return self;
+  const self = { ...start, blank: null, excluded: stored.excluded ?? null };
+  if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
   if (!hasWritten(data)) {
     const blank = { founders, founding, met: {} };
     return { ...self, ...afterBootstrapStep({ ...self, blank }, null) };
@@ -65,7 +65,7 @@ export function started({ founders, founding, isAlone, ...start }: Start): Admis
 
 /** What this server tells `peer`, which its configuration has or has not. */
 export function introduction(self: Admission, peer: ServerId, isMember: boolean): Introduction {
-  const { peers, superseded, ...stored } = self.stored;
+  const { peers, superseded, excluded, ...stored } = self.stored;
   const seen = valueFor(peers, peer);
   return {
     ...stored,
@@ -83,7 +83,11 @@ export function meet(
   const excluded = before.excluded ?? ownFault(before, peer);
   if (excluded !== null) {
     const reason = `${before.id} takes no part: ${excluded}`;
-    return { next: { ...before, excluded }, refusal: { reason, isFinal: false } };
+    // An empty directory may only have met a foreign server. It can do no harm after a restart.
+    const isKnown = peer.identity?.seen?.directory === before.data.directory;
+    const isLasting = before.excluded === null && (isKnown || !hasNothingToLose(before));
+    const stored = isLasting ? { ...before.stored, excluded } : before.stored;
+    return { next: { ...before, stored, excluded }, refusal: { reason, isFinal: false } };
   }
   const foreign = foreignFault(before, peer);
   if (foreign !== null) return { next: before, refusal: { reason: foreign, isFinal: false } };
@@ -123,6 +127,11 @@ export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity
   return isHigher && hasWritten(data) ? { ...known, peers: { ...known.peers, [id]: data } } : known;
 }
 
+/** Whether an earlier release would make another state of this server's log. */
+export function needsThisRelease({ stored, isRecordHarmless }: Admission): boolean {
+  return stored.backup !== undefined || (stored.cluster?.isLogged === true && !isRecordHarmless);
+}
+
 function hasNothingToLose({ data, stored }: Admission): boolean {
   return !hasWritten(data) && stored.cluster === undefined;
 }
@@ -152,9 +161,7 @@ function foreignFault(self: Admission, peer: Peer): string | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
   if (identity === undefined) {
-    const isTooOld =
-      stored.backup !== undefined || (stored.cluster?.isLogged === true && !self.isRecordHarmless);
-    if (!isTooOld) return null;
+    if (!needsThisRelease(self)) return null;
     return `${peer.id} runs a release that cannot apply the log of ${id}: upgrade it`;
   }
   if (blank !== null) {

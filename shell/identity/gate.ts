@@ -18,6 +18,7 @@ import {
   afterRecord,
   introduction,
   meet,
+  needsThisRelease,
   type Start,
   started,
 } from "./admission.ts";
@@ -45,13 +46,22 @@ export interface GateHost {
   readonly exclude: (why: string) => void;
 }
 
+interface Admitted {
+  readonly incarnation: string;
+  readonly clusterId: string | undefined;
+  readonly at: number;
+}
+
+/** A peer that has said nothing for so many milliseconds may have another directory by now. */
+const FRESH = 1000;
+
 /** The gate of one server. Its methods throw `StorageError` if the identity cannot be stored. */
 export class Gate implements PeerGate {
   readonly #host: GateHost;
   #self: Admission;
   #configuration: Configuration = noConfiguration;
-  /** The incarnation with which each peer was last admitted; null if it runs an earlier release. */
-  readonly #admitted = new Map<ServerId, string | null>();
+  /** The peers that were last admitted, unless they were blank. */
+  readonly #admitted = new Map<ServerId, Admitted | "earlier">();
   /** Why each peer was last refused, unless it has lost data: then this server is not in doubt. */
   readonly #foreign = new Map<ServerId, string>();
   #watcher: () => void = () => {};
@@ -63,7 +73,8 @@ export class Gate implements PeerGate {
     const found = host.store.read();
     const stored = backup === null || found.cluster ? found : { backup, ...found };
     const self = started({ ...start, data: host.own(), stored });
-    this.#self = { ...self, stored: found };
+    this.#self = { ...self, stored: found, excluded: null };
+    this.#lockOutEarlierReleases();
     this.#become(host.isChecked ? self : { ...self, blank: null });
     const isNew = !hasWritten(self.data) && found.cluster === undefined;
     if (isNew && self.stored.cluster !== undefined) this.#tellBootstrap();
@@ -99,8 +110,13 @@ export class Gate implements PeerGate {
   readonly meet = (id: ServerId, said: Credentials, hasWelcomed = false): PeerRefusal | null => {
     const before = { ...this.#self, data: this.#host.own() };
     const { next, refusal } = meet(before, { ...said, id, hasWelcomed });
-    if (refusal === null) this.#admitted.set(id, (said.identity && said.data?.directory) ?? null);
-    else this.#admitted.delete(id);
+    const { data, identity } = said;
+    if (refusal !== null || identity?.founding !== undefined) this.#admitted.delete(id);
+    else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
+    else {
+      const at = this.#host.wallClock();
+      this.#admitted.set(id, { incarnation: data.directory, clusterId: identity.cluster?.id, at });
+    }
     if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
     else this.#foreign.set(id, refusal.reason);
     this.#become(next);
@@ -149,37 +165,48 @@ export class Gate implements PeerGate {
     // A restored cluster cannot wait: its first record must come before the first command.
     if (backup === undefined && !(isCaughtUp && this.#host.isChecked)) return null;
     const members = otherMembers(this.#configuration, id);
-    // A restored cluster admits no earlier release. In any other, a member that is down may be one.
-    const mayBeEarlier = (member: ServerId): boolean => {
-      const admitted = this.#admitted.get(member);
-      return admitted === null || (admitted === undefined && cluster === undefined);
-    };
-    if (backup === undefined && members.some(mayBeEarlier)) return null;
-    const unbound = [id, ...members].flatMap((member) => {
-      const incarnation = member === id ? data.directory : this.#admitted.get(member);
-      const isBound = valueFor(cluster?.incarnations, member) !== undefined;
-      return incarnation && !isBound ? [[member, incarnation] as const] : [];
+    const isBound = (member: ServerId): boolean => Boolean(valueFor(cluster?.incarnations, member));
+    if (isBound(id) && members.every(isBound)) return null;
+    if (members.some((member) => this.#admitted.get(member) === "earlier")) return null;
+    const now = this.#host.wallClock();
+    const present = members.flatMap((member) => {
+      const found = this.#admitted.get(member);
+      const isPresent = typeof found === "object" && Math.abs(now - found.at) < FRESH;
+      return isPresent ? [{ member, ...found }] : [];
     });
+    // A restored cluster admits no earlier release. In any other, a member that is down may be one.
+    if (!cluster && !backup && present.length < members.length) return null;
+    const unbound = [{ member: id, incarnation: data.directory }, ...present]
+      .filter(({ member }) => !isBound(member))
+      .map(({ member, incarnation }) => [member, incarnation]);
     if (unbound.length === 0) return null;
-    const record = { id: cluster?.id ?? data.run, incarnations: Object.fromEntries(unbound) };
+    // A server that had an id may have got peers of an earlier release, which did not learn it.
+    const known = cluster?.id ?? present.find((it) => it.clusterId)?.clusterId;
+    const record = { id: known ?? data.run, incarnations: Object.fromEntries(unbound) };
     const isFirstAfterRestore = cluster === undefined && backup !== undefined;
     return isFirstAfterRestore ? { ...record, floor: floorAt(this.#host.wallClock()) } : record;
   }
 
   #become(next: Admission): void {
     const before = this.#self;
-    const { cluster, backup, promised } = next.stored;
+    const { cluster, backup, promised, excluded } = next.stored;
     // Peers hear of these before any message that depends on them, and only once they are durable.
     const isNews =
       cluster !== before.stored.cluster ||
       backup !== before.stored.backup ||
       promised !== before.stored.promised ||
+      excluded !== before.stored.excluded ||
       (next.blank === null) !== (before.blank === null);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, isNews);
     this.#self = next;
+    if (isNews) this.#lockOutEarlierReleases();
     if (next.excluded !== null && before.excluded === null) this.#host.exclude(next.excluded);
     this.#tellAwaited();
     if (isNews || next.excluded !== before.excluded) this.#watcher();
+  }
+
+  #lockOutEarlierReleases(): void {
+    if (needsThisRelease(this.#self)) this.#host.store.lockOutEarlierReleases?.();
   }
 
   /** Why the peers that this server refuses leave it no cluster; null if they do. */

@@ -35,12 +35,14 @@ export interface StoredIdentity {
   readonly promised?: string;
   /** The ids that it had promised before. A late message must not revive one. */
   readonly superseded?: readonly string[];
+  /** Why this directory must never take part again. The peer that knew it may not be there then. */
+  readonly excluded?: string;
   /** The high-water mark of each peer: the most writes that it was seen with. */
   readonly peers: Readonly<Record<ServerId, DataIdentity>>;
 }
 
 /** What a server tells a peer in the handshake, and again whenever it changes. */
-export interface Introduction extends Omit<StoredIdentity, "peers" | "superseded"> {
+export interface Introduction extends Omit<StoredIdentity, "peers" | "superseded" | "excluded"> {
   /** Present while it is blank: the fingerprint of its founders, or "" if it waits to be added. */
   readonly founding?: string;
   /** `cluster` names only the receiver's incarnation, because a handshake is short. */

@@ -7,6 +7,9 @@ import type { ServerId } from "../../kernel/index.ts";
 /** The number is the version of the format. */
 const PREFIX = "quorate-identity/1 ";
 
+/** Enough for a thousand members. */
+export const MAX_RECORD_CHARS: number = 1 << 17;
+
 /** What a record says. */
 export interface IdentityRecord {
   readonly id: string;

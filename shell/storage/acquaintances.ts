@@ -136,10 +136,12 @@ function attempt<A>(work: () => A): A | undefined {
 export function acquaintancesOf(
   directory: string,
   writes: () => number,
+  lockOutEarlierReleases: () => void = () => {},
 ): Required<Acquaintances> & { readonly close: () => void } {
   const file = new IdentityFile(directory);
   const [run, found] = [randomUUID(), writes()];
   const identity: IdentityStore = {
+    lockOutEarlierReleases,
     read: () => {
       const { format, directory, removed, ...stored } = file.contents;
       return stored;

@@ -10,6 +10,8 @@ import { about, fail, REPLACE } from "./errors.ts";
 
 /** The format of the directory, checked on opening. */
 export const FORMAT = 1;
+/** A flag that is added to the format: the log needs a release that knows identity records. */
+const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
 const APPLICATION = 0x51756f72;
 
@@ -101,6 +103,13 @@ function pragma(database: DatabaseSync, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
 }
 
+/** Makes releases that know no identity records refuse the database. */
+export function flagIdentityRecords(database: DatabaseSync): void {
+  const flagged = FORMAT + HAS_IDENTITY_RECORDS;
+  if (pragma(database, "user_version") !== flagged)
+    database.exec(`PRAGMA user_version = ${flagged}`);
+}
+
 /** Whether the database has no tables yet. */
 export function isBlank(database: DatabaseSync): boolean {
   const tables = database.prepare("SELECT count(*) AS count FROM sqlite_schema").get();
@@ -115,7 +124,7 @@ export function checkDatabase(database: DatabaseSync, directory: string): void {
       fail(path, "it is not a database of quorate", "check the path of the directory");
     }
     const format = pragma(database, "user_version");
-    if (format !== FORMAT) {
+    if (format !== FORMAT && format !== FORMAT + HAS_IDENTITY_RECORDS) {
       fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
     }
     const verdict = pragma(database, "integrity_check(1)");

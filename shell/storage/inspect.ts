@@ -139,7 +139,9 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const meta = about(path, () => loadMeta(database, directory));
   checked(faults, directory, () => checkMark(meta, directory));
   checked(faults, directory, () => checkCondemned(directory));
-  const clusterId = checked(faults, directory, () => readIdentityFile(directory))?.cluster?.id;
+  const identity = checked(faults, directory, () => readIdentityFile(directory));
+  const clusterId = identity?.cluster?.id;
+  if (identity?.excluded !== undefined) faults.push(`${directory}: ${identity.excluded}`);
   const entries = checked(faults, path, () => loadEntries(database, directory, meta));
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;

@@ -20,6 +20,7 @@ import { checkCondemned, condemn } from "./condemned.ts";
 import {
   checkDatabase,
   databasePath,
+  flagIdentityRecords,
   isBlank,
   layOut,
   openDatabase,
@@ -150,7 +151,11 @@ export class Store {
     const least = database.prepare(`SELECT min("index") AS least FROM entries`).get();
     this.#firstStored = Number(least?.["least"] ?? meta.lastIndex + 1);
     this.#mark = Mark.open(directory, meta, meta.sequence);
-    this.acquaintances = acquaintancesOf(directory, () => this.#meta.sequence);
+    this.acquaintances = acquaintancesOf(
+      directory,
+      () => this.#meta.sequence,
+      () => this.#guarded(() => flagIdentityRecords(database)),
+    );
     this.#log = takeOverSync(database, directory);
     openStores.add(this);
   }

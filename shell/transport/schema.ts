@@ -87,6 +87,7 @@ export const RefusalSchema = Schema.Struct({
 
 /** `ReplicaReport`. */
 export const ReportSchema = Schema.Struct({
+  run: Name,
   confirmed: Count,
   failures: Schema.Array(Count).check(Schema.isMaxLength(MAX_REPORTED)),
   votes: Schema.Array(

@@ -47,9 +47,9 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and gets an id", asyn
     await Promise.all(ids.map(isReady));
     await load.progress(100);
     // An election may come between.
-    await until(async () => (await ask("status")).code === 0);
-    for (const { code, stdout } of [await ask("status"), await ask("members")]) {
-      for (const id of ids) expect(stdout, `exit code ${code}`).toContain(urlOf(id));
+    await until(async () => (await ask("status")).code !== 1);
+    for (const { stdout, stderr } of [await ask("status"), await ask("members")]) {
+      for (const id of ids) expect(stdout, stderr).toContain(urlOf(id));
     }
   };
 

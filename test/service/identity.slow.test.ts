@@ -103,6 +103,18 @@ test("servers that are added by editing the members found no second cluster", as
   expect((await it.statusCommand(...THREE)).code).toBe(1);
 });
 
+test("a directory that was refused as a founder does not use up its name", async () => {
+  const it = await hosts();
+  await it.start(["n1"], ["n1"]);
+  await it.start(["n2"], ["n1", "n2"], "mistaken");
+  await it.troubleOf("n2");
+  await it.stop("n2");
+  await it.client("n1").members.add({ id: "n2", ...it.places["n2"]! });
+  await it.client("n1").put("k", "v");
+  await it.start(["n2"], ["n1", "n2"], "own", { join: true });
+  expect(await it.client("n2").get("k")).toMatchObject({ value: "v" });
+});
+
 test("founders with different members say so", async () => {
   const it = await hosts();
   await it.start(["n1"], ["n1", "n2"]);
@@ -176,6 +188,10 @@ test("a follower alone knows that another follower was rolled back within its ru
   await it.start([other], THREE);
   await it.start([copied], THREE, "copy");
   expect(await it.troubleOf(copied)).toContain(`the data of ${copied} is an old copy`);
+  // It still knows when nobody is there to tell it.
+  await it.stop(other);
+  await it.start([copied], THREE, "copy");
+  expect(await it.troubleOf(copied)).toContain("is an old copy");
 });
 
 test("a server that was restored from another backup is refused, and a majority serves", async () => {

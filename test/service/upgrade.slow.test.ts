@@ -66,6 +66,10 @@ it("a cluster is upgraded server by server under load, and one goes back", async
   await load.progress(50);
   for (const id of IDS) {
     expect(await versionOf(id)).toBeUndefined();
+    for (const command of ["status", "members"]) {
+      const { stdout, stderr } = await quorate([command, "--endpoints", urls.join()]);
+      for (const url of urls) expect(stdout, stderr).toContain(url);
+    }
     await run(id);
     await isReady(id);
     expect(await versionOf(id)).toBe(VERSION);

@@ -101,6 +101,30 @@ it("a snapshot that is asked for waits for the digests, and is not stored if the
   expect(await n2.takeSnapshot()).toMatchObject({ lastIndex: n2.status().appliedIndex });
 });
 
+it("snapshots that carry a stamp stop nobody, and the server says that it cannot compare", async () => {
+  let stamp = 0;
+  const stamped = {
+    ...newer,
+    snapshot: (n: number) => `${n} ${stamp++}`,
+    restore: Number.parseInt,
+  };
+  const { servers, errors } = await cluster([stamped, stamped, stamped]);
+  await servers[0].propose("tenfold");
+  await until(() => errors.length === 3);
+  await servers[2].takeSnapshot();
+  expect(await Promise.all(servers.map((it) => it.read()))).toEqual([10, 10, 10]);
+  for (const error of errors) expect(error).toContain("cannot compare its state");
+});
+
+it("a `digest` that gives no text is no silent success", async () => {
+  await expect(cluster([newer, newer, newer], { digest: true as never })).rejects.toThrow(
+    "digest: expected",
+  );
+  const { errors } = await cluster([newer, newer, newer], { digest: Number as never });
+  await until(() => errors.length > 0);
+  expect(errors[0]).toContain("expected a text, got number");
+});
+
 it("`digest` lets two versions with different snapshots agree", async () => {
   const padded = { ...newer, snapshot: (n: number) => ` ${n}` };
   const { servers, errors } = await cluster([newer, newer, padded], { digest: String });

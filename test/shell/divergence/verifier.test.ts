@@ -31,16 +31,19 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
   const down = new Set<string>();
   const told: (number | "failed")[] = [];
   const network: (() => void)[] = [];
-  let now = 0;
+  let [now, runs] = [0, 0];
+  /** Pairs such as "n2 n3", between which no report arrives. */
+  const cut = new Set<string>();
   const make = (id: string, machine: StateMachine<number, number>) => {
     const digests: number[] = [];
     const verifier: Verifier<number, number> = new Verifier(
       new Replica(machine, null),
       {
-        ...{ id, timing: defaultTiming, tell: () => {} },
+        ...{ id, run: `${id} ${runs++}`, timing: defaultTiming, tell: () => {} },
         reporting: {
           send: (to, report) => {
-            if (!down.has(to)) network.push(() => all[to]?.verifier.reported(id, report, now));
+            if (down.has(to) || cut.has([id, to].sort().join(" "))) return;
+            network.push(() => all[to]?.verifier.reported(id, report, now));
           },
           digest: ({ index, state }) => {
             digests.push(index);
@@ -79,6 +82,7 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
   return {
     all,
     down,
+    cut,
     told,
     commit: (...commands: string[]) => {
       log.push(...commands);
@@ -121,8 +125,29 @@ describe("a command that throws", () => {
     const it = replicas(newer, newer, newer);
     it.down.add("n2").add("n3");
     it.commit("bad");
-    it.pass(5000);
-    expect(it.told).toEqual([]);
+    it.pass(3900);
+    expect([it.told, it.reads()[0]]).toEqual([[], "waits"]);
+    it.pass(200);
+    expect(it.all["n1"]!.verifier.divergence).toContain("too few servers say whether theirs did");
+    it.down.clear();
+    it.pass(200);
+    expect([it.told, it.reads()]).toEqual([["failed"], [0, 0, 0]]);
+  });
+
+  it("is confirmed by the leader for a replica that reaches nobody else", () => {
+    const it = replicas(newer, newer, newer, newer, newer);
+    for (const id of ["n2", "n3", "n4"]) it.cut.add(`${id} n5`);
+    it.commit("bad", "add");
+    it.pass(500);
+    expect(it.reads()).toEqual([1, 1, 1, 1, 1]);
+  });
+
+  it("is compared again with a replica that replays it with other code", () => {
+    const it = replicas(older, older, older);
+    it.commit("add", "tenfold");
+    it.restart("n3", newer);
+    it.pass(100);
+    expect(it.all["n3"]!.verifier.divergence).toContain("entry 2 succeeded here");
   });
 
   it("needs no vote of an earlier release", () => {
@@ -173,7 +198,7 @@ describe("digests", () => {
     it.commit("add", "tenfold");
     it.pass(600);
     expect(it.reads()).toEqual([10, "refused", 10]);
-    expect(it.all["n2"]!.verifier.divergence).toBe(
+    expect(it.all["n2"]!.verifier.divergence).toContain(
       "its state after entry 2 differs from that of n1, n3",
     );
   });
@@ -215,7 +240,9 @@ describe("digests", () => {
           else if (kind === "pass") it.pass(Number(what));
           else if (kind === "restart") it.restart(what, newer);
           else it.down[kind === "down" ? "add" : "delete"](what);
-          expect(it.reads()).not.toContain("refused");
+          for (const { verifier } of Object.values(it.all)) {
+            expect(verifier.divergence ?? "").not.toContain("diverged");
+          }
         }
         it.down.clear();
         it.pass(1000);

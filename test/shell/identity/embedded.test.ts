@@ -2,8 +2,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { afterAll, expect, it } from "vitest";
 import { meet, started } from "../../../shell/identity/admission.ts";
+import { Gate } from "../../../shell/identity/gate.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import {
@@ -26,7 +28,14 @@ const start = async (cluster: string) => {
     members: { n1: "127.0.0.1:0" },
     dataDir: join(folder, cluster),
   };
-  const server = owned(await startServer({ ...place, machine, timing: { electionTimeout: 50 } }));
+  const server = owned(
+    await startServer({
+      ...place,
+      machine,
+      timing: { electionTimeout: 50 },
+      kernel: { maxCommandChars: 40 },
+    }),
+  );
   await server.ready();
   return server;
 };
@@ -53,6 +62,32 @@ it("a restore closes all sessions, and the machine's own counter goes on above t
   expect(await server.propose(sessionCommand(client, 1, "1"))).toMatchObject({ response: client });
   const text = machine.snapshot(await server.read());
   expect(machine.snapshot(machine.restore(text))).toBe(text);
+  await expect(server.propose("1".repeat(41))).rejects.toMatchObject({ reason: "too-large" });
+  // Earlier releases open only format 1, and would give the record to the machine.
+  await server.stop();
+  using database = new DatabaseSync(join(folder, "new", "log.sqlite"));
+  expect(database.prepare("PRAGMA user_version").get()).toEqual({ user_version: 257 });
+});
+
+it("a leader without an id takes that of a member, and binds only who is there", () => {
+  let now = 0;
+  const dataOf = (id: string) => ({ directory: `d-${id}`, run: `r-${id}`, found: 5, writes: 5 });
+  const gate = new Gate(
+    {
+      ...{ isChecked: true, isRemoved: () => false, tell: () => {}, exclude: () => {} },
+      store: { read: () => ({ peers: {} }), write: () => {} },
+      own: () => dataOf("n2"),
+      wallClock: () => now,
+    },
+    { id: "n2", founders: [], founding: "", isAlone: false, isRecordHarmless: false },
+    null,
+  );
+  gate.configured({ ...founding, voters: ["n1", "n2"] });
+  const cluster = { id: "first", incarnations: { n1: "d-n1" }, isLogged: false };
+  gate.meet("n1", { data: dataOf("n1"), identity: { cluster, isMember: true } });
+  expect(gate.due(true)).toEqual({ id: "first", incarnations: { n1: "d-n1", n2: "d-n2" } });
+  now = 5000;
+  expect(gate.due(true)).toBeNull();
 });
 
 it("a counter that is ahead of the clock still leaps", () => {

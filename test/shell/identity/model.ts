@@ -256,6 +256,14 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
           return heard === undefined || heard.run === run || found >= heard.writes;
         },
       },
+      "a directory with data that was excluded stays so": {
+        over: "step",
+        holds: ({ before: { self }, event, next }) =>
+          self.excluded === null ||
+          self.data.writes === 1 ||
+          (event.kind === "input" && event.input !== "restart") ||
+          next.self.excluded !== null,
+      },
       "a healthy member is never excluded": {
         over: "process",
         holds: (it) => !it.ghostIsHealthy || it.ghostLog === null || it.self.excluded === null,
