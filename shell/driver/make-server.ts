@@ -25,7 +25,6 @@ import { machineFault } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { Digester } from "../divergence/digester.ts";
 import type { Reporting } from "../divergence/verifier.ts";
-import type { Gate } from "../identity/gate.ts";
 import { openGate } from "../identity/open-gate.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
@@ -34,20 +33,20 @@ import { Driver } from "./driver.ts";
 import type { Host, Input } from "./host.ts";
 import { type Logger, type Tell, telling } from "./log.ts";
 import { nextTurn } from "./next-turn.ts";
+import { receiverOf } from "./receiver.ts";
 import { type Restored, restored } from "./replica.ts";
-import type { Answer, Ask } from "./requests.ts";
-import { Refused, type RequestError, type Server, Stopped } from "./server.ts";
+import { type Server, Stopped } from "./server.ts";
+import { serverOf } from "./server-handle.ts";
 import {
   Journal,
   JournalError,
   type Owner,
-  type Receiver,
   Storage,
   StorageError,
   Transport,
-  TransportError,
+  type TransportError,
 } from "./services.ts";
-import { chunksOfBytes, MadeSnapshot } from "./snapshot-chunks.ts";
+import { MadeSnapshot } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { saidBy } from "./thrown.ts";
@@ -383,91 +382,5 @@ function reportingOf<S, R>(
     send: report,
     digest: ({ index, state }) =>
       digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),
-  };
-}
-
-/** Takes what the transport brings. A snapshot is restored and stored before the kernel knows. */
-function receiverOf<S, R>(
-  storage: typeof Storage.Service,
-  driver: Driver<S, R>,
-  gate: Gate | undefined,
-  machine: StateMachine<S, R>,
-  inbox: Queue.Queue<Input<S, R>>,
-  maxArrivals: number,
-): Required<Pick<Receiver, "receive" | "reported" | "receiveSnapshot">> {
-  const isBlank = (): boolean => gate?.isOpen === false;
-  const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
-  return {
-    receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
-    reported: (from, report) => {
-      // That a peer sends no reports is said only once.
-      if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });
-    },
-    receiveSnapshot: Effect.fnUntraced(function* (message, data) {
-      if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
-      if (driver.strangerFault(message) !== null) {
-        const fault = `${message.from} is not a member, as far as this server knows`;
-        return yield* new TransportError({ message: fault });
-      }
-      const state = yield* Effect.try({
-        try: () => restored(machine, message.snapshot, data),
-        catch: (error) => new TransportError({ message: saidBy(error) }),
-      });
-      yield* storage
-        .saveSnapshot(message.snapshot, chunksOfBytes(data))
-        .pipe(Effect.mapError(({ message }) => new TransportError({ message })));
-      Queue.offerUnsafe(inbox, { kind: "snapshot-received", message, restored: state });
-    }),
-  };
-}
-
-/** A copy of a caller's list, which nobody can change. What is no list is refused later. */
-function ownList(names: readonly ServerId[]): readonly ServerId[] {
-  return Array.isArray(names) ? [...names] : names;
-}
-
-/** The server whose driver takes its inputs from `inbox`. */
-function serverOf<S, R>(
-  id: ServerId,
-  driver: Driver<S, R>,
-  { electionTimeout }: Timing,
-  inbox: Queue.Queue<Input<S, R>>,
-  failed: Deferred.Deferred<Stopped>,
-  subscriptions: Subscriptions<S, R>,
-): Server<S, R> {
-  const ask = <A>(make: (answer: Answer<A>) => Ask<S, R>): Effect.Effect<A, RequestError> =>
-    Effect.callback<A, RequestError>((resume) => {
-      const request = make(resume);
-      if (driver.hasStopped) driver.refuseAll([{ kind: "ask", ask: request }]);
-      else Queue.offerUnsafe(inbox, { kind: "ask", ask: request });
-    });
-  /** A new voter's incarnation is bound within moments of its first connection. */
-  const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>
-    Effect.suspend(() => {
-      if (!Array.isArray(voters) || !driver.awaitsIdentityOf(voters)) return Effect.void;
-      if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
-      return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
-    });
-  return {
-    id,
-    propose: (command) => ask((answer) => ({ kind: "propose", command, answer })),
-    read: ask((answer) => ({ kind: "read", answer })),
-    stale: Effect.sync(() => driver.machineState),
-    subscribe: (options) => subscriptions.stream(options),
-    changeMembers: ({ voters, learners, force = false }) =>
-      Effect.suspend(() => {
-        const wanted = { voters: ownList(voters), learners: ownList(learners), force };
-        const change = ask<void>((answer) => ({
-          kind: "propose-configuration",
-          ...wanted,
-          answer,
-        }));
-        return force ? change : Effect.andThen(identified(wanted.voters), change);
-      }),
-    transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
-    takeSnapshot: ask((answer) => ({ kind: "take-snapshot", answer })),
-    status: Effect.sync(() => driver.status),
-    counters: Effect.sync(() => driver.counters),
-    failed: Deferred.await(failed),
   };
 }

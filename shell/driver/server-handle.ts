@@ -1,0 +1,61 @@
+import * as Deferred from "effect/Deferred";
+import * as Effect from "effect/Effect";
+import * as Queue from "effect/Queue";
+import type { ServerId } from "../../kernel/index.ts";
+import type { Driver } from "./driver.ts";
+import type { Input } from "./host.ts";
+import type { Answer, Ask } from "./requests.ts";
+import { Refused, type RequestError, type Server, type Stopped } from "./server.ts";
+import type { Subscriptions } from "./subscriptions.ts";
+import type { Timing } from "./timers.ts";
+
+/** A copy of a caller's list, which nobody can change. What is no list is refused later. */
+function ownList(names: readonly ServerId[]): readonly ServerId[] {
+  return Array.isArray(names) ? [...names] : names;
+}
+
+/** The server whose driver takes its inputs from `inbox`. */
+export function serverOf<S, R>(
+  id: ServerId,
+  driver: Driver<S, R>,
+  { electionTimeout }: Timing,
+  inbox: Queue.Queue<Input<S, R>>,
+  failed: Deferred.Deferred<Stopped>,
+  subscriptions: Subscriptions<S, R>,
+): Server<S, R> {
+  const ask = <A>(make: (answer: Answer<A>) => Ask<S, R>): Effect.Effect<A, RequestError> =>
+    Effect.callback<A, RequestError>((resume) => {
+      const request = make(resume);
+      if (driver.hasStopped) driver.refuseAll([{ kind: "ask", ask: request }]);
+      else Queue.offerUnsafe(inbox, { kind: "ask", ask: request });
+    });
+  /** A new voter's incarnation is bound within moments of its first connection. */
+  const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>
+    Effect.suspend(() => {
+      if (!Array.isArray(voters) || !driver.awaitsIdentityOf(voters)) return Effect.void;
+      if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
+      return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
+    });
+  return {
+    id,
+    propose: (command) => ask((answer) => ({ kind: "propose", command, answer })),
+    read: ask((answer) => ({ kind: "read", answer })),
+    stale: Effect.sync(() => driver.machineState),
+    subscribe: (options) => subscriptions.stream(options),
+    changeMembers: ({ voters, learners, force = false }) =>
+      Effect.suspend(() => {
+        const wanted = { voters: ownList(voters), learners: ownList(learners), force };
+        const change = ask<void>((answer) => ({
+          kind: "propose-configuration",
+          ...wanted,
+          answer,
+        }));
+        return force ? change : Effect.andThen(identified(wanted.voters), change);
+      }),
+    transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
+    takeSnapshot: ask((answer) => ({ kind: "take-snapshot", answer })),
+    status: Effect.sync(() => driver.status),
+    counters: Effect.sync(() => driver.counters),
+    failed: Deferred.await(failed),
+  };
+}
