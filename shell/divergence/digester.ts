@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
 import type { Tell } from "../driver/log.ts";
-import { CHUNK } from "../driver/snapshot-chunks.ts";
+import { CHUNK, MAX_SNAPSHOT_BYTES } from "../driver/snapshot-chunks.ts";
 import { saidBy } from "../driver/thrown.ts";
 import type { Digested } from "./digests.ts";
 
@@ -17,54 +17,49 @@ export interface DigesterOptions<S> {
 /** Makes the digests of one server. */
 export class Digester<S> {
   readonly #options: DigesterOptions<S>;
-  /** The text of the initial state at the start. It must never change. */
-  readonly #baseline: string | null;
+  /** The digest of the first slice of the initial state's text. It must never change. */
+  #baseline: string | null | undefined;
   #hasWarned = false;
 
   constructor(options: DigesterOptions<S>) {
     this.#options = options;
-    this.#baseline = this.#initialText();
+  }
+
+  /** Called when there are peers, ahead of the first digest. */
+  prepare(): void {
+    if (this.#baseline === undefined) this.#baseline = this.#initialDigest();
   }
 
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
   digest(state: S, done: (result: Omit<Digested, "index">) => void): void {
-    const hash = createHash("sha256");
-    let parts: Iterator<string> | undefined;
-    let chars = 0;
-    const isComplete = (): boolean => {
-      parts ??= this.#options.textOf(state)[Symbol.iterator]();
-      for (const end = chars + CHUNK; chars < end; ) {
-        const { value, done: isLast } = parts.next();
-        if (isLast) return true;
-        // By code units, because a part may end within a surrogate pair.
-        hash.update(textIn(value), "utf16le");
-        chars += value.length;
-      }
-      return false;
-    };
+    this.prepare();
+    const text = new TextHash(() => this.#options.textOf(state));
     const slice = (): void => {
       if (this.#options.isCancelled()) return;
-      let digest: string | null = null;
+      let [digest, isUnstable] = [null as string | null, false];
       try {
-        if (!isComplete()) return void setImmediate(slice);
-        if (this.#initialText() !== this.#baseline) {
+        if (!text.takeSlice()) return void setImmediate(slice);
+        isUnstable = this.#initialDigest() !== this.#baseline;
+        if (isUnstable) {
           throw new Error(
             "one state gives different texts, as with a timestamp or a mutated state",
           );
         }
-        digest = hash.digest("base64url").slice(0, 22);
+        digest = text.digest();
       } catch (error) {
         this.#warn(saidBy(error));
       }
-      done({ digest, chars });
+      done({ digest, chars: text.chars, isUnstable });
     };
     slice();
   }
 
-  #initialText(): string | null {
+  #initialDigest(): string | null {
     const { textOf, initial } = this.#options;
     try {
-      return Array.from(textOf(initial), textIn).join("");
+      const text = new TextHash(() => textOf(initial));
+      text.takeSlice();
+      return text.digest();
     } catch {
       return null;
     }
@@ -78,7 +73,37 @@ export class Digester<S> {
   }
 }
 
-function textIn(part: unknown): string {
-  if (typeof part === "string") return part;
-  throw new TypeError(`expected a text, got ${isLeftPromise(part) ? "a promise" : typeof part}`);
+/** The hash of a text whose parts are made when they are asked for. */
+class TextHash {
+  readonly #hash = createHash("sha256");
+  readonly #text: () => Iterable<string>;
+  #parts: Iterator<string> | undefined;
+  chars = 0;
+
+  constructor(text: () => Iterable<string>) {
+    this.#text = text;
+  }
+
+  /** Returns whether that was the last slice. Throws if the parts are no text, or have no end. */
+  takeSlice(): boolean {
+    this.#parts ??= this.#text()[Symbol.iterator]();
+    for (const end = this.chars + CHUNK; this.chars < end; ) {
+      const { value, done } = this.#parts.next();
+      if (done) return true;
+      if (typeof value !== "string") {
+        throw new TypeError(
+          `expected a text, got ${isLeftPromise(value) ? "a promise" : typeof value}`,
+        );
+      }
+      // By code units, because a part may end within a surrogate pair.
+      this.#hash.update(value, "utf16le");
+      this.chars += Math.max(1, value.length);
+    }
+    if (this.chars > MAX_SNAPSHOT_BYTES) throw new RangeError("the text is too long");
+    return false;
+  }
+
+  digest(): string {
+    return this.#hash.digest("base64url").slice(0, 22);
+  }
 }

@@ -18,6 +18,8 @@ export interface Digested {
   readonly index: LogIndex;
   readonly digest: string | null;
   readonly chars: number;
+  /** One state has given two texts, so earlier digests mean nothing either. */
+  readonly isUnstable?: boolean;
 }
 
 /** The latest comparison with a peer: the last index that agreed, or the first that did not. */
@@ -72,7 +74,8 @@ export class Digests {
   }
 
   /** The host has made it. */
-  made({ index, digest, chars }: Digested, now: number): void {
+  made({ index, digest, chars, isUnstable }: Digested, now: number): void {
+    if (isUnstable) this.forget();
     const pause = this.#pause + chars / CHARS_PER_MS;
     this.#isBusy = false;
     this.#notBefore = now + pause;

@@ -379,7 +379,10 @@ function reportingOf<S, R>(
     digest ? [digest(state)] : snapshotParts(stateMachine, state);
   const digester = new Digester({ textOf, initial: stateMachine.initial, tell, isCancelled });
   return {
-    send: report,
+    send: (peer, said) => {
+      digester.prepare();
+      report(peer, said);
+    },
     digest: ({ index, state }) =>
       digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),
   };

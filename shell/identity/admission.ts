@@ -153,7 +153,7 @@ function ownFault(self: Admission, peer: Peer): string | null {
   const isRunning = peer.identity ? founding === undefined : (peer.data?.found ?? 0) > 1;
   if (!isRunning || blank?.founders.includes(peer.id) !== true) return null;
   const advice = "stop it, delete its data directory, start it with --join, and add it as a member";
-  return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
+  return `${id} is not a member of the cluster, say the others, and cannot found it: ${advice}`;
 }
 
 /** Why the peer is not of this server's cluster; null if it is, or may come to be. */

@@ -97,7 +97,9 @@ test("servers that are added by editing the members found no second cluster", as
   await it.client("n1").put("k", "precious");
   await it.start(THREE, THREE);
   for (const id of ["n2", "n3"]) {
-    expect(await it.troubleOf(id)).toContain(`n1 belongs to a cluster that ${id} has not founded`);
+    expect(await it.troubleOf(id)).toContain(
+      `${id} is not a member of the cluster, say the others`,
+    );
   }
   expect(await it.client("n1").get("k")).toMatchObject({ value: "precious" });
   expect((await it.statusCommand(...THREE)).code).toBe(1);
