@@ -97,7 +97,11 @@ export class Driver<S, R> {
         if (this.#verifier.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
       },
     });
-    this.#members = new Members(durable.snapshot.configuration, options.acquaintances);
+    this.#members = new Members(
+      durable.snapshot,
+      options.acquaintances,
+      () => options.gate?.isAdded ?? false,
+    );
     this.#tell = host.tell ?? (() => {});
     this.#fitness = new Fitness(options.timing.electionTimeout, this.#tell);
     this.#announcements = new Announcements(
@@ -186,8 +190,8 @@ export class Driver<S, R> {
     this.#intake.read();
     // Messages that arrived come first: a timeout would say that they did not.
     for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
-      // A blank server must not campaign: its directory would count as one with data.
-      const isHeld = due.kind === "election-timeout" && this.#options.gate?.isOpen === false;
+      const isHeld =
+        due.kind === "election-timeout" && this.#options.gate?.mayCampaign(this.#state) === false;
       if (isHeld) this.#timers.reset("election", now);
       else this.#step(due);
     }

@@ -2,7 +2,7 @@
  * Notes which servers the cluster has removed. A removed name must not come back: some servers may
  * know only of the removal, and would not listen to it.
  */
-import type { Configuration, ServerId } from "../../kernel/index.ts";
+import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Ask } from "./requests.ts";
 import type { Acquaintances } from "./services.ts";
 
@@ -14,16 +14,24 @@ function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly 
 export class Members {
   readonly #acquaintances: Acquaintances | undefined;
   #names: readonly ServerId[];
+  /** Whether `#names` were never members: see `Gate.isAdded`. */
+  #areVoid: () => boolean;
 
-  constructor(committed: Configuration, acquaintances: Acquaintances | undefined) {
-    this.#names = namesIn(committed);
+  constructor(
+    { lastIndex, configuration }: Snapshot,
+    acquaintances: Acquaintances | undefined,
+    isAdded: () => boolean,
+  ) {
+    this.#names = namesIn(configuration);
+    this.#areVoid = () => lastIndex === 0 && isAdded();
     this.#acquaintances = acquaintances;
   }
 
   /** `configuration` is committed. */
   commit(configuration: Configuration): void {
     const names = namesIn(configuration);
-    const gone = this.#names.filter((id) => !names.includes(id));
+    const gone = this.#areVoid() ? [] : this.#names.filter((id) => !names.includes(id));
+    this.#areVoid = () => false;
     // A joint configuration is not the end of a change.
     if (configuration.outgoingVoters.length > 0) {
       this.#names = [...names, ...gone];

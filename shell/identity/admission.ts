@@ -63,15 +63,20 @@ export function started({ founders, founding, isAlone, ...start }: Start): Admis
   return isAlone ? afterRecord(self, cluster) : self;
 }
 
-/** What this server tells `peer`, which its configuration has or has not. */
-export function introduction(self: Admission, peer: ServerId, isMember: boolean): Introduction {
-  const { peers, superseded, excluded, ...stored } = self.stored;
+/** What this server tells `peer`, which has this role in its configuration. */
+export function introduction(
+  self: Admission,
+  peer: ServerId,
+  role: "voter" | "learner" | null,
+): Introduction {
+  const { peers, superseded, excluded, isAdded, ...stored } = self.stored;
   const seen = valueFor(peers, peer);
   return {
     ...stored,
     ...(self.blank && { founding: self.blank.founding }),
     ...(seen && { seen }),
-    isMember,
+    isMember: role !== null,
+    isVoter: role === "voter",
   };
 }
 
@@ -139,7 +144,7 @@ function hasNothingToLose({ data, stored }: Admission): boolean {
 /** What the peer knows that forbids this server to take part; null if nothing does. */
 function ownFault(self: Admission, peer: Peer): string | null {
   const { id, data, stored, blank } = self;
-  const { cluster, seen, backup, founding } = peer.identity ?? {};
+  const { cluster, seen, backup, founding, isVoter } = peer.identity ?? {};
   const floor = seen?.run === data.run ? data.writes : data.found;
   const rollback = rollbackFault(id, seen, data.directory, floor);
   if (rollback !== null) return rollback;
@@ -150,10 +155,13 @@ function ownFault(self: Admission, peer: Peer): string | null {
     valueFor(cluster?.incarnations, id) ?? (hasNothingToLose(self) ? seen?.directory : undefined);
   if (incarnation === data.directory) return null;
   if (incarnation !== undefined && isOwnCluster) return otherDirectory(id);
-  const isRunning = peer.identity ? founding === undefined : (peer.data?.found ?? 0) > 1;
-  if (!isRunning || blank?.founders.includes(peer.id) !== true) return null;
-  const advice = "stop it, delete its data directory, start it with --join, and add it as a member";
-  return `${id} is not a member of the cluster, say the others, and cannot found it: ${advice}`;
+  // A voter of a running cluster may have voted before. Any other server can wait to be added.
+  const mayHaveVoted = peer.identity
+    ? founding === undefined && isVoter
+    : (peer.data?.found ?? 0) > 1;
+  if (!mayHaveVoted || blank?.founders.includes(peer.id) !== true) return null;
+  const advice = `start it with its data directory; if it has none, ${replace(id)}, with --join`;
+  return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
 }
 
 /** Why the peer is not of this server's cluster; null if it is, or may come to be. */

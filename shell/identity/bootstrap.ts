@@ -6,7 +6,8 @@
  * With all promises, the coordinator binds the founders' incarnations. It needs every founder,
  * because a majority may be blank only for lack of their disks.
  *
- * A server that is no founder joins the cluster of the first peer that has it as a member.
+ * A server that is no founder joins the cluster of the first peer that has it as a member. So does
+ * a founder that finds a running cluster, which has never known it.
  */
 import type { ServerId } from "../../kernel/index.ts";
 import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } from "./identity.ts";
@@ -17,6 +18,8 @@ export interface Blank {
   readonly founders: readonly ServerId[];
   readonly founding: string;
   readonly met: Readonly<Record<ServerId, Founder>>;
+  /** It was to be a founder, but another founder belongs to a cluster without it. */
+  readonly isTooLate?: boolean;
 }
 
 /** Another founder, as it was last met. */
@@ -47,7 +50,7 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   if (peer === null) return decided(self);
   if (blank.founders.length === 0) return joined(self, peer);
   if (!blank.founders.includes(peer.id)) return { stored, blank };
-  const { cluster, isPartial, founding } = peer.identity ?? {};
+  const { cluster, isPartial, founding, seen } = peer.identity ?? {};
   const isCoordinator = peer.id === blank.founders[0];
   if (cluster !== undefined && !isPartial) {
     const names = (id: ServerId, data?: DataIdentity): boolean =>
@@ -57,6 +60,11 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
     if (isValid && names(self.id, self.data) && names(peer.id, peer.data)) {
       return { stored: { peers: stored.peers, cluster }, blank: null };
     }
+  }
+  const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
+  if (peer.identity && founding === undefined && known === undefined) {
+    const late = { founders: [], founding: "", met: {}, isTooLate: true };
+    return joined({ ...self, blank: late }, peer);
   }
   const asked = isCoordinator && founding === blank.founding ? peer.data?.run : undefined;
   return decided({
@@ -125,9 +133,10 @@ function decided({ id, data, stored, blank }: Server): Outcome {
 
 function joined({ stored, blank }: Server, { identity, hasWelcomed }: Peer): Outcome {
   // An earlier release connects only to servers whose addresses it was given.
-  if (identity === undefined) return { stored, blank: hasWelcomed ? blank : null };
+  const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
+  if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };
   const { cluster, backup, founding, isMember, isPartial } = identity;
   if (founding !== undefined || !isMember || isPartial) return { stored, blank };
   const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
-  return { stored: { peers: stored.peers, ...origin }, blank: null };
+  return { stored: { ...own, ...origin }, blank: null };
 }

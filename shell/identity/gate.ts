@@ -6,11 +6,15 @@ import {
   type Configuration,
   isMember,
   isQuorum,
+  isVoter,
+  latestConfiguration,
   noConfiguration,
   otherMembers,
   type ServerId,
+  type State,
 } from "../../kernel/index.ts";
 import type { Tell } from "../driver/log.ts";
+import { removalText } from "../driver/server.ts";
 import type { IdentityStore, PeerGate } from "../driver/services.ts";
 import {
   type Admission,
@@ -85,10 +89,24 @@ export class Gate implements PeerGate {
     return this.#self.blank === null;
   }
 
+  /**
+   * Whether the election timer may fire. A blank server must not write. One that was added instead
+   * of founding must wait for a real configuration: two of them would elect each other.
+   */
+  mayCampaign(state: State): boolean {
+    return this.isOpen && !(this.isAdded && latestConfiguration(state).index === 0);
+  }
+
+  /** Whether the configuration with which this server's directory was made is void. */
+  get isAdded(): boolean {
+    return this.#self.stored.isAdded === true;
+  }
+
   /** The fields of `Status` that the gate knows. */
   get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
     const { id, stored, blank, excluded } = this.#self;
-    const trouble = excluded ?? this.#isolation();
+    const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
+    const trouble = excluded ?? late ?? this.#isolation();
     return {
       ...(stored.cluster && { clusterId: stored.cluster.id }),
       ...(blank !== null && blank.founders.length > 0 && { awaits: awaitedFounders(id, blank) }),
@@ -97,7 +115,12 @@ export class Gate implements PeerGate {
   }
 
   readonly credentials = (peer: ServerId, isHandshake: boolean): Required<Credentials> => {
-    const identity = introduction(this.#self, peer, isMember(this.#configuration, peer));
+    const role = isVoter(this.#configuration, peer) ? "voter" : "learner";
+    const identity = introduction(
+      this.#self,
+      peer,
+      isMember(this.#configuration, peer) ? role : null,
+    );
     const [data, { cluster }] = [this.#host.own(), identity];
     if (cluster === undefined) return { data, identity };
     const told = Object.entries(cluster.incarnations).filter(
@@ -120,7 +143,8 @@ export class Gate implements PeerGate {
     if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
     else this.#foreign.set(id, refusal.reason);
     this.#become(next);
-    if (before.blank?.founders.length && next.blank === null) this.#tellBootstrap();
+    const hasFounded = next.blank === null && !next.stored.isAdded;
+    if (before.blank?.founders.length && hasFounded) this.#tellBootstrap();
     return refusal;
   };
 

@@ -35,6 +35,8 @@ export interface StoredIdentity {
   readonly promised?: string;
   /** The ids that it had promised before. A late message must not revive one. */
   readonly superseded?: readonly string[];
+  /** It was made to found a cluster, but was added to one: its first configuration is void. */
+  readonly isAdded?: boolean;
   /** Why this directory must never take part again. The peer that knew it may not be there then. */
   readonly excluded?: string;
   /** The high-water mark of each peer: the most writes that it was seen with. */
@@ -42,7 +44,8 @@ export interface StoredIdentity {
 }
 
 /** What a server tells a peer in the handshake, and again whenever it changes. */
-export interface Introduction extends Omit<StoredIdentity, "peers" | "superseded" | "excluded"> {
+export interface Introduction
+  extends Omit<StoredIdentity, "peers" | "superseded" | "excluded" | "isAdded"> {
   /** Present while it is blank: the fingerprint of its founders, or "" if it waits to be added. */
   readonly founding?: string;
   /** `cluster` names only the receiver's incarnation, because a handshake is short. */
@@ -51,6 +54,8 @@ export interface Introduction extends Omit<StoredIdentity, "peers" | "superseded
   readonly seen?: DataIdentity;
   /** Whether its configuration has the receiver. */
   readonly isMember: boolean;
+  /** The same, as a voter. */
+  readonly isVoter?: boolean;
 }
 
 /** All that a peer says of itself. Earlier releases send no `identity`, and the first no `data`. */

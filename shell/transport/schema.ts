@@ -42,6 +42,7 @@ const credentials = {
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),
       isMember: Schema.Boolean,
+      isVoter: Schema.optionalKey(Schema.Boolean),
     }),
   ),
 };

@@ -103,6 +103,10 @@ test("servers that are added by editing the members found no second cluster", as
   }
   expect(await it.client("n1").get("k")).toMatchObject({ value: "precious" });
   expect((await it.statusCommand(...THREE)).code).toBe(1);
+  for (const id of ["n2", "n3"]) {
+    await it.client("n1").members.add({ id, ...it.places[id]! });
+    expect(await it.client(id).get("k")).toMatchObject({ value: "precious" });
+  }
 });
 
 test("a directory that was refused as a founder does not use up its name", async () => {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, expect, it } from "vitest";
+import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
 import { Gate } from "../../../shell/identity/gate.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
@@ -88,6 +89,25 @@ it("a leader without an id takes that of a member, and binds only who is there",
   expect(gate.due(true)).toEqual({ id: "first", incarnations: { n1: "d-n1", n2: "d-n2" } });
   now = 5000;
   expect(gate.due(true)).toBeNull();
+});
+
+it("a founder that is added to a running cluster does not campaign with its own members", () => {
+  const voters = ["n1", "n2", "n3"];
+  const gate = new Gate(
+    {
+      ...{ isChecked: true, isRemoved: () => false, tell: () => {}, exclude: () => {} },
+      store: { read: () => ({ peers: {} }), write: () => {} },
+      own: () => ({ directory: "d2", run: "r2", found: 1, writes: 1 }),
+      wallClock: () => 0,
+    },
+    { id: "n2", founders: voters, founding: "three", isAlone: false, isRecordHarmless: false },
+    null,
+  );
+  const cluster = { id: "first", incarnations: { n1: "d1" }, isLogged: false };
+  const data = { directory: "d1", run: "r1", found: 5, writes: 5 };
+  gate.meet("n1", { data, identity: { cluster, isMember: true } });
+  const { state } = recover(kernelConfig("n2"), initialDurable({ ...founding, voters }));
+  expect([gate.isOpen, gate.mayCampaign(state)]).toEqual([true, false]);
 });
 
 it("a counter that is ahead of the clock still leaps", () => {

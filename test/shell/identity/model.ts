@@ -103,7 +103,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   };
   const messageOf = ({ self, ghostLog }: Server, to: string): Message => ({
     data: self.data,
-    identity: code.introduction(self, to, true),
+    identity: code.introduction(self, to, founders.includes(to) ? "voter" : "learner"),
     ghostLog,
   });
   const admits = (one: Server, other: Server): boolean =>
