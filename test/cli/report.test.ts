@@ -94,6 +94,7 @@ describe("the report", () => {
       "Verified: every property holds in all 51,234,567 reachable states, within these bounds:
         3 servers, 2 terms, logs of 3 entries, 1 proposal
         unordered network where a message may never arrive, 4 messages in flight, no duplications
+        equal messages in flight count as one
         1 crash, synchronous storage
         PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2
 

@@ -316,6 +316,7 @@ describe("words", () => {
     expect(boundsPhrases(wide)).toEqual([
       "3 servers and 1 learner, unlimited terms, logs of 3 entries, 1 proposal",
       "unordered network where losing a message is an action, 9 messages in flight, 1 duplication",
+      "equal messages in flight count as one",
       "no crashes, synchronous storage",
       "PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2",
     ]);

@@ -25,6 +25,7 @@ export function boundsPhrases(bounds: Bounds): readonly string[] {
       (bounds.sessions ? " of clients with sessions" : ""),
     `${bounds.network} network ${losing}, ${count(messages, "message")} in flight, ` +
       count(duplications, "duplication"),
+    ...(bounds.network === "fifo" ? [] : ["equal messages in flight count as one"]),
     `${count(crashes, "crash", "crashes")}, ${bounds.storage} storage`,
     ...extras(bounds),
     `PreVote ${onOff(bounds.preVote)}, CheckQuorum ${onOff(bounds.checkQuorum)}, ` +
