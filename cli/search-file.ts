@@ -80,12 +80,14 @@ function version(): string {
 
 /** A file that keeps a search. */
 export class SearchFile implements Checkpoint {
-  readonly isUsed: boolean;
+  isUsed: boolean;
   /** Called before the search is written, which may take a while. */
   onWrite: () => void = () => {};
   private readonly file: string;
   private readonly about: About;
   private fault: string | null = null;
+  private isVersion1 = false;
+  private isDiscarded = false;
   private source = -1;
   private target = -1;
   private at = 0;
@@ -107,6 +109,7 @@ export class SearchFile implements Checkpoint {
     if (magic.toString() !== MAGIC && !isVersion1)
       throw new CheckpointError(`${file} keeps no search`);
     this.at = magic.length;
+    this.isVersion1 = isVersion1;
     // The sources of version 1 differ from ours, but not in their properties of states. All else
     // is in the digest of the local transitions, which the engine compares when it resumes.
     const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.about["version"] } : {};
@@ -137,6 +140,14 @@ export class SearchFile implements Checkpoint {
     readSync(this.source, buffer, 0, count, this.at);
     this.at += count;
     return buffer;
+  }
+
+  /** The states of another kernel prove nothing about this one, so version 1 may begin anew. */
+  discard(): boolean {
+    if (!this.isVersion1 || !this.isUsed) return false;
+    this.isUsed = false;
+    this.isDiscarded = true;
+    return true;
   }
 
   read(): Int32Array<ArrayBuffer> {
@@ -173,7 +184,14 @@ export class SearchFile implements Checkpoint {
   }
 
   /** Ends the file after the check, and deletes it if nothing is left to do: what to tell. */
-  finish({ verdict, stoppedBy }: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
+  finish(result: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
+    const hint = this.close(result);
+    if (!this.isDiscarded) return hint;
+    const notice = `${this.file} kept the states of an earlier kernel, so the search began anew.`;
+    return hint === null ? notice : `${notice}\n${hint}`;
+  }
+
+  private close({ verdict, stoppedBy }: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
     const { file, part, source, target } = this;
     if (source !== -1) closeSync(source);
     if (target !== -1) {

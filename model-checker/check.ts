@@ -45,7 +45,14 @@ export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);
   const { bounds, conform = false } = options;
   const conformance = conform === true ? await conformanceFor(bounds) : conform || null;
-  return guardedSearch(begin(options, conformance), options, conformance);
+  const search = (): Promise<CheckResult> =>
+    guardedSearch(begin(options, conformance), options, conformance);
+  try {
+    return await search();
+  } catch (error) {
+    if (error instanceof CheckpointError && options.checkpoint?.discard?.()) return search();
+    throw error;
+  }
 }
 
 /** A counterexample is replayed, but `exhausted` is worth only as much as the kernel's contract. */

@@ -8,6 +8,11 @@ export interface Checkpoint {
   read(): Int32Array<ArrayBuffer>;
   /** The first call begins a new list. */
   write(block: Int32Array): void;
+  /**
+   * Called if what is kept does not fit the search. Returns true if it has become unused, so that
+   * the search begins anew: its states were those of an earlier release's kernel.
+   */
+  discard?(): boolean;
 }
 
 /** A search cannot be kept, or what is kept is of no use. */

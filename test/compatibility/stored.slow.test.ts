@@ -133,8 +133,11 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
     const later = checkoutAt(at("later"));
     cpSync(at("checkpoint"), at("copy"));
     await output(later, [...SEARCH, "--checkpoint", at("copy")]);
-    const { bounds, ...result } = read(at("checkpoint.json"));
-    expect(await searchWithCheckpoint(later, bounds, at("checkpoint"))).toMatchObject(result);
+    // Its states are those of the release's kernel, so the result must be that of a new search.
+    const { bounds, verdict } = read(at("checkpoint.json"));
+    const { distinct, depth } = await searchWithCheckpoint(later, bounds, at("unused"));
+    const resumed = await searchWithCheckpoint(later, bounds, at("checkpoint"));
+    expect(resumed).toMatchObject({ verdict, distinct, depth });
   },
   "simulator token": async (at) => {
     const { rule, replay } = read(at("token.json")).found.block.failure;
