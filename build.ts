@@ -6,9 +6,18 @@
 import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
-import { build } from "esbuild";
+import { build, type Metafile, transformSync } from "esbuild";
 
 const { resolve } = createRequire(import.meta.url);
+
+/** Our own code keeps its names, for stack traces. Parts that hold only libraries need none. */
+function minifyLibraries({ outputs }: Metafile): void {
+  for (const [file, { inputs }] of Object.entries(outputs)) {
+    if (!Object.keys(inputs).every((input) => input.includes("node_modules/"))) continue;
+    const options = { minify: true, format: "esm", target: "node22" } as const;
+    writeFileSync(file, transformSync(readFileSync(file, "utf8"), options).code);
+  }
+}
 
 function bundleCommand(): Promise<readonly string[]> {
   // The names of its parts change with their content.
@@ -36,6 +45,7 @@ function bundleCommand(): Promise<readonly string[]> {
     metafile: true,
     logLevel: "warning",
   }).then(({ metafile }) => {
+    minifyLibraries(metafile);
     const used = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.entries(inputs));
     const files = used.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
     const names = files.flatMap(
