@@ -29,12 +29,13 @@ export interface StartOptions<S, R> extends ServerOptions<S, R> {
   readonly journal?: Layer.Layer<Journal, JournalError>;
 }
 
-type StateOf<M> = M extends { readonly initial: infer S } ? S : never;
-
 /** A server that stores its data in a directory and speaks TCP. */
 export interface SimpleOptions<M>
   extends Omit<ServerOptions<never, never>, "peers" | "stateMachine" | "onApplied" | "digest"> {
-  readonly digest?: ServerOptions<StateOf<M>, never>["digest"] & {};
+  /** As in `ServerOptions`. */
+  readonly digest?:
+    | ((state: M extends { readonly initial: infer S } ? S : never) => string)
+    | false;
   /** This server's name, one of `members`. */
   readonly id: ServerId;
   /** The cluster's name. Servers and data of other clusters are refused. */
