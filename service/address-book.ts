@@ -4,7 +4,7 @@ import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
 import type { PeerRequests } from "../shell/transport/index.ts";
 import { askPeer } from "./api/forwarding.ts";
-import type { KeyValueServer } from "./api/handler.ts";
+import { type KeyValueServer, momentOf } from "./api/handler.ts";
 import { type Address, addressCommand } from "./machines/cluster.ts";
 
 const INTERVAL = "500 millis";
@@ -64,12 +64,20 @@ export function announcePlace(
     );
     return answers.some((answer) => answer !== null);
   });
+  const isOverwritten = Effect.map(momentOf(server), ([{ addresses }, { removedAt }]) => {
+    const listed = addresses.get(id);
+    if (own === undefined || listed === undefined || removedAt !== null) return false;
+    return listed.peer !== own.peer || listed.client !== own.client;
+  });
   return Effect.flatMap(server.status, ({ configuration }) => {
     // Whoever adds a new server says where it is.
     if (!isMember(configuration, id)) return Effect.void;
     return attempt.pipe(
       Effect.orElseSucceed(() => false),
       Effect.repeat({ schedule: Schedule.spaced(INTERVAL), until: (isDone) => isDone }),
+      // At the same moment a leader may have filled the book with the address that it was told.
+      Effect.andThen(Effect.delay(isOverwritten, INTERVAL)),
+      Effect.repeat({ while: (again) => again }),
       Effect.asVoid,
     );
   });
