@@ -100,7 +100,7 @@ export class Load {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#pause = promise;
     try {
-      await this.until(() => this.#underWay === 0);
+      if (this.#underWay > 0) await this.until(() => this.#underWay === 0);
       return await work();
     } finally {
       this.#pause = null;
