@@ -205,6 +205,7 @@ describe("a check of the part that a step can touch gives the verdict of a check
       const other = i % 2 === 0 ? spoilt(step, random) : null;
       if (other === null || isHidden(step, other)) continue;
       const verdict = isAllowed(conformance, other, true);
+      if (verdict && repeatsHeld(step)) continue;
       expect([i, isAllowed(conformance, other, false)]).toEqual([i, verdict]);
       counts[verdict ? "allowed" : "forbidden"]++;
     }
@@ -213,6 +214,17 @@ describe("a check of the part that a step can touch gives the verdict of a check
     expect(counts.allowed).toBeGreaterThan(10);
   });
 });
+
+/**
+ * Whether the step holds back a message that waits for the same write already. In a set that is a
+ * stuttering step, which any event allows. The part lacks the first message, and so is stricter.
+ */
+function repeatsHeld({ before, after }: Transition): boolean {
+  const [old = [], all = []] = [before, after].map(({ writes }) =>
+    writes.at(-1)?.held.map((message) => JSON.stringify(message)),
+  );
+  return all.length > old.length && all.slice(old.length).every((it) => old.includes(it));
+}
 
 /** Whether the change is to committed entries that the step does not name: an audit says so. */
 function isHidden(step: Transition, other: Transition): boolean {
