@@ -21,6 +21,12 @@ export const processFaults: readonly Fault[] = [
       for (let times = 1 + dice.below(4); times > 0; times--) {
         await server.kill();
         const begun = cluster.begin(server);
+        // Its certificate is made first. A kill before that would leave the process running.
+        const old = server.process;
+        await cluster.until(
+          `${server.id} has a process`,
+          async () => server.process !== old || null,
+        );
         await Promise.race([begun, wait(dice.below(2_000))]);
       }
       await server.kill();
