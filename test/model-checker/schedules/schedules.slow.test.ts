@@ -15,6 +15,8 @@ const RARE: readonly string[] = [
   "unstored install lost",
   "promotion refused",
 ];
+/** The adversary proposes one command at a time. An exhaustive scope demands batches. */
+const NOT_TRIED: readonly string[] = ["batch taken"];
 
 describe("adversarial schedules", () => {
   it.each([3, 5, 7])("%i voters break nothing, do everything, and recover", (voters) => {
@@ -22,6 +24,6 @@ describe("adversarial schedules", () => {
 
     if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
     const unreached = sometimes.map(({ name }) => name).filter((name) => !reached.has(name));
-    expect(unreached.filter((name) => !RARE.includes(name))).toEqual([]);
+    expect(unreached.filter((name) => ![...RARE, ...NOT_TRIED].includes(name))).toEqual([]);
   });
 });
