@@ -4,7 +4,7 @@ import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
 import type { PeerRequests } from "../shell/transport/index.ts";
 import { askPeer } from "./api/forwarding.ts";
-import { type KeyValueServer, momentOf } from "./api/handler.ts";
+import type { KeyValueServer } from "./api/handler.ts";
 import { type Address, addressCommand } from "./machines/cluster.ts";
 
 const INTERVAL = "500 millis";
@@ -25,7 +25,11 @@ export function keepBook(
     const missing = [...told].filter(
       ([id]) => !addresses.has(id) && configuration.voters.includes(id),
     );
-    for (const [id, address] of missing) yield* server.propose(addressCommand(id, address));
+    for (const [id, address] of missing) {
+      // Meanwhile the server itself may have said where it is.
+      if (!(yield* server.stale).addresses.has(id))
+        yield* server.propose(addressCommand(id, address));
+    }
     const gone = [...addresses.keys()].filter(
       (id) => isRemoved(id) && !isMember(configuration, id),
     );
@@ -64,10 +68,13 @@ export function announcePlace(
     );
     return answers.some((answer) => answer !== null);
   });
-  const isOverwritten = Effect.map(momentOf(server), ([{ addresses }, { removedAt }]) => {
-    const listed = addresses.get(id);
-    if (own === undefined || listed === undefined || removedAt !== null) return false;
-    return listed.peer !== own.peer || listed.client !== own.client;
+  // With a wrong address in the book the leader does not reach this server, and its read fails.
+  const isOverwritten = Effect.gen(function* () {
+    const book = Effect.map(Effect.timeout(server.read, INTERVAL), ({ addresses }) => addresses);
+    const listed = (yield* Effect.orElseSucceed(book, () => null))?.get(id);
+    const { configuration, removedAt } = yield* server.status;
+    if (own === undefined || removedAt !== null || !isMember(configuration, id)) return false;
+    return listed?.peer !== own.peer || listed.client !== own.client;
   });
   return Effect.flatMap(server.status, ({ configuration }) => {
     // Whoever adds a new server says where it is.
@@ -77,7 +84,7 @@ export function announcePlace(
       Effect.repeat({ schedule: Schedule.spaced(INTERVAL), until: (isDone) => isDone }),
       // At the same moment a leader may have filled the book with the address that it was told.
       Effect.andThen(Effect.delay(isOverwritten, INTERVAL)),
-      Effect.repeat({ while: (again) => again }),
+      Effect.repeat({ while: (again) => again, times: 5 }),
       Effect.asVoid,
     );
   });
