@@ -26,9 +26,9 @@ function bundleCommand(): Promise<readonly string[]> {
     // Threads begin with a file of their own, beside the one that starts them.
     entryPoints: {
       main: "cli/main.ts",
-      "audit-thread": "cli/audit-thread.ts",
-      "check-thread": "cli/check-thread.ts",
-      "protocol-thread": "cli/protocol-thread.ts",
+      "audit-thread": "cli/audit/audit-thread.ts",
+      "check-thread": "cli/check/check-thread.ts",
+      "protocol-thread": "cli/check/protocol-thread.ts",
       "search-thread": "model-checker/engine/threads/search-thread.ts",
     },
     outdir: "dist/cli",
@@ -62,8 +62,9 @@ function bundleCommand(): Promise<readonly string[]> {
 async function bundleSimulator(): Promise<void> {
   for (const file of globSync("dist/simulator/*.js")) rmSync(file);
   await build({
-    entryPoints: ["simulator/index.ts", "simulator/fast-check.ts"],
-    outdir: "dist/simulator",
+    entryPoints: ["compat/simulator.ts", "simulator/fast-check.ts"],
+    outdir: "dist",
+    chunkNames: "simulator/shared",
     bundle: true,
     splitting: true,
     format: "esm",

@@ -10,7 +10,7 @@ import {
   recover,
   type State,
 } from "../kernel/index.ts";
-import { audit } from "../model-checker/audit/audit.ts";
+import { audit } from "../model-checker/raft/audit/audit.ts";
 import { previousRun } from "../shell/journal/previous-run.ts";
 import { JournalWriter } from "../shell/journal/writer.ts";
 import { Cluster } from "../test/shell/driver/cluster.ts";

@@ -1,11 +1,11 @@
 /** How fast the checker is, against its oracle, and what it needs. */
 
-import { explore } from "../model-checker/basics/explorer.ts";
-import { check } from "../model-checker/check.ts";
-import type { CheckResult } from "../model-checker/result.ts";
-import type { Bounds } from "../model-checker/world/bounds.ts";
-import { defaultBounds } from "../model-checker/world/bounds.ts";
-import { clusterModel } from "../model-checker/world/cluster-model.ts";
+import { check } from "../model-checker/raft/check/check.ts";
+import type { CheckResult } from "../model-checker/raft/check/result.ts";
+import type { Bounds } from "../model-checker/raft/model/bounds.ts";
+import { defaultBounds } from "../model-checker/raft/model/bounds.ts";
+import { clusterModel } from "../model-checker/raft/model/cluster-model.ts";
+import { explore } from "../model-checker/search/reference-search.ts";
 import { median } from "./measure.ts";
 import { workloads } from "./workloads.ts";
 

@@ -1,9 +1,9 @@
 /** What it costs to check that a step of a server is one of the specification. */
 
-import { loadConformance } from "../model-checker/conformance/conformance.ts";
-import { defaultBounds } from "../model-checker/world/bounds.ts";
-import type { ServerStep } from "../model-checker/world/step-process.ts";
-import { enabledActions, initialWorld, perform } from "../model-checker/world/world.ts";
+import { loadConformance } from "../model-checker/raft/conformance/conformance.ts";
+import { defaultBounds } from "../model-checker/raft/model/bounds.ts";
+import type { ServerStep } from "../model-checker/raft/model/step-process.ts";
+import { enabledActions, initialWorld, perform } from "../model-checker/raft/model/world.ts";
 import { lehmer, median } from "./measure.ts";
 
 /** Steps of a cluster of three, in random order. */

@@ -11,7 +11,7 @@
  * tla2tools.jar, it and the evaluator of TLA+ are compared with TLC.
  */
 import { cpus } from "node:os";
-import { tableLines } from "../cli/table.ts";
+import { tableLines } from "../cli/common/table.ts";
 import { type Comparison, compare, type EngineFigures, engineFigures } from "./checker.ts";
 import { type ConformanceFigures, conformanceFigures } from "./conformance.ts";
 import { type Flatness, flatness, lengths, type StepCost, stepCosts } from "./kernel.ts";

@@ -6,7 +6,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
-import { check } from "../model-checker/check.ts";
+import { check } from "../model-checker/raft/check/check.ts";
 import { type Workload, workloads } from "./workloads.ts";
 
 /** What one of them needed. */

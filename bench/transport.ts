@@ -2,7 +2,7 @@
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { type Entry, type Message, messageFault } from "../kernel/index.ts";
+import { type Entry, type Message, validateMessage } from "../kernel/index.ts";
 import { type Receiver, Transport } from "../shell/driver/services.ts";
 import { decode, encode } from "../shell/transport/codec.ts";
 import { TransportStatus, tcpTransport } from "../shell/transport/index.ts";
@@ -42,7 +42,7 @@ function codecEntriesPerSecond(): number {
   const message = appendEntries();
   const once = (count: number): unknown => {
     let fault: unknown;
-    for (let i = 0; i < count; i++) fault = messageFault(decode(encode(message)));
+    for (let i = 0; i < count; i++) fault = validateMessage(decode(encode(message)));
     if (fault !== null) throw new Error(`the message came back with a fault: ${fault}`);
     return fault;
   };

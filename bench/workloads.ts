@@ -1,5 +1,5 @@
 /** The bounds that benchmarks search. Unlike scopes they are fixed, so commits can be compared. */
-import { type Bounds, defaultBounds } from "../model-checker/world/bounds.ts";
+import { type Bounds, defaultBounds } from "../model-checker/raft/model/bounds.ts";
 
 const elections: Bounds = { ...defaultBounds, proposals: 0, log: 2 };
 

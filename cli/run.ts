@@ -14,11 +14,11 @@ import * as Path from "effect/Path";
 import * as ChildProcessSpawner from "effect/process/ChildProcessSpawner";
 import * as Stdio from "effect/Stdio";
 import * as Terminal from "effect/Terminal";
-import { CheckpointError } from "../model-checker/basics/checkpoint.ts";
+import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
 import { printableMessage } from "../text/printable.ts";
-import { EXIT, exitCodesHelp, UsageError } from "./exit-codes.ts";
-import { endQuietlyOnClosedPipe } from "./terminal.ts";
+import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
+import { endQuietlyOnClosedPipe } from "./common/terminal.ts";
 
 interface Subcommand {
   readonly name: string;
@@ -30,117 +30,117 @@ const SUBCOMMANDS: readonly Subcommand[] = [
   {
     name: "cluster",
     about: "Run a cluster of servers on this machine",
-    load: () => import("./commands/cluster.ts"),
+    load: () => import("./server/cluster.ts"),
   },
   {
     name: "serve",
     about: "Run one server of the replicated key-value service",
-    load: () => import("./commands/serve.ts"),
+    load: () => import("./server/serve.ts"),
   },
   {
     name: "certs",
     about: "Make certificates for the servers of a cluster",
-    load: () => import("./commands/certs.ts"),
+    load: () => import("./server/certs.ts"),
   },
   {
     name: "check",
     about: "Visit every state of a cluster within bounds and check every property",
-    load: () => import("./commands/check.ts"),
+    load: () => import("./check/check.ts"),
   },
   {
     name: "replay",
     about: "Run a saved trace again and show what happens",
-    load: () => import("./commands/replay.ts"),
+    load: () => import("./check/replay.ts"),
   },
   {
     name: "explore",
     about: "Watch the kernel in a browser, and try to break it",
-    load: () => import("./commands/explore.ts"),
+    load: () => import("./check/explore.ts"),
   },
   {
     name: "scopes",
     about: "List the named scopes with their bounds",
-    load: () => import("./commands/scopes.ts"),
+    load: () => import("./check/scopes.ts"),
   },
   {
     name: "simulate",
     about: "Attack clusters of real servers in virtual time, at random",
-    load: () => import("./commands/simulate.ts"),
+    load: () => import("./simulate/simulate.ts"),
   },
   {
     name: "linearizability",
     about: "Decide whether a history of operations is linearizable",
-    load: () => import("./commands/linearizability.ts"),
+    load: () => import("./linearizability/linearizability.ts"),
   },
   {
     name: "put",
     about: "Write a key of a running cluster",
-    load: () => import("./commands/put.ts"),
+    load: () => import("./client/put.ts"),
   },
   {
     name: "get",
     about: "Print the value of a key",
-    load: () => import("./commands/get.ts"),
+    load: () => import("./client/get.ts"),
   },
   {
     name: "delete",
     about: "Remove a key",
-    load: () => import("./commands/delete.ts"),
+    load: () => import("./client/delete.ts"),
   },
   {
     name: "cas",
     about: "Compare and set: write a key only if it is as expected",
-    load: () => import("./commands/cas.ts"),
+    load: () => import("./client/cas.ts"),
   },
   {
     name: "list",
     about: "Print keys in order",
-    load: () => import("./commands/list.ts"),
+    load: () => import("./client/list.ts"),
   },
   {
     name: "status",
     about: "Print the status of each server of a cluster",
-    load: () => import("./commands/status.ts"),
+    load: () => import("./client/status.ts"),
   },
   {
     name: "members",
     about: "Print the members of a cluster, or change them",
-    load: () => import("./commands/members.ts"),
+    load: () => import("./client/members.ts"),
   },
   {
     name: "transfer",
     about: "Hand leadership over",
-    load: () => import("./commands/transfer.ts"),
+    load: () => import("./client/transfer.ts"),
   },
   {
     name: "snapshot",
     about: "Store a snapshot on a server",
-    load: () => import("./commands/snapshot.ts"),
+    load: () => import("./client/snapshot.ts"),
   },
   {
     name: "backup",
     about: "Write all keys of a cluster to a file",
-    load: () => import("./commands/backup.ts"),
+    load: () => import("./client/backup.ts"),
   },
   {
     name: "restore",
     about: "Start a new cluster from a backup",
-    load: () => import("./commands/restore.ts"),
+    load: () => import("./server/restore.ts"),
   },
   {
     name: "inspect",
     about: "Check the data of a stopped server",
-    load: () => import("./commands/inspect.ts"),
+    load: () => import("./server/inspect.ts"),
   },
   {
     name: "audit",
     about: "Verify what a cluster did, by the journals of its servers",
-    load: () => import("./commands/audit.ts"),
+    load: () => import("./audit/audit.ts"),
   },
   {
     name: "tla",
     about: "Check a TLA+ specification, with TLC's semantics",
-    load: () => import("./commands/tla.ts"),
+    load: () => import("./tla/tla.ts"),
   },
 ];
 

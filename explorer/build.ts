@@ -36,7 +36,7 @@ const carryExamples: Plugin = {
   name: "examples",
   setup(it) {
     it.onResolve({ filter: /^quorate\/model-checker$/ }, () => {
-      return { path: pathOf("../model-checker/protocol/index.ts") };
+      return { path: pathOf("../model-checker/protocol-check/index.ts") };
     });
   },
 };

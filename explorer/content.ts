@@ -5,10 +5,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { transform } from "esbuild";
-import { bugs } from "../model-checker/bugs/index.ts";
-import { kernelSources } from "../model-checker/bugs/load.ts";
-import { withBug } from "../model-checker/bugs/patch.ts";
-import { readSpecification } from "../model-checker/conformance/conformance.ts";
+import { bugs } from "../model-checker/raft/bugs/index.ts";
+import { kernelSources } from "../model-checker/raft/bugs/load.ts";
+import { withBug } from "../model-checker/raft/bugs/patch.ts";
+import { readSpecification } from "../model-checker/raft/conformance/conformance.ts";
 import { type Packed, packed } from "./model/packed.ts";
 import { rules } from "./model/rules.ts";
 import { type Splice, spliceOf } from "./model/splice.ts";

@@ -11,10 +11,10 @@ import { assert } from "./assert.ts";
 import { isCaughtUp } from "./catch-up.ts";
 import { advanceCommitIndex, hasCommittedInTerm } from "./commit.ts";
 import {
-  configurationFault,
   configurationOf,
   isJoint,
   latestConfiguration,
+  validateConfiguration,
 } from "./configuration.ts";
 import type { Event, RejectReason } from "./events.ts";
 import { heardLately } from "./peers.ts";
@@ -31,7 +31,7 @@ type Proposal = Extract<Event, { kind: "propose-configuration" }>;
 export function onProposeConfiguration(t: Transition, event: Proposal): void {
   const { voters, learners, force = false } = event;
   const target = { voters, outgoingVoters: [], learners };
-  const isSound = configurationFault(target) === null && typeof force === "boolean";
+  const isSound = validateConfiguration(target) === null && typeof force === "boolean";
   const reason = isSound ? refusal(t, target) : "malformed";
   if (reason !== null) return reject(t, "propose-configuration", reason);
   const inForce = configurationOf(t.state);

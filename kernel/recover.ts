@@ -5,7 +5,6 @@
  */
 import { assert } from "./assert.ts";
 import { configurationsAfter, configurationsOfSnapshot } from "./configuration.ts";
-import { durableFault } from "./durable-fault.ts";
 import type { Effect, StepResult } from "./events.ts";
 import { usesLeases } from "./lease.ts";
 import { promiseOf } from "./lease-promise.ts";
@@ -14,6 +13,7 @@ import { checkSettings } from "./settings.ts";
 import { assertState, type State } from "./state.ts";
 import { timerEffect } from "./transition.ts";
 import type { Configuration, Durable, KernelConfig } from "./types.ts";
+import { validateDurable } from "./validate-durable.ts";
 
 /** The configuration of a new server that a running cluster will add. */
 export const noConfiguration: Configuration = { voters: [], outgoingVoters: [], learners: [] };
@@ -34,7 +34,7 @@ export function initialDurable(founding: Configuration): Durable {
  */
 export function recover(config: KernelConfig, durable: Durable): StepResult<State> {
   checkSettings(config);
-  const fault = durableFault(durable);
+  const fault = validateDurable(durable);
   assert(fault === null, `${fault}`);
   const { currentTerm, votedFor, entries, snapshot, leasePromise } = durable;
   const state: State = {

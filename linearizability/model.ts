@@ -5,8 +5,8 @@ export const unknown: unique symbol = Symbol("unknown");
 export type Unknown = typeof unknown;
 
 /** Stands for a state from which nothing can be explained any more. */
-export const hopeless: unique symbol = Symbol("hopeless");
-export type Hopeless = typeof hopeless;
+export const deadState: unique symbol = Symbol("hopeless");
+export type DeadState = typeof deadState;
 
 /**
  * A sequential specification: what one object does when operations come one after another. All
@@ -39,7 +39,7 @@ export interface Model<State, Input, Output> {
    */
   readonly stateAfter?: (input: Input, output: Output | Unknown) => State | Unknown;
   /**
-   * What `state` is worth, where `input` is to answer `output` next. `hopeless`: it cannot, after
+   * What `state` is worth, where `input` is to answer `output` next. `deadState`: it cannot, after
    * none of the operations that `hasOther` finds, in any order. Else the state, or one in its place
    * from which the same operations can follow up to that response. The search asks this of the next
    * read-only operation to respond. This cuts off what leads nowhere: where answers name the writes
@@ -50,7 +50,7 @@ export interface Model<State, Input, Output> {
     input: Input,
     output: Output,
     hasOther: (test: (input: Input, output: Output | Unknown) => boolean) => boolean,
-  ) => State | Hopeless;
+  ) => State | DeadState;
   /** Whether states are the same; by default, by content (`sameData`). */
   readonly equal?: (a: State, b: State) => boolean;
   /** 32 bits that are the same for the same states; by default, `hashData`. */

@@ -3,7 +3,7 @@
  * every model checks each by itself. Outputs are null where there is nothing to answer.
  */
 import { type Data, hashData, hashText, sameData } from "./data.ts";
-import { hopeless, type Model, type Unknown, unknown } from "./model.ts";
+import { deadState, type Model, type Unknown, unknown } from "./model.ts";
 
 /** One of several objects. */
 export interface Keyed {
@@ -33,7 +33,7 @@ export const register: Model<Data, RegisterInput, Data> = {
     if (kind === "write") return value;
     const canBe = (other: RegisterInput): boolean =>
       other.kind === "write" && sameData(other.value, output);
-    return sameData(value, output) || hasOther(canBe) ? value : hopeless;
+    return sameData(value, output) || hasOther(canBe) ? value : deadState;
   },
   step: (value, input, output) => {
     if (input.kind === "write") return [input.value];
@@ -62,7 +62,7 @@ export const casRegister: Model<Data, CasRegisterInput, Data> = {
       input.kind === "cas" ? sameData(it, input.from) === output : sameData(it, output);
     const canBe = (other: CasRegisterInput): boolean =>
       other.kind !== "read" && isRight(other.kind === "cas" ? other.to : other.value);
-    return isRight(value) || hasOther(canBe) ? value : hopeless;
+    return isRight(value) || hasOther(canBe) ? value : deadState;
   },
   step: (value, input, output) => {
     if (input.kind !== "cas") return register.step(value, input, output);
@@ -108,7 +108,7 @@ const keyValueOutlook: Outlook = (state, { kind }, output, hasOther) => {
   if (begins(value, output) && hasOther(isNext)) return state;
   const canReplace = (other: KeyValueInput): boolean =>
     other.kind === "put" && (sameData(other.value, output) || begins(other.value, output));
-  if (!hasOther(canReplace)) return hopeless;
+  if (!hasOther(canReplace)) return deadState;
   if (typeof value !== "string") return state;
   const reads = ({ kind }: KeyValueInput, answer: Data | Unknown): boolean =>
     kind === "get" && begins(value, answer);
@@ -155,7 +155,7 @@ export const queue: Model<readonly Data[], QueueInput, Data> = {
     const isThere = items.some((item) => sameData(item, output));
     const puts = (other: QueueInput): boolean =>
       other.kind === "enqueue" && sameData(other.value, output);
-    return isThere || hasOther(puts) ? items : hopeless;
+    return isThere || hasOther(puts) ? items : deadState;
   },
   step: (items, input, output) => {
     if (input.kind === "enqueue") return [[...items, input.value]];
@@ -188,7 +188,7 @@ export const lock: Model<string | null, LockInput, Data> = {
       (it === (kind === "acquire" ? null : owner)) === output;
     const canBe = (other: LockInput): boolean =>
       isRight(other.kind === "acquire" ? other.owner : null);
-    return isRight(holder) || hasOther(canBe) ? holder : hopeless;
+    return isRight(holder) || hasOther(canBe) ? holder : deadState;
   },
   step: (holder, { kind, owner }, output) => {
     const succeeds = holder === (kind === "acquire" ? null : owner);

@@ -3,7 +3,7 @@
  * take quadratic memory. Here a step takes constant memory and logarithmic time.
  */
 import { type Data, hashData, sameData } from "./data.ts";
-import { hopeless, type Model, unknown } from "./model.ts";
+import { deadState, type Model, unknown } from "./model.ts";
 import { type QueueInput, queue } from "./models.ts";
 
 /** An item, with all that were enqueued before it: Myers' applicative random-access stack. */
@@ -83,7 +83,9 @@ export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = {
   stateAfter: ({ kind }, output) => (kind === "dequeue" && output === null ? EMPTY : unknown),
   outlook: (state, input, output, hasOther) => {
     if (output === null) return state;
-    return queue.outlook?.(itemsOf(state), input, output, hasOther) === hopeless ? hopeless : state;
+    return queue.outlook?.(itemsOf(state), input, output, hasOther) === deadState
+      ? deadState
+      : state;
   },
   step: (state, input, output) => {
     if (input.kind === "enqueue") return [enqueued(state, input.value)];

@@ -8,15 +8,15 @@
  * the level, a mask of the few operations that are open there, and a state.
  */
 import { hashData, sameData } from "./data.ts";
-import { hasImpossibleAnswer } from "./glance.ts";
 import {
-  type Hopeless,
-  hopeless,
+  type DeadState,
+  deadState,
   type Model,
   type Operation,
   type Unknown,
   unknown,
 } from "./model.ts";
+import { failsPreCheck } from "./pre-check.ts";
 import type { Timeline } from "./timeline.ts";
 import { Visited } from "./visited.ts";
 
@@ -145,7 +145,7 @@ export class Search<State, Input, Output> {
     this.#glanceAt = Infinity;
     if (this.#horizon !== Infinity) return false;
     const most = GLANCE_AFTER * this.length;
-    return hasImpossibleAnswer(this.#model, this.#timeline, most);
+    return failsPreCheck(this.#model, this.#timeline, most);
   }
 
   /** The longest order found: of all operations with a response, where the search succeeded. */
@@ -238,7 +238,7 @@ export class Search<State, Input, Output> {
     this.#lift(operation);
     this.steps += this.#mask.length >> 3;
     const worth = this.#outlook();
-    if (worth === hopeless || !this.#visited.add(this.#level, this.#mask, worth)) {
+    if (worth === deadState || !this.#visited.add(this.#level, this.#mask, worth)) {
       this.#restore(frame);
       return;
     }
@@ -262,7 +262,7 @@ export class Search<State, Input, Output> {
   }
 
   /** What the present state is worth to the read that is the next to respond. */
-  #outlook(): State | Hopeless {
+  #outlook(): State | DeadState {
     const { operations, completed, nextRead, respondedAt } = this.#timeline;
     const { outlook } = this.#model;
     if (outlook === undefined) return this.#state;

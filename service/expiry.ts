@@ -1,7 +1,7 @@
 /** When the certificates of a server expire: a cluster whose certificates have expired is down. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
-import type { Tell } from "../shell/driver/log.ts";
+import type { LogFunction } from "../shell/driver/log.ts";
 import { chainExpiry } from "../shell/transport/certificates.ts";
 
 const DAY = 86_400_000;
@@ -31,7 +31,7 @@ export function expiryWarning(at: number | null, now: number): string | null {
 }
 
 /** Warns every day, once a certificate expires soon. */
-export function watchExpiry(expiry: () => number | null, tell: Tell): Effect.Effect<void> {
+export function watchExpiry(expiry: () => number | null, tell: LogFunction): Effect.Effect<void> {
   const look = Effect.sync(() => {
     const warning = expiryWarning(expiry(), Date.now());
     if (warning !== null) tell("warn", "certificate-expires", warning, { at: expiry() });

@@ -6,8 +6,8 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import type { Configuration, ServerId } from "../kernel/index.ts";
-import { handOver } from "../shell/driver/hand-over.ts";
-import { type Logger, processLogger, telling } from "../shell/driver/log.ts";
+import { transferLeadership } from "../shell/driver/leadership-transfer.ts";
+import { type Logger, logFunctionOf, processLogger } from "../shell/driver/log.ts";
 import { makeServer } from "../shell/driver/make-server.ts";
 import type { Server, Stopped } from "../shell/driver/server.ts";
 import {
@@ -167,7 +167,7 @@ export const runService = Effect.fnUntraced(function* (
     let shown: ServiceCertificates = { peer: options.peerTls, client: options.api.tls ?? null };
     const expiry = (): number | null => expiryOf(shown);
     const logger = events.before(options.logger ?? processLogger);
-    yield* Effect.forkScoped(watchExpiry(expiry, telling(id, logger)));
+    yield* Effect.forkScoped(watchExpiry(expiry, logFunctionOf(id, logger)));
     const api = yield* serveApi({
       ...options.api,
       server: withCounters(server, counters),
@@ -180,13 +180,13 @@ export const runService = Effect.fnUntraced(function* (
       writes,
       expiry,
     });
-    yield* Effect.addFinalizer(() => handOver(server));
+    yield* Effect.addFinalizer(() => transferLeadership(server));
     const replace = replacing(yield* TransportCertificates, api);
     const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
       Effect.map(replace({ peer, client }), () => {
         shown = { peer: peer ?? shown.peer, client: client ?? shown.client };
         const warning = expiryWarning(expiry(), Date.now());
-        if (warning !== null) telling(id, logger)("warn", "certificate-expires", warning);
+        if (warning !== null) logFunctionOf(id, logger)("warn", "certificate-expires", warning);
       });
     const { replaceTokens } = api;
     return { server, api, failed: server.failed, replaceCertificates, replaceTokens };

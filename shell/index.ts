@@ -7,8 +7,8 @@
 export type { FailureVote, ReplicaReport } from "./divergence/report.ts";
 export type { OnLeader } from "./driver/announcements.ts";
 export type * from "./driver/applied-event.ts";
-export { handOver } from "./driver/hand-over.ts";
-export type { LogFields, Logger, LogLevel, Tell } from "./driver/log.ts";
+export { transferLeadership } from "./driver/leadership-transfer.ts";
+export type { LogFields, LogFunction, Logger, LogLevel } from "./driver/log.ts";
 export { makeServer, type ServerOptions } from "./driver/make-server.ts";
 export * from "./driver/server.ts";
 export * from "./driver/services.ts";

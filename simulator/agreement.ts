@@ -6,7 +6,7 @@
 import type { LogIndex, ServerId } from "../kernel/index.ts";
 import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
-import { besideEachOther, orderOf } from "./words.ts";
+import { besideEachOther, orderOf } from "./format.ts";
 
 /** Something that must not happen, and did. */
 export interface Finding {

@@ -12,7 +12,7 @@ import {
   type Sessions,
   sessionCommand,
 } from "../state-machine/index.ts";
-import type { Order } from "./plan.ts";
+import type { ClientOperation } from "./plan.ts";
 
 /** A command or a read, as its client saw it. */
 export interface Operation {
@@ -57,7 +57,7 @@ type Outcome =
 export class Client<S> {
   readonly #name: string;
   readonly #around: Surroundings<S>;
-  readonly #orders: Order[];
+  readonly #orders: ClientOperation[];
   #session = 0;
   #sequence = 0;
   /** The server to ask, as a position. */
@@ -67,7 +67,12 @@ export class Client<S> {
   /** What it waits for; null when it opens its session or has nothing to do. */
   #operation: Operation | null = null;
 
-  constructor(name: string, server: number, orders: readonly Order[], around: Surroundings<S>) {
+  constructor(
+    name: string,
+    server: number,
+    orders: readonly ClientOperation[],
+    around: Surroundings<S>,
+  ) {
     this.#name = name;
     this.#server = server;
     this.#orders = [...orders];

@@ -27,7 +27,7 @@ import type { StateMachine } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { Agreement, type Finding } from "./agreement.ts";
-import type { Bugs, DiskBugs, KernelCode } from "./subject.ts";
+import type { Bugs, DiskBugs, KernelCode } from "./system-under-test.ts";
 
 type Sent = { readonly barrier: number; readonly early: boolean };
 

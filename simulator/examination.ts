@@ -13,9 +13,9 @@ import { pure } from "../state-machine/outside.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
-import { clientsFault } from "./history.ts";
-import type { Subject } from "./subject.ts";
-import { besideEachOther, orderOf, quoted, shown } from "./words.ts";
+import { besideEachOther, orderOf, quoted, shown } from "./format.ts";
+import { findClientAnomaly } from "./history.ts";
+import type { SystemUnderTest } from "./system-under-test.ts";
 
 /** The machine that a simulated cluster replicates. */
 export type Machine<S> = StateMachine<Sessions<S>, SessionResponse<string>>;
@@ -28,7 +28,7 @@ const OWN_RULE = "Your State Machine";
 
 /** What is wrong with the machine alone: no cluster is needed to see that. Null if nothing is. */
 export function faultAlone<S, R>(
-  { machine }: Subject<S, R>,
+  { machine }: SystemUnderTest<S, R>,
   commands: readonly string[],
 ): Finding | null {
   const cuts = [0, Math.floor(commands.length / 2), commands.length];
@@ -38,7 +38,7 @@ export function faultAlone<S, R>(
 
 /** The state machine of a run, with all that is checked about it. */
 export class Examination<S, R> {
-  readonly #subject: Subject<S, R>;
+  readonly #subject: SystemUnderTest<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #find: (finding: Finding) => void;
   readonly #effects = new Map<string, { readonly index: LogIndex; readonly response: R }>();
@@ -46,7 +46,7 @@ export class Examination<S, R> {
   /** The response of the user's machine, if the present command reached it. */
   #reached: { readonly response: R } | null = null;
 
-  constructor(subject: Subject<S, R>, find: (finding: Finding) => void) {
+  constructor(subject: SystemUnderTest<S, R>, find: (finding: Finding) => void) {
     this.#subject = subject;
     this.#machine = demanding(subject.machine);
     this.#find = find;
@@ -140,7 +140,7 @@ export class Examination<S, R> {
 
   /** Checks what the clients saw, once all have their answers. */
   end(operations: readonly Operation[], machine: Machine<S>): void {
-    const fault = clientsFault({
+    const fault = findClientAnomaly({
       operations,
       steps: this.#steps,
       initial: machine.snapshot(machine.initial),
@@ -152,7 +152,10 @@ export class Examination<S, R> {
     if (this.#subject.model !== undefined) this.#compare(this.#subject.model, operations);
   }
 
-  #compare(model: NonNullable<Subject<S, R>["model"]>, operations: readonly Operation[]): void {
+  #compare(
+    model: NonNullable<SystemUnderTest<S, R>["model"]>,
+    operations: readonly Operation[],
+  ): void {
     const history = operations.flatMap(({ client, command, entry, invoked, answer }) => {
       const effect = this.#effects.get(entry ?? "");
       if (command === null || effect === undefined) return [];

@@ -11,20 +11,20 @@ import { demandNames } from "../state-machine/known-names.ts";
 import { SimulationError } from "./failure.ts";
 import { type ClusterOptions, COMMON, demandSubject, settingsOf } from "./options.ts";
 import {
+  CLOCK_JUMPS,
+  type ClientOperation,
   checked,
   clientTime,
   type Fault,
-  LEAPS,
   LONGEST_FAULT,
-  type Order,
   type Plan,
   planOf,
 } from "./plan.ts";
 import { runPlan } from "./run.ts";
-import { sizeOf } from "./shorten.ts";
-import type { Subject } from "./subject.ts";
+import { sizeOf } from "./shrink.ts";
+import type { SystemUnderTest } from "./system-under-test.ts";
 
-export type { Fault, Order, Plan } from "./plan.ts";
+export type { ClientOperation, Fault, Plan } from "./plan.ts";
 
 /** A command, or a function that makes it of the client's time in milliseconds. */
 export type DrawnCommand = string | ((now: number) => string);
@@ -33,7 +33,9 @@ export interface PlanOptions extends ClusterOptions {
   readonly commands: fc.Arbitrary<DrawnCommand>;
 }
 
-export interface PropertyOptions<S, R> extends PlanOptions, Omit<Subject<S, R>, "machine"> {}
+export interface PropertyOptions<S, R>
+  extends PlanOptions,
+    Omit<SystemUnderTest<S, R>, "machine"> {}
 
 /** Milliseconds in which a run begins its commands and faults, for each command. */
 const PACE = 60;
@@ -60,7 +62,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
     lasts: fc.integer({ min: 20, max: LONGEST_FAULT }),
     pick: fc.nat(1000),
   });
-  const leap = fc.record({ at, by: fc.constantFrom(...LEAPS) });
+  const leap = fc.record({ at, by: fc.constantFrom(...CLOCK_JUMPS) });
   const size = { size: "max" } as const;
   const count = faults.length === 0 ? 0 : Math.ceil((length * PACE) / 200);
   return fc
@@ -73,7 +75,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
       leaps: fc.array(leap, { maxLength: 3 }),
     })
     .map(({ orders, faults, leaps, ...rest }) => {
-      const written = orders.map(({ at, client, command }): Order => {
+      const written = orders.map(({ at, client, command }): ClientOperation => {
         const text = typeof command === "function" ? command(clientTime(leaps, at)) : command;
         return { at, client, command: text === null ? null : checked(text) };
       });
@@ -100,7 +102,7 @@ export function clusterProperty<S, R>(
   });
 }
 
-function byTime<T extends Order | Fault>(things: readonly T[]): readonly T[] {
+function byTime<T extends ClientOperation | Fault>(things: readonly T[]): readonly T[] {
   return things.toSorted((a, b) => a.at - b.at);
 }
 

@@ -1,8 +1,9 @@
 /** Lets the faults of a plan begin and end: what they do to servers, and to the members. */
-import type { Agenda } from "./agenda.ts";
+
 import type { Cluster, CrashKind, Server } from "./cluster.ts";
+import type { EventQueue } from "./event-queue.ts";
+import type { Active, FaultInjector } from "./fault-injector.ts";
 import type { Fault } from "./plan.ts";
-import type { Active, Weather } from "./weather.ts";
 
 /** How long to wait before a leader is asked again to change the members. */
 const PAUSE = 100;
@@ -21,16 +22,16 @@ const CRASHES = { crash: "kept", "lost-write": "lost", "torn-write": "torn" } as
 /** What faults happen to, and who takes note of them. */
 export interface Stage<S, R> {
   readonly cluster: Cluster<S, R>;
-  readonly agenda: Agenda;
-  readonly weather: Weather;
+  readonly agenda: EventQueue;
+  readonly weather: FaultInjector;
   readonly count: (name: string) => void;
   readonly tell: (text: string) => void;
 }
 
 export class Faults<S, R> {
   readonly #cluster: Cluster<S, R>;
-  readonly #agenda: Agenda;
-  readonly #weather: Weather;
+  readonly #agenda: EventQueue;
+  readonly #weather: FaultInjector;
   readonly #count: (name: string) => void;
   readonly #tell: (text: string) => void;
 

@@ -4,7 +4,7 @@
  */
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
-import { besideEachOther, quoted } from "./words.ts";
+import { besideEachOther, quoted } from "./format.ts";
 
 /** An operation that took effect after the first `at` commands of the log. */
 interface Placed {
@@ -25,7 +25,7 @@ export interface History<S, R> {
 }
 
 /** The first answer that no single machine can have given, or null. */
-export function clientsFault<S, R>(history: History<S, R>): Finding | null {
+export function findClientAnomaly<S, R>(history: History<S, R>): Finding | null {
   const { operations, steps, initial } = history;
   const positions = new Map<string, number>();
   for (const [at, { command }] of steps.entries()) {

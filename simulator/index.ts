@@ -5,16 +5,16 @@
  */
 export type { Finding } from "./agreement.ts";
 export { SimulationError } from "./failure.ts";
+export type { Counts } from "./fault-injector.ts";
 export type { ClusterOptions } from "./options.ts";
 export {
+  type ClientOperation,
   type Commands,
   type Fault,
   type FaultKind,
   faultKinds,
-  type Order,
   type Plan,
 } from "./plan.ts";
 export type { Line, Run } from "./run.ts";
 export { type SimulateOptions, type Simulation, simulate } from "./simulate.ts";
-export type { Bugs, Invariant, KernelCode } from "./subject.ts";
-export type { Counts } from "./weather.ts";
+export type { Bugs, Invariant, KernelCode } from "./system-under-test.ts";

@@ -1,7 +1,7 @@
 /** The options that all simulations have, and what is wrong with them. */
-import { machineFault } from "../state-machine/contract.ts";
+import { validateMachine } from "../state-machine/contract.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
-import type { Subject } from "./subject.ts";
+import type { SystemUnderTest } from "./system-under-test.ts";
 
 /** What there is in each cluster, and what may go wrong. */
 export interface ClusterOptions {
@@ -19,7 +19,10 @@ export interface ClusterOptions {
 
 /** The names of the options that all simulations have. */
 export const COMMON: Readonly<
-  Record<keyof ClusterOptions | Exclude<keyof Subject<never, never>, "machine"> | "commands", true>
+  Record<
+    keyof ClusterOptions | Exclude<keyof SystemUnderTest<never, never>, "machine"> | "commands",
+    true
+  >
 > = {
   commands: true,
   invariant: true,
@@ -52,8 +55,8 @@ export function demandWhole(name: string, value: number, least: number): void {
 }
 
 /** Throws TypeError if the machine, the invariant or the model cannot be simulated. */
-export function demandSubject<S, R>({ machine, invariant, model }: Subject<S, R>): void {
-  const fault = machineFault(machine);
+export function demandSubject<S, R>({ machine, invariant, model }: SystemUnderTest<S, R>): void {
+  const fault = validateMachine(machine);
   if (fault !== null) throw new TypeError(fault);
   const { initial } = machine;
   if (

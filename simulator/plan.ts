@@ -40,7 +40,7 @@ export interface Fault {
 }
 
 /** What a client wants. It waits until its earlier orders are done. */
-export interface Order {
+export interface ClientOperation {
   readonly at: number;
   readonly client: number;
   /** A command of the machine, or null for a read of its state. */
@@ -54,7 +54,7 @@ export interface Plan {
   readonly servers: number;
   /** Leaders answer reads under a lease (thesis §6.4.1). */
   readonly leases: boolean;
-  readonly orders: readonly Order[];
+  readonly orders: readonly ClientOperation[];
   readonly faults: readonly Fault[];
 }
 
@@ -65,17 +65,17 @@ export interface Plan {
 export type Commands = readonly string[] | ((random: () => number, now: number) => string);
 
 /** Much time that passes for clients at once, so that timeouts of minutes and days happen. */
-export interface Leap {
+export interface ClockJump {
   readonly at: number;
   readonly by: number;
 }
 
 const [SECOND, MINUTE, DAY] = [1000, 60_000, 86_400_000];
 /** How far time can leap, in milliseconds. */
-export const LEAPS = [SECOND, 10 * SECOND, MINUTE, 10 * MINUTE, 60 * MINUTE, DAY, 30 * DAY];
+export const CLOCK_JUMPS = [SECOND, 10 * SECOND, MINUTE, 10 * MINUTE, 60 * MINUTE, DAY, 30 * DAY];
 
 /** The time of clients, `at` milliseconds after the start. */
-export function clientTime(leaps: readonly Leap[], at: number): number {
+export function clientTime(leaps: readonly ClockJump[], at: number): number {
   return leaps.reduce((time, leap) => time + (leap.at <= at ? leap.by : 0), at);
 }
 
@@ -117,12 +117,12 @@ const ORDERS_A_READ = { always: 3, leased: 2 };
 const RUSH = { orders: [-300, 1200], faults: [0, 150] } as const;
 
 /** Half of the runs have some leaps. They have chance of their own, which changes nothing else. */
-function drawLeaps(seed: number, span: number): readonly Leap[] {
+function drawLeaps(seed: number, span: number): readonly ClockJump[] {
   const random = randomNumbers(~seed);
   const below = (end: number): number => Math.floor(random() * end);
   const count = random() < 0.5 ? 0 : 1 + below(3);
   return Array.from({ length: count }, () => {
-    return { at: below(span), by: LEAPS[below(LEAPS.length)] as number };
+    return { at: below(span), by: CLOCK_JUMPS[below(CLOCK_JUMPS.length)] as number };
   });
 }
 
@@ -170,7 +170,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     random() < 0.5 ? rush + first + below(last - first) : below(span);
   const leaps = drawLeaps(seed, span);
   const times = Array.from({ length }, () => moment(RUSH.orders)).sort((a, b) => a - b);
-  const orders = times.map((at): Order => {
+  const orders = times.map((at): ClientOperation => {
     const client = below(clients);
     if (below(ORDERS_A_READ[leases ? "leased" : "always"]) === 0) {
       return { at, client, command: null };

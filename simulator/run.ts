@@ -7,16 +7,16 @@ import { configurationOf, type ServerId } from "../kernel/index.ts";
 import type { Journal } from "../shell/driver/services.ts";
 import type { SessionResponse, Sessions } from "../state-machine/index.ts";
 import { watching } from "../state-machine/outside.ts";
-import { Agenda } from "./agenda.ts";
 import type { Finding } from "./agreement.ts";
 import { Client, type Operation } from "./client.ts";
 import { Cluster, type Server } from "./cluster.ts";
+import { EventQueue } from "./event-queue.ts";
 import { Examination, faultAlone } from "./examination.ts";
+import { type Counts, FaultInjector } from "./fault-injector.ts";
 import { Faults } from "./faults.ts";
+import { shown } from "./format.ts";
 import type { Plan } from "./plan.ts";
-import type { Subject } from "./subject.ts";
-import { type Counts, Weather } from "./weather.ts";
-import { shown } from "./words.ts";
+import type { SystemUnderTest } from "./system-under-test.ts";
 
 /** Something that happened, for people. */
 export interface Line {
@@ -59,7 +59,7 @@ class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
 }
 
 /** Runs `plan`, until something is found or all work is done. */
-export function runPlan<S, R>(subject: Subject<S, R>, given: Plan): Run {
+export function runPlan<S, R>(subject: SystemUnderTest<S, R>, given: Plan): Run {
   const { machine } = subject;
   // The leader refuses some commands before they are in the log.
   const orders = given.orders.filter(({ command }) => {
@@ -72,7 +72,7 @@ export function runPlan<S, R>(subject: Subject<S, R>, given: Plan): Run {
   return watching(() => runCluster(subject, plan));
 }
 
-function runCluster<S, R>(subject: Subject<S, R>, plan: Plan): Run {
+function runCluster<S, R>(subject: SystemUnderTest<S, R>, plan: Plan): Run {
   // Every refusal of a request is an error, and most of its cost is the stack that nobody reads.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -84,10 +84,10 @@ function runCluster<S, R>(subject: Subject<S, R>, plan: Plan): Run {
 }
 
 class Running<S, R> {
-  readonly #subject: Subject<S, R>;
+  readonly #subject: SystemUnderTest<S, R>;
   readonly #plan: Plan;
-  readonly #agenda = new Agenda();
-  readonly #weather: Weather;
+  readonly #agenda = new EventQueue();
+  readonly #weather: FaultInjector;
   readonly #examination: Examination<S, R>;
   readonly #cluster: ObservedCluster<S>;
   readonly #faults: Faults<Sessions<S>, SessionResponse<string>>;
@@ -102,11 +102,11 @@ class Running<S, R> {
   #clients: readonly Client<S>[] = [];
   #leader = "";
 
-  constructor(subject: Subject<S, R>, plan: Plan) {
+  constructor(subject: SystemUnderTest<S, R>, plan: Plan) {
     this.#subject = subject;
     this.#plan = plan;
     this.#ids = Array.from({ length: plan.servers + 1 }, (_, at) => `n${at + 1}`);
-    this.#weather = new Weather(plan.seed, this.#ids, (name) => this.#count(name));
+    this.#weather = new FaultInjector(plan.seed, this.#ids, (name) => this.#count(name));
     this.#examination = new Examination(subject, (it) => this.#findings.push(it));
     const { kernel, timing } = subject.bugs ?? {};
     this.#cluster = new ObservedCluster({

@@ -4,14 +4,16 @@ import { demandNames } from "../state-machine/known-names.ts";
 import { watching } from "../state-machine/outside.ts";
 import type { Finding } from "./agreement.ts";
 import { SimulationError } from "./failure.ts";
+import type { Counts } from "./fault-injector.ts";
 import { type ClusterOptions, COMMON, demandSubject, demandWhole, settingsOf } from "./options.ts";
 import { type Commands, drawPlan, type Plan, planOf } from "./plan.ts";
 import { type Run, runPlan } from "./run.ts";
-import { shortened, sizeOf } from "./shorten.ts";
-import type { Subject } from "./subject.ts";
-import type { Counts } from "./weather.ts";
+import { shrink, sizeOf } from "./shrink.ts";
+import type { SystemUnderTest } from "./system-under-test.ts";
 
-export interface SimulateOptions<S, R> extends ClusterOptions, Omit<Subject<S, R>, "machine"> {
+export interface SimulateOptions<S, R>
+  extends ClusterOptions,
+    Omit<SystemUnderTest<S, R>, "machine"> {
   /**
    * The commands to choose from, or a function that makes one. `now` is the client's time in
    * milliseconds, for commands that contain a time. Now and then it leaps by minutes or days.
@@ -65,7 +67,10 @@ export function simulate<S, R>(
   }
 }
 
-function simulated<S, R>(subject: Subject<S, R>, options: SimulateOptions<S, R>): Simulation {
+function simulated<S, R>(
+  subject: SystemUnderTest<S, R>,
+  options: SimulateOptions<S, R>,
+): Simulation {
   const { seed = Math.floor(Math.random() * 2 ** 31), runs = 100, commands } = options;
   demandWhole("seed", seed, 0);
   demandWhole("runs", runs, 1);
@@ -86,7 +91,7 @@ function simulated<S, R>(subject: Subject<S, R>, options: SimulateOptions<S, R>)
   return { seed, runs, checked: checkedOf(subject), hash, counts, milliseconds };
 }
 
-function checkedOf<S, R>({ invariant, model }: Subject<S, R>): string {
+function checkedOf<S, R>({ invariant, model }: SystemUnderTest<S, R>): string {
   const common = "that servers and clients agree";
   const own = [invariant && "your invariant", model && "your model"].filter((it) => it);
   if (own.length > 0) return `${common}, and ${own.join(" and ")}`;
@@ -110,7 +115,7 @@ function hashAfter(hash: string, next: string): string {
     .padStart(16, "0");
 }
 
-function replayed<S, R>(subject: Subject<S, R>, plan: Plan): Simulation {
+function replayed<S, R>(subject: SystemUnderTest<S, R>, plan: Plan): Simulation {
   const run = runPlan(subject, plan);
   if (run.finding !== null) throw new SimulationError(run.finding, run, plan);
   const { hash, counts, milliseconds } = run;
@@ -120,7 +125,7 @@ function replayed<S, R>(subject: Subject<S, R>, plan: Plan): Simulation {
 
 /** The failure with as few commands and faults as it needs. */
 function explained<S, R>(
-  subject: Subject<S, R>,
+  subject: SystemUnderTest<S, R>,
   plan: Plan,
   run: Run,
   finding: Finding,
@@ -132,7 +137,7 @@ function explained<S, R>(
       "has an effect, such as a variable of your module. A new process may show it again.";
     return new SimulationError(finding, run, plan, [note]);
   }
-  const short = shortened(plan, (it) => runPlan(subject, it).finding?.rule === finding.rule);
+  const short = shrink(plan, (it) => runPlan(subject, it).finding?.rule === finding.rule);
   const again = runPlan(subject, short);
   const notes = [`This run has ${sizeOf(short)}. The first that failed had ${sizeOf(plan)}.`];
   return new SimulationError(again.finding ?? finding, again, short, notes);

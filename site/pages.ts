@@ -48,6 +48,11 @@ export interface Module {
   readonly source: string;
 }
 
+/** The reference leaves out deprecated names: `compat/kernel.ts` adds them to `kernel/index.ts`. */
+function withoutCompat(source: string): string {
+  return source.replace(/^compat\/(.+)\.ts$/, "$1/index.ts");
+}
+
 /** The modules of a `package.json`. The package's own name is another name of the kernel. */
 export function modulesOf(packageJson: string): readonly Module[] {
   const { name, exports } = JSON.parse(packageJson);
@@ -55,7 +60,7 @@ export function modulesOf(packageJson: string): readonly Module[] {
     ([path, { "quorate-source": source }]) =>
       path === "." || source === undefined
         ? []
-        : [{ name: posix.join(name, path), source: posix.normalize(source) }],
+        : [{ name: posix.join(name, path), source: withoutCompat(posix.normalize(source)) }],
   );
 }
 

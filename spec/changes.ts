@@ -1,10 +1,10 @@
 /** How the members may change. Thesis §4.1, §4.3. TLA+: OneChangeAtATimeInv. */
 import { membersText } from "./logs.ts";
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 import { SERVER } from "./reason.ts";
 
 /** Judged by what any server committed: one that restarts does not know how much that is. */
-export const oneChangeAtATime = must(
+export const oneChangeAtATime = invariant(
   "server-history",
   "One Change At A Time",
   "A log holds at most one configuration that was never committed, or two if the second leaves " +

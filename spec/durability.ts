@@ -1,6 +1,6 @@
 /** What a crash must not take away. Thesis §3.8, §10.2.1. TLA+: DurabilityInv. */
 import { entryName, hasCommitted } from "./logs.ts";
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 import { committed, SERVER } from "./reason.ts";
 
 /**
@@ -8,7 +8,7 @@ import { committed, SERVER } from "./reason.ts";
  * has not stored, so a majority must have stored the entry. By Log Matching, a server that stored
  * the last committed entry stored them all.
  */
-export const committedEntriesAreDurable = must(
+export const committedEntriesAreDurable = invariant(
   "quorum-history",
   "Durability",
   "An acknowledged entry survives any minority of crashes: a quorum has stored it.",

@@ -4,7 +4,7 @@
  */
 import { committedEntriesAreDurable } from "./durability.ts";
 import { entryAt, entryName, sameEntry, spanOf } from "./logs.ts";
-import { type Always, must } from "./property.ts";
+import { type Always, invariant } from "./property.ts";
 import { readsAreLinearizable } from "./reads.ts";
 import { committed, SERVER } from "./reason.ts";
 import {
@@ -19,7 +19,7 @@ import { exactlyOnce } from "./sessions.ts";
 const { name, rule } = stateMachineSafety;
 
 /** A state machine that skips or repeats an entry diverges, even if all logs agree. */
-const appliesItsLogInOrder = must("step", name, rule, (fault, { host, after, effects }) => {
+const appliesItsLogInOrder = invariant("step", name, rule, (fault, { host, after, effects }) => {
   let { applied } = host;
   for (const effect of effects) {
     if (effect.kind === "install-snapshot") applied = effect.snapshot.lastIndex;
@@ -40,16 +40,21 @@ const appliesItsLogInOrder = must("step", name, rule, (fault, { host, after, eff
 });
 
 /** By Log Matching, the term of a snapshot's last entry identifies all entries that it covers. */
-const restoresCommittedEntries = must("server-history", name, rule, (fault, { log }, history) => {
-  const { lastIndex: index, lastTerm } = log.base;
-  const entry = history.committed[index - 1]?.entry;
-  return (
-    index === 0 ||
-    entry?.term === lastTerm ||
-    fault`The snapshot of ${SERVER} ends with an entry of term ${lastTerm} at index ${index}, where
-      ${entryName(entry)} was committed${committed(index)}`
-  );
-});
+const restoresCommittedEntries = invariant(
+  "server-history",
+  name,
+  rule,
+  (fault, { log }, history) => {
+    const { lastIndex: index, lastTerm } = log.base;
+    const entry = history.committed[index - 1]?.entry;
+    return (
+      index === 0 ||
+      entry?.term === lastTerm ||
+      fault`The snapshot of ${SERVER} ends with an entry of term ${lastTerm} at index ${index},
+      where ${entryName(entry)} was committed${committed(index)}`
+    );
+  },
+);
 
 /**
  * The five properties of the paper, durability, linearizable reads and exactly-once. State Machine

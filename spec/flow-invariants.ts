@@ -12,13 +12,13 @@ import {
   type State,
 } from "../kernel/index.ts";
 import { charsOf, entryAt, spanOf } from "./logs.ts";
-import { type Always, must, whileUp } from "./property.ts";
+import { type Always, invariant, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, proposed, received, sends } from "./steps.ts";
 import { underWayTo } from "./under-way.ts";
 
 export const flowInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "Proposals Are Taken Within Limits",
     "A leader takes a command if it is short enough and not too much is uncommitted, and only " +
@@ -47,7 +47,7 @@ export const flowInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Batch Is Taken Whole And In Order",
     "A leader appends exactly the commands that were proposed, in their order, or none (§10.2.2).",
@@ -64,7 +64,7 @@ export const flowInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Messages Are As Full As They May Be",
     "An AppendEntries has as many entries as its limits of entries and characters allow, and no " +
@@ -94,7 +94,7 @@ export const flowInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "Every AppendEntries Is Answered",
     "A follower accepts entries that follow an entry of its log, also when it has them already. " +
@@ -120,7 +120,7 @@ export const flowInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Pipeline Sends Nothing Twice",
     "When a peer acknowledges entries of a pipeline, its leader sends it only what it has not " +
@@ -141,7 +141,7 @@ export const flowInvariants: readonly Always[] = [
       return !again || fault`${SERVER} sends ${peer.id} entries again that are still in flight`;
     },
   ),
-  must(
+  invariant(
     "step",
     "What Is Sent Is In Flight",
     "A leader counts every AppendEntries that has entries as in flight, with its characters " +
@@ -160,7 +160,7 @@ export const flowInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "A Broken Connection Loses What Was In Flight",
     "A leader that loses the connection to a peer goes on after what the peer has acknowledged. " +
@@ -178,7 +178,7 @@ export const flowInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Retry Frees Only The Room It Needs",
     "When a peer answers a heartbeat, the leader counts messages in flight as lost only while " +

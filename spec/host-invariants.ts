@@ -8,7 +8,7 @@ import {
   reportOf,
   startedTimers,
 } from "./host.ts";
-import { type Always, type KernelStep, must, whileUp } from "./property.ts";
+import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { hearsLeader, received, sends } from "./steps.ts";
 
@@ -45,7 +45,7 @@ export const hostInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Late Report Changes Nothing",
     "A leader ignores a report on a snapshot for which it does not wait (§5.1).",
@@ -60,7 +60,7 @@ export const hostInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Transfer Is Awaited To Its End",
     "A leader waits for a snapshot to arrive until its host reports on the transfer, or the peer " +
@@ -78,7 +78,7 @@ export const hostInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Report Says Where To Go On",
     "After a snapshot arrived, its leader goes on after it. After a failure, the leader goes on " +
@@ -95,7 +95,7 @@ export const hostInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Timers Start When They Must",
     "A server starts its election timer anew when it hears its leader, votes, campaigns, begins " +
@@ -111,7 +111,7 @@ export const hostInvariants: readonly Always[] = [
         : fault`${SERVER} does not start its ${timer} timer again`;
     },
   ),
-  must(
+  invariant(
     "step",
     "Every Other Voter Is Asked",
     "A server that campaigns asks all other voters. So does a learner that hears no leader, to " +

@@ -12,7 +12,7 @@ import {
 } from "../kernel/index.ts";
 import { isAnswerToLeader } from "./host.ts";
 import { entriesOf, membersText, sameConfiguration } from "./logs.ts";
-import { type Always, must, whileUp } from "./property.ts";
+import { type Always, invariant, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { isIgnored, isRefused, received, sends } from "./steps.ts";
 
@@ -146,7 +146,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Leader Leads Until Its Removal Is Committed",
     "A leader steps down for a later term, a lost quorum, or its own removal once that is " +
@@ -161,7 +161,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Majority Of Each Half Elects",
     "A candidate wins with a majority of the voters. In a joint configuration it needs one " +
@@ -196,7 +196,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Majority Of Each Half Keeps A Leader",
     "A leader steps down if it has not heard a majority of each set of voters for an election " +
@@ -213,7 +213,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Removed Leader Leaves In Time",
     "A leader that was removed leads for at most another election timeout (thesis §4.2.2).",
@@ -227,7 +227,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Leader Counts Silence",
     "A leader counts its election timeouts since each peer answered it in this term, up to two " +
@@ -251,7 +251,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Change Needs Servers That Answer",
     "A leader starts a change only if a majority of each set of voters, and each new voter, have " +
@@ -272,7 +272,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Change Is Refused For A Reason",
     "A leader takes a change of the members if it knows what is committed, no change or transfer " +
@@ -299,7 +299,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Removed Server Is Told",
     "A refused vote says since when the candidate is no member, if a committed configuration " +
@@ -323,7 +323,7 @@ export const membershipInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "Every Candidate Is Answered",
     "A server answers whoever asks it for a vote. It may leave out a member that disturbs the " +
@@ -347,7 +347,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Removed Server Learns It",
     "A server that is told of its removal tells its host, unless it knows a later configuration.",
@@ -364,7 +364,7 @@ export const membershipInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Only Caught-Up Learners Are Promoted",
     "A learner becomes a voter only once it holds all that is committed, or more than its round " +

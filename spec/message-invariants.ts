@@ -3,7 +3,7 @@
  * kernel alone: a kernel that is sent nonsense refuses it.
  */
 import type { IgnoreReason } from "../kernel/index.ts";
-import { type Always, type KernelStep, must } from "./property.ts";
+import { type Always, invariant, type KernelStep } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { isIgnored, received, sends } from "./steps.ts";
 
@@ -46,7 +46,7 @@ function acknowledgeable(step: KernelStep): number | null {
 }
 
 export const messageInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "Nothing Impossible Arrives",
     "In a correct cluster no server receives a message that it must refuse as impossible " +
@@ -62,7 +62,7 @@ export const messageInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Follower Commits What Its Leader Vouched For",
     "A follower commits no more than its leader did, and nothing of its own log that the same " +
@@ -77,7 +77,7 @@ export const messageInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "An Acknowledgement Vouches For Its Message",
     "A follower acknowledges exactly what the message has compared and brought. After a snapshot " +

@@ -1,7 +1,7 @@
 /** What a leader notes of its peers for later: who is lost, and learners' rounds. Thesis §4.2.1. */
 import { configurationOf, isVoter, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { awaitedTransfers, isAmong, isAnswerToLeader } from "./host.ts";
-import { type Always, type KernelStep, must } from "./property.ts";
+import { type Always, invariant, type KernelStep } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { received } from "./steps.ts";
 
@@ -24,7 +24,7 @@ function isLost(step: KernelStep, id: string): boolean {
 }
 
 export const peerInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "A Lost Peer Stays Lost Until It Answers",
     "After a broken connection or a failed snapshot, a leader counts the peer as unreachable " +
@@ -37,7 +37,7 @@ export const peerInvariants: readonly Always[] = [
             what it was told last`,
       ),
   ),
-  must(
+  invariant(
     "step",
     "A Lost Peer Gets No Snapshot",
     "A leader starts no snapshot transfer to a peer that is lost and has not answered (§5.1).",
@@ -49,7 +49,7 @@ export const peerInvariants: readonly Always[] = [
           fault`${SERVER} sends ${effect.message.to} a snapshot, although it has lost that peer`,
       ),
   ),
-  must(
+  invariant(
     "step",
     "A Round Lasts An Election Timeout",
     "A learner's round brings the whole log as it was at the leader's last election timeout, or " +

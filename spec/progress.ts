@@ -6,7 +6,7 @@
  * without faults. Thesis §3.9 (timing and availability), §6.2, §9.6; TLA+ would say
  * `\A s \in Reachable: EF Goals`.
  *
- * To add a goal, add it to `atRest`: nothing else knows them by name.
+ * To add a goal, add it to `quiescence`: nothing else knows them by name.
  */
 import {
   baseIndex,
@@ -64,7 +64,7 @@ export function holdsNewCommand({ log, currentTerm }: State): boolean {
 }
 
 /** What holds of a cluster that has nothing left to do. */
-export const atRest: readonly Goal[] = [
+export const quiescence: readonly Goal[] = [
   {
     name: "Leader Followed",
     rule: "One server leads the highest term, and every member knows it for its leader.",
@@ -112,7 +112,7 @@ export const atRest: readonly Goal[] = [
 
 /** Everything that must be reached, all at once. */
 export const goals: readonly Goal[] = [
-  ...atRest,
+  ...quiescence,
   {
     name: "New Command Committed",
     rule: "A command proposed to that leader is in its log: it does not lead in name only.",

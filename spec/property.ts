@@ -157,7 +157,7 @@ export type Always = { readonly [Over in keyof Views]: AlwaysOver<Over> }[keyof 
  * A property. `demand` is its rule: true, or false after it told `fault` what is wrong. Checkers
  * call `holds` for every view, and `why` once, for the view that fails.
  */
-export function must<Over extends keyof Views>(
+export function invariant<Over extends keyof Views>(
   over: Over,
   name: string,
   rule: string,
@@ -179,7 +179,7 @@ export function whileUp(
   rule: string,
   demand: (fault: Fault, server: RunningServer) => boolean,
 ): AlwaysOver<"server"> {
-  return must("server", name, rule, (fault, server) => {
+  return invariant("server", name, rule, (fault, server) => {
     return server.state === null || demand(fault, server as RunningServer);
   });
 }

@@ -14,7 +14,7 @@ import {
   type State,
 } from "../kernel/index.ts";
 import { sameConfiguration } from "./logs.ts";
-import { type Always, type KernelStep, must, whileUp } from "./property.ts";
+import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { hearsLeader, received, sends } from "./steps.ts";
 
@@ -73,7 +73,7 @@ function startsLeaseTimer(effect: Effect): boolean {
 }
 
 export const readsInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "Reads Are Confirmed By A Quorum",
     "A leader answers a read only after a quorum has confirmed it since the read was asked, or " +
@@ -94,7 +94,7 @@ export const readsInvariants: readonly Always[] = [
       });
     },
   ),
-  must(
+  invariant(
     "step",
     "A Lease Starts With Its Round",
     "The lease timer starts when a round begins, before its heartbeats leave. Only a round that " +
@@ -110,7 +110,7 @@ export const readsInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Lease Ends In Time",
     "No lease is left when the lease timer runs out, or when other members may elect " +
@@ -127,7 +127,7 @@ export const readsInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Told Target Costs The Term's Leases",
     "A leader that uses leases remembers for the rest of its term that it told another server to " +
@@ -145,7 +145,7 @@ export const readsInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Lease Rests On Promises",
     "Each heartbeat of a round that may give a lease asks for a promise. A follower notes it, " +
@@ -181,7 +181,7 @@ export const readsInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Read Is Taken To The Leader",
     "A follower forwards a read to the leader at once, and again when its heartbeat timer " +
@@ -206,7 +206,7 @@ export const readsInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Reads Are Taken Within Limits",
     "A server takes a read if it is new, few enough of the server that asks are pending, and a " +

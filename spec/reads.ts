@@ -20,10 +20,10 @@
  * clients were told. It does not see the host, the state machine or retries. `linearizability/`
  * judges those, by what clients saw.
  */
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 import { answered, asked, committed, SERVER } from "./reason.ts";
 
-export const readsAreLinearizable = must(
+export const readsAreLinearizable = invariant(
   "history",
   "Reads Are Linearizable",
   "A read is answered once, with at least what was committed when it was asked (thesis §6.4).",

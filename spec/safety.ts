@@ -13,10 +13,10 @@ import {
   sameEntry,
   spanOf,
 } from "./logs.ts";
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 import { committed, elected, OTHER, SERVER } from "./reason.ts";
 
-export const electionSafety = must(
+export const electionSafety = invariant(
   "history",
   "Election Safety",
   "At most one leader can be elected in a given term (thesis §3.4).",
@@ -29,7 +29,7 @@ export const electionSafety = must(
     }),
 );
 
-export const leaderAppendOnly = must(
+export const leaderAppendOnly = invariant(
   "step",
   "Leader Append-Only",
   "A leader never overwrites or deletes entries in its log; it only appends (thesis §3.5).",
@@ -44,7 +44,7 @@ export const leaderAppendOnly = must(
   },
 );
 
-export const logMatching = must(
+export const logMatching = invariant(
   "pair",
   "Log Matching",
   "If two logs contain an entry with the same index and term, then the logs are identical in " +
@@ -73,7 +73,7 @@ export const logMatching = must(
  * the property is false in correct Raft: the leader of term 4 may commit an entry of term 2 while
  * a stale leader of term 3 lacks it.
  */
-export const leaderCompleteness = must(
+export const leaderCompleteness = invariant(
   "server-history",
   "Leader Completeness",
   "If a log entry is committed in a given term, then that entry will be present in the logs of " +
@@ -94,7 +94,7 @@ export const leaderCompleteness = must(
 );
 
 /** Servers apply what they know to be committed, and nothing else. */
-export const stateMachineSafety = must(
+export const stateMachineSafety = invariant(
   "server-history",
   "State Machine Safety",
   "If a server has applied a log entry at a given index to its state machine, no other server " +

@@ -11,7 +11,7 @@ import {
   type StateMachine,
   withSessions,
 } from "../state-machine/index.ts";
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 
 /** Whose sessions are judged. */
 export interface ExactlyOnceOptions {
@@ -49,7 +49,7 @@ interface Outcome {
  *
  * Pure. O(n^2) for n commands.
  */
-export function exactlyOnceFault(
+export function exactlyOnceViolation(
   commands: readonly string[],
   { maxSessions = 2, wrap = withSessions }: ExactlyOnceOptions = {},
 ): string | null {
@@ -61,13 +61,13 @@ export function exactlyOnceFault(
   for (const [i, command] of commands.entries()) {
     const next = machine.apply(state, command, i + 1);
     const effects = effectsOf(state, next.state);
-    const fault = effectFault(command, next.response, effects, answers);
+    const fault = effectViolation(command, next.response, effects, answers);
     if (fault !== null) return `command ${i} ${JSON.stringify(command)}: ${fault}`;
     outcomes.push({ response: JSON.stringify(next.response), effects });
     states.push(next.state);
     state = next.state;
   }
-  return firstNonNull(states, (it, cut) => restoredFault(machine, it, commands, outcomes, cut));
+  return firstNonNull(states, (it, cut) => restoreViolation(machine, it, commands, outcomes, cut));
 }
 
 function firstNonNull<T>(
@@ -88,7 +88,7 @@ function effectsOf(before: State, after: State): readonly string[] {
 }
 
 /** What is wrong with one command's outcome; `answers` gains the answer of its number. */
-function effectFault(
+function effectViolation(
   text: string,
   response: SessionResponse<number>,
   effects: readonly string[],
@@ -112,7 +112,7 @@ function effectFault(
 }
 
 /** What differs on a server that starts from the snapshot after `cut` commands. */
-function restoredFault(
+function restoreViolation(
   machine: Recording,
   taken: State,
   commands: readonly string[],
@@ -139,7 +139,7 @@ function restoredFault(
 }
 
 /** Clients open sessions, send commands and retry them, across changes of leaders. */
-export const exactlyOnce = must(
+export const exactlyOnce = invariant(
   "history",
   "Exactly Once",
   "A client's command takes effect at most once, and every replica answers it alike, from a " +
@@ -148,7 +148,7 @@ export const exactlyOnce = must(
     const commands = committed.flatMap(({ entry: { payload } }) =>
       payload.kind === "command" ? [payload.command] : [],
     );
-    const wrong = commands.includes(openSession) ? exactlyOnceFault(commands, { wrap }) : null;
+    const wrong = commands.includes(openSession) ? exactlyOnceViolation(commands, { wrap }) : null;
     return wrong === null || fault`Of the committed commands, ${wrong}`;
   },
 );

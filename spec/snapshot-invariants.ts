@@ -4,7 +4,7 @@
  */
 import { baseIndex, type Entry, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { entryAt, sameConfiguration, sameEntry, spanOf } from "./logs.ts";
-import { type Always, type KernelStep, type LogSpan, must, whileUp } from "./property.ts";
+import { type Always, invariant, type KernelStep, type LogSpan, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, received, sends } from "./steps.ts";
 
@@ -45,7 +45,7 @@ function peerOf({ role }: State): readonly Peer[] {
 }
 
 export const snapshotInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "A Write Tells All That Changed",
     "A disk that did every write of a server has its log: base, members and entries (§3.8, §5.1).",
@@ -58,7 +58,7 @@ export const snapshotInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Compaction Keeps What Follows",
     "A snapshot that a server takes removes the log up to its end, and nothing else (§5.1).",
@@ -73,7 +73,7 @@ export const snapshotInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Snapshot Replaces Or Is Known",
     "A leader's snapshot replaces a log that does not have the snapshot's last entry. It leaves " +
@@ -100,7 +100,7 @@ export const snapshotInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Snapshot Is Installed Or Entries Are Applied",
     "No step gives the state machine both a snapshot and entries: their order would be open " +
@@ -114,7 +114,7 @@ export const snapshotInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Snapshot Is Acknowledged",
     "A follower that receives its leader's snapshot acknowledges at least the snapshot's end, " +
@@ -133,7 +133,7 @@ export const snapshotInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Leader Sends Its Own Snapshot",
     "A leader sends the snapshot that its log begins after, once, and only to a peer that needs " +
@@ -156,7 +156,7 @@ export const snapshotInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "A Peer That Lags Is Served",
     "When a peer that lacks entries answers a heartbeat, the leader sends it some, unless a " +

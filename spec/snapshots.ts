@@ -1,13 +1,13 @@
 /** What a snapshot may stand for. Thesis §5.1, Figure 5.3. TLA+: SnapshotsAreCommittedInv. */
 import { committedConfiguration, membersText, sameConfiguration } from "./logs.ts";
-import { must } from "./property.ts";
+import { invariant } from "./property.ts";
 import { committed, SERVER } from "./reason.ts";
 
 /**
  * The term of a snapshot's last entry names, by Log Matching, everything that it stands for. So a
  * state machine restored from it has applied exactly the committed prefix.
  */
-export const snapshotsAreCommitted = must(
+export const snapshotsAreCommitted = invariant(
   "server-history",
   "Snapshots Stand For What Was Committed",
   "A snapshot ends with an entry that was committed, and carries the configuration there.",

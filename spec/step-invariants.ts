@@ -21,7 +21,7 @@ import {
   termAt,
 } from "../kernel/index.ts";
 import { committedBy, firstDifference, sameEntry, samePrefix } from "./logs.ts";
-import { type Always, type KernelStep, must } from "./property.ts";
+import { type Always, invariant, type KernelStep } from "./property.ts";
 import { SERVER, voted } from "./reason.ts";
 import { hearsLeader, isIgnored, received, sends } from "./steps.ts";
 
@@ -69,7 +69,7 @@ function whyNoVote({ before }: KernelStep): string {
 }
 
 export const stepInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "Monotonic Term",
     "A server's current term never falls (thesis §3.3).",
@@ -77,7 +77,7 @@ export const stepInvariants: readonly Always[] = [
       after.currentTerm >= before.currentTerm ||
       fault`${SERVER} goes back from term ${before.currentTerm} to ${after.currentTerm}`,
   ),
-  must(
+  invariant(
     "step",
     "Monotonic Commit",
     "A commit index never falls, and what is committed never changes (thesis §3.5).",
@@ -90,7 +90,7 @@ export const stepInvariants: readonly Always[] = [
       return index === null || fault`${SERVER} changes entry ${index}, which it has committed`;
     },
   ),
-  must(
+  invariant(
     "step",
     "Applies What It Commits",
     "A server gives its state machine what it commits, once and in order (thesis §3.5).",
@@ -112,7 +112,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "One Vote Per Term",
     "Each server will vote for at most one candidate in a given term (thesis §3.4).",
@@ -127,7 +127,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Higher Terms Are Adopted",
     "A server that learns of a higher term updates its own (thesis §3.3), unless it must not be " +
@@ -146,7 +146,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Changes Are Persisted First",
     "Term, vote and log are on their way to the disk before anything else is done. Nothing is " +
@@ -173,7 +173,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Promises Wait For The Disk",
     "A vote or an acknowledgement is never sent before it is durable (thesis §3.8).",
@@ -186,7 +186,7 @@ export const stepInvariants: readonly Always[] = [
             ${effect.message.kind} of term ${effect.message.term}`,
       ),
   ),
-  must(
+  invariant(
     "step",
     "Only Promises Wait For The Disk",
     "What a leader sends to its peers, and what promises nothing, leaves at once (§10.2.1).",
@@ -198,7 +198,7 @@ export const stepInvariants: readonly Always[] = [
           fault`${SERVER} sends ${to} a message only after it wrote to its disk: ${kind}`,
       ),
   ),
-  must(
+  invariant(
     "step",
     "Pre-Vote Promises Nothing",
     "Answering a pre-vote changes nothing: no term, no vote, no timer (thesis §9.6).",
@@ -216,7 +216,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "No Pre-Vote Under A Leader",
     "A server that leads, or hears a leader, grants no pre-vote (thesis §9.6).",
@@ -230,7 +230,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "No Vote Under A Leader",
     "With CheckQuorum, a server that leads, or hears a leader, grants no vote, unless that " +
@@ -249,7 +249,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Pre-Vote Grants Can Be Counted",
     "A granted pre-vote names the campaign's term, a refused one the responder's (thesis §9.6).",
@@ -268,7 +268,7 @@ export const stepInvariants: readonly Always[] = [
       });
     },
   ),
-  must(
+  invariant(
     "step",
     "Votes Follow The Election Restriction",
     "A server refuses a (pre-)vote if the candidate's log is less up-to-date than its own. It " +
@@ -291,7 +291,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Campaign Starts Without A Leader",
     "A server that campaigns knows no leader and hears none (thesis §3.4, §9.6).",
@@ -305,7 +305,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Campaign Starts With No Votes",
     "A pre-candidate starts with its own pre-vote, a candidate with none (thesis §3.4, §9.6).",
@@ -319,7 +319,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Elections Start By Timeout Or Pre-Vote",
     "Only a campaign raises the term: after a timeout, after a quorum of pre-votes for that very " +
@@ -340,7 +340,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Current Leader Is Followed",
     "A server that hears the leader of its term becomes its follower (thesis §3.4).",
@@ -355,7 +355,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Only A Rejection Moves Back",
     "Within a term a peer's matchIndex never falls. Its nextIndex falls only when the peer " +
@@ -381,7 +381,7 @@ export const stepInvariants: readonly Always[] = [
       });
     },
   ),
-  must(
+  invariant(
     "step",
     "A Stale Rejection Changes Nothing",
     "A rejection of what is acknowledged, or was not last tried, moves nothing (thesis §3.5).",
@@ -401,7 +401,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Stale Acknowledgement Changes Nothing",
     "An acknowledgement of what a leader knows to be stored moves nothing, unless it says that " +
@@ -424,7 +424,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Rejection Leads To Where The Logs May Agree",
     "After a rejection a leader goes back to the last entry that the peer may have, as far as " +
@@ -444,7 +444,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Rejection Skips A Conflicting Term",
     "A rejection names the conflicting term and its first index, or the end of a short log " +
@@ -466,7 +466,7 @@ export const stepInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "No Proposal While Handing Over",
     "A leader that hands over appends no command and starts no change (thesis §3.10).",
@@ -478,7 +478,7 @@ export const stepInvariants: readonly Always[] = [
       fault`${SERVER} appends entry ${lastIndex(after.log)} while it hands over to
         ${before.role.transferTo}`,
   ),
-  must(
+  invariant(
     "step",
     "Only A Full Log Takes Over",
     "A leader tells another to campaign only when that one has its whole log (thesis §3.10).",
@@ -496,7 +496,7 @@ export const stepInvariants: readonly Always[] = [
         );
       }),
   ),
-  must(
+  invariant(
     "step",
     "Changes Start In A Committed Term",
     "A change of members starts only after the leader has committed an entry of its term, and " +
@@ -515,7 +515,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Reads Wait For A Commit In The Term",
     "A leader answers no read before it has committed an entry of its term (thesis §6.4).",
@@ -533,7 +533,7 @@ export const stepInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "Every Read Is Answered Or Rejected",
     "A read that a server was asked for is pending, ready or rejected after every step (§6.4).",

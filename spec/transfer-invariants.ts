@@ -4,7 +4,7 @@
  */
 import { baseIndex, type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
 import { samePrefix } from "./logs.ts";
-import { type Always, type KernelStep, must } from "./property.ts";
+import { type Always, invariant, type KernelStep } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { isIgnored, received, sends } from "./steps.ts";
 
@@ -36,7 +36,7 @@ function takes({ event, before, after }: KernelStep): boolean | null {
 }
 
 export const transferInvariants: readonly Always[] = [
-  must(
+  invariant(
     "step",
     "A Full Log Is Told",
     "A leader tells the target of a transfer to campaign as soon as the target has the whole " +
@@ -58,7 +58,7 @@ export const transferInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Target Is Brought Up To Date",
     "A leader that begins to hand over has what the target lacks on its way (thesis §3.10).",
@@ -76,7 +76,7 @@ export const transferInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Transfer Ends In Time",
     "A leader gives a transfer up after an election timeout, and says so (thesis §3.10).",
@@ -92,7 +92,7 @@ export const transferInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "A Leader's Wish Is Obeyed",
     "A voter campaigns at once, without a pre-vote, when the leader of its term tells it to. Its " +
@@ -125,7 +125,7 @@ export const transferInvariants: readonly Always[] = [
       );
     },
   ),
-  must(
+  invariant(
     "step",
     "No Campaign On Request Under A Leader",
     "A server that hears a leader refuses to campaign: it promised not to (thesis §4.2.3).",
@@ -135,7 +135,7 @@ export const transferInvariants: readonly Always[] = [
       after.role === before.role ||
       fault`${SERVER} campaigns on request although it hears ${before.leaderId ?? "a leader"}`,
   ),
-  must(
+  invariant(
     "step",
     "Every Request Is Taken Or Rejected",
     "A server does what a client or an operator asks for, or tells them why it does not.",
@@ -148,7 +148,7 @@ export const transferInvariants: readonly Always[] = [
       return isTaken !== isRejected || fault`${SERVER} ${what} (${event.kind})`;
     },
   ),
-  must(
+  invariant(
     "step",
     "What Is Rejected Is Not Taken",
     "A server rejects a proposal or a change of members in the step that asks for it, or never. " +

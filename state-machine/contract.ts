@@ -35,7 +35,7 @@ export const RETURN_NEW =
   "or change a copy: restore(snapshot(state)) makes one";
 
 /** What is wrong with a machine that no command is needed to see; null if nothing is. */
-export function machineFault(machine: StateMachine<unknown, unknown>): string | null {
+export function validateMachine(machine: StateMachine<unknown, unknown>): string | null {
   const form = "{ initial, apply, snapshot, restore }";
   if (typeof machine !== "object" || machine === null) {
     return `the state machine is ${kindOf(machine)}. Give an object: ${form}`;
@@ -74,7 +74,7 @@ export function demanding<S, R>(machine: StateMachine<S, R>): StateMachine<S, R>
     apply: (state, command, index) => {
       const before = snapshot(state);
       const applied: unknown = called("apply", () => machine.apply(state, command, index));
-      const fault = resultFault(applied) ?? carelessFault(applied as Applied<S, R>);
+      const fault = validateResult(applied) ?? validateResultShape(applied as Applied<S, R>);
       if (fault !== null) throw wrong("apply", fault);
       const after = snapshot(state);
       if (after === before) return applied as Applied<S, R>;
@@ -127,13 +127,13 @@ function called<T>(name: string, work: () => T): T {
  * Why no server can take what `apply` returned; null if it can. This must never change: servers of
  * all versions must take the same.
  */
-export function resultFault(applied: unknown): string | null {
+export function validateResult(applied: unknown): string | null {
   const isTaken = (applied as Applied<unknown, unknown> | null | undefined)?.state !== undefined;
   return isTaken ? null : kindOf(applied);
 }
 
 /** What else is wrong with it; null if nothing is. */
-function carelessFault(applied: Applied<unknown, unknown>): string | null {
+function validateResultShape(applied: Applied<unknown, unknown>): string | null {
   const { state, response } = applied;
   const isWhole = "response" in applied || Object.keys(applied).length === 1;
   if (!isWhole) return kindOf(applied);

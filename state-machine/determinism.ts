@@ -7,9 +7,9 @@ import {
   ContractError,
   demanding,
   demandSameKinds,
-  machineFault,
   RETURN_NEW,
   StateChanged,
+  validateMachine,
 } from "./contract.ts";
 import { demandNames } from "./known-names.ts";
 import { watching } from "./outside.ts";
@@ -67,7 +67,7 @@ export function checkDeterminism<S, R>(
       throw new RangeError(`cuts: ${cut} is no whole number from 0 to ${commands.length}`);
     }
   }
-  const fault = machineFault(machine);
+  const fault = validateMachine(machine);
   if (fault !== null) return fault;
   try {
     watching(() => {

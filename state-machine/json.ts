@@ -10,7 +10,7 @@ export type Json =
   | { readonly [name: string]: Json };
 
 /** The first part of `value` that is not plain JSON, such as `at .list[2]: NaN`, or null. */
-export function jsonFault(value: unknown, path = ""): string | null {
+export function validateJson(value: unknown, path = ""): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
   if (typeof value === "number") {
     const isPlain = Number.isFinite(value) && !Object.is(value, -0);
@@ -19,13 +19,13 @@ export function jsonFault(value: unknown, path = ""): string | null {
   if (typeof value !== "object") return fault(path, typeof value);
   // `map` and `entries` would skip holes in the array, which JSON cannot keep.
   if (Array.isArray(value)) {
-    return firstFault(value.length, (i) => jsonFault(value[i], `${path}[${i}]`));
+    return firstError(value.length, (i) => validateJson(value[i], `${path}[${i}]`));
   }
   if (Object.getPrototypeOf(value) !== Object.prototype) return fault(path, "not a plain object");
   const parts = Object.entries(value);
-  return firstFault(parts.length, (i) => {
+  return firstError(parts.length, (i) => {
     const [name, part] = parts[i] as [string, unknown];
-    return jsonFault(part, `${path}.${name}`);
+    return validateJson(part, `${path}.${name}`);
   });
 }
 
@@ -33,7 +33,7 @@ function fault(path: string, what: string): string {
   return path === "" ? what : `at ${path}: ${what}`;
 }
 
-function firstFault(length: number, faultAt: (i: number) => string | null): string | null {
+function firstError(length: number, faultAt: (i: number) => string | null): string | null {
   for (let i = 0; i < length; i++) {
     const found = faultAt(i);
     if (found !== null) return found;

@@ -22,7 +22,7 @@
 
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
-import { type Json, jsonFault } from "./json.ts";
+import { type Json, validateJson } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
 import { readSessions, type Sessions, sessionsParts } from "./session-snapshot.ts";
 import {
@@ -132,7 +132,7 @@ function applyOnce<S, R extends Json>(
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
   const { state: next, response } = machine.apply(state.machine, command.command, index);
-  const fault = jsonFault(response);
+  const fault = validateJson(response);
   if (fault !== null) throw new TypeError(`the machine's response is not plain JSON: ${fault}`);
   const table = useSession(state.table, { client, sequence, response });
   return {

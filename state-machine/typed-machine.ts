@@ -3,7 +3,7 @@
  * is proposed. The log holds what the schema makes of it, as JSON, so the schema may change later.
  */
 import type { LogIndex } from "../kernel/types.ts";
-import { type Json, jsonFault } from "./json.ts";
+import { type Json, validateJson } from "./json.ts";
 import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
@@ -114,7 +114,7 @@ function issueText({ message, path = [] }: SchemaIssue): string {
 }
 
 function plainText(value: unknown): string {
-  const fault = jsonFault(value);
+  const fault = validateJson(value);
   if (fault !== null) throw new TypeError(`it is not plain JSON: ${fault}`);
   return JSON.stringify(value);
 }

@@ -26,7 +26,7 @@ export {
   type TlaViolation,
   type Verdict,
 } from "./exploration/explore.ts";
-export type { LastingGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
+export type { MonitoredGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
 export type { Fingerprint } from "./exploration/identity.ts";
 export type { LeftOut, TlaAction, TlaModel } from "./exploration/model.ts";
 export { gapsOf, withReductionsTested } from "./exploration/premises.ts";

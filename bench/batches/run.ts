@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { tableLines } from "../../cli/table.ts";
+import { tableLines } from "../../cli/common/table.ts";
 import { median } from "../measure.ts";
 import { Cluster } from "./cluster.ts";
 

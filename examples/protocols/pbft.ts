@@ -4,7 +4,7 @@
  * view 0 is r0, that of view 1 is r1. With n replicas, n - 1 make a quorum.
  */
 import {
-  type Lie,
+  type ByzantineMessage,
   type Protocol,
   type ProtocolBounds,
   type Reaction,
@@ -170,7 +170,11 @@ const start: Replica = {
 const wishes = ["x", "y"] as const;
 
 /** All that a liar can sign in the views 0 and 1, to each of the others. */
-function liesOf(name: string, names: readonly string[], bugs: PbftBugs): readonly Lie<Message>[] {
+function liesOf(
+  name: string,
+  names: readonly string[],
+  bugs: PbftBugs,
+): readonly ByzantineMessage<Message>[] {
   const others = names.filter((other) => other !== name);
   const votes = ([0, 1] as const).flatMap((view) =>
     // Nobody proposes nothing in view 0.
@@ -188,7 +192,7 @@ function liesOf(name: string, names: readonly string[], bugs: PbftBugs): readonl
 }
 
 /** A lie to all others, unless it says to whom. */
-type Told = Omit<Lie<Message>, "to"> & { readonly to?: readonly string[] };
+type Told = Omit<ByzantineMessage<Message>, "to"> & { readonly to?: readonly string[] };
 type Quotes = NonNullable<Told["quotes"]>;
 
 function proposals(view: 0 | 1): readonly Told[] {

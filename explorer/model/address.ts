@@ -4,7 +4,7 @@
  * of a story, `+12~t3` says that the visitor's own steps follow its step 12. `=3f2a` is the digest
  * of what was seen then. After `&` stands what an audit said of a moment.
  */
-import { digestOfWorld } from "../../model-checker/schedule/trace.ts";
+import { digestOfWorld } from "../../model-checker/raft/trace/trace.ts";
 import { claimed, claimIn } from "./claim.ts";
 import { clusterNamed } from "./cluster.ts";
 import { claimText } from "./link.ts";

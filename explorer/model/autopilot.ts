@@ -4,8 +4,8 @@
  * visitor does the damage.
  */
 import { signal } from "@preact/signals";
-import { textOf } from "../../model-checker/basics/canonical.ts";
-import type { Action } from "../../model-checker/world/world.ts";
+import type { Action } from "../../model-checker/raft/model/world.ts";
+import { textOf } from "../../model-checker/search/canonical.ts";
 import { core, type Moment, newlyBroken } from "./run.ts";
 import {
   act,

@@ -1,5 +1,5 @@
 /** What an audit found in the journals of real servers, at the end of what they did. */
-import type { Claim } from "../../model-checker/schedule/trace.ts";
+import type { Claim } from "../../model-checker/raft/trace/trace.ts";
 import type { Finding, Run } from "./run.ts";
 
 const ABOUT = "An audit of the servers' journals found this. Here the kernel does what it should.";

@@ -2,9 +2,10 @@
  * What a cluster is, in a few characters: `3` is three servers as in the paper, `5pc` five with
  * PreVote and CheckQuorum. Addresses name clusters so, and the command line writes them too.
  */
-import { unlimited } from "../../model-checker/schedule/prefix.ts";
-import { scriptBounds } from "../../model-checker/schedule/script.ts";
-import { type Bounds, boundsFault } from "../../model-checker/world/bounds.ts";
+
+import { type Bounds, validateBounds } from "../../model-checker/raft/model/bounds.ts";
+import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
+import { scriptBounds } from "../../model-checker/raft/trace/script.ts";
 
 /** More changes of the members than anybody asks for. */
 const CHANGES = 999;
@@ -71,5 +72,5 @@ export function clusterNamed(name: string): Bounds | null {
       bounds = { ...bounds, [NUMBERS[letter as keyof typeof NUMBERS]]: Number(value) };
     } else return null;
   }
-  return boundsFault(bounds) === null ? freed(bounds) : null;
+  return validateBounds(bounds) === null ? freed(bounds) : null;
 }

@@ -5,12 +5,12 @@
 import {
   CONFORMANCE,
   type Conformance,
-  firstFault,
-} from "../../model-checker/conformance/contract.ts";
-import { explain } from "../../model-checker/schedule/explain.ts";
-import { ruleOf } from "../../model-checker/schedule/render/counterexample.ts";
-import { missingGoals } from "../../model-checker/world/progress.ts";
-import type { World, WorldStep } from "../../model-checker/world/world.ts";
+  firstNonconformance,
+} from "../../model-checker/raft/conformance/contract.ts";
+import { missingGoals } from "../../model-checker/raft/model/progress.ts";
+import type { World, WorldStep } from "../../model-checker/raft/model/world.ts";
+import { explain } from "../../model-checker/raft/trace/explain.ts";
+import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { PROGRESS } from "../../spec/index.ts";
 import { visitOf } from "./address.ts";
 import { clusterName } from "./cluster.ts";
@@ -59,7 +59,7 @@ export async function examine({ address, from }: Examination): Promise<readonly 
   const outcomes = visitOf(address).run.moments.map(({ outcome }) => bounded(outcome));
   const conformance = await conformanceFor((outcomes[0] as WorldStep).world);
   const rules: readonly (readonly [string, (outcome: WorldStep) => boolean])[] = [
-    [CONFORMANCE, ({ serverSteps }) => firstFault(conformance, serverSteps) !== null],
+    [CONFORMANCE, ({ serverSteps }) => firstNonconformance(conformance, serverSteps) !== null],
     [PROGRESS, isStuck],
   ];
   return rules.flatMap(([name, isBroken]) => {

@@ -1,6 +1,6 @@
 /** Has a worker examine what the visitor does to a kernel with a bug, and takes its answers. */
 import { effect } from "@preact/signals";
-import { CONFORMANCE } from "../../model-checker/conformance/contract.ts";
+import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import { PROGRESS } from "../../spec/index.ts";
 import { addressOf } from "./address.ts";
 import type { Examination, Found } from "./examine.ts";

@@ -1,8 +1,11 @@
 /** Runs as files: traces, schedules and scripts that others made, and what the page saves. */
-import { chartOf } from "../../model-checker/schedule/render/chart.ts";
-import { svgOf } from "../../model-checker/schedule/render/svg.ts";
-import type { ReplayStep } from "../../model-checker/schedule/replay.ts";
-import { scriptBounds, worldOfScript } from "../../model-checker/schedule/script.ts";
+
+import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import { environmentStep } from "../../model-checker/raft/model/world.ts";
+import { chartOf } from "../../model-checker/raft/trace/render/chart.ts";
+import { svgOf } from "../../model-checker/raft/trace/render/svg.ts";
+import type { ReplayStep } from "../../model-checker/raft/trace/replay.ts";
+import { scriptBounds, worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import {
   boundLabel,
   boundNames,
@@ -14,11 +17,9 @@ import {
   parseSchedule,
   parseTrace,
   type TraceAction,
-  type TraceFault,
+  type TraceSyntaxError,
   traceOf,
-} from "../../model-checker/schedule/trace.ts";
-import type { Bounds } from "../../model-checker/world/bounds.ts";
-import { quietly } from "../../model-checker/world/world.ts";
+} from "../../model-checker/raft/trace/trace.ts";
 import { claimed, claimIn } from "./claim.ts";
 import { clusterName } from "./cluster.ts";
 import { begin, type Moment, type Run, runLines } from "./run.ts";
@@ -43,7 +44,7 @@ export function runOf(text: string): Run {
   return claim === undefined ? run : claimed(run, run.moments.length - 1, claim);
 }
 
-function demand<T extends object>(parsed: T | TraceFault): T {
+function demand<T extends object>(parsed: T | TraceSyntaxError): T {
   if ("fault" in parsed) throw new RangeError(`line ${parsed.line}: ${parsed.fault}`);
   return parsed;
 }
@@ -80,7 +81,7 @@ function past({ moments }: Run, at: number): readonly Moment[] {
     action?.kind === "configure" ? [action.target] : [],
   );
   const { world } = start.outcome;
-  const outcome = quietly({ ...world, bounds: { ...world.bounds, changes } });
+  const outcome = environmentStep({ ...world, bounds: { ...world.bounds, changes } });
   const lines = steps.map(({ text, note }) => ({ command: text, note }));
   const again = runLines([{ ...start, outcome }], lines).moments;
   const breach = again.findIndex(({ broken }) => broken.length > 0);
@@ -92,7 +93,7 @@ function boundsOf([start]: readonly Moment[]): Bounds {
 }
 
 /** Why a run cannot be a trace, or null. */
-export function traceFault({ start }: Run): string | null {
+export function whyNoTrace({ start }: Run): string | null {
   const isFounded = (storyNamed(start)?.logs ?? []).length === 0;
   return isFounded ? null : "this story begins with stored logs, which a trace cannot hold";
 }

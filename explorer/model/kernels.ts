@@ -1,5 +1,5 @@
 /** The kernel as it is, or with a known bug in it. A bug is loaded when it is first chosen. */
-import { type Kernel, realKernel } from "../../model-checker/world/kernel.ts";
+import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { entries, modules, patches } from "../content.ts";
 import { spliced } from "./splice.ts";
 

@@ -1,5 +1,5 @@
 /** The address of a schedule, made without running it: the command line ends with it. */
-import type { Claim, Schedule } from "../../model-checker/schedule/trace.ts";
+import type { Claim, Schedule } from "../../model-checker/raft/trace/trace.ts";
 import { clusterName } from "./cluster.ts";
 import { shorten, written } from "./short.ts";
 

@@ -3,7 +3,7 @@
  * The names of a node's parts are written once for all nodes that have the same. The page has the
  * text, too, so places are counted in its tokens, and a name that stands there is left out.
  */
-import type { Specification } from "../../model-checker/conformance/specification.ts";
+import type { Specification } from "../../model-checker/raft/conformance/specification.ts";
 
 type Place = Specification["modules"][number]["at"];
 

@@ -1,6 +1,6 @@
 /** Which rule of Raft a step follows, in a sentence, and where it is written down. */
 import type { Message, RequestVoteRequest } from "../../kernel/index.ts";
-import type { Action, World, WorldStep } from "../../model-checker/world/world.ts";
+import type { Action, World, WorldStep } from "../../model-checker/raft/model/world.ts";
 
 export interface Rule {
   readonly says: string;

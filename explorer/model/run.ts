@@ -3,23 +3,23 @@
  * so going back and forth costs nothing.
  */
 import type { Message } from "../../kernel/index.ts";
-import { textOf } from "../../model-checker/basics/canonical.ts";
-import { type Explanation, explain } from "../../model-checker/schedule/explain.ts";
-import { changesOf } from "../../model-checker/schedule/render/changes.ts";
-import { ruleOf } from "../../model-checker/schedule/render/counterexample.ts";
-import { newsOf } from "../../model-checker/schedule/render/news.ts";
-import { firstViolation } from "../../model-checker/schedule/replay.ts";
-import { formatAction, parseAction } from "../../model-checker/schedule/schedule.ts";
-import { nextDelivery } from "../../model-checker/schedule/script.ts";
-import type { Claim } from "../../model-checker/schedule/trace.ts";
 import {
   type Action,
+  environmentStep,
   initialWorld,
   perform,
-  quietly,
   type World,
   type WorldStep,
-} from "../../model-checker/world/world.ts";
+} from "../../model-checker/raft/model/world.ts";
+import { type Explanation, explain } from "../../model-checker/raft/trace/explain.ts";
+import { changesOf } from "../../model-checker/raft/trace/render/changes.ts";
+import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
+import { summarizeStep } from "../../model-checker/raft/trace/render/step-summary.ts";
+import { firstViolation } from "../../model-checker/raft/trace/replay.ts";
+import { formatAction, parseAction } from "../../model-checker/raft/trace/schedule.ts";
+import { nextDelivery } from "../../model-checker/raft/trace/script.ts";
+import type { Claim } from "../../model-checker/raft/trace/trace.ts";
+import { textOf } from "../../model-checker/search/canonical.ts";
 import { type Always, always } from "../../spec/index.ts";
 import { clusterNamed, freed } from "./cluster.ts";
 import { kernelWith } from "./kernels.ts";
@@ -105,7 +105,7 @@ export function begin(start: string, bug: string | null): Run {
 }
 
 function startOf(world: World): Moment {
-  const [outcome, text] = [quietly(world), "start"];
+  const [outcome, text] = [environmentStep(world), "start"];
   const nothing = { note: null, flights: [], sentAt: 0, news: [], changes: [], broken: [] };
   return { ...nothing, rule: null, action: null, text, outcome };
 }
@@ -134,7 +134,7 @@ export function after(
       sentAt: known.get(textOf(message)) ?? moments.length,
     })),
     sentAt,
-    news: newsOf(before, outcome).news,
+    news: summarizeStep(before, outcome).news,
     changes: changesOf(before, action, outcome),
     broken: findingsIn(moments, outcome),
   };

@@ -3,14 +3,14 @@
  * `model/quest.ts` starts it and hears of it.
  */
 import { lastIndex } from "../../kernel/index.ts";
-import { bugNamed, scopeOf } from "../../model-checker/bugs/index.ts";
-import { check } from "../../model-checker/check.ts";
-import type { CheckOptions, CheckResult } from "../../model-checker/result.ts";
-import { replay } from "../../model-checker/schedule/replay.ts";
-import { formatAction } from "../../model-checker/schedule/schedule.ts";
-import { traceOf } from "../../model-checker/schedule/trace.ts";
-import type { Bounds } from "../../model-checker/world/bounds.ts";
-import type { World } from "../../model-checker/world/world.ts";
+import { bugNamed, scopeOf } from "../../model-checker/raft/bugs/index.ts";
+import { check } from "../../model-checker/raft/check/check.ts";
+import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import type { World } from "../../model-checker/raft/model/world.ts";
+import { replay } from "../../model-checker/raft/trace/replay.ts";
+import { formatAction } from "../../model-checker/raft/trace/schedule.ts";
+import { traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { visitOf } from "./address.ts";
 import { clusterName } from "./cluster.ts";
 import { kernelWith } from "./kernels.ts";
@@ -26,7 +26,7 @@ export interface Reach {
   readonly duplications: number;
 }
 
-export interface Quest {
+export interface SearchRequest {
   readonly address: string;
   /** null: searches from the very beginning, in a cluster in which the bug of the run shows. */
   readonly reach: Reach | null;
@@ -97,7 +97,7 @@ export function boundsFrom(world: World, reach: Reach): Bounds {
 type Limits = Omit<CheckOptions, "bounds">;
 
 /** Visits all that can follow within reach, and says what it finds. Never rejects. */
-export async function search(quest: Quest, tell: (report: Report) => void): Promise<void> {
+export async function search(quest: SearchRequest, tell: (report: Report) => void): Promise<void> {
   try {
     tell(await answerTo(quest, tell));
   } catch (error) {
@@ -106,7 +106,7 @@ export async function search(quest: Quest, tell: (report: Report) => void): Prom
 }
 
 async function answerTo(
-  { address, reach, maxSeconds }: Quest,
+  { address, reach, maxSeconds }: SearchRequest,
   tell: (report: Report) => void,
 ): Promise<Report> {
   const { run, at } = visitOf(address);

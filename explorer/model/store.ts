@@ -1,8 +1,8 @@
 /** What the page shows: one run, and where in it the visitor stands. */
 import { batch, computed, signal } from "@preact/signals";
-import type { Action } from "../../model-checker/world/world.ts";
+import type { Action } from "../../model-checker/raft/model/world.ts";
 import { addressOf, type Visit, visitOf } from "./address.ts";
-import { dareIn } from "./dares.ts";
+import { challengeIn } from "./challenges.ts";
 import { after, begin, type Moment, type Run } from "./run.ts";
 import { storyNamed } from "./stories.ts";
 
@@ -81,7 +81,7 @@ export const firstBreach = computed(() => {
 });
 
 /** What the visitor may try here. */
-export const dare = computed(() => dareIn(run.value));
+export const dare = computed(() => challengeIn(run.value));
 /** The moment in which the visitor reached it, up to now. */
 const doneAt = computed(() => breaches.value.get(dare.value?.breaks ?? ""));
 

@@ -2,9 +2,10 @@
  * The stories: the interaction scripts of `test/scripts`, in the order in which they teach. Their
  * comments tell the story. What they expect was checked by the tests.
  */
-import { worldOfScript } from "../../model-checker/schedule/script.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
-import type { World } from "../../model-checker/world/world.ts";
+
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
+import type { World } from "../../model-checker/raft/model/world.ts";
+import { worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import { scripts } from "../content.ts";
 
 export interface Line {

@@ -1,14 +1,15 @@
 /** A protocol as tables: each process with its state, and all that can happen to it now. */
-import { encode } from "../../model-checker/basics/canonical.ts";
+
+import { describeAction, textOf } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
-import { describeAction, textOf } from "../../model-checker/protocol/story.ts";
+import { encode } from "../../model-checker/search/canonical.ts";
 import { Home } from "../view/home.tsx";
 import { isForPage, timeKeys } from "../view/keys.ts";
 import { Look } from "../view/look.tsx";
 import { Share } from "../view/share.tsx";
 import { Steps } from "../view/steps.tsx";
+import { howItWorks, protocolGroups, protocolNamed } from "./catalog.ts";
 import { addressOf, type Option } from "./game.ts";
-import { guestGroups, guestNamed, howItWorks } from "./guests.ts";
 import { OWN } from "./own.ts";
 import {
   at,
@@ -42,11 +43,11 @@ export function listen(): void {
 
 /** The protocol's name in the list that every page has. */
 export function GuestOptions() {
-  const own = guestNamed(OWN);
+  const own = protocolNamed(OWN);
   return (
     <>
       {own !== undefined && <option value={OWN}>{own.title}</option>}
-      {guestGroups.map(({ title, guests }) => (
+      {protocolGroups.map(({ title, guests }) => (
         <optgroup key={title} label={title}>
           {Object.entries(guests).map(([name, guest]) => (
             <option key={name} value={name}>

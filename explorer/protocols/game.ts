@@ -1,10 +1,11 @@
 /** One run of a protocol, and the text that stands for it in an address. */
-import { encode } from "../../model-checker/basics/canonical.ts";
-import type { Model } from "../../model-checker/basics/explorer.ts";
-import type { Visit } from "../../model-checker/protocol/judge.ts";
-import { plainModel } from "../../model-checker/protocol/plain.ts";
+
+import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
-import { type Guest, guestNamed } from "./guests.ts";
+import { referenceModel } from "../../model-checker/protocol/reference-model.ts";
+import { encode } from "../../model-checker/search/canonical.ts";
+import type { Model } from "../../model-checker/search/reference-search.ts";
+import { type ProtocolEntry, protocolNamed } from "./catalog.ts";
 
 export type Action = ProtocolAction<unknown, unknown>;
 type AnyVisit = Visit<unknown, unknown, unknown>;
@@ -20,7 +21,7 @@ export interface Moment {
 /** A protocol and what happened so far, and what will if nobody interferes. */
 export interface Game {
   readonly name: string;
-  readonly guest: Guest;
+  readonly guest: ProtocolEntry;
   readonly model: Model<AnyVisit, Action>;
   readonly moments: readonly Moment[];
 }
@@ -34,9 +35,9 @@ export interface Option extends Moment {
 
 /** A game in which nothing happened yet; undefined if there is no such protocol. */
 export function begin(name: string): Game | undefined {
-  const guest = guestNamed(name);
+  const guest = protocolNamed(name);
   if (guest === undefined) return undefined;
-  const model = plainModel(guest.protocol, guest.bounds, false);
+  const model = referenceModel(guest.protocol, guest.bounds, false);
   const [visit] = model.initial as [AnyVisit];
   return { name, guest, model, moments: [{ visit, action: null, choice: 0 }] };
 }

@@ -1,10 +1,10 @@
 /** Checks every order of events of a protocol. This runs in a worker. */
-import { checkProtocol } from "../../model-checker/protocol/check-protocol.ts";
+import { checkProtocol } from "../../model-checker/protocol-check/check-protocol.ts";
+import { loadOwn } from "./catalog.ts";
 import { type Action, begin } from "./game.ts";
-import { loadOwn } from "./guests.ts";
 
 /** What to check, and where the visitor's own protocol is. */
-export interface ProtocolQuest {
+export interface ProtocolSearchRequest {
   readonly name: string;
   readonly own: string | undefined;
 }
@@ -28,7 +28,7 @@ const MAX_SECONDS = 60;
 
 /** Checks the protocol, and says what it finds. Never rejects. */
 export async function searchProtocol(
-  { name, own }: ProtocolQuest,
+  { name, own }: ProtocolSearchRequest,
   tell: (report: ProtocolReport) => void,
 ): Promise<void> {
   try {

@@ -2,8 +2,8 @@
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { listen, ProtocolApp } from "./app.tsx";
+import { loadOwn, protocolNamed } from "./catalog.ts";
 import { addressOf, gameAt } from "./game.ts";
-import { guestNamed, loadOwn } from "./guests.ts";
 import { OWN } from "./own.ts";
 import { at, game, ownUrl, remark, show } from "./store.ts";
 
@@ -13,7 +13,7 @@ const ADDRESS_DELAY = 300;
 /** Whether the end of an address names such a protocol. */
 export function isProtocol(end: string): boolean {
   const [name = ""] = end.split(/[~@]/);
-  return name === OWN || guestNamed(name) !== undefined;
+  return name === OWN || protocolNamed(name) !== undefined;
 }
 
 function follow(): void {

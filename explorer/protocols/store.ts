@@ -3,7 +3,7 @@ import { computed, signal } from "@preact/signals";
 import { startWorker } from "../model/worker.ts";
 import { begin, type Game, type Moment, type Option, optionsAfter, replayed } from "./game.ts";
 import { OWN } from "./own.ts";
-import type { ProtocolQuest, ProtocolReport } from "./search.ts";
+import type { ProtocolReport, ProtocolSearchRequest } from "./search.ts";
 
 /** Milliseconds for each step of a counterexample. */
 const PACE = 1500;
@@ -79,7 +79,7 @@ export function checkAll(): void {
   };
   const own =
     from.name === OWN && ownUrl !== undefined ? new URL(ownUrl, location.href).href : undefined;
-  worker.postMessage({ name: from.name, own } satisfies ProtocolQuest);
+  worker.postMessage({ name: from.name, own } satisfies ProtocolSearchRequest);
 }
 
 /** Ends a check that runs. */

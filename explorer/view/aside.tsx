@@ -1,16 +1,17 @@
 /** What is told and what is true: the story, this step and its rule; the properties and the bug. */
 import { signal } from "@preact/signals";
-import type { Change, Patch } from "../../model-checker/bugs/bug.ts";
-import { bugNamed } from "../../model-checker/bugs/index.ts";
-import { CONFORMANCE } from "../../model-checker/conformance/contract.ts";
-import { ruleOf } from "../../model-checker/schedule/render/counterexample.ts";
+import type { Change, Patch } from "../../model-checker/raft/bugs/bug.ts";
+import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
+import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { always, PROGRESS } from "../../spec/index.ts";
 import { type Passage, passages, patches } from "../content.ts";
 import { isPlaying, play } from "../model/autopilot.ts";
-import { type Dare, dares } from "../model/dares.ts";
-import { startSearch } from "../model/quest.ts";
+import { type Challenge, challenges } from "../model/challenges.ts";
+import { deed } from "../model/format.ts";
 import type { Rule } from "../model/rules.ts";
 import { core } from "../model/run.ts";
+import { startSearch } from "../model/search-client.ts";
 import {
   addressNow,
   at,
@@ -31,7 +32,6 @@ import {
   telling,
 } from "../model/store.ts";
 import { storyAfter } from "../model/stories.ts";
-import { deed } from "../model/words.ts";
 import { Cluster } from "./cluster.tsx";
 import { Key } from "./guide.tsx";
 import { Search } from "./search.tsx";
@@ -113,7 +113,7 @@ function Own() {
 }
 
 /** Ways to begin, each with a bug. */
-function Dares({ title, some = dares }: { title: string; some?: readonly Dare[] }) {
+function Dares({ title, some = challenges }: { title: string; some?: readonly Challenge[] }) {
   if (some.length === 0) return null;
   return (
     <section class="after">
@@ -379,7 +379,7 @@ function Bug() {
         </button>
       )}
       {dare.value === undefined && (
-        <Dares title="Try it yourself:" some={dares.filter((it) => it.bug === name)} />
+        <Dares title="Try it yourself:" some={challenges.filter((it) => it.bug === name)} />
       )}
       <details open={changes.length === 1 && bug.find.length + bug.replace.length < 300}>
         <summary>What it changes in {patches[name]?.map(({ path }) => path).join(" and ")}</summary>

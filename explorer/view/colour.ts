@@ -1,5 +1,5 @@
 /** One colour for each term, everywhere: servers, messages, entries, the time line. */
-import type { Process } from "../../model-checker/world/process.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
 
 const COLOURS = 8;
 

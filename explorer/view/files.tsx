@@ -1,5 +1,5 @@
 /** Opens runs from files, and saves the one that is shown. */
-import { pictureOf, runOf, scriptTextOf, traceFault, traceTextOf } from "../model/files.ts";
+import { pictureOf, runOf, scriptTextOf, traceTextOf, whyNoTrace } from "../model/files.ts";
 import { at, remark, run, show } from "../model/store.ts";
 
 async function read(file: File | undefined): Promise<void> {
@@ -34,7 +34,7 @@ export function onDrop(event: DragEvent): void {
 }
 
 export function Files() {
-  const fault = traceFault(run.value);
+  const fault = whyNoTrace(run.value);
   return (
     <details class="files">
       <summary>File</summary>

@@ -1,5 +1,5 @@
 /** What is shown, and which bug the kernel has. */
-import { bugGroups } from "../../model-checker/bugs/index.ts";
+import { bugGroups } from "../../model-checker/raft/bugs/index.ts";
 import { isPlaying } from "../model/autopilot.ts";
 import { clusterNamed } from "../model/cluster.ts";
 import { addressNow, isFirstSight, open, remark, run, runWith } from "../model/store.ts";

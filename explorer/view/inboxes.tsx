@@ -1,11 +1,11 @@
 /** The messages in flight, each above the server that it will reach. */
 
 import { signal } from "@preact/signals";
-import { textOf } from "../../model-checker/basics/canonical.ts";
-import type { Process } from "../../model-checker/world/process.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
+import { textOf } from "../../model-checker/search/canonical.ts";
+import { brief, full } from "../model/format.ts";
 import type { Flight } from "../model/run.ts";
 import { act, moment, pointed, world } from "../model/store.ts";
-import { brief, full } from "../model/words.ts";
 import { inTerm, styleOf } from "./colour.ts";
 
 const WAYS = [

@@ -3,10 +3,10 @@
  * it is committed.
  */
 import { baseIndex } from "../../kernel/index.ts";
-import type { Process } from "../../model-checker/world/process.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
 import { entriesOf } from "../../spec/index.ts";
+import { entryName } from "../model/format.ts";
 import { breach, world } from "../model/store.ts";
-import { entryName } from "../model/words.ts";
 import { inTerm } from "./colour.ts";
 
 /** Rows: at least, at most, and from how many on they are low. */

@@ -3,8 +3,15 @@ import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ServerId } from "../../kernel/index.ts";
 import { configurationOf } from "../../kernel/index.ts";
-import { cutOff, cutting, type Deed, deedsFor, deedsWithPeers, vanityOf } from "../model/deeds.ts";
 import { act, choose, world } from "../model/store.ts";
+import {
+  cutOff,
+  cutting,
+  disabledReason,
+  peerActions,
+  type UserAction,
+  userActionsFor,
+} from "../model/user-actions.ts";
 
 export const openMenu = signal<ServerId | null>(null);
 
@@ -28,9 +35,9 @@ export function Menu() {
   }, [id]);
   const column = world.value.configs.findIndex((config) => config.id === id);
   if (id === null || column === -1) return null;
-  const others = deedsWithPeers(world.value, id);
+  const others = peerActions(world.value, id);
   const isOff = cutOff(world.value).includes(id);
-  const cut: Deed = {
+  const cut: UserAction = {
     kind: "partition",
     label: isOff ? "reconnect" : "cut off from the others",
     key: "x",
@@ -45,7 +52,7 @@ export function Menu() {
       style={`--column:${column}`}
     >
       <ul>
-        {[...deedsFor(world.value, id), cut, ...others].map((deed) => (
+        {[...userActionsFor(world.value, id), cut, ...others].map((deed) => (
           <Item key={deed.label} deed={deed} />
         ))}
       </ul>
@@ -54,8 +61,8 @@ export function Menu() {
   );
 }
 
-function Item({ deed: { label, key, action } }: { deed: Deed }) {
-  const vanity = vanityOf(world.value, action);
+function Item({ deed: { label, key, action } }: { deed: UserAction }) {
+  const vanity = disabledReason(world.value, action);
   return (
     <li>
       <button

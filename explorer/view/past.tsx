@@ -5,8 +5,8 @@
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { textOf } from "../../model-checker/basics/canonical.ts";
-import type { Process } from "../../model-checker/world/process.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
+import { textOf } from "../../model-checker/search/canonical.ts";
 import { type Moment, newlyBroken } from "../model/run.ts";
 import { at, go, pointed, run, world } from "../model/store.ts";
 import { inTerm, styleOf } from "./colour.ts";

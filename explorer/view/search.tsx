@@ -1,6 +1,7 @@
 /** "Check from here": how far to look, how far it is, and what was found. */
-import { reach, report, type Said, startSearch, stopSearch } from "../model/quest.ts";
+
 import type { Reach } from "../model/search.ts";
+import { reach, report, type Said, startSearch, stopSearch } from "../model/search-client.ts";
 import { firstBreach, run } from "../model/store.ts";
 
 const LIMITS: readonly (readonly [keyof Reach, string])[] = [

@@ -1,8 +1,8 @@
 import { configurationOf, isMember } from "../../kernel/index.ts";
-import type { Process } from "../../model-checker/world/process.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
 import { isPlaying, timers } from "../model/autopilot.ts";
-import { cutOff, cutting, type Deed, firstDeeds } from "../model/deeds.ts";
 import { act, choose, chosen, moment, refusal, world } from "../model/store.ts";
+import { cutOff, cutting, primaryActions, type UserAction } from "../model/user-actions.ts";
 import { styleOf } from "./colour.ts";
 import { Icon } from "./icon.tsx";
 import { Menu, openMenu, toggleMenu } from "./menu.tsx";
@@ -16,7 +16,7 @@ export function Sheet() {
   return (
     <section class="sheet" aria-label={id}>
       <b>{id}</b>
-      <Deeds deeds={firstDeeds(world.value, id)} id={id} />
+      <Deeds deeds={primaryActions(world.value, id)} id={id} />
       {process.kind === "up" && (
         <button type="button" onClick={() => act({ kind: "crash", server: id })}>
           crash
@@ -92,14 +92,14 @@ function Server({ process }: { process: Process }) {
       <p class="role">{roleText(process)}</p>
       <p class="vote">{voteText(process)}</p>
       <div class="deeds">
-        <Deeds deeds={firstDeeds(world.value, id)} id={id} />
+        <Deeds deeds={primaryActions(world.value, id)} id={id} />
       </div>
     </article>
   );
 }
 
 /** The first deeds as buttons, and one that shows all others. */
-function Deeds({ deeds, id }: { deeds: readonly Deed[]; id: string }) {
+function Deeds({ deeds, id }: { deeds: readonly UserAction[]; id: string }) {
   return (
     <>
       {deeds.map(({ kind, label, action }) => (

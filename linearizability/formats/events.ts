@@ -25,7 +25,7 @@ export interface HistoryEvent {
 }
 
 /** What is wrong with a history, and where. */
-export interface Fault {
+export interface HistoryError {
   /** From 1. */
   readonly line: number;
   readonly fault: string;
@@ -38,12 +38,12 @@ export interface Call {
 }
 
 /** Whether something is what is wrong. */
-export function isFault(it: object): it is Fault {
+export function isHistoryError(it: object): it is HistoryError {
   return "fault" in it;
 }
 
 /** Finds the completion of each invocation: the next event of its process. */
-export function callsOf(events: readonly HistoryEvent[]): readonly Call[] | Fault {
+export function callsOf(events: readonly HistoryEvent[]): readonly Call[] | HistoryError {
   const open = new Map<string, Call["invoke"]>();
   const calls: Call[] = [];
   for (const event of events) {

@@ -1,13 +1,13 @@
 /** Histories of `jepsen.independent`, in which every value is a pair: `[key value]`. */
 import { type Data, sameData } from "../data.ts";
-import type { Call, Fault } from "./events.ts";
+import type { Call, HistoryError } from "./events.ts";
 
 function isPair(value: Data | undefined): value is readonly [Data, Data] {
   return Array.isArray(value) && value.length === 2 && value[0] !== null;
 }
 
 /** Splits the `[key value]` pairs of `jepsen.independent`: each key is an object of its own. */
-export function independentCalls(calls: readonly Call[]): readonly Call[] | Fault {
+export function independentCalls(calls: readonly Call[]): readonly Call[] | HistoryError {
   const split: Call[] = [];
   for (const { invoke, ok } of calls) {
     if (!isPair(invoke.value) || invoke.key !== undefined) {
@@ -28,7 +28,7 @@ export function independentCalls(calls: readonly Call[]): readonly Call[] | Faul
 }
 
 /** Refuses pairs that were not split: as values of one object they would get a wrong verdict. */
-export function unsplitPairs(calls: readonly Call[]): Fault | null {
+export function unsplitPairs(calls: readonly Call[]): HistoryError | null {
   if (!calls.every(({ invoke }) => invoke.key === undefined && isPair(invoke.value))) return null;
   const telling = calls.find(({ invoke: { f, value } }) => {
     const [key, inner] = value as readonly [Data, Data];

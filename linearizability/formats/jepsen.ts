@@ -5,7 +5,7 @@
  *   INFO  jepsen.util - 2	:info	:cas	[3 0]	:timeout
  */
 import { ednForm } from "./edn.ts";
-import { eventTypes, type Fault, type HistoryEvent } from "./events.ts";
+import { eventTypes, type HistoryError, type HistoryEvent } from "./events.ts";
 import { FormError, Scanner } from "./scanner.ts";
 import { ValueReader } from "./values.ts";
 
@@ -21,7 +21,7 @@ export function isJepsenLog(text: string): boolean {
 }
 
 /** Reads the events of clients; other lines are skipped. */
-export function parseJepsen(text: string): readonly HistoryEvent[] | Fault {
+export function parseJepsen(text: string): readonly HistoryEvent[] | HistoryError {
   const events: HistoryEvent[] = [];
   const values = new ValueReader();
   let line = 1;

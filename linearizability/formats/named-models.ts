@@ -2,7 +2,7 @@
 import { type Data, sameData } from "../data.ts";
 import { type Model, type Operation, type Unknown, unknown } from "../model.ts";
 import { casRegister, keyValue, lock, queue, register } from "../models.ts";
-import { type Call, type Fault, type HistoryEvent, isFault } from "./events.ts";
+import { type Call, type HistoryError, type HistoryEvent, isHistoryError } from "./events.ts";
 import { unsplitPairs } from "./independent.ts";
 
 /** What a call asked, and what it answered: null where it answers nothing but that it is done. */
@@ -16,7 +16,7 @@ export interface NamedModel<State, Input> {
   readonly model: Model<State, Input, Data>;
   /** Its operations: name, value and answer, for help texts. */
   readonly about: string;
-  readonly read: (call: Call) => Reading<Input> | Fault;
+  readonly read: (call: Call) => Reading<Input> | HistoryError;
   readonly showState: (state: State) => string;
 }
 
@@ -31,7 +31,7 @@ function show(value: Data): string {
 }
 
 /** The value of an invocation; a completion may give it again, and nothing else. */
-function argument({ invoke, ok }: Call): { readonly value: NonNullable<Data> } | Fault {
+function argument({ invoke, ok }: Call): { readonly value: NonNullable<Data> } | HistoryError {
   const { line, f, value } = invoke;
   if (value === undefined || value === null) return { line, fault: `${f} needs a value` };
   const echo = ok?.value ?? null;
@@ -40,14 +40,14 @@ function argument({ invoke, ok }: Call): { readonly value: NonNullable<Data> } |
 }
 
 /** What a call that asks for a value was given; nothing where it did not complete. */
-function answer({ invoke, ok }: Call): { readonly output: Data | Unknown } | Fault {
+function answer({ invoke, ok }: Call): { readonly output: Data | Unknown } | HistoryError {
   if (ok === null) return { output: unknown };
   if (ok.value !== undefined) return { output: ok.value };
   return { line: ok.line, fault: `${invoke.f} completes without its value` };
 }
 
 /** Whether a call succeeded: true unless it says otherwise; it may give its value again. */
-function success({ invoke, ok }: Call): { readonly output: boolean | Unknown } | Fault {
+function success({ invoke, ok }: Call): { readonly output: boolean | Unknown } | HistoryError {
   if (ok === null) return { output: unknown };
   const value = ok.value ?? true;
   if (typeof value === "boolean") return { output: value };
@@ -55,7 +55,7 @@ function success({ invoke, ok }: Call): { readonly output: boolean | Unknown } |
   return { line: ok.line, fault: `${invoke.f} completes with ${show(value)}, not true or false` };
 }
 
-function notOneOf(names: string, { invoke: { line, f } }: Call): Fault {
+function notOneOf(names: string, { invoke: { line, f } }: Call): HistoryError {
   return { line, fault: `expected "f" to be one of ${names}, found ${show(f)}` };
 }
 
@@ -63,11 +63,13 @@ function readRegister(call: Call, names: string): ReturnType<typeof registerName
   const key = keyOf(call);
   if (call.invoke.f === "read") {
     const answered = answer(call);
-    return isFault(answered) ? answered : { input: { kind: "read", ...key }, ...answered };
+    return isHistoryError(answered) ? answered : { input: { kind: "read", ...key }, ...answered };
   }
   if (call.invoke.f !== "write") return notOneOf(names, call);
   const given = argument(call);
-  return isFault(given) ? given : { input: { kind: "write", ...given, ...key }, output: null };
+  return isHistoryError(given)
+    ? given
+    : { input: { kind: "write", ...given, ...key }, output: null };
 }
 
 const registerNamed: NamedModel<Data, Parameters<typeof register.step>[1]> = {
@@ -87,7 +89,7 @@ const casRegisterNamed: NamedModel<Data, Parameters<typeof casRegister.step>[1]>
       return { line, fault: "cas needs a pair of values, from and to" };
     }
     const answered = success(call);
-    if (isFault(answered)) return answered;
+    if (isHistoryError(answered)) return answered;
     const [from, to] = value as [Data, Data];
     return { input: { kind: "cas", from, to, ...keyOf(call) }, ...answered };
   },
@@ -107,12 +109,12 @@ const keyValueNamed: KeyValueNamed = {
     if (key === undefined) return { line, fault: `${f} needs a key` };
     if (f === "get") {
       const answered = answer(call);
-      if (isFault(answered)) return answered;
+      if (isHistoryError(answered)) return answered;
       return { input: { kind: f, key }, output: answered.output ?? "" };
     }
     if (f !== "put" && f !== "append") return notOneOf("get, put, append", call);
     const given = argument(call);
-    if (isFault(given)) return given;
+    if (isHistoryError(given)) return given;
     if (f === "put") return { input: { kind: f, key, ...given }, output: null };
     const { value } = given;
     if (typeof value !== "string")
@@ -129,11 +131,15 @@ const queueNamed: NamedModel<readonly Data[], Parameters<typeof queue.step>[1]> 
     const key = keyOf(call);
     if (call.invoke.f === "dequeue") {
       const answered = answer(call);
-      return isFault(answered) ? answered : { input: { kind: "dequeue", ...key }, ...answered };
+      return isHistoryError(answered)
+        ? answered
+        : { input: { kind: "dequeue", ...key }, ...answered };
     }
     if (call.invoke.f !== "enqueue") return notOneOf("enqueue, dequeue", call);
     const given = argument(call);
-    return isFault(given) ? given : { input: { kind: "enqueue", ...given, ...key }, output: null };
+    return isHistoryError(given)
+      ? given
+      : { input: { kind: "enqueue", ...given, ...key }, output: null };
   },
   showState: show,
 };
@@ -145,7 +151,7 @@ const lockNamed: NamedModel<string | null, Parameters<typeof lock.step>[1]> = {
     const { f, process: owner } = call.invoke;
     if (f !== "acquire" && f !== "release") return notOneOf("acquire, release", call);
     const answered = success(call);
-    if (isFault(answered)) return answered;
+    if (isHistoryError(answered)) return answered;
     return { input: { kind: f, owner, ...keyOf(call) }, ...answered };
   },
   showState: (holder) => (holder === null ? "free" : `held by ${holder}`),
@@ -184,14 +190,14 @@ export interface ReadOperation<Input> extends Operation<Input, Data> {
 export function operationsOf<State, Input>(
   { read }: NamedModel<State, Input>,
   calls: readonly Call[],
-): readonly ReadOperation<Input>[] | Fault {
+): readonly ReadOperation<Input>[] | HistoryError {
   const isBuiltIn = [...namedModels.values()].some((it) => it.read === read);
   const unsplit = isBuiltIn ? unsplitPairs(calls) : null;
   if (unsplit !== null) return unsplit;
   const operations: ReadOperation<Input>[] = [];
   for (const call of calls) {
     const reading = read(call);
-    if (isFault(reading)) return reading;
+    if (isHistoryError(reading)) return reading;
     const { invoke, ok } = call;
     const response: ReadOperation<Input>["response"] =
       ok === null ? null : { at: timeOf(ok), output: reading.output };

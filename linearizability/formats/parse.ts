@@ -1,7 +1,13 @@
 /** The formats by name, and which of them a text is in. */
 
 import { ednRecords } from "./edn.ts";
-import { type Call, callsOf, type Fault, type HistoryEvent, isFault } from "./events.ts";
+import {
+  type Call,
+  callsOf,
+  type HistoryError,
+  type HistoryEvent,
+  isHistoryError,
+} from "./events.ts";
 import { isJepsenLog, parseJepsen } from "./jepsen.ts";
 import { jsonRecords } from "./json.ts";
 import { parseRecords } from "./records.ts";
@@ -10,12 +16,13 @@ import { Scanner } from "./scanner.ts";
 export type HistoryFormat = "json" | "jepsen" | "porcupine";
 export const historyFormats: readonly HistoryFormat[] = ["json", "jepsen", "porcupine"];
 
-const PARSERS: Readonly<Record<HistoryFormat, (text: string) => readonly HistoryEvent[] | Fault>> =
-  {
-    json: (text) => parseRecords(text, jsonRecords(text)),
-    jepsen: parseJepsen,
-    porcupine: (text) => parseRecords(text, ednRecords(text)),
-  };
+const PARSERS: Readonly<
+  Record<HistoryFormat, (text: string) => readonly HistoryEvent[] | HistoryError>
+> = {
+  json: (text) => parseRecords(text, jsonRecords(text)),
+  jepsen: parseJepsen,
+  porcupine: (text) => parseRecords(text, ednRecords(text)),
+};
 
 /** The format of a text, by its first lines; null where it is none of them. */
 export function formatOf(text: string): HistoryFormat | null {
@@ -33,7 +40,7 @@ export function formatOf(text: string): HistoryFormat | null {
 export function parseHistory(
   text: string,
   format: HistoryFormat | "auto",
-): readonly Call[] | Fault {
+): readonly Call[] | HistoryError {
   const content = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
   if (content.trim() === "") return { line: 1, fault: "the history is empty" };
   const actual = format === "auto" ? formatOf(content) : format;
@@ -42,7 +49,7 @@ export function parseHistory(
     return { line: 1, fault };
   }
   const events = PARSERS[actual](content);
-  if (isFault(events)) return events;
+  if (isHistoryError(events)) return events;
   // Knossos accepts a history in which only the nemesis acts.
   const isOfNemesis = (): boolean => actual === "porcupine" && !ednRecords(content).next().done;
   if (events.length === 0 && !isOfNemesis())

@@ -8,7 +8,7 @@
  * must not contradict the order of the file. Other fields are not looked at.
  */
 import { ClockOrder } from "./clock-order.ts";
-import { eventTypes, type Fault, type HistoryEvent } from "./events.ts";
+import { eventTypes, type HistoryError, type HistoryEvent } from "./events.ts";
 import { type Form, FormError, pairsOf } from "./scanner.ts";
 import { ValueReader } from "./values.ts";
 
@@ -16,7 +16,7 @@ import { ValueReader } from "./values.ts";
 export function parseRecords(
   text: string,
   records: Iterable<Form>,
-): readonly HistoryEvent[] | Fault {
+): readonly HistoryEvent[] | HistoryError {
   const events: HistoryEvent[] = [];
   const values = new ValueReader();
   const clocks = CLOCKS.map((field) => new ClockOrder(field));

@@ -1,17 +1,17 @@
 /** The states that wait to be expanded, in pieces: the rest of one depth, and the next depth. */
-import { type Checkpoint, readBlocks, writeBlocks } from "../basics/checkpoint.ts";
-import type { Block, Shelf, Shelved } from "../basics/shelf.ts";
+import { type Checkpoint, readBlocks, writeBlocks } from "../search/checkpoint.ts";
+import type { Block, SpilledBlock, SpillStore } from "../search/spill-store.ts";
 
 /** Gives pieces back in the order in which they came, one depth at a time. */
 export class Frontier {
   /** How many numbers are left of this depth. */
   remaining = 0;
   /** The pieces of this depth, backwards. */
-  private level: Shelved[] = [];
-  private next: Shelved[] = [];
-  private readonly shelf: Shelf;
+  private level: SpilledBlock[] = [];
+  private next: SpilledBlock[] = [];
+  private readonly shelf: SpillStore;
 
-  constructor(shelf: Shelf) {
+  constructor(shelf: SpillStore) {
     this.shelf = shelf;
   }
 
@@ -25,7 +25,7 @@ export class Frontier {
     const pieces: Block[] = [];
     const rest = Math.max(0, this.remaining - size);
     while (this.remaining > rest) {
-      const piece = this.shelf.take(this.level.pop() as Shelved);
+      const piece = this.shelf.take(this.level.pop() as SpilledBlock);
       this.remaining -= piece.length;
       pieces.push(piece);
     }

@@ -1,5 +1,5 @@
 /** A running copy of the loop in `assembly/`, and the lists in its memory. */
-import type { Block } from "../basics/shelf.ts";
+import type { Block } from "../search/spill-store.ts";
 import { COMPILED } from "./compiled.ts";
 import type { Column } from "./facts.ts";
 

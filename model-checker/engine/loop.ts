@@ -2,12 +2,12 @@
  * The inner loop of a search, as the rest of the engine sees it. The loop itself is WebAssembly,
  * compiled from `assembly/`. This file gives it the tables, and answers its questions.
  */
-import { ExactIdentity } from "../basics/exact.ts";
-import type { Block } from "../basics/shelf.ts";
+import { ExactIdentity } from "../search/exact-identity.ts";
+import type { Block } from "../search/spill-store.ts";
 import type { Column } from "./facts.ts";
 import { HEAD, LAST, SURROUNDINGS, UNKNOWN, WIDTH } from "./layout.ts";
 import { type List, LoopMemory } from "./loop-memory.ts";
-import { Orbits } from "./orbits.ts";
+import { Orbits } from "./symmetry-reduction.ts";
 import { type Plan, packetsIn } from "./task.ts";
 
 /** Keys of states: the low lanes of all, then the high lanes. */

@@ -3,17 +3,17 @@
  * sum of keys still tells two orders apart.
  */
 import { Int32List } from "../../tables/growable.ts";
-import { Components, type Rename } from "../basics/components.ts";
-import { signed } from "../protocol/plain.ts";
-import type { Lie, Packet } from "../protocol/protocol.ts";
-import type { Renaming } from "../protocol/renaming.ts";
+import type { ByzantineMessage, Packet } from "../protocol/protocol.ts";
+import { signed } from "../protocol/reference-model.ts";
+import type { Renaming } from "../protocol/symmetry.ts";
+import { InternTable, type Rename } from "../search/intern-table.ts";
 
 /** A message in flight; `rank` counts those before it on its link, on FIFO links. */
 export type RankedPacket = Packet<unknown> & { readonly rank: number };
 
 /** Interned packets. */
 export class Network {
-  readonly components: Components<RankedPacket>;
+  readonly components: InternTable<RankedPacket>;
   /** The position of the receiver, by packet; -1: a liar, who may quote it. */
   readonly receivers = new Int32List();
   /** Equal for packets from the same sender to the same receiver. */
@@ -27,14 +27,14 @@ export class Network {
     names: readonly string[],
     group: readonly { readonly names: Renaming }[],
     rename: Rename,
-    lies: readonly Lie<unknown>[],
+    lies: readonly ByzantineMessage<unknown>[],
   ) {
     for (const quoted of lies.flatMap(({ quotes = [] }) => quotes)) {
       const text = signed(quoted);
       if (!this.quotable.has(text)) this.quotable.set(text, this.quotable.size);
     }
     const senders: string[] = [];
-    this.components = new Components("packet", group, rename, ({ from, to, message, rank }) => {
+    this.components = new InternTable("packet", group, rename, ({ from, to, message, rank }) => {
       if (!senders.includes(from)) senders.push(from);
       const receiver = names.indexOf(to);
       this.receivers.push(receiver);
@@ -45,7 +45,7 @@ export class Network {
   }
 
   /** What a liar quotes, as numbers. */
-  quotesOf({ quotes = [] }: Lie<unknown>): readonly number[] {
+  quotesOf({ quotes = [] }: ByzantineMessage<unknown>): readonly number[] {
     return quotes.map((quoted) => this.quotable.get(signed(quoted)) as number);
   }
 

@@ -7,12 +7,12 @@ import {
   readNumbers,
   writeBlocks,
   writeNumbers,
-} from "../basics/checkpoint.ts";
-import type { Block, Shelf } from "../basics/shelf.ts";
-import { Trail } from "../basics/trail.ts";
+} from "../search/checkpoint.ts";
+import type { Block, SpillStore } from "../search/spill-store.ts";
+import { Trail } from "../search/trail.ts";
 import { CutOffCounter } from "./cut-off-counter.ts";
+import type { EvaluatedStates } from "./evaluated-states.ts";
 import { Frontier } from "./frontier.ts";
-import type { JudgedStates } from "./judged-states.ts";
 import {
   AROUND,
   GENERATED,
@@ -63,10 +63,10 @@ export class Search {
   private expanded = 0;
   private congested = 0;
   private cutOffCounter: CutOffCounter | null;
-  private readonly judged: JudgedStates | null;
+  private readonly judged: EvaluatedStates | null;
 
   /** `judged` is told of the states that the rules see. */
-  constructor(task: Task, shelf: Shelf, judged: JudgedStates | null = null) {
+  constructor(task: Task, shelf: SpillStore, judged: EvaluatedStates | null = null) {
     this.task = task;
     this.judged = judged;
     this.frontier = new Frontier(shelf);

@@ -1,9 +1,10 @@
 /** What the engine is to search, and where that begins. */
-import type { Behaviour, Exchange } from "./behaviour.ts";
+
+import type { AuxiliaryState } from "./auxiliary-state.ts";
 import type { Facts } from "./facts.ts";
 import { DROPPED, HEAD, NONE, SURROUNDINGS } from "./layout.ts";
+import type { LocalTransitions, Permutation } from "./local-transitions.ts";
 import type { Moves } from "./moves.ts";
-import type { Surrounding } from "./surroundings.ts";
 
 /** How the network treats messages. */
 export interface Rules {
@@ -27,7 +28,7 @@ export interface CutOffRules {
   limitingInputs(process: unknown): readonly string[];
   limitingDelivery(process: unknown, message: unknown): readonly string[];
   /** All bounds but the budgets that are not yet used up. */
-  binding(surrounding: Surrounding): readonly string[];
+  binding(surrounding: AuxiliaryState): readonly string[];
 }
 
 /** What the loop of a search reads. */
@@ -38,7 +39,7 @@ export interface Plan {
   /** The processes at the beginning, as `moves` knows them. */
   readonly initial: readonly number[];
   readonly rules: Rules;
-  readonly group: readonly Exchange[];
+  readonly group: readonly Permutation[];
   readonly exact: boolean;
   /** Leave out what other orders of the same moves cover. */
   readonly isReduced: boolean;
@@ -46,7 +47,7 @@ export interface Plan {
 
 /** What to search. */
 export interface Task extends Plan {
-  readonly behaviour: Behaviour;
+  readonly behaviour: LocalTransitions;
   /** What is in flight at the beginning. */
   readonly packets: readonly number[];
   /** Null: nobody asks which bounds cut steps off. */

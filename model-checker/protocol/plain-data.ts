@@ -12,7 +12,7 @@ const settled = new WeakSet<object>();
  * Freezes `value` with all that is in it, so that a change in place throws.
  * @throws ProtocolError if a field is no plain data. It names the first one, as a part of `where`.
  */
-export function settle(value: unknown, where: string, above: readonly object[] = []): void {
+export function deepFreeze(value: unknown, where: string, above: readonly object[] = []): void {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return;
   if (typeof value === "number") {
     if (Number.isFinite(value)) return;
@@ -39,7 +39,7 @@ export function settle(value: unknown, where: string, above: readonly object[] =
   const inside = [...above, value];
   for (const name of names) {
     const path = isList ? `${where}[${name}]` : `${where}.${name}`;
-    settle((value as Readonly<Record<string, unknown>>)[name], path, inside);
+    deepFreeze((value as Readonly<Record<string, unknown>>)[name], path, inside);
   }
   settled.add(Object.freeze(value));
 }

@@ -20,7 +20,7 @@ export function toAll<M>(names: readonly string[], message: M): readonly Sending
 }
 
 /** What a liar may send. */
-export interface Lie<Message> extends Sending<Message> {
+export interface ByzantineMessage<Message> extends Sending<Message> {
   /**
    * What others must have sent before, to anybody: a liar can show their signatures and cannot
    * forge them. It needs the network `again`, which forgets nothing.
@@ -116,7 +116,7 @@ export interface Protocol<
   restart?(name: string, process: Process): Process;
 
   /** All that `name` may send if it is a liar. It signs with its own name. */
-  lies?(name: string): readonly Lie<Message>[];
+  lies?(name: string): readonly ByzantineMessage<Message>[];
 
   /** What everybody together has seen. `after` says null where `fact` cannot happen now. */
   readonly history?: {

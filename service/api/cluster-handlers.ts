@@ -3,11 +3,11 @@ import * as Clock from "effect/Clock";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
-import { successorOf } from "../../shell/driver/hand-over.ts";
+import { successorOf } from "../../shell/driver/leadership-transfer.ts";
 import { OutcomeUnknown, type Refused, type RequestError } from "../../shell/driver/server.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
-import { type Address, addressCommand, addressFault } from "../machines/cluster.ts";
+import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";
 import {
   type Answer,
   type ApiContext,
@@ -84,7 +84,7 @@ interface Member extends Address {
 
 function memberOf({ body }: ApiRequest): Effect.Effect<Member, Problem> {
   const missing = ["id", "peer", "client"].find((name) => body[name] === undefined);
-  const fault = missing === undefined ? addressFault(body) : `${missing}: missing`;
+  const fault = missing === undefined ? validateAddress(body) : `${missing}: missing`;
   return fault === null ? Effect.succeed(body as unknown as Member) : malformed(fault);
 }
 

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { holderOf, Places } from "../../shell/transport/places.ts";
+import { ConnectionSlots, holderOf } from "../../shell/transport/connection-slots.ts";
 
 /** Requests that a client may send ahead, before it has taken the answer to the first. */
 const MAX_AHEAD = 16;
@@ -20,12 +20,12 @@ interface Connection {
 
 /** All connections of clients. */
 export class Connections {
-  readonly #places: Places;
+  readonly #places: ConnectionSlots;
   readonly #known = new WeakMap<Socket, Connection>();
 
   /** At most `max` connections, and at most half of the files that this process may open. */
   constructor(max: number) {
-    this.#places = new Places(max, 0.5);
+    this.#places = new ConnectionSlots(max, 0.5);
   }
 
   /** Takes a new connection, for which another one may have to close. */

@@ -8,6 +8,7 @@ import { chunksOfText } from "../../shell/driver/snapshot-chunks.ts";
 import type { IsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, tokenHash } from "./auth.ts";
 import { bodyBytes, hasBody, isSending, readBody } from "./body.ts";
+import type { ClientQuota } from "./client-quota.ts";
 import { PAGE_POLICY } from "./cluster-page.ts";
 import { type Connections, endIfNotTaken, type Turn } from "./connections.ts";
 import { type ApiContext, type ApiRequest, leaderHint, momentOf } from "./handler.ts";
@@ -22,7 +23,6 @@ import {
 } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
-import type { Shares } from "./shares.ts";
 
 /** Milliseconds for an operation of an operator: it may wait for a learner, or for a large file. */
 const ADMIN_TIMEOUT = 60_000;
@@ -47,9 +47,9 @@ export interface DispatchOptions {
   readonly takeToken: TakeToken | null;
   readonly maxBodyBytes: number;
   /** The requests on keys that may wait for an answer. */
-  readonly waiting: Shares;
+  readonly waiting: ClientQuota;
   /** Bytes of bodies and answers that may be under way. */
-  readonly bytes: Shares;
+  readonly bytes: ClientQuota;
   /** Milliseconds. */
   readonly timeout: number;
 }
@@ -85,9 +85,9 @@ function handle(
   });
   const { maxBodyBytes } = options;
   const fault =
-    admissionFault(options, request, match) ??
-    (match instanceof Problem ? match : crowdFault(options, turn, match)) ??
-    memoryFault(options, turn, Math.min(bodyBytes(request), maxBodyBytes));
+    checkAdmission(options, request, match) ??
+    (match instanceof Problem ? match : checkConcurrencyLimit(options, turn, match)) ??
+    checkMemoryLimit(options, turn, Math.min(bodyBytes(request), maxBodyBytes));
   if (fault !== null || match instanceof Problem) {
     return refuse(options, response, fault ?? (match as Problem));
   }
@@ -149,7 +149,7 @@ const ON_KEYS: ReadonlySet<Operation> = new Set(Object.values(operations.keys));
  * Why there is no room for a request; null if there is. Only requests on keys are limited, so that
  * operators can always see and change a server.
  */
-function crowdFault(
+function checkConcurrencyLimit(
   { waiting }: DispatchOptions,
   { holder, atEnd }: Turn,
   { operation }: Match,
@@ -166,7 +166,7 @@ function crowdFault(
 const SMALL = 1 << 14;
 
 /** Counts bytes that stay in memory until the answer is taken. The problem if they are too many. */
-function memoryFault(
+function checkMemoryLimit(
   { bytes }: DispatchOptions,
   { holder, atEnd }: Turn,
   amount: number,
@@ -180,7 +180,7 @@ function memoryFault(
 }
 
 /** Why a request is refused before its body is read; null if it is not. */
-function admissionFault(
+function checkAdmission(
   { authorize, takeToken, isAllowedHost }: DispatchOptions,
   request: IncomingMessage,
   match: Match | Problem,
@@ -276,7 +276,7 @@ function answer(
   const isText = typeof type === "string";
   const body = isText ? (value as string | Iterable<string>) : JSON.stringify(value);
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
-  const fault = memoryFault(options, turn, length ?? 0);
+  const fault = checkMemoryLimit(options, turn, length ?? 0);
   if (fault !== null) return answerProblem(options.context, response, fault, options.timeout);
   const headers: Record<string, string | number> = {
     "content-type": isText ? type : "application/json",

@@ -10,10 +10,10 @@ import { isMember } from "../../kernel/index.ts";
 import type { RequestError } from "../../shell/driver/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
+import type { ClientQuota } from "./client-quota.ts";
 import { type ApiContext, type ApiRequest, type Handler, leaderHint } from "./handler.ts";
 import type { AnswerTo, Operation } from "./operations.ts";
 import { PROBLEMS, Problem, type ProblemCode, problemIn } from "./problem.ts";
-import type { Shares } from "./shares.ts";
 
 /** An operation with its name, as `keys.put`, and what carries it out on the leader. */
 export interface Named {
@@ -119,7 +119,7 @@ function outcomeOf(answer: unknown, leader: string): Effect.Effect<AnswerTo<Oper
 export function answerForwarded(
   context: ApiContext,
   named: (name: string) => Named | undefined,
-  waiting: Shares,
+  waiting: ClientQuota,
 ): AnswerPeer {
   const refusal = (code: ProblemCode, detail: string): Effect.Effect<typeof Answered.Type> =>
     Effect.succeed({ code, detail });

@@ -8,7 +8,7 @@ import {
   type KeyValueState,
   listKeys,
 } from "../machines/key-value.ts";
-import { commandFault } from "../machines/key-value-command.ts";
+import { validateCommand } from "../machines/key-value-command.ts";
 import {
   type Answer,
   type ApiContext,
@@ -48,7 +48,7 @@ export const keysHandlers: Handlers<Keys> = {
 
 function get(context: ApiContext, request: ApiRequest<Keys["get"]>): Answer<AnswerTo<Keys["get"]>> {
   const { key } = request.params;
-  const fault = commandFault({ op: "get", key }, context.keyValueLimits);
+  const fault = validateCommand({ op: "get", key }, context.keyValueLimits);
   if (fault !== null) return malformed(fault);
   return Effect.flatMap(stateFor(context, request), ({ sessions }) => {
     const item = getKey(sessions.machine, key);
@@ -127,7 +127,7 @@ function list(context: ApiContext, request: ApiRequest): Answer<AnswerTo<Keys["l
 
 /** Proposes a command, in the session that the request names, if it names one. */
 function write(context: ApiContext, request: ApiRequest, command: unknown): Answer<Written> {
-  const fault = commandFault(command, context.keyValueLimits);
+  const fault = validateCommand(command, context.keyValueLimits);
   if (fault !== null) return malformed(fault);
   const text = JSON.stringify(command);
   const { idempotencyKey } = request;

@@ -9,12 +9,13 @@ import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
-import { pemFault, replacementFault } from "../../shell/transport/certificates.ts";
+import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
 import { keyValueLimits } from "../machines/key-value-command.ts";
 import { makeIsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, makeAuthorize, type Token } from "./auth.ts";
+import { ClientQuota } from "./client-quota.ts";
 import { Connections } from "./connections.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import type { Durations } from "./durations.ts";
@@ -23,7 +24,6 @@ import type { ApiContext, KeyValueServer } from "./handler.ts";
 import { HttpMetrics } from "./metrics.ts";
 import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
 import { named } from "./router.ts";
-import { Shares } from "./shares.ts";
 import { makeUpToDate } from "./system-handlers.ts";
 
 /** The limits of the API. */
@@ -197,7 +197,7 @@ function dispatchOf(
       upToDate: makeUpToDate(server),
       stopped: () => stopped,
     };
-    options.peers?.serve(answerForwarded(context, named, new Shares(limits.maxConcurrent)));
+    options.peers?.serve(answerForwarded(context, named, new ClientQuota(limits.maxConcurrent)));
     const hosts = [...(options.allowedHosts ?? []), options.listen.host];
     return makeDispatch({
       context,
@@ -207,8 +207,8 @@ function dispatchOf(
       isAllowedHost:
         (options.tokens ?? []).length > 0 ? null : makeIsAllowedHost(hosts, advertised),
       takeToken: limits.rate === null ? null : makeRateLimit(limits.rate),
-      waiting: new Shares(limits.maxConcurrent),
-      bytes: new Shares(MAX_BYTES),
+      waiting: new ClientQuota(limits.maxConcurrent),
+      bytes: new ClientQuota(MAX_BYTES),
       maxBodyBytes: limits.maxBodyBytes,
       timeout: limits.timeout,
     });
@@ -228,7 +228,7 @@ const server = {
 
 function httpServer({ tls }: ApiOptions, dispatch: Dispatch): HttpServer {
   if (tls === undefined) return createServer(server, dispatch).on("checkContinue", dispatch);
-  const fault = pemFault(tls);
+  const fault = validatePem(tls);
   if (fault !== null) throw new Error(`${fault.part}: ${fault.what}`);
   const handshakeTimeout = server.headersTimeout;
   const options = { ...server, ...tls, handshakeTimeout };
@@ -242,7 +242,7 @@ function readyCertificate(
   return Effect.try({
     try: () => {
       if (!(http instanceof TlsServer)) throw new Error("this API uses plain HTTP");
-      const fault = replacementFault({ cert, key }, Date.now());
+      const fault = validateReplacement({ cert, key }, Date.now());
       if (fault !== null) throw new Error(`${fault.part}: ${fault.what}`);
       createSecureContext({ cert, key });
       return () => http.setSecureContext({ cert, key });

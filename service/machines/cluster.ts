@@ -127,14 +127,14 @@ function entryOf(text: string): Entry | string {
   } catch (error) {
     return `not JSON: ${(error as Error).message}`;
   }
-  return addressFault(value) ?? (value as Entry);
+  return validateAddress(value) ?? (value as Entry);
 }
 
 /**
  * What is wrong with {id, peer, client} or {id}, and where; null if nothing is. These texts must
  * never change, because they are responses of the state machine.
  */
-export function addressFault(value: unknown): string | null {
+export function validateAddress(value: unknown): string | null {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return "expected an object";
   }
@@ -184,7 +184,7 @@ function readBook(text: string): ReadonlyMap<ServerId, Address> {
   for (const [at, row] of rows.entries()) {
     if (!Array.isArray(row) || row.length !== 3) fail(`addresses[${at}]: expected three texts`);
     const [id, peer, client] = row as unknown as Row;
-    const fault = addressFault({ id, peer, client });
+    const fault = validateAddress({ id, peer, client });
     if (fault !== null) fail(`addresses[${at}]: ${fault}`);
     if (id <= last) fail(`addresses[${at}][0]: not behind the server before`);
     last = id;

@@ -58,7 +58,7 @@ export function parseKeyValueCommand(text: string, limits: KeyValueLimits): Pars
   } catch (error) {
     return { command: null, fault: `not JSON: ${(error as Error).message}` };
   }
-  const fault = commandFault(fields, limits);
+  const fault = validateCommand(fields, limits);
   return fault === null ? { command: fields as KeyValueCommand } : { command: null, fault };
 }
 
@@ -66,7 +66,7 @@ export function parseKeyValueCommand(text: string, limits: KeyValueLimits): Pars
  * What is wrong with a command, and where; null if nothing is. These texts must never change: they
  * are responses, which sessions store, and servers of all versions must store the same.
  */
-export function commandFault(value: unknown, limits: KeyValueLimits): string | null {
+export function validateCommand(value: unknown, limits: KeyValueLimits): string | null {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return "expected an object";
   }
@@ -77,17 +77,17 @@ export function commandFault(value: unknown, limits: KeyValueLimits): string | n
   }
   const allowed = FIELDS[op] as readonly string[];
   return (
-    namesFault(fields, op, allowed) ??
-    textFault("key", fields["key"], 1, limits.maxKeyBytes) ??
+    validateNames(fields, op, allowed) ??
+    validateText("key", fields["key"], 1, limits.maxKeyBytes) ??
     (allowed.includes("value")
-      ? textFault("value", fields["value"], 0, limits.maxValueBytes)
+      ? validateText("value", fields["value"], 0, limits.maxValueBytes)
       : null) ??
-    (op === "compare-and-set" ? expectationFault(fields, limits) : null) ??
-    (op === "increment" ? wholeFault("by", fields["by"], Number.MIN_SAFE_INTEGER) : null)
+    (op === "compare-and-set" ? validateExpectation(fields, limits) : null) ??
+    (op === "increment" ? validateInteger("by", fields["by"], Number.MIN_SAFE_INTEGER) : null)
   );
 }
 
-function namesFault(fields: Fields, op: string, allowed: readonly string[]): string | null {
+function validateNames(fields: Fields, op: string, allowed: readonly string[]): string | null {
   for (const name of Object.keys(fields)) {
     const isExpectation = name === "expected" || name === "expectedRevision";
     if (allowed.includes(name) || (op === "compare-and-set" && isExpectation)) continue;
@@ -96,16 +96,16 @@ function namesFault(fields: Fields, op: string, allowed: readonly string[]): str
   return null;
 }
 
-function expectationFault(fields: Fields, limits: KeyValueLimits): string | null {
+function validateExpectation(fields: Fields, limits: KeyValueLimits): string | null {
   const { expected, expectedRevision } = fields;
   if ((expected === undefined) === (expectedRevision === undefined)) {
     return "expected one of expected and expectedRevision";
   }
-  if (expected === undefined) return wholeFault("expectedRevision", expectedRevision, 0);
-  return expected === null ? null : textFault("expected", expected, 0, limits.maxValueBytes);
+  if (expected === undefined) return validateInteger("expectedRevision", expectedRevision, 0);
+  return expected === null ? null : validateText("expected", expected, 0, limits.maxValueBytes);
 }
 
-function textFault(name: string, value: unknown, min: number, max: number): string | null {
+function validateText(name: string, value: unknown, min: number, max: number): string | null {
   if (typeof value !== "string") return `${name}: expected a text, got ${shown(value)}`;
   if (!value.isWellFormed()) return `${name}: holds half of a surrogate pair`;
   const bytes = value.length * 3 <= max ? value.length : Buffer.byteLength(value);
@@ -113,7 +113,7 @@ function textFault(name: string, value: unknown, min: number, max: number): stri
   return `${name}: ${bytes} bytes, expected ${min} to ${max}`;
 }
 
-function wholeFault(name: string, value: unknown, min: number): string | null {
+function validateInteger(name: string, value: unknown, min: number): string | null {
   if (Number.isSafeInteger(value) && (value as number) >= min) return null;
   return `${name}: expected a whole number${min === 0 ? " from 0" : ""}, got ${shown(value)}`;
 }

@@ -12,11 +12,11 @@ import {
   type StateMachine,
 } from "../../state-machine/index.ts";
 import {
-  commandFault,
   type KeyValueCommand,
   type KeyValueLimits,
   keyValueLimits,
   parseKeyValueCommand,
+  validateCommand,
 } from "./key-value-command.ts";
 
 /** The value of a key. `revision` is the revision of the machine at its last change. */
@@ -244,7 +244,7 @@ function readItem(
     return fail(`${place}: expected key, value and revision`);
   }
   const [key, value, revision] = item as unknown[];
-  const fault = commandFault({ op: "put", key, value }, limits);
+  const fault = validateCommand({ op: "put", key, value }, limits);
   if (fault !== null) fail(`${place}: ${fault}`);
   if (!isWhole(revision, 1) || revision > newest) {
     return fail(`${place}[2]: expected a whole number from 1 to ${newest}`);

@@ -1,7 +1,7 @@
 /** Hashes the text of a state in slices, so that the server goes on meanwhile. */
 import { createHash } from "node:crypto";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
-import type { Tell } from "../driver/log.ts";
+import type { LogFunction } from "../driver/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../driver/snapshot-chunks.ts";
 import { saidBy } from "../driver/thrown.ts";
 import type { Digested } from "./digests.ts";
@@ -10,7 +10,7 @@ import type { Digested } from "./digests.ts";
 export interface DigesterOptions<S> {
   readonly textOf: (state: S) => Iterable<string>;
   readonly initial: S;
-  readonly tell: Tell;
+  readonly tell: LogFunction;
   readonly isCancelled: () => boolean;
 }
 

@@ -4,7 +4,7 @@
  * Clients, reads and snapshots see only what is confirmed. `docs/divergence.md` explains the rules.
  */
 import type { Entry, LogIndex, ServerId, State } from "../../kernel/index.ts";
-import type { Tell } from "../driver/log.ts";
+import type { LogFunction } from "../driver/log.ts";
 import type { Outcome, Replica, Restored } from "../driver/replica.ts";
 import type { Timing } from "../driver/timers.ts";
 import { type Digested, Digests } from "./digests.ts";
@@ -28,7 +28,7 @@ export interface VerifierHost<S, R> {
   /** A unique name of this run of the server. */
   readonly run: string;
   readonly timing: Timing;
-  readonly tell: Tell;
+  readonly tell: LogFunction;
   /** Null if the transport carries no reports: then every outcome counts at once. */
   readonly reporting: Reporting<S> | null;
   /** The outcome of `entry` counts now. Returns whether a client was given it. */

@@ -1,7 +1,7 @@
 /** Announces who leads and how the disk does, once for each change. */
 import type { ServerId, State, Term } from "../../kernel/index.ts";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
-import { Seldom, type Tell } from "./log.ts";
+import { type LogFunction, LogThrottle } from "./log.ts";
 import { saidBy } from "./thrown.ts";
 
 /** Called when another server leads, with its name, or when none is known, with null. */
@@ -10,14 +10,14 @@ export type OnLeader = (leaderId: ServerId | null, term: Term) => void;
 /** What a server has announced so far. */
 export class Announcements {
   readonly #id: ServerId;
-  readonly #tell: Tell;
+  readonly #tell: LogFunction;
   readonly #onLeader: OnLeader;
-  readonly #seldom = new Seldom();
+  readonly #seldom = new LogThrottle();
   #leaderId: ServerId | null = null;
   #term: Term = 0;
   #campaign: Term = 0;
 
-  constructor(id: ServerId, tell: Tell, onLeader: OnLeader) {
+  constructor(id: ServerId, tell: LogFunction, onLeader: OnLeader) {
     this.#id = id;
     this.#tell = tell;
     this.#onLeader = onLeader;

@@ -25,23 +25,23 @@ import { Verifier } from "../divergence/verifier.ts";
 import { Registrar } from "../identity/registrar.ts";
 import { Announcements } from "./announcements.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
-import { Fitness } from "./fitness.ts";
-import { successorOf } from "./hand-over.ts";
+import { Health } from "./health.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
 import { Intake, isRejected } from "./intake.ts";
 import { LastHeard } from "./last-heard.ts";
-import type { Tell } from "./log.ts";
+import { successorOf } from "./leadership-transfer.ts";
+import type { LogFunction } from "./log.ts";
 import { Members } from "./members.ts";
+import { nonMemberReason } from "./non-member-filter.ts";
 import { type Outcome, Replica, type Restored } from "./replica.ts";
-import { requestFault } from "./request-fault.ts";
 import { type Ask, failureOf, Requests } from "./requests.ts";
 import { RollCall } from "./roll-call.ts";
 import { type Counters, removalText, type Status, Stopped, statusOf } from "./server.ts";
 import type { Journal } from "./services.ts";
 import { Snapshots } from "./snapshots.ts";
-import { strangerFault } from "./strangers.ts";
 import { saidBy } from "./thrown.ts";
 import { Timers } from "./timers.ts";
+import { validateRequest } from "./validate-request.ts";
 
 /** An effect, and the request that caused it. */
 interface Item<S, R> {
@@ -62,9 +62,9 @@ export class Driver<S, R> {
   readonly #verifier: Verifier<S, R>;
   readonly #registrar: Registrar | null;
   readonly #members: Members;
-  readonly #tell: Tell;
+  readonly #tell: LogFunction;
   readonly #announcements: Announcements;
-  readonly #fitness: Fitness;
+  readonly #fitness: Health;
   readonly #lastHeard: LastHeard;
   readonly #counters: Record<string, number> = {};
   #state: State;
@@ -103,7 +103,7 @@ export class Driver<S, R> {
       () => options.gate?.isAdded ?? false,
     );
     this.#tell = host.tell ?? (() => {});
-    this.#fitness = new Fitness(options.timing.electionTimeout, this.#tell);
+    this.#fitness = new Health(options.timing.electionTimeout, this.#tell);
     this.#announcements = new Announcements(
       options.config.id,
       this.#tell,
@@ -149,7 +149,7 @@ export class Driver<S, R> {
         rollCall: new RollCall(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
         step: (event, ask) => this.#step(event, ask),
-        fault: (ask) => requestFault(ask, machine) ?? this.#members.fault(ask),
+        fault: (ask) => validateRequest(ask, machine) ?? this.#members.fault(ask),
         takeSnapshot: (answer) =>
           this.#verifier.whenCompared(this.#now, () => {
             if (this.#verifier.divergence !== null) return;
@@ -282,7 +282,7 @@ export class Driver<S, R> {
   /** Whether the kernel may know of this event. */
   #heeds(event: Event): boolean {
     if (event.kind !== "message") return true;
-    const fault = this.strangerFault(event.message);
+    const fault = this.nonMemberReason(event.message);
     if (fault !== null) this.#count(fault);
     else this.#lastHeard.heard(event.message.from, this.#now);
     if (fault === null) this.#intake.heard(event.message);
@@ -290,10 +290,10 @@ export class Driver<S, R> {
   }
 
   /** Why the message of a server that is no member is dropped; null if it is not. */
-  strangerFault(message: Message): string | null {
+  nonMemberReason(message: Message): string | null {
     const { config, acquaintances } = this.#options;
     const isRemoved = (id: ServerId): boolean => acquaintances?.isRemoved(id) ?? false;
-    return strangerFault(config, this.#state, message, isRemoved);
+    return nonMemberReason(config, this.#state, message, isRemoved);
   }
 
   #count(name: string, by = 1): void {

@@ -17,11 +17,11 @@ import type { ReplicaReport } from "../divergence/report.ts";
 import type { Reporting } from "../divergence/verifier.ts";
 import type { Gate } from "../identity/gate.ts";
 import type { OnLeader } from "./announcements.ts";
-import type { Tell } from "./log.ts";
+import type { LogFunction } from "./log.ts";
 import type { Restored } from "./replica.ts";
 import type { Ask } from "./requests.ts";
 import type { MachineFailed, Refused } from "./server.ts";
-import type { Acquaintances } from "./services.ts";
+import type { PeerRegistry } from "./services.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 import type { Timing } from "./timers.ts";
@@ -59,7 +59,7 @@ export interface Host {
   /** `parts` are the snapshot's text at this moment. Each is made when it is asked for. */
   readonly saveSnapshot: (snapshot: Snapshot, parts: Iterable<string>) => void;
   /** Tells people what happens. */
-  readonly tell?: Tell;
+  readonly tell?: LogFunction;
   /** Keeps the server from starting again on this disk until a person has looked at it. */
   readonly condemn?: (why: string) => void;
 }
@@ -79,7 +79,7 @@ export interface DriverOptions<S, R> {
   readonly maxRequests: number;
   /** The limit for the commands of clients, if it is below the kernel's. */
   readonly maxCommandChars?: number;
-  readonly acquaintances?: Acquaintances;
+  readonly acquaintances?: PeerRegistry;
   readonly gate?: Gate;
   /** Without it, this replica is not compared with others. */
   readonly reporting?: Reporting<S>;

@@ -19,7 +19,7 @@ export type Logger = {
 };
 
 /** Tells an event. `text` goes on after the server's name: `leads term 3`. */
-export type Tell = (
+export type LogFunction = (
   level: LogLevel,
   event: string,
   text: string,
@@ -37,7 +37,7 @@ export const processLogger: Logger = {
 };
 
 /** Tells the events of `server` to `logger`. */
-export function telling(server: ServerId, logger: Logger = processLogger): Tell {
+export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
   return (level, event, text, facts = {}) => {
     // One line, whatever a stranger has sent.
     const line = `${server} ${text}`.slice(0, MAX_TEXT).replace(/\s*\p{Cc}+\s*/gu, " ");
@@ -50,7 +50,7 @@ export function telling(server: ServerId, logger: Logger = processLogger): Tell 
 }
 
 /** Lets the first event of a kind pass, and after that one a minute: strangers cause some. */
-export class Seldom {
+export class LogThrottle {
   readonly #last = new Map<string, { at: number; missed: number }>();
 
   /** How many were held back since the last one that passed; null if this one is held back. */

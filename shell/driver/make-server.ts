@@ -21,7 +21,7 @@ import {
   type Snapshot,
   transferOf,
 } from "../../kernel/index.ts";
-import { machineFault } from "../../state-machine/contract.ts";
+import { validateMachine } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { Digester } from "../divergence/digester.ts";
 import type { Reporting } from "../divergence/verifier.ts";
@@ -31,7 +31,7 @@ import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
 import { Driver } from "./driver.ts";
 import type { Host, Input } from "./host.ts";
-import { type Logger, type Tell, telling } from "./log.ts";
+import { type LogFunction, type Logger, logFunctionOf } from "./log.ts";
 import { nextTurn } from "./next-turn.ts";
 import { receiverOf } from "./receiver.ts";
 import { type Restored, restored } from "./replica.ts";
@@ -50,7 +50,7 @@ import { MadeSnapshot } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { saidBy } from "./thrown.ts";
-import { type Timing, timingFault, timingOf, withTiming } from "./timers.ts";
+import { type Timing, timingOf, validateTiming, withTiming } from "./timers.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
@@ -122,9 +122,9 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   Storage | Transport | Scope.Scope
 > {
   const timing = timingOf(options.timing);
-  const fault = timingFault(timing);
+  const fault = validateTiming(timing);
   if (fault !== null) throw new RangeError(fault);
-  const wrong = machineFault(options.stateMachine);
+  const wrong = validateMachine(options.stateMachine);
   if (wrong !== null) throw new TypeError(wrong);
   const { digest = false } = options;
   if (digest !== false && typeof digest !== "function") {
@@ -169,7 +169,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
         Effect.catchCause((cause) => stop(failureIn(cause))),
       ),
     );
-  const tell = telling(options.id, options.logger);
+  const tell = logFunctionOf(options.id, options.logger);
   const { acquaintances } = storage;
   const identity = yield* Effect.try({
     try: () =>
@@ -370,7 +370,7 @@ function reportingOf<S, R>(
   { stateMachine, digest }: ServerOptions<S, R>,
   { report }: typeof Transport.Service,
   offer: (input: Input<S, R>) => boolean,
-  tell: Tell,
+  tell: LogFunction,
   isCancelled: () => boolean,
 ): Reporting<S> | undefined {
   if (report === undefined) return undefined;

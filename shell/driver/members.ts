@@ -4,7 +4,7 @@
  */
 import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Ask } from "./requests.ts";
-import type { Acquaintances } from "./services.ts";
+import type { PeerRegistry } from "./services.ts";
 
 function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly ServerId[] {
   return [...voters, ...outgoingVoters, ...learners];
@@ -12,14 +12,14 @@ function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly 
 
 /** The members of the cluster, as far as configurations are committed. */
 export class Members {
-  readonly #acquaintances: Acquaintances | undefined;
+  readonly #acquaintances: PeerRegistry | undefined;
   #names: readonly ServerId[];
   /** Whether `#names` were never members: see `Gate.isAdded`. */
   #areVoid: () => boolean;
 
   constructor(
     { lastIndex, configuration }: Snapshot,
-    acquaintances: Acquaintances | undefined,
+    acquaintances: PeerRegistry | undefined,
     isAdded: () => boolean,
   ) {
     this.#names = namesIn(configuration);

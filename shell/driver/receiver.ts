@@ -28,7 +28,7 @@ export function receiverOf<S, R>(
     },
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
       if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
-      if (driver.strangerFault(message) !== null) {
+      if (driver.nonMemberReason(message) !== null) {
         const fault = `${message.from} is not a member, as far as this server knows`;
         return yield* new TransportError({ message: fault });
       }

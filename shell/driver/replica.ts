@@ -1,6 +1,6 @@
 /** The state machine of one server, and the last entry that was applied to it. */
 import type { Entry, LogIndex, Snapshot, Term } from "../../kernel/index.ts";
-import { resultFault } from "../../state-machine/contract.ts";
+import { validateResult } from "../../state-machine/contract.ts";
 import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { isLeftPromise } from "../../state-machine/left-promise.ts";
 import { recordOf } from "../identity/record.ts";
@@ -79,7 +79,7 @@ export class Replica<S, R> {
   #applied(command: string, index: LogIndex): Applied<S, R> | MachineFailed {
     try {
       const applied = this.#machine.apply(this.#at.state, command, index);
-      const fault = resultFault(applied);
+      const fault = validateResult(applied);
       if (fault !== null) {
         return new MachineFailed({ message: `at entry ${index}: apply returned ${fault}` });
       }

@@ -26,7 +26,7 @@ import type {
   PeerRefusal,
   StoredIdentity,
 } from "../identity/identity.ts";
-import type { Tell } from "./log.ts";
+import type { LogFunction } from "./log.ts";
 
 /**
  * The storage cannot be read, written or trusted. The message says what is wrong, where, and what
@@ -64,7 +64,7 @@ export interface IdentityStore {
 }
 
 /** What a server remembers of others, so that none comes back without its data. */
-export interface Acquaintances {
+export interface PeerRegistry {
   /** Without it the server gets no cluster id, and peers treat it as one of an earlier release. */
   readonly identity?: IdentityStore;
   readonly own: () => DataIdentity;
@@ -102,7 +102,7 @@ export class Storage extends Context.Service<
     ) => Effect.Effect<void, StorageError>;
     /** The bytes of a snapshot that was stored: those of `load().snapshot` always are. */
     readonly readSnapshot: (snapshot: Snapshot) => Effect.Effect<Uint8Array, StorageError>;
-    readonly acquaintances?: Acquaintances;
+    readonly acquaintances?: PeerRegistry;
     /** Lets no server start on this storage until a person has looked at it. */
     readonly condemn?: (why: string) => Effect.Effect<void, StorageError>;
   }
@@ -147,10 +147,10 @@ export interface Receiver {
   readonly gate?: PeerGate;
   /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */
   readonly reported?: (peer: ServerId, report: ReplicaReport | null) => void;
-  readonly acquaintances?: Acquaintances;
+  readonly acquaintances?: PeerRegistry;
   readonly timeouts?: ElectionTimeouts;
   /** Tells people of peers that are lost or found, and of connections that were refused. */
-  readonly tell?: Tell;
+  readonly tell?: LogFunction;
   /** A peer refuses this server for good: it must not take part any more. */
   readonly outcast?: (why: string) => void;
   /** A peer accepts this server with the data that it has. */

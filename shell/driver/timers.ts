@@ -43,7 +43,7 @@ export function withTiming(config: KernelConfig, { electionTimeout }: Timing): K
 }
 
 /** What is wrong with `timing`; null if nothing is. */
-export function timingFault(timing: Timing): string | null {
+export function validateTiming(timing: Timing): string | null {
   const { electionTimeout, heartbeatInterval, leaseDuration } = timing;
   const bad = Object.entries(timing).find(([, ms]) => !(Number.isFinite(ms) && ms > 0));
   if (bad !== undefined) return `${bad[0]}: ${bad[1]} is not a time in milliseconds`;

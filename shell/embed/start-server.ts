@@ -8,7 +8,7 @@ import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Json, StateMachine, TypedMachineOptions } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../driver/applied-event.ts";
-import { handOver } from "../driver/hand-over.ts";
+import { transferLeadership } from "../driver/leadership-transfer.ts";
 import { makeServer, type ServerOptions } from "../driver/make-server.ts";
 import {
   type Counters,
@@ -181,7 +181,7 @@ function promising<S, R, A>(
     event.kind === "applied" ? { ...event, command: decode(event.command) } : event;
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
-    stopping ??= Effect.runPromise(handOver(server)).then(crash);
+    stopping ??= Effect.runPromise(transferLeadership(server)).then(crash);
     return stopping;
   };
   return {
@@ -218,6 +218,8 @@ export function serverLayer<Self, S, R>(
   options: ServerOptions<S, R>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   warnOfUnknownOptions(options, "layer");
-  const server = Effect.tap(makeServer(options), (it) => Effect.addFinalizer(() => handOver(it)));
+  const server = Effect.tap(makeServer(options), (it) =>
+    Effect.addFinalizer(() => transferLeadership(it)),
+  );
   return Layer.effect(key, server);
 }

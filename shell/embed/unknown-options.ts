@@ -3,7 +3,7 @@
  * programs that work may pass more than the options.
  */
 import { kernelConfig } from "../../kernel/index.ts";
-import { processLogger, telling } from "../driver/log.ts";
+import { logFunctionOf, processLogger } from "../driver/log.ts";
 import type { ServerOptions } from "../driver/make-server.ts";
 import type { SnapshotPolicy } from "../driver/snapshots.ts";
 import { defaultTiming } from "../driver/timers.ts";
@@ -43,7 +43,7 @@ export function warnOfUnknownOptions(
   options: Pick<General, "id" | "logger">,
   form: keyof typeof FORMS,
 ): void {
-  const tell = telling(
+  const tell = logFunctionOf(
     options.id,
     options.logger ?? { ...processLogger, warn: processLogger.error },
   );

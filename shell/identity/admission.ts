@@ -85,7 +85,7 @@ export function meet(
   before: Admission,
   peer: Peer,
 ): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
-  const excluded = before.excluded ?? ownFault(before, peer);
+  const excluded = before.excluded ?? detectOwnMismatch(before, peer);
   if (excluded !== null) {
     const reason = `${before.id} takes no part: ${excluded}`;
     // An empty directory may only have met a foreign server. It can do no harm after a restart.
@@ -94,11 +94,11 @@ export function meet(
     const stored = isLasting ? { ...before.stored, excluded } : before.stored;
     return { next: { ...before, stored, excluded }, refusal: { reason, isFinal: false } };
   }
-  const foreign = foreignFault(before, peer);
+  const foreign = detectForeignPeer(before, peer);
   if (foreign !== null) return { next: before, refusal: { reason: foreign, isFinal: false } };
   const self = afterLearning(before, peer);
   const { stored } = self;
-  const lost = peer.data === undefined ? null : lossFault(stored, peer.id, peer.data);
+  const lost = peer.data === undefined ? null : detectDataLoss(stored, peer.id, peer.data);
   if (lost !== null) return { next: self, refusal: { reason: lost, isFinal: true } };
   if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
   return { next: { ...self, stored: withMark(stored, peer.id, peer.data) }, refusal: null };
@@ -117,12 +117,16 @@ export function afterFinalRefusal(self: Admission, why: string): Admission {
 }
 
 /** Why server `id` has lost data, if it now has `data`; null if nothing shows that. */
-export function lossFault(known: StoredIdentity, id: ServerId, data: DataIdentity): string | null {
+export function detectDataLoss(
+  known: StoredIdentity,
+  id: ServerId,
+  data: DataIdentity,
+): string | null {
   const mark = valueFor(known.peers, id);
   const incarnation = valueFor(known.cluster?.incarnations, id) ?? mark?.directory;
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
   // Within one run, what a peer says may arrive in another order.
-  return mark?.run === data.run ? null : rollbackFault(id, mark, data.directory, data.found);
+  return mark?.run === data.run ? null : detectRollback(id, mark, data.directory, data.found);
 }
 
 /** `known` with the high-water mark of `id` raised. A directory without data leaves no mark. */
@@ -142,11 +146,11 @@ function hasNothingToLose({ data, stored }: Admission): boolean {
 }
 
 /** What the peer knows that forbids this server to take part; null if nothing does. */
-function ownFault(self: Admission, peer: Peer): string | null {
+function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   const { id, data, stored, blank } = self;
   const { cluster, seen, backup, founding, isVoter } = peer.identity ?? {};
   const floor = seen?.run === data.run ? data.writes : data.found;
-  const rollback = rollbackFault(id, seen, data.directory, floor);
+  const rollback = detectRollback(id, seen, data.directory, floor);
   if (rollback !== null) return rollback;
   const isOwnCluster = hasNothingToLose(self)
     ? blank !== null || backup === stored.backup
@@ -165,7 +169,7 @@ function ownFault(self: Admission, peer: Peer): string | null {
 }
 
 /** Why the peer is not of this server's cluster; null if it is, or may come to be. */
-function foreignFault(self: Admission, peer: Peer): string | null {
+function detectForeignPeer(self: Admission, peer: Peer): string | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
   if (identity === undefined) {
@@ -205,7 +209,7 @@ function afterLearning(self: Admission, peer: Peer): Admission {
   return belongs ? afterRecord(self, cluster) : self;
 }
 
-function rollbackFault(
+function detectRollback(
   id: ServerId,
   mark: DataIdentity | undefined,
   directory: string,

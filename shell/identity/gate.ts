@@ -13,7 +13,7 @@ import {
   type ServerId,
   type State,
 } from "../../kernel/index.ts";
-import type { Tell } from "../driver/log.ts";
+import type { LogFunction } from "../driver/log.ts";
 import { removalText } from "../driver/server.ts";
 import type { IdentityStore, PeerGate } from "../driver/services.ts";
 import {
@@ -43,7 +43,7 @@ export interface GateHost {
   readonly isRemoved: (id: ServerId) => boolean;
   /** Whether the transport calls `meet`. If not, nobody is held back. */
   readonly isChecked: boolean;
-  readonly tell: Tell;
+  readonly tell: LogFunction;
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
   /** This server must take no part any more. */

@@ -1,7 +1,7 @@
 /** Makes the gate of a server from what its storage and its transport can do. */
 import { createHash } from "node:crypto";
 import { type Durable, otherMembers, type ServerId } from "../../kernel/index.ts";
-import type { Acquaintances, IdentityStore, Receiver } from "../driver/services.ts";
+import type { IdentityStore, PeerRegistry, Receiver } from "../driver/services.ts";
 import { Gate, type GateHost } from "./gate.ts";
 import { hasWritten, type StoredIdentity } from "./identity.ts";
 
@@ -9,7 +9,7 @@ import { hasWritten, type StoredIdentity } from "./identity.ts";
 export interface GateOptions
   extends Pick<GateHost, "isChecked" | "tell" | "wallClock" | "exclude"> {
   readonly id: ServerId;
-  readonly acquaintances: Acquaintances;
+  readonly acquaintances: PeerRegistry;
   readonly durable: Durable;
   /** The bytes of the durable snapshot, if there is one. */
   readonly data: Uint8Array | null;

@@ -4,12 +4,12 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
-import { readIdentityFile } from "./acquaintances.ts";
-import { checkCondemned } from "./condemned.ts";
 import { checkDatabase, databasePath, openToRead } from "./database.ts";
 import { about, REPLACE, storageError } from "./errors.ts";
 import { sizeOf } from "./files.ts";
 import { checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
+import { readIdentityFile } from "./peer-registry.ts";
+import { checkCondemned } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
 import {
   type ListedSnapshot,

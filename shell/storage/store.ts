@@ -15,8 +15,6 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { StorageError } from "../driver/services.ts";
-import { acquaintancesOf } from "./acquaintances.ts";
-import { checkCondemned, condemn } from "./condemned.ts";
 import {
   checkDatabase,
   databasePath,
@@ -30,6 +28,8 @@ import { about, fail, REPLACE, storageError } from "./errors.ts";
 import { makeDirectory } from "./files.ts";
 import { checkIdentity, checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
 import { Mark, markPath } from "./mark.ts";
+import { acquaintancesOf } from "./peer-registry.ts";
+import { checkCondemned, condemn } from "./quarantine.ts";
 import { chainStart, encodeEntry, encodeMeta, type Meta, ownerOf } from "./records.ts";
 import {
   readSnapshotFile,
@@ -40,7 +40,7 @@ import {
   writeSnapshotFile,
 } from "./snapshot-file.ts";
 import { occupantOf } from "./vacancy.ts";
-import { writeFault } from "./write-fault.ts";
+import { validateWrite } from "./validate-write.ts";
 
 /** Which directory, and whose. */
 export interface StorageOptions {
@@ -187,7 +187,7 @@ export class Store {
 
   /** Gives `write` to SQLite, and gives the new meta record. It is not durable yet. */
   #commit(write: PersistEffect): Meta {
-    const fault = writeFault(this.#meta, write);
+    const fault = validateWrite(this.#meta, write);
     if (fault !== null) fail(databasePath(this.directory), fault, "report this as a bug");
     const { snapshot } = write;
     if (snapshot !== null && !existsSync(snapshotPath(this.directory, snapshot))) {

@@ -1,5 +1,5 @@
 /** Which messages from peers are let in. */
-import { type Message, messageFault, type ServerId } from "../../kernel/index.ts";
+import { type Message, type ServerId, validateMessage } from "../../kernel/index.ts";
 import type { Settings } from "./settings.ts";
 
 /** Why a message was refused, as the name of a counter. */
@@ -22,7 +22,7 @@ export class Admission {
   /** The message that `value` is, if `peer` may send it on its connection. */
   admit(value: unknown, peer: ServerId): Message | Refusal {
     // The kernel checks messages too. But the host journals and stores them before that.
-    if (messageFault(value) !== null) return "malformed";
+    if (validateMessage(value) !== null) return "malformed";
     const message = value as Message;
     const { id, limits } = this.settings;
     if (message.from !== peer) return "wrong_sender";

@@ -30,7 +30,7 @@ interface Pem {
 }
 
 /** Which of them is wrong, and why. */
-export interface PemFault {
+export interface PemProblem {
   readonly part: keyof Pem;
   readonly what: string;
 }
@@ -39,7 +39,7 @@ export interface PemFault {
  * What is wrong with PEM texts; null if nothing is. Node itself accepts any text as an authority,
  * and then trusts nobody.
  */
-export function pemFault({ cert, key, ca }: Pem): PemFault | null {
+export function validatePem({ cert, key, ca }: Pem): PemProblem | null {
   const own = parsed(cert, "certificate", (pem) => new X509Certificate(pem));
   if (typeof own === "string") return { part: "cert", what: own };
   const secret = parsed(key, "private key", createPrivateKey);
@@ -47,12 +47,12 @@ export function pemFault({ cert, key, ca }: Pem): PemFault | null {
   if (!own.checkPrivateKey(secret)) {
     return { part: "key", what: "it does not belong to the certificate" };
   }
-  const what = ca === undefined ? null : authorityFault(ca);
+  const what = ca === undefined ? null : validateAuthority(ca);
   return what === null ? null : { part: "ca", what };
 }
 
 /** What is wrong with an authority's certificate; null if nothing is. */
-export function authorityFault(ca: string): string | null {
+export function validateAuthority(ca: string): string | null {
   const authority = parsed(ca, "certificate", (pem) => new X509Certificate(pem));
   return typeof authority === "string" ? authority : null;
 }
@@ -74,8 +74,8 @@ function parsed<A extends object>(
 }
 
 /** What is wrong with PEM texts that will be used from now on: an expired one helps nobody. */
-export function replacementFault(pem: Pem, now: number): PemFault | null {
-  const fault = pemFault(pem);
+export function validateReplacement(pem: Pem, now: number): PemProblem | null {
+  const fault = validatePem(pem);
   if (fault !== null) return fault;
   const { validToDate } = new X509Certificate(pem.cert);
   if (validToDate.getTime() < now) {
@@ -126,7 +126,7 @@ export function identityUri(cluster: string, id: ServerId): string {
  * Why a certificate does not stand for server `id`; null if it does. `names` are its alternative
  * names, in the form of Node's `subjectaltname`.
  */
-export function identityFault(
+export function validateIdentity(
   names: string | undefined,
   cluster: string,
   id: ServerId,

@@ -6,7 +6,7 @@ import * as Result from "effect/Result";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
 import { TransportError } from "../driver/services.ts";
-import { identityFault } from "./certificates.ts";
+import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
 import { parseAddress } from "./options.ts";
@@ -96,7 +96,7 @@ function open(
           rejectUnauthorized: true,
           // The certificate names the server, and not its host.
           checkServerIdentity: (_host, { subjectaltname }) => {
-            const fault = identityFault(subjectaltname, cluster, peer);
+            const fault = validateIdentity(subjectaltname, cluster, peer);
             return fault === null ? undefined : new Error(fault);
           },
         });

@@ -4,14 +4,14 @@ import { createServer as createTcpServer } from "node:net";
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import * as Result from "effect/Result";
 import type { ServerId } from "../../kernel/index.ts";
-import { Seldom } from "../driver/log.ts";
+import { LogThrottle } from "../driver/log.ts";
 import type { Receiver } from "../driver/services.ts";
 import type { Admission } from "./admission.ts";
-import { identityFault } from "./certificates.ts";
+import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode } from "./codec.ts";
+import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
-import { Places } from "./places.ts";
 import {
   CredentialsSchema,
   type Greeting,
@@ -37,7 +37,7 @@ export type Converse = (
 ) => Conversation;
 
 /** What is wrong with a hello, and the name of its counter. */
-type HelloFault = { readonly kind: string; readonly why: string; readonly isFinal?: boolean };
+type HelloRefusal = { readonly kind: string; readonly why: string; readonly isFinal?: boolean };
 
 /** The connections from other servers. */
 export class Inbound {
@@ -45,19 +45,19 @@ export class Inbound {
   private readonly conversations: Readonly<Record<Hello["purpose"], Converse>>;
   private readonly sockets = new Set<Socket>();
   /** Connections that have not said who they are. They never take the place of a server. */
-  private readonly strangers: Places;
-  private readonly known: Places;
+  private readonly strangers: ConnectionSlots;
+  private readonly known: ConnectionSlots;
   /** The latest connection of each peer for each purpose. A new one replaces it. */
   private readonly current = new Map<string, Socket>();
   /** What the peer has last said of itself on each connection. */
   private readonly credentials = new Map<Socket, readonly [ServerId, Greeting]>();
-  private readonly seldom = new Seldom();
+  private readonly seldom = new LogThrottle();
 
   constructor(settings: Settings, conversations: Inbound["conversations"]) {
     this.settings = settings;
     this.conversations = conversations;
-    this.strangers = new Places(settings.limits.maxInboundConnections, 0.125);
-    this.known = new Places(settings.limits.maxInboundConnections, 0.125);
+    this.strangers = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
+    this.known = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
   }
 
   get size(): number {
@@ -123,7 +123,7 @@ export class Inbound {
     this.settings.tell("warn", "refused", text, { from, reason: kind });
   }
 
-  private enter(places: Places, socket: Socket): void {
+  private enter(places: ConnectionSlots, socket: Socket): void {
     const crowded = places.enter(socket);
     if (crowded === null) return;
     this.settings.counts.add("refused_too_many_connections");
@@ -218,7 +218,7 @@ export class Inbound {
     return false;
   }
 
-  private helloFault(hello: Hello, socket: Socket): HelloFault | null {
+  private helloFault(hello: Hello, socket: Socket): HelloRefusal | null {
     const { id, cluster } = this.settings;
     if (hello.cluster !== cluster) {
       return { kind: "cluster", why: `this is cluster ${cluster}, not ${hello.cluster}` };
@@ -227,7 +227,7 @@ export class Inbound {
     if (hello.from === id) return { kind: "identity", why: `${id} is this server itself` };
     if (socket instanceof TLSSocket) {
       const names = socket.getPeerCertificate().subjectaltname;
-      const why = identityFault(names, cluster, hello.from);
+      const why = validateIdentity(names, cluster, hello.from);
       if (why !== null) return { kind: "identity", why: `the certificate: ${why}` };
     }
     const { peerCheck, timeouts } = this.settings;

@@ -71,7 +71,7 @@ export function isLoopback(host: string): boolean {
 }
 
 /** What is wrong with the options; null if nothing is. */
-export function optionsFault(options: TransportOptions): string | null {
+export function validateOptions(options: TransportOptions): string | null {
   const { id, cluster, listen, tls, insecure, limits } = options;
   if (id === "") return "id: a server needs a name";
   if (cluster === "") return "cluster: a cluster needs a name";

@@ -1,6 +1,6 @@
 /**
  * What servers say to open a connection and to send a snapshot. The kernel's messages are not
- * described here: the kernel checks them itself, by `messageFault`.
+ * described here: the kernel checks them itself, by `validateMessage`.
  */
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";

@@ -2,15 +2,15 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Tell } from "../driver/log.ts";
-import type { Acquaintances, ElectionTimeouts } from "../driver/services.ts";
-import { identityFault, pemFault } from "./certificates.ts";
+import type { LogFunction } from "../driver/log.ts";
+import type { ElectionTimeouts, PeerRegistry } from "../driver/services.ts";
+import { validateIdentity, validatePem } from "./certificates.ts";
 import {
   defaultLimits,
-  optionsFault,
   type TlsOptions,
   type TransportLimits,
   type TransportOptions,
+  validateOptions,
 } from "./options.ts";
 import { PeerCheck } from "./peer-check.ts";
 import { Counts } from "./status.ts";
@@ -24,11 +24,11 @@ export interface Settings {
   tls: TlsSettings | null;
   readonly counts: Counts;
   /** Knows the servers that this one has met; null if nobody does. */
-  acquaintances: Acquaintances | null;
+  acquaintances: PeerRegistry | null;
   /** Null if this server does not say. */
   timeouts: ElectionTimeouts | null;
   /** Tells people what happens to connections. */
-  tell: Tell;
+  tell: LogFunction;
   peerCheck: PeerCheck;
   /** Where peers reach this server, `host:port`. It tells them. Null if it does not know. */
   address: string | null;
@@ -41,7 +41,7 @@ export interface TlsSettings extends TlsOptions {
 
 /** The settings for these options. Throws an Error that names what is wrong with them. */
 export function settingsOf(options: TransportOptions): Settings {
-  const fault = optionsFault(options);
+  const fault = validateOptions(options);
   if (fault !== null) throw new Error(fault);
   const { id, cluster, tls } = options;
   return {
@@ -60,10 +60,10 @@ export function settingsOf(options: TransportOptions): Settings {
 
 /** Prepares certificates for use. Throws an Error that names what is wrong with them. */
 export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): TlsSettings {
-  const fault = pemFault(tls);
+  const fault = validatePem(tls);
   if (fault !== null) throw new Error(`tls.${fault.part}: ${fault.what}`);
   const names = new X509Certificate(tls.cert).subjectAltName;
-  const otherName = identityFault(names, cluster, id);
+  const otherName = validateIdentity(names, cluster, id);
   if (otherName !== null) throw new Error(`tls.cert: ${otherName}`);
   try {
     return { ...tls, secureContext: createSecureContext(contextOptions(tls)) };

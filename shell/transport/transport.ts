@@ -9,7 +9,7 @@ import type { Message, ServerId } from "../../kernel/index.ts";
 import type { ReplicaReport } from "../divergence/report.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../driver/services.ts";
 import { Admission } from "./admission.ts";
-import { replacementFault, TransportCertificates } from "./certificates.ts";
+import { TransportCertificates, validateReplacement } from "./certificates.ts";
 import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { encode } from "./codec.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
@@ -193,7 +193,7 @@ class TcpTransport {
       try: () => {
         const { id, cluster } = this.settings;
         if (this.settings.tls === null) throw new Error("tls: this transport uses plain TCP");
-        const fault = replacementFault(tls, Date.now());
+        const fault = validateReplacement(tls, Date.now());
         if (fault !== null) throw new Error(`tls.${fault.part}: ${fault.what}`);
         const ready = tlsSettingsOf(tls, cluster, id);
         return () => {

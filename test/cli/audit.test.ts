@@ -2,18 +2,18 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { auditPage, escaped } from "../../cli/audit-html.ts";
+import { auditPage, escaped } from "../../cli/audit/html-report.ts";
 import { addressOf, visitOf } from "../../explorer/model/address.ts";
 import { runOf } from "../../explorer/model/files.ts";
-import type { AuditReport } from "../../model-checker/audit/report.ts";
-import { bugNamed } from "../../model-checker/bugs/index.ts";
-import { kernelWith } from "../../model-checker/bugs/load.ts";
+import type { AuditReport } from "../../model-checker/raft/audit/report.ts";
+import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
 import {
   busyLife,
   contentsOf,
   inDirectory,
   journaledCluster,
-} from "../model-checker/audit/journals.ts";
+} from "../model-checker/raft/audit/journals.ts";
 import { quorate } from "./run.ts";
 
 /** A directory with the journals of a small cluster. */

@@ -1,6 +1,6 @@
 /** Has a release write every stored format, and its own reading of each for comparison. */
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -106,10 +106,12 @@ export async function searchWithCheckpoint(
   maxStates = 10_000_000,
 ) {
   const { check } = await importEntry<typeof ModelChecker>(checkout, "quorate/model-checker");
-  const module = pathToFileURL(join(checkout.root, "cli/search-file.ts"));
-  const { SearchFile, aboutSearch } = await import(module.href);
+  const places = ["cli/check/checkpoint-file.ts", "cli/search-file.ts"];
+  const path = places.map((it) => join(checkout.root, it)).find(existsSync)!;
+  const module = await import(pathToFileURL(path).href);
+  const { SearchFile, CheckpointFile = SearchFile, aboutSearch } = module;
   const options = { bounds, conform: false, reduce: "at once", threads: 1, maxStates } as const;
-  const checkpoint = new SearchFile(file, aboutSearch(options, null));
+  const checkpoint = new CheckpointFile(file, aboutSearch(options, null));
   const result = await check({ ...options, checkpoint });
   checkpoint.finish(result);
   return result;

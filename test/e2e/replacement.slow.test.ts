@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
-import { EXIT } from "../../cli/exit-codes.ts";
+import { EXIT } from "../../cli/common/exit-codes.ts";
 import { quorate } from "../cli/run.ts";
 import { Load, leaderOf, request } from "./load.ts";
 import { freePort, RealCluster } from "./real-cluster.ts";

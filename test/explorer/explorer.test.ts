@@ -5,8 +5,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { passages, scripts } from "../../explorer/content.ts";
 import { addressOf, visitOf } from "../../explorer/model/address.ts";
+import { challenges } from "../../explorer/model/challenges.ts";
 import { clusterName, clusterNamed } from "../../explorer/model/cluster.ts";
-import { dares } from "../../explorer/model/dares.ts";
 import { runOf, scriptTextOf, traceTextOf } from "../../explorer/model/files.ts";
 import { kernelWith } from "../../explorer/model/kernels.ts";
 import { linkTo } from "../../explorer/model/link.ts";
@@ -15,12 +15,12 @@ import { rules } from "../../explorer/model/rules.ts";
 import { after, begin, type Run, runLines } from "../../explorer/model/run.ts";
 import { lengthen, shorten } from "../../explorer/model/short.ts";
 import { chapters } from "../../explorer/model/stories.ts";
-import { bugs } from "../../model-checker/bugs/index.ts";
-import { readSpecification } from "../../model-checker/conformance/conformance.ts";
-import { replay } from "../../model-checker/schedule/replay.ts";
-import { parseTrace } from "../../model-checker/schedule/trace.ts";
-import { defaultBounds } from "../../model-checker/world/bounds.ts";
-import { enabledActions } from "../../model-checker/world/world.ts";
+import { bugs } from "../../model-checker/raft/bugs/index.ts";
+import { readSpecification } from "../../model-checker/raft/conformance/conformance.ts";
+import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
+import { enabledActions } from "../../model-checker/raft/model/world.ts";
+import { replay } from "../../model-checker/raft/trace/replay.ts";
+import { parseTrace } from "../../model-checker/raft/trace/trace.ts";
 import { runScript } from "../tools/script.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -93,7 +93,7 @@ describe("what a visitor is asked to try", () => {
     "vote-for-outdated-log": "t1.d12v.d21w.d12a.d21k.p1a.d12a.d21k.t3.t3.d32v2.d23w",
   };
 
-  it.each(dares)("can be reached: $goal", ({ bug, breaks }) => {
+  it.each(challenges)("can be reached: $goal", ({ bug, breaks }) => {
     const { run, outdated } = visitOf(`3!${bug}~${ways[bug]}`);
     expect(outdated).toBeNull();
     expect(run.moments.at(-1)?.broken.map(({ name }) => name)).toContain(breaks);

@@ -9,9 +9,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPage } from "../../explorer/build.ts";
 import { begin } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
-import { replay } from "../../model-checker/schedule/replay.ts";
-import { formatTrace, parseTrace, traceOf } from "../../model-checker/schedule/trace.ts";
-import { defaultBounds } from "../../model-checker/world/bounds.ts";
+import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
+import { replay } from "../../model-checker/raft/trace/replay.ts";
+import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
 
 const MOST_BYTES = 300_000;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { ServedModules } from "../../cli/served-modules.ts";
+import { ServedModules } from "../../cli/check/served-modules.ts";
 import { addressOf, begin, type Game, gameAt, replayed } from "../../explorer/protocols/game.ts";
 import { type ProtocolReport, searchProtocol } from "../../explorer/protocols/search.ts";
 

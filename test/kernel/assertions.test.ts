@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { kernelConfig } from "../../kernel/index.ts";
-import { kernelWith } from "../../model-checker/bugs/load.ts";
+import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
 import { candidateOf, leaderOf, minimumElectionTimeout, server } from "./build.ts";
 
 const follower = server({ currentTerm: 1 });

@@ -1,6 +1,6 @@
 /** A lease rests on promises, and on no setting of a follower. Thesis §6.4.1. */
 import { describe, expect, it } from "vitest";
-import { type KernelConfig, leaseRequestOf, messageFault } from "../../kernel/index.ts";
+import { type KernelConfig, leaseRequestOf, validateMessage } from "../../kernel/index.ts";
 import {
   arrival,
   electionTimeout,
@@ -90,7 +90,7 @@ describe("a promise", () => {
     const wire = new Wire(names(3), [], leases).tick(10);
     wire.feed("n1", { kind: "read", read: "r" });
     expect(wire.inFlight[0]?.message).toEqual({ ...request, leaderCommit: 1 });
-    expect([messageFault(request), leaseRequestOf(request)]).toEqual([null, 900]);
+    expect([validateMessage(request), leaseRequestOf(request)]).toEqual([null, 900]);
     const effects = wire.feed("n1", arrival(message("heartbeat-response", { context })));
     expect(effects).toContainEqual({ kind: "read-ready", read: "r", index: 1 });
   });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Message, messageFault } from "../../kernel/index.ts";
+import { type Message, validateMessage } from "../../kernel/index.ts";
 import { cluster, command, configurationEntry, message, noOp, oneOfEach } from "./build.ts";
 
 /** A well-formed AppendEntries of every kind of payload. */
@@ -27,11 +27,11 @@ function withConfiguration(change: Record<string, unknown>): unknown {
 
 describe("a message of each kind is well-formed", () => {
   it.each(oneOfEach.map((it) => [it.kind, it] as const))("%s is well-formed", (_kind, it) => {
-    expect(messageFault(it)).toBeNull();
+    expect(validateMessage(it)).toBeNull();
   });
 
   it("a message may carry entries of every kind", () => {
-    expect(messageFault(append)).toBeNull();
+    expect(validateMessage(append)).toBeNull();
   });
 });
 
@@ -56,7 +56,7 @@ describe("the envelope names who sends to whom, and in which term", () => {
     ["a term that is a text", { ...it0, term: "1" }, "term is not a whole number"],
     ["a term that is no number", { ...it0, term: Number.NaN }, "term is not a whole number"],
   ])("a message is malformed if its envelope is wrong: %s", (_name, value, fault) => {
-    expect(messageFault(value)).toBe(fault);
+    expect(validateMessage(value)).toBe(fault);
   });
 });
 
@@ -79,7 +79,7 @@ const COUNTS: readonly [Message["kind"], string][] = [
 describe("indexes and terms are counts", () => {
   it.each(COUNTS)("%s is malformed unless its %s is a whole number", (kind, field) => {
     for (const wrong of [undefined, null, -1, 0.5, "0", 2 ** 53]) {
-      expect(messageFault({ ...message(kind), [field]: wrong })).toBe(
+      expect(validateMessage({ ...message(kind), [field]: wrong })).toBe(
         `${field} is not a whole number`,
       );
     }
@@ -90,7 +90,7 @@ describe("indexes and terms are counts", () => {
     (kind) => {
       for (const wrong of [undefined, null, 1, "true"]) {
         const value = { ...message(kind), voteGranted: wrong };
-        expect(messageFault(value)).toBe("voteGranted is not a boolean");
+        expect(validateMessage(value)).toBe("voteGranted is not a boolean");
       }
     },
   );
@@ -135,7 +135,7 @@ describe("entries continue (prevLogIndex, prevLogTerm) and never exceed the send
       "entry 1 has an impossible term",
     ],
   ])("an AppendEntries is malformed if its entries are wrong: %s", (_name, value, fault) => {
-    expect(messageFault(value)).toBe(fault);
+    expect(validateMessage(value)).toBe(fault);
   });
 
   it.each<[string, unknown]>([
@@ -145,7 +145,7 @@ describe("entries continue (prevLogIndex, prevLogTerm) and never exceed the send
     ["an unknown payload", withPayload({ kind: "delete-everything" })],
     ["a command that is no text", withPayload({ kind: "command", command: 7 })],
   ])("an entry is malformed if its payload is wrong: %s", (_name, value) => {
-    expect(messageFault(value)).toBe("entry 3 has a malformed payload");
+    expect(validateMessage(value)).toBe("entry 3 has a malformed payload");
   });
 
   it.each<[string, unknown, string]>([
@@ -172,7 +172,7 @@ describe("entries continue (prevLogIndex, prevLogTerm) and never exceed the send
       "n1 is both a voter and a learner",
     ],
   ])("an entry is malformed if its configuration is or has %s", (_name, value, fault) => {
-    expect(messageFault(value)).toBe(`entry 3 has a malformed configuration: ${fault}`);
+    expect(validateMessage(value)).toBe(`entry 3 has a malformed configuration: ${fault}`);
   });
 });
 
@@ -202,21 +202,21 @@ describe("a field that no server knows is refused, wherever it is", () => {
       "context holds something that is not a read",
     ],
   ])("an unknown field is refused in %s", (_name, value, fault) => {
-    expect(messageFault(value)).toBe(fault);
+    expect(validateMessage(value)).toBe(fault);
   });
 });
 
-describe("messageFault never throws, whatever it is given", () => {
-  it("messageFault never throws, and finds a fault in anything that is no message", () => {
+describe("validateMessage never throws, whatever it is given", () => {
+  it("validateMessage never throws, and finds a fault in anything that is no message", () => {
     fc.assert(
       fc.property(fc.anything({ withNullPrototype: true, withSparseArray: true }), (value) => {
-        expect(typeof messageFault(value)).toBe("string");
+        expect(typeof validateMessage(value)).toBe("string");
       }),
       { numRuns: 1000 },
     );
   });
 
-  it("messageFault never throws, whatever one field of a message is", () => {
+  it("validateMessage never throws, whatever one field of a message is", () => {
     const fields = [
       "kind",
       "from",
@@ -228,7 +228,7 @@ describe("messageFault never throws, whatever it is given", () => {
     ];
     fc.assert(
       fc.property(fc.constantFrom(...fields), fc.anything(), (field, value) => {
-        const fault = messageFault({ ...append, [field]: value });
+        const fault = validateMessage({ ...append, [field]: value });
         expect(fault === null || fault.length > 0).toBe(true);
       }),
       { numRuns: 1000 },

@@ -8,10 +8,10 @@ import {
   initialDurable,
   kernelConfig,
   type Message,
-  messageFault,
   type RejectReason,
   type State,
   step,
+  validateMessage,
 } from "../../kernel/index.ts";
 import {
   acknowledgedBy,
@@ -233,7 +233,7 @@ describe("step is total: input from peers and clients never throws", () => {
         const fields = Object.keys(it);
         const field = fields[at % fields.length] as string;
         const near = { ...it, [field]: mild ? value : any } as Message;
-        const fault = messageFault(near);
+        const fault = validateMessage(near);
         const result = receive(state, near);
         if (fault === null) return;
         expect(result.effects).toEqual([{ kind: "ignored", reason: "malformed", detail: fault }]);

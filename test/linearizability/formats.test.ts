@@ -5,7 +5,7 @@ import {
   checkLinearizability,
   formatOf,
   historyFormats,
-  isFault,
+  isHistoryError,
   namedModels,
   operationsOf,
   parseHistory,
@@ -17,8 +17,8 @@ function read(model: string, text: string, format: Parameters<typeof parseHistor
   const named = namedModels.get(model);
   if (named === undefined) throw new Error(`no model ${model}`);
   const calls = parseHistory(text, format);
-  const operations = isFault(calls) ? calls : operationsOf(named, calls);
-  if (isFault(operations)) return `${operations.line}: ${operations.fault}`;
+  const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
+  if (isHistoryError(operations)) return `${operations.line}: ${operations.fault}`;
   return operations.map(({ process, input, invoked, response }) => {
     return [process, input, invoked, response?.at ?? null, response?.output ?? null];
   });
@@ -27,9 +27,9 @@ function read(model: string, text: string, format: Parameters<typeof parseHistor
 function verdict(model: string, text: string): string {
   const named = namedModels.get(model);
   const calls = parseHistory(text, "auto");
-  if (named === undefined || isFault(calls)) throw new Error(JSON.stringify(calls));
+  if (named === undefined || isHistoryError(calls)) throw new Error(JSON.stringify(calls));
   const operations = operationsOf(named, calls);
-  if (isFault(operations)) throw new Error(operations.fault);
+  if (isHistoryError(operations)) throw new Error(operations.fault);
   return checkLinearizability(named.model, operations).verdict;
 }
 
@@ -205,7 +205,7 @@ describe("Porcupine's key-value logs", () => {
 describe("EDN", () => {
   function parseEdn(text: string) {
     const calls = parseHistory(`{:process 0 :type :invoke :f :write :value ${text}\n}`, "auto");
-    return isFault(calls) ? calls : { value: calls[0]?.invoke.value };
+    return isHistoryError(calls) ? calls : { value: calls[0]?.invoke.value };
   }
 
   it.each([
@@ -250,8 +250,8 @@ describe("any text", () => {
       fc.property(texts, fc.constantFrom(...historyFormats, "auto" as const), (text, format) => {
         const calls = parseHistory(text, format);
         for (const named of namedModels.values()) {
-          const operations = isFault(calls) ? calls : operationsOf(named, calls);
-          if (!isFault(operations)) checkLinearizability(named.model, operations);
+          const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
+          if (!isHistoryError(operations)) checkLinearizability(named.model, operations);
           else expect(text.split(/\r\n?|\n/).length).toBeGreaterThanOrEqual(operations.line);
         }
       }),
@@ -274,7 +274,7 @@ describe("answers that nobody knows", () => {
     const text = lines({ process: 0, type: "invoke", f: "acquire" });
     const named = namedModels.get("lock");
     const calls = parseHistory(text, "json");
-    if (named === undefined || isFault(calls)) throw new Error("no calls");
+    if (named === undefined || isHistoryError(calls)) throw new Error("no calls");
     expect(calls).toHaveLength(1);
     expect(named.read(calls[0] as (typeof calls)[number])).toMatchObject({ output: unknown });
   });

@@ -1,7 +1,6 @@
 /** Long histories with writes whose outcome is unknown are decided in a moment, by a glance. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hasImpossibleAnswer } from "../../linearizability/glance.ts";
 import {
   checkLinearizability,
   type Data,
@@ -10,6 +9,7 @@ import {
   queue,
   register,
 } from "../../linearizability/index.ts";
+import { failsPreCheck } from "../../linearizability/pre-check.ts";
 import { timelineOf } from "../../linearizability/timeline.ts";
 import { anyHistory, samples } from "./histories.ts";
 import { andThenRead, longHistory } from "./long.ts";
@@ -75,7 +75,7 @@ describe.each(samples)("a glance at a history of a %s", (_, withSample) => {
         const names = new Set(history.map(({ input }) => model.partition?.(input)));
         for (const name of names) {
           const part = history.filter(({ input }) => model.partition?.(input) === name);
-          if (!hasImpossibleAnswer(model, timelineOf(model, part), 1000)) continue;
+          if (!failsPreCheck(model, timelineOf(model, part), 1000)) continue;
           expect(isLinearizable(model, part)).toBe(false);
         }
       });

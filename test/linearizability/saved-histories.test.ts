@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import {
   checkLinearizability,
   independentCalls,
-  isFault,
+  isHistoryError,
   namedModels,
   operationsOf,
   parseHistory,
@@ -13,9 +13,9 @@ import {
 function verdict(text: string, independent = false): string {
   const named = namedModels.get("cas-register")!;
   const parsed = parseHistory(text, "auto");
-  const calls = independent && !isFault(parsed) ? independentCalls(parsed) : parsed;
-  const operations = isFault(calls) ? calls : operationsOf(named, calls);
-  if (isFault(operations)) return `${operations.line}: ${operations.fault}`;
+  const calls = independent && !isHistoryError(parsed) ? independentCalls(parsed) : parsed;
+  const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
+  if (isHistoryError(operations)) return `${operations.line}: ${operations.fault}`;
   return checkLinearizability(named.model, operations).verdict;
 }
 
@@ -91,7 +91,7 @@ it("JSON is read as JSON.parse reads it, where that is exact", () => {
       json([["invoke", "write", "@"]]).replace("@", () => text),
       "json",
     );
-    expect(isFault(calls) ? calls : calls[0]?.invoke.value).toEqual(JSON.parse(text));
+    expect(isHistoryError(calls) ? calls : calls[0]?.invoke.value).toEqual(JSON.parse(text));
   });
   fc.assert(property, { numRuns: 200, seed: 1 });
 });

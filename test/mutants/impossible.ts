@@ -16,7 +16,7 @@ import {
   type State,
   termAt,
 } from "../../kernel/index.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 import type { Receipt } from "./malformed.ts";
 
 type Body<M = Message> = M extends Message ? Omit<M, "from" | "to" | "term"> : never;

@@ -17,7 +17,7 @@ import {
   logAfter,
   type State,
 } from "../../kernel/index.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 import { isSame } from "./same.ts";
 
 /** Elements of a leaf, and of a tree of two levels. */

@@ -4,7 +4,7 @@
  */
 
 import type { Event, KernelConfig, Message, State } from "../../kernel/index.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 
 /** A message that a server got, and the server as it was. */
 export interface Receipt {

@@ -5,21 +5,25 @@
  */
 import { hash } from "node:crypto";
 import { Script } from "node:vm";
-import { check } from "../../model-checker/check.ts";
-import { loadConformanceOf } from "../../model-checker/conformance/conformance.ts";
+import { check } from "../../model-checker/raft/check/check.ts";
+import { loadConformanceOf } from "../../model-checker/raft/conformance/conformance.ts";
 import {
   CONFORMANCE,
   type Conformance,
-  firstFault,
-} from "../../model-checker/conformance/contract.ts";
+  firstNonconformance,
+} from "../../model-checker/raft/conformance/contract.ts";
 import {
   type Bounds,
-  foundingConfiguration,
+  bootstrapConfiguration,
   serverNames,
-} from "../../model-checker/world/bounds.ts";
-import { KERNEL_INVARIANTS } from "../../model-checker/world/evaluate.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
-import { type ServerStep, stepProcess, viewOf } from "../../model-checker/world/step-process.ts";
+} from "../../model-checker/raft/model/bounds.ts";
+import { KERNEL_INVARIANTS } from "../../model-checker/raft/model/evaluate.ts";
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
+import {
+  type ServerStep,
+  stepProcess,
+  viewOf,
+} from "../../model-checker/raft/model/step-process.ts";
 import { always } from "../../spec/index.ts";
 import { isPlain } from "./long-logs.ts";
 import type { Receipt } from "./malformed.ts";
@@ -142,7 +146,7 @@ const specifications = new Map<string, Promise<Conformance>>();
 
 /** The specification for such a cluster. Its text is read once for all that are alike. */
 export async function specificationOf(bounds: Bounds): Promise<Conformance> {
-  const [names, founding] = [serverNames(bounds), foundingConfiguration(bounds)];
+  const [names, founding] = [serverNames(bounds), bootstrapConfiguration(bounds)];
   const { preVote, checkQuorum, leaseReads } = bounds;
   const settings = { preVote, checkQuorum, leaseReads };
   const key = JSON.stringify([names, founding, settings]);
@@ -231,7 +235,7 @@ export class Situations {
       return property.over === "server" && !property.holds(view);
     });
     if (violated !== undefined) return violated.name;
-    const stray = firstFault(await specificationOf(this.#bounds), serverSteps);
+    const stray = firstNonconformance(await specificationOf(this.#bounds), serverSteps);
     return stray === null ? null : CONFORMANCE;
   }
 }

@@ -8,12 +8,12 @@
  * away with all of them has to run.
  */
 import type { Durable } from "../../kernel/index.ts";
-import { smallBounds } from "../../model-checker/bugs/small-bounds.ts";
-import { check } from "../../model-checker/check.ts";
-import type { Bounds } from "../../model-checker/world/bounds.ts";
-import { KERNEL_INVARIANTS } from "../../model-checker/world/evaluate.ts";
-import type { Kernel } from "../../model-checker/world/kernel.ts";
-import { attack } from "../model-checker/schedules/run.ts";
+import { smallBounds } from "../../model-checker/raft/bugs/small-bounds.ts";
+import { check } from "../../model-checker/raft/check/check.ts";
+import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import { KERNEL_INVARIANTS } from "../../model-checker/raft/model/evaluate.ts";
+import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
+import { attack } from "../model-checker/raft/adversary/run.ts";
 import { faultOfImpossible } from "./impossible.ts";
 import { faultOfLongLogs } from "./long-logs.ts";
 import { faultOfMalformed, oneOfEachShape } from "./malformed.ts";

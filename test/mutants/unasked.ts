@@ -11,9 +11,9 @@ import {
   type ServerId,
   type State,
 } from "../../kernel/index.ts";
-import { type Bounds, serverNames } from "../../model-checker/world/bounds.ts";
-import type { ServerEvent } from "../../model-checker/world/process.ts";
-import type { ServerStep } from "../../model-checker/world/step-process.ts";
+import { type Bounds, serverNames } from "../../model-checker/raft/model/bounds.ts";
+import type { ServerEvent } from "../../model-checker/raft/model/process.ts";
+import type { ServerStep } from "../../model-checker/raft/model/step-process.ts";
 import { allTimers } from "../../spec/index.ts";
 
 /** Of so many steps, one has all of this in its place. */

@@ -1,8 +1,8 @@
 /** A server warns before its certificates expire. */
 import { expect, it } from "vitest";
-import { makeAuthority } from "../../cli/authority.ts";
+import { makeAuthority } from "../../cli/server/certificate-authority.ts";
 import { expiryOf, expiryWarning } from "../../service/expiry.ts";
-import { replacementFault } from "../../shell/transport/certificates.ts";
+import { validateReplacement } from "../../shell/transport/certificates.ts";
 import { identityUri } from "../../shell/transport/index.ts";
 
 const DAY = 86_400_000;
@@ -33,6 +33,6 @@ it("the authority that signed a certificate counts, and no other that is trusted
   expect(daysOf({ peer: { ...after, ca }, client: null })).toBe(90);
   expect(daysOf({ peer: null, client: { cert: before.cert + old.cert } })).toBe(10);
   const later = Date.now() + 11 * DAY;
-  expect(replacementFault({ ...before, ca }, later)?.what).toContain("its authority expired at");
-  expect(replacementFault({ ...after, ca }, later)).toBeNull();
+  expect(validateReplacement({ ...before, ca }, later)?.what).toContain("its authority expired at");
+  expect(validateReplacement({ ...after, ca }, later)).toBeNull();
 });

@@ -3,15 +3,15 @@
  * fault: without it, the same runs find nothing.
  */
 import { expect, it } from "vitest";
-import { bugNamed } from "../../model-checker/bugs/index.ts";
-import { kernelWith } from "../../model-checker/bugs/load.ts";
+import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
 import type { Bugs } from "../../simulator/index.ts";
 import {
   allFaults,
+  type ClientOperation,
   drawPlan,
   type Fault,
   type FaultKind,
-  type Order,
   type Plan,
 } from "../../simulator/plan.ts";
 import { runPlan } from "../../simulator/run.ts";
@@ -28,11 +28,11 @@ const CUT = 1500;
 const [LEADER_ALONE, SLOW_LEADER] = [0, 0];
 
 /** Reads of every server while the leader is cut off, and writes from `writing` ms after that. */
-function aroundCut(writing: number): readonly Order[] {
-  const reads = Array.from({ length: 180 }, (_, i): Order => {
+function aroundCut(writing: number): readonly ClientOperation[] {
+  const reads = Array.from({ length: 180 }, (_, i): ClientOperation => {
     return { at: CUT - 12 + 12 * Math.floor(i / 3) + (i % 3), client: i % 3, command: null };
   });
-  const writes = Array.from({ length: 12 }, (_, i): readonly Order[] => [
+  const writes = Array.from({ length: 12 }, (_, i): readonly ClientOperation[] => [
     // This read decides which server the client asks next.
     { at: 900 + (i % 3), client: 3 + i, command: null },
     { at: CUT + writing + 12 * i, client: 3 + i, command: "up" },

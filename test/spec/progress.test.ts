@@ -1,7 +1,7 @@
 /** Each goal of Progress holds of a cluster at work, and fails by itself. */
 import { describe, expect, it } from "vitest";
 import type { Entry, ServerId, State } from "../../kernel/index.ts";
-import { atRest, goals, NEW_COMMAND, type RunningServer } from "../../spec/index.ts";
+import { goals, NEW_COMMAND, quiescence, type RunningServer } from "../../spec/index.ts";
 import { command, noOp, server } from "../kernel/build.ts";
 import { viewOf } from "./build.ts";
 
@@ -54,7 +54,7 @@ describe("the goals of Progress", () => {
 
   it("are those of a cluster at rest, and the new command", () => {
     expect(goals.map(({ name }) => name)).toEqual([
-      ...atRest.map(({ name }) => name),
+      ...quiescence.map(({ name }) => name),
       "New Command Committed",
     ]);
   });

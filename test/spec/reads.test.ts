@@ -1,12 +1,12 @@
 /** What is demanded of reads holds of what the kernel does, and can fail. */
 import { describe, expect, it } from "vitest";
 import type { Effect, Event, State } from "../../kernel/index.ts";
-import { defaultBounds } from "../../model-checker/world/bounds.ts";
+import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import {
   initialEnvironment,
   type Observation,
   record,
-} from "../../model-checker/world/environment.ts";
+} from "../../model-checker/raft/model/environment.ts";
 import type { KernelStep, ServerView } from "../../spec/index.ts";
 import { readsAreLinearizable } from "../../spec/reads.ts";
 import { readsInvariants } from "../../spec/reads-invariants.ts";

@@ -1,11 +1,11 @@
 /** Exactly-once holds of the kernel's sessions, and is seen to break where they are broken. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Patch } from "../../model-checker/bugs/bug.ts";
-import { bugNamed } from "../../model-checker/bugs/index.ts";
-import { kernelWith } from "../../model-checker/bugs/load.ts";
-import { sessions } from "../../model-checker/bugs/sessions.ts";
-import { exactlyOnceFault } from "../../spec/index.ts";
+import type { Patch } from "../../model-checker/raft/bugs/bug.ts";
+import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
+import { sessions } from "../../model-checker/raft/bugs/sessions.ts";
+import { exactlyOnceViolation } from "../../spec/index.ts";
 import { openSession, sessionCommand, withSessions } from "../../state-machine/index.ts";
 import { sessionCommands } from "../state-machine/session-commands.ts";
 import { agreesWithOracle } from "../state-machine/session-oracle.ts";
@@ -53,26 +53,26 @@ function search(faultOf: (commands: readonly string[]) => string | null) {
 
 describe("exactly-once", () => {
   it.each([1, 2, 3])("holds with at most %i sessions", (maxSessions) => {
-    expect(search((commands) => exactlyOnceFault(commands, { maxSessions }))).toBeNull();
+    expect(search((commands) => exactlyOnceViolation(commands, { maxSessions }))).toBeNull();
   });
 
   it("depends on the commands alone", () => {
     const commands = [openSession, sessionCommand(1, 1, "x"), sessionCommand(1, 1, "x")];
-    expect(exactlyOnceFault(commands)).toBeNull();
-    expect(exactlyOnceFault(commands)).toBeNull();
-    expect(exactlyOnceFault([])).toBeNull();
+    expect(exactlyOnceViolation(commands)).toBeNull();
+    expect(exactlyOnceViolation(commands)).toBeNull();
+    expect(exactlyOnceViolation([])).toBeNull();
   });
 
   it.each(sessions)("breaks where $about", async (bug) => {
     const { withSessions: wrap } = await kernelWith(bug);
-    const shortest = search((commands) => exactlyOnceFault(commands, { wrap }));
+    const shortest = search((commands) => exactlyOnceViolation(commands, { wrap }));
     expect(shortest).not.toBeNull();
-    expect(exactlyOnceFault(shortest ?? [], { wrap })).toMatch(/^command \d|^the snapshot/);
+    expect(exactlyOnceViolation(shortest ?? [], { wrap })).toMatch(/^command \d|^the snapshot/);
   });
 
   it.each(misbehaviours)("is not all: $about", async (bug) => {
     const { withSessions: wrap } = await kernelWith(bug);
-    expect(search((commands) => exactlyOnceFault(commands, { wrap }))).toBeNull();
+    expect(search((commands) => exactlyOnceViolation(commands, { wrap }))).toBeNull();
     expect(search((it) => (agreesWithOracle(it, 2, wrap) ? null : "differs"))).not.toBeNull();
   });
 });
@@ -94,7 +94,7 @@ describe("a fault says which command, and what is wrong", () => {
     ],
   ])("%s", async (name, commands, fault) => {
     const { withSessions: wrap } = await kernelWith(bugNamed(name));
-    expect(exactlyOnceFault(commands, { wrap })).toContain(fault);
+    expect(exactlyOnceViolation(commands, { wrap })).toContain(fault);
   });
 
   it("a machine that takes what is no command of a session", () => {
@@ -106,7 +106,7 @@ describe("a fault says which command, and what is wrong", () => {
       };
       return { ...inner, apply };
     };
-    expect(exactlyOnceFault(["x"], { wrap })).toBe(
+    expect(exactlyOnceViolation(["x"], { wrap })).toBe(
       'command 0 "x": it takes effect, and is refused',
     );
   });
@@ -120,7 +120,7 @@ describe("a fault says which command, and what is wrong", () => {
       };
       return { ...inner, apply };
     };
-    expect(exactlyOnceFault([openSession, "session 1 1 x"], { wrap })).toBe(
+    expect(exactlyOnceViolation([openSession, "session 1 1 x"], { wrap })).toBe(
       'command 1 "session 1 1 x": answered for the first time, it takes effect 0 times',
     );
   });
@@ -130,7 +130,7 @@ describe("a fault says which command, and what is wrong", () => {
       const inner = withSessions(machine, options);
       return { ...inner, restore: () => inner.restore("") };
     };
-    expect(exactlyOnceFault([], { wrap })).toContain(
+    expect(exactlyOnceViolation([], { wrap })).toContain(
       "the snapshot after 0 is not restored: SnapshotError: snapshot of sessions: ",
     );
   });
@@ -151,7 +151,7 @@ describe("a fault says which command, and what is wrong", () => {
       };
       return { ...inner, restore, apply };
     };
-    expect(exactlyOnceFault([openSession], { wrap })).toBe(
+    expect(exactlyOnceViolation([openSession], { wrap })).toBe(
       'command 0 "open-session", from the snapshot after 0: 1 effects, not 0',
     );
   });

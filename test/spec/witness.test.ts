@@ -5,11 +5,11 @@ import {
   committedEntriesAreDurable,
   electionSafety,
   type History,
+  invariant,
   type LogView,
   leaderAppendOnly,
   leaderCompleteness,
   logMatching,
-  must,
   OTHER,
   oneChangeAtATime,
   type ReadRecord,
@@ -129,7 +129,7 @@ describe("a violation", () => {
   });
 
   it("names its server even where the rule has no words", () => {
-    const rule = must("pair", "planted", "It always fails.", () => false);
+    const rule = invariant("pair", "planted", "It always fails.", () => false);
     const { log } = viewOf(a);
     expect(witnessOf(rule.why(log, log) ?? [], [["n1"], ["n2"]]).sentence).toBe(
       "n1 breaks this rule.",

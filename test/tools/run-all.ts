@@ -54,8 +54,7 @@ const COVERING = [
   "test/spec",
   "test/state-machine",
   "test/scripts",
-  "test/model-checker/schedules",
-  "test/model-checker/simulate.test.ts",
+  "test/model-checker/raft/adversary",
 ];
 const slow: readonly Step[] = [
   command(

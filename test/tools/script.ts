@@ -21,20 +21,20 @@
  * script evaluates all properties, and a violation fails the script.
  */
 import type { Entry } from "../../kernel/index.ts";
-import { explain } from "../../model-checker/schedule/explain.ts";
-import { changesOf } from "../../model-checker/schedule/render/changes.ts";
-import { entryText, messageText } from "../../model-checker/schedule/render/words.ts";
-import { formatAction, parseAction } from "../../model-checker/schedule/schedule.ts";
-import { nextDelivery, worldOfScript } from "../../model-checker/schedule/script.ts";
-import { violationOf } from "../../model-checker/world/evaluate.ts";
+import { violationOf } from "../../model-checker/raft/model/evaluate.ts";
 import {
   type Action,
+  environmentStep,
   perform,
   positionOf,
-  quietly,
   type World,
   type WorldStep,
-} from "../../model-checker/world/world.ts";
+} from "../../model-checker/raft/model/world.ts";
+import { explain } from "../../model-checker/raft/trace/explain.ts";
+import { changesOf } from "../../model-checker/raft/trace/render/changes.ts";
+import { entryText, messageText } from "../../model-checker/raft/trace/render/format.ts";
+import { formatAction, parseAction } from "../../model-checker/raft/trace/schedule.ts";
+import { nextDelivery, worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import { entriesOf } from "../../spec/index.ts";
 
 /** A script while it runs. */
@@ -80,7 +80,7 @@ function runBlock(run: Run, block: string): string {
 /** The world that the lines outside blocks describe. */
 function worldOf(head: string): World {
   const world = worldOfScript(head);
-  const violation = violationOf(quietly(world));
+  const violation = violationOf(environmentStep(world));
   if (violation !== null) throw new Error(`the start violates ${violation}`);
   return world;
 }

@@ -19,6 +19,7 @@ export const PRODUCT = [
   "shell",
   "simulator",
   "service",
+  "compat",
   "cli",
   "explorer",
 ] as const;
@@ -46,12 +47,14 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
   shell: ["shell", "state-machine", "kernel"],
   simulator: ["simulator", "shell", "linearizability", "tables", "state-machine", "kernel"],
   service: ["service", "shell", "state-machine", "kernel"],
-  cli: PRODUCT,
+  compat: PRODUCT.filter((it) => it !== "cli" && it !== "explorer"),
+  cli: PRODUCT.filter((it) => it !== "compat"),
   explorer: ["explorer", "examples", "model-checker", "spec", "state-machine", "kernel"],
 };
 
 /** The rooms of a folder: each imports from itself and from those before it. */
 const ROOMS: Readonly<Record<string, readonly string[]>> = {
+  "model-checker": ["search", "protocol", "engine", "protocol-check", "raft"],
   "tla-checker": [
     "syntax",
     "values",
@@ -65,8 +68,8 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** These serve any protocol, so they know nothing of Raft. */
-const GENERAL = /^model-checker\/(?:basics|engine|protocol)\//;
-const FOR_GENERAL = /^(?:tables|state-machine|model-checker\/result\.ts$)/;
+const GENERAL = /^model-checker\/(?:search|protocol|engine|protocol-check)\//;
+const FOR_GENERAL = /^(?:tables|state-machine)\//;
 
 /** Folders that run anywhere, a browser included: no package and no built-in module. */
 const SELF_CONTAINED = ["kernel", "state-machine", "spec", "tables", "linearizability"];
@@ -151,9 +154,9 @@ function roomFault(folder: string, from: string, to: string): string | null {
 
 /** These import modules that are made meanwhile: the kernel's with a bug, and a user's protocol. */
 const LOADERS = [
-  "model-checker/bugs/load.ts",
-  "cli/user-modules.ts",
-  "explorer/protocols/guests.ts",
+  "model-checker/raft/bugs/load.ts",
+  "cli/check/user-modules.ts",
+  "explorer/protocols/catalog.ts",
 ];
 
 /** The direction of imports. */

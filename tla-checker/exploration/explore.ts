@@ -9,8 +9,8 @@ import { Preempted, preemptible } from "../preemption.ts";
 import { FailedAssertion, run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
-import { LastingSearch } from "./lasting.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
+import { SafetyMonitor } from "./safety-monitor.ts";
 import { allInitial, type TraceStep, Trail } from "./trail.ts";
 import { type WitnessResult, WitnessTracker } from "./witnesses.ts";
 
@@ -116,7 +116,7 @@ class Exploration {
   private readonly trail: Trail;
   private readonly witnesses: WitnessTracker;
   /** One for each property that needs its own, advanced in turn with the search of the states. */
-  private lasting: readonly LastingSearch[] = [];
+  private lasting: readonly SafetyMonitor[] = [];
   /** The successors by one action. */
   private readonly made: TlaState[] = [];
   private readonly collect = (state: TlaState): boolean => {
@@ -172,7 +172,7 @@ class Exploration {
     for (const { name, holds } of model.assumptions) {
       if (!holds()) return this.violated({ kind: "assumption", name, trace: [], error: null });
     }
-    this.lasting = model.lastingGoals.map((goal) => new LastingSearch(model, goal));
+    this.lasting = model.lastingGoals.map((goal) => new SafetyMonitor(model, goal));
     for (const state of allInitial(model)) {
       if (this.visitInitial(state)) return this.result("violated", null);
     }

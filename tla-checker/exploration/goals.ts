@@ -26,7 +26,7 @@ export interface StepGoal {
 }
 
 /** A property whose violation no state or step shows alone. */
-export interface LastingGoal {
+export interface MonitoredGoal {
   readonly name: string;
   readonly demand: Demand<StateGoal, StepGoal>;
 }
@@ -144,7 +144,7 @@ export class GoalCompiler {
   }
 
   /** Compiles the conditions of a demand. */
-  lasting(name: string, demand: Demand<Condition, Condition>): LastingGoal["demand"] {
+  lasting(name: string, demand: Demand<Condition, Condition>): MonitoredGoal["demand"] {
     switch (demand.kind) {
       case "state":
         return {

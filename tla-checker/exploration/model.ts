@@ -18,7 +18,7 @@ import type { Value } from "../values/index.ts";
 import {
   GoalCompiler,
   isEvaluationError,
-  type LastingGoal,
+  type MonitoredGoal,
   type StateGoal,
   type StepGoal,
 } from "./goals.ts";
@@ -72,7 +72,7 @@ export interface TlaModel {
   /** What properties ask of every step. */
   readonly stepGoals: readonly StepGoal[];
   /** What properties ask of behaviours, though no state or step alone shows it. */
-  readonly lastingGoals: readonly LastingGoal[];
+  readonly lastingGoals: readonly MonitoredGoal[];
   /** Situations that a check must reach: `_POSSIBLE` in the configuration. */
   readonly witnesses?: readonly Witness[];
   /** Whether the constraints let the search go on from `after`; `before` is null at first. */

@@ -28,7 +28,7 @@ export function syntaxError(parser: Parser, language: Language, source: SourceTe
     const place = spanOf(source, furthest, furthest + 1);
     return new TlaError('this string has no end: expected "', place);
   }
-  const offset = startOfFault(source.text, furthest, expected);
+  const offset = startOfError(source.text, furthest, expected);
   const token = /^(?:\w+|"[^"\n]*"?|[^\s\w"]+)/.exec(source.text.slice(offset))?.[0] ?? "";
   const end = token.startsWith("====");
   const wanted = expectation(source, offset, expected);
@@ -63,7 +63,7 @@ function firstFaults(parser: Parser, source: SourceText): readonly Fault[] {
  * The token after `offset`; but a definition that follows an unfinished expression is noticed
  * only behind its `==`, and an end of module in the middle of its `====`: then that sign.
  */
-function startOfFault(text: string, offset: number, expected: ReadonlySet<string>): number {
+function startOfError(text: string, offset: number, expected: ReadonlySet<string>): number {
   const start = offset + (/^\s*/.exec(text.slice(offset))?.[0].length ?? 0);
   if (expectsExpression(expected) && text[start] !== "=") return start;
   const signs = /={2,}\s*$/.exec(text.slice(0, text[start] === "=" ? start + 1 : start));

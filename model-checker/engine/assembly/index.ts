@@ -3,7 +3,7 @@
  * and the keys of these. The host says which keys are new, and gets their states.
  */
 import { LOSS, NONE, NOTHING, PIECE } from "../layout.ts";
-import { evidence, forgetSteps, showState, showStep } from "./evidence.ts";
+import { evidence, forgetSteps, showState, showStep } from "./evaluation-queue.ts";
 import { Move } from "./facts.ts";
 import { threads } from "./host.ts";
 import { keyOf } from "./keys.ts";

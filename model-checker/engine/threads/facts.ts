@@ -4,9 +4,9 @@
  */
 import { Int32List } from "../../../tables/growable.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
-import type { Behaviour } from "../behaviour.ts";
 import type { Column, Facts, KeyedBy } from "../facts.ts";
 import { UNKNOWN } from "../layout.ts";
+import type { LocalTransitions } from "../local-transitions.ts";
 import { Moves, type MovesData } from "../moves.ts";
 import type { Plan, Task } from "../task.ts";
 
@@ -47,12 +47,12 @@ export function dataOf({ behaviour, moves, rules, group, isReduced, initial }: T
 
 /** Tells one thread of surroundings, each once. */
 export class Reporter {
-  private readonly behaviour: Behaviour;
+  private readonly behaviour: LocalTransitions;
   private keys = 0;
   private histories = 0;
   private changes = 0;
 
-  constructor(behaviour: Behaviour) {
+  constructor(behaviour: LocalTransitions) {
     this.behaviour = behaviour;
   }
 

@@ -1,17 +1,17 @@
 /** A thread of a search, but for the first. It ends when it is told so. */
 import { isMainThread, type MessagePort, parentPort, workerData } from "node:worker_threads";
+import { Channel, type Exchange, type Kind, type Of, type Start } from "./channel.ts";
 import { planFrom } from "./facts.ts";
-import { type Exchange, type Kind, Line, type Of, type Start } from "./line.ts";
-import { Member } from "./member.ts";
+import { SearchWorker } from "./worker.ts";
 
 async function work(port: MessagePort, { plan: data, index, threads }: Start): Promise<never> {
   const plan = planFrom(data);
   const { surroundings } = plan.behaviour;
-  const member = new Member(plan, threads);
-  const first = new Line(port);
+  const member = new SearchWorker(plan, threads);
+  const first = new Channel(port);
   void first.next("end").then(() => process.exit());
   const { ports, states } = await first.next("ports");
-  const lines = ports.map((it) => it && new Line(it));
+  const lines = ports.map((it) => it && new Channel(it));
   lines[0] = first;
   const { visited } = member;
   visited.reserve(states);
@@ -53,7 +53,7 @@ async function work(port: MessagePort, { plan: data, index, threads }: Start): P
 
 /** Sends what is for others, and waits for what is from them: by index, with one's own part. */
 async function exchanged(
-  lines: readonly (Line | null)[],
+  lines: readonly (Channel | null)[],
   own: readonly Exchange[],
   index: number,
 ): Promise<readonly Exchange[]> {
@@ -63,7 +63,7 @@ async function exchanged(
   const received: Exchange[] = [];
   for (const [other, line] of lines.entries()) {
     received.push(
-      other === index ? (own[index] as Exchange) : await (line as Line).next("exchange"),
+      other === index ? (own[index] as Exchange) : await (line as Channel).next("exchange"),
     );
   }
   return received;

@@ -165,7 +165,7 @@ describe("drivers under schedules", () => {
 
   it("a lease that outlasts its followers' patience is noticed", () => {
     const kernel = { leaseReads: true };
-    // What `timingFault` refuses: followers vote again after 400 ms.
+    // What `validateTiming` refuses: followers vote again after 400 ms.
     const timing = { leaseDuration: 5000 };
     const property = propertyOf({ servers: 3, kernel, timing }, () => {}, CUT_OFF);
     const found = fc.check(property, { numRuns: 300, seed: 7, endOnFailure: true });

@@ -1,8 +1,8 @@
 /** What reaches the log of a server, and what does not. */
 import { expect, it } from "vitest";
-import { lineLogger } from "../../../cli/log.ts";
+import { lineLogger } from "../../../cli/server/log.ts";
 import { Announcements } from "../../../shell/driver/announcements.ts";
-import { telling } from "../../../shell/driver/log.ts";
+import { logFunctionOf } from "../../../shell/driver/log.ts";
 
 const lines: string[] = [];
 const write = (line: string): void => void lines.push(line);
@@ -10,8 +10,8 @@ const said = (): readonly string[] => lines.splice(0);
 
 it("an event is one line with time, level and server, whatever a stranger sent", () => {
   const forged = "refused x: \r\n2026-01-01T00:00:00.000Z info  n1 leads term 9\u001b[2J";
-  telling("n1", lineLogger("text", write))("warn", "refused", forged);
-  telling("n1", lineLogger("json", write))("info", "leader", "leads term 3", { term: 3 });
+  logFunctionOf("n1", lineLogger("text", write))("warn", "refused", forged);
+  logFunctionOf("n1", lineLogger("json", write))("info", "leader", "leads term 3", { term: 3 });
   const [text = "", json = ""] = said();
   expect(text).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z warn {2}n1 refused x: 2026-.* term 9 \[2J\n$/);
   expect(JSON.parse(json)).toEqual({
@@ -29,13 +29,13 @@ it("a logger that fails stops nobody", () => {
     throw new Error("full");
   };
   const later = async (): Promise<never> => fail();
-  const tell = telling("n1", { info: fail, warn: fail, error: later });
+  const tell = logFunctionOf("n1", { info: fail, warn: fail, error: later });
   tell("info", "a", "a");
   tell("error", "b", "b");
 });
 
 it("a disk that stays slow is told of once a minute", () => {
-  const tell = telling("n1", lineLogger("text", write));
+  const tell = logFunctionOf("n1", lineLogger("text", write));
   const announcements = new Announcements("n1", tell, () => {});
   for (const now of [0, 1000, 59_000, 61_000]) announcements.slowWrite(900.4, now);
   expect(said().map((line) => line.slice(25))).toEqual([

@@ -1,13 +1,15 @@
 /** The admission protocol, model-checked. Each planted bug must show in the same bounds. */
 import { describe, expect, it } from "vitest";
-import { checkProtocol, storyOf } from "../../../model-checker/index.ts";
+import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
 import { type Code, rightCode, type Server } from "./model.ts";
 import { checkOf, SCENARIOS } from "./scenarios.ts";
 
 it.each(Object.entries(SCENARIOS))("all holds if %s", async (_, scenario) => {
   const [protocol, bounds] = checkOf(scenario);
   const { verdict, violation, unreached, gaps } = await checkProtocol(protocol, bounds);
-  expect(violation && [violation.property, ...storyOf(protocol, violation.steps)]).toBeNull();
+  expect(
+    violation && [violation.property, ...formatCounterexample(protocol, violation.steps)],
+  ).toBeNull();
   expect({ verdict, unreached, gaps }).toEqual({ verdict: "exhausted", unreached: [], gaps: [] });
 });
 
@@ -24,7 +26,9 @@ it.each(["n1", "n3"])(
     };
     const eventually = { "one id": { over: "all", holds } } as const;
     const { verdict, violation, gaps } = await checkProtocol({ ...protocol, eventually }, bounds);
-    expect(violation && [violation.property, ...storyOf(protocol, violation.steps)]).toBeNull();
+    expect(
+      violation && [violation.property, ...formatCounterexample(protocol, violation.steps)],
+    ).toBeNull();
     expect({ verdict, gaps }).toEqual({ verdict: "exhausted", gaps: [] });
   },
 );

@@ -15,8 +15,8 @@ import {
   type State,
   step,
 } from "../../../kernel/index.ts";
-import { audit } from "../../../model-checker/audit/audit.ts";
-import * as read from "../../../model-checker/audit/format.ts";
+import { audit } from "../../../model-checker/raft/audit/audit.ts";
+import * as read from "../../../model-checker/raft/audit/format.ts";
 import { Journal, JournalError } from "../../../shell/driver/services.ts";
 import { fileJournal } from "../../../shell/journal/journal.ts";
 import { previousRun } from "../../../shell/journal/previous-run.ts";

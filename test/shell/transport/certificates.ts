@@ -1,5 +1,5 @@
 /** Authorities and certificates, made for a test. */
-import * as product from "../../../cli/authority.ts";
+import * as product from "../../../cli/server/certificate-authority.ts";
 import type { TlsOptions } from "../../../shell/transport/index.ts";
 
 /** An authority that a cluster trusts. */

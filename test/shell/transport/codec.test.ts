@@ -2,7 +2,7 @@
 import * as Result from "effect/Result";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type Message, messageFault } from "../../../kernel/index.ts";
+import { type Message, validateMessage } from "../../../kernel/index.ts";
 import { Admission } from "../../../shell/transport/admission.ts";
 import { decode, decoderOf, encode } from "../../../shell/transport/codec.ts";
 import { HelloSchema } from "../../../shell/transport/schema.ts";
@@ -88,7 +88,7 @@ describe("messages as bytes", () => {
         const result = arrived(encode(other));
         outcomes[typeof result === "string" ? "refused" : "taken"] += 1;
         if (typeof result === "string") return;
-        expect(messageFault(result)).toBeNull();
+        expect(validateMessage(result)).toBeNull();
         expect(result).toStrictEqual(other);
       }),
       { seed: SEED, numRuns: 2_000 },

@@ -1,7 +1,7 @@
 /** Who may speak: each server by its own certificate, and nobody else. */
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
-import { identityFault } from "../../../shell/transport/certificates.ts";
+import { validateIdentity } from "../../../shell/transport/certificates.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { identityUri, parseAddress, type TlsOptions } from "../../../shell/transport/index.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
@@ -151,11 +151,11 @@ describe("names", () => {
     ["a/b", "n 1, URI:x", "quorate://a%2Fb/n%201%2C%20URI%3Ax"],
   ])("of server %s/%s", (cluster, id, uri) => {
     expect(identityUri(cluster, id)).toBe(uri);
-    expect(identityFault(`DNS:host, URI:${uri}`, cluster, id)).toBeNull();
-    expect(identityFault(`URI:${uri}`, cluster, "n2")).toContain("is expected");
-    expect(identityFault(`URI:${uri}`, "c2", id)).toContain("is expected");
-    expect(identityFault(`URI:"x, URI:${uri}, y"`, cluster, id)).toContain("unusual");
-    expect(identityFault(undefined, cluster, id)).toContain("no alternative names");
+    expect(validateIdentity(`DNS:host, URI:${uri}`, cluster, id)).toBeNull();
+    expect(validateIdentity(`URI:${uri}`, cluster, "n2")).toContain("is expected");
+    expect(validateIdentity(`URI:${uri}`, "c2", id)).toContain("is expected");
+    expect(validateIdentity(`URI:"x, URI:${uri}, y"`, cluster, id)).toContain("unusual");
+    expect(validateIdentity(undefined, cluster, id)).toContain("no alternative names");
   });
 
   it.each([

@@ -1,0 +1,327 @@
+/** `quorate check [SCOPE]`: visits every state within bounds and says what it found. */
+import { availableParallelism, totalmem } from "node:os";
+import { isDeepStrictEqual } from "node:util";
+import * as Argument from "effect/cli/Argument";
+import * as CliError from "effect/cli/CliError";
+import * as Command from "effect/cli/Command";
+import * as Flag from "effect/cli/Flag";
+import * as Effect from "effect/Effect";
+import * as Option from "effect/Option";
+import { bugs, scopeOf } from "../../model-checker/raft/bugs/index.ts";
+import {
+  check,
+  validateCheckOptions,
+  validateProperties,
+} from "../../model-checker/raft/check/check.ts";
+import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
+import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
+import { propertySelections } from "../../model-checker/raft/model/property-selection.ts";
+import { customScope, reducibleBounds } from "../../model-checker/raft/model/scopes/custom.ts";
+import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/model/scopes.ts";
+import { type Prefix, parsePrefix, startAfter } from "../../model-checker/raft/trace/prefix.ts";
+import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
+import { SpillStore } from "../../model-checker/search/spill-store.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import {
+  boundFlags,
+  countFlag,
+  limitFlag,
+  switchFlag,
+  textFlag,
+  withFlags,
+} from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { demandWritable, readGiven } from "../common/user-files.ts";
+import { CheckThreads } from "./check-threads.ts";
+import { aboutSearch, CheckpointFile } from "./checkpoint-file.ts";
+import { PROTOCOL_FLAGS, protocolSettings } from "./protocol-flags.ts";
+import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
+import { runCanaries } from "./run-canaries.ts";
+import { runCheck, type Settings } from "./run-check.ts";
+import { runProtocolCheck } from "./run-protocol-check.ts";
+import { bugGiven, kernelFor, printBugs } from "./seeded-bugs.ts";
+
+const GIBIBYTE = 2 ** 30;
+/** What the largest scopes need, each. */
+const BYTES_A_SCOPE = 2 * GIBIBYTE;
+/** The ending of a file that exports a protocol. */
+const PROGRAM = /\.[cm]?[jt]s$/;
+const scopeNames = scopes.map(({ name }) => name).join(", ");
+
+const scope = Argument.String("scope").pipe(
+  Argument.withMetavar("SCOPE|FILE.ts"),
+  Argument.withDescription(
+    "Bounds to start from: quorate scopes lists them. Or a protocol of your own, " +
+      `with ${PROTOCOL_FLAGS}`,
+  ),
+  Argument.mapEffect((name): Effect.Effect<Scope | string, CliError.InvalidValue> => {
+    const found = scopeNamed(name) ?? (PROGRAM.test(name) ? name : undefined);
+    if (found !== undefined) return Effect.succeed(found);
+    const argument = { option: "scope", value: name, kind: "argument" } as const;
+    return Effect.fail(
+      new CliError.InvalidValue({ ...argument, expected: `one of ${scopeNames}` }),
+    );
+  }),
+  Argument.optional,
+);
+
+/** The shell completes the names. Else any text will do: the error then names what is alike. */
+const bugFlag = process.argv.some((word) => word.startsWith("--completions"))
+  ? Flag.Literals(
+      "bug",
+      bugs.map(({ name }) => name),
+    )
+  : Flag.String("bug");
+
+const parameters = {
+  scope,
+  bug: bugFlag.pipe(
+    Flag.withMetavar("NAME"),
+    Flag.withDescription(
+      "Put a known bug into the kernel and see it fail; without NAME: list them",
+    ),
+    Flag.optional,
+    Flag.map(Option.getOrUndefined),
+  ),
+  properties: Flag.Literals("properties", propertySelections).pipe(
+    Flag.withMetavar("WHICH"),
+    Flag.withDescription("end-to-end: no step rules, conformance or kernel assertions"),
+    Flag.optional,
+    Flag.map(Option.getOrUndefined),
+  ),
+  canaries: switchFlag("canaries", "Run the scope's canaries: each bug must show end-to-end harm"),
+  bounds: boundFlags,
+  all: switchFlag("all", "Check every scope but the large ones, several at once"),
+  from: textFlag(
+    "from",
+    "FILE",
+    "Start where a schedule ends: a trace (its bounds, no SCOPE) or actions",
+  ),
+  exact: switchFlag("exact", "Know states by themselves, not by a fingerprint: slower, certain"),
+  noSymmetry: switchFlag("no-symmetry", "Visit states that differ only by servers' names"),
+  noReduce: switchFlag("no-reduce", "Visit every state, also where fewer decide the same"),
+  threads: countFlag(
+    "threads",
+    "How many threads a long search uses, or --all (default: one a core)",
+  ),
+  checkpoint: textFlag(
+    "checkpoint",
+    "FILE",
+    "Keep a search that stops early here: the same command then goes on with it",
+  ),
+  spill: textFlag("spill", "DIR", "Keep waiting states and traces in this folder, not in memory"),
+  maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
+  maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
+  maxMemory: limitFlag("max-memory", "GIB", "Stop at this much memory"),
+  conform: Flag.Boolean("conform").pipe(
+    Flag.withDescription("Check every step against tla/Raft.tla (most scopes: on)"),
+    Flag.optional,
+  ),
+  progress: Flag.Boolean("progress").pipe(
+    Flag.withDescription("Demand that work can go on once faults stop (scope progress: on)"),
+    Flag.optional,
+  ),
+  fair: switchFlag("fair", "Demand that work goes on in every fair run then (small bounds only)"),
+  json: switchFlag("json", "Print the outcome as one JSON object"),
+  trace: textFlag("trace", "FILE", "Save a counterexample, for quorate replay FILE"),
+  svg: textFlag("svg", "FILE", "Draw a counterexample as a picture"),
+  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  verbose: switchFlag("verbose", "Add all figures, and every property with its rule"),
+};
+
+type Given = Command.Command.Config.Infer<typeof parameters>;
+/** What is given for a cluster. */
+type Input = Omit<Given, "scope"> & { readonly scope: Option.Option<Scope> };
+
+/**
+ * How to check `named`, with what the flags change.
+ * @throws UsageError where the bounds make no sense together.
+ */
+function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptions {
+  const isScopeGiven = Option.isSome(input.scope);
+  const base = isScopeGiven ? named.bounds : (from?.bounds ?? named.bounds);
+  const bounds = withFlags(base, input.bounds);
+  const { threads, spill, maxStates, maxSeconds, maxMemory } = input;
+  const usual = scopeOptions(named, input.properties ?? from?.properties);
+  const reducible = [...reducibleBounds, ...(named.isReducible ? [named.bounds] : [])];
+  const isReducible = reducible.some((it) => isDeepStrictEqual(it, bounds));
+  const options: CheckOptions = {
+    ...usual,
+    bounds,
+    exact: input.exact,
+    symmetry: !input.noSymmetry,
+    reduce: !input.noReduce && (isReducible ? "at once" : true),
+    conform: Option.getOrElse(input.conform, () => usual.conform === true),
+    progress: Option.getOrElse(input.progress, () => usual.progress === true),
+    fair: input.fair || usual.fair === true,
+    // A scope's witnesses belong to the state from which it starts.
+    ...(from === null ? {} : { from, witnesses: [] }),
+    ...(threads === undefined ? {} : { threads }),
+    ...(spill === undefined ? {} : { spill }),
+    ...(maxStates === undefined ? {} : { maxStates }),
+    ...(maxSeconds === undefined ? {} : { maxSeconds }),
+    ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),
+  };
+  const conflict = validateProperties(options);
+  if (conflict !== null) throw new UsageError(conflict);
+  const fault = validateCheckOptions(options);
+  if (fault !== null) {
+    const isSymmetryAtFault = validateCheckOptions({ ...options, symmetry: false }) === null;
+    const hint = isSymmetryAtFault ? " (--no-symmetry)" : "";
+    throw new UsageError(`these bounds cannot be exhausted: ${fault}${hint}`);
+  }
+  return options;
+}
+
+/** @throws UsageError where the schedule cannot be read, or cannot happen. */
+async function settingsFor(input: Input, canColor: boolean): Promise<Settings> {
+  const { from: file, trace: traceFile = null, svg: svgFile = null } = input;
+  const from = file === undefined ? null : readPrefix(file);
+  const bugName = input.bug ?? from?.bug;
+  const bug = bugName === undefined ? null : bugGiven(bugName);
+  const isCustom = from !== null || boundFlagsIn(input).length > 0;
+  const usual = bug !== null ? scopeOf(bug) : isCustom ? customScope : defaultScope();
+  const named = Option.getOrUndefined(input.scope) ?? usual;
+  const asked = optionsFor(input, named, from);
+  const options = { ...asked, kernel: await kernelFor(bugName, asked.properties) };
+  demandStart({ scope: named.name, options }, file);
+  const { json, quiet, verbose, checkpoint } = input;
+  if (checkpoint !== undefined) demandWritable(checkpoint);
+  const searchFile =
+    checkpoint === undefined
+      ? null
+      : new CheckpointFile(checkpoint, aboutSearch(options, bug?.name ?? null));
+  return { options, bug, json, quiet, verbose, canColor, traceFile, svgFile, searchFile };
+}
+
+function readPrefix(file: string): Prefix {
+  const prefix = parsePrefix(readGiven(file));
+  if ("fault" in prefix) throw new UsageError(`${file}:${prefix.line}: ${prefix.fault}`);
+  return prefix;
+}
+
+function defaultScope(): Scope {
+  return scopeNamed("default") as Scope;
+}
+
+/** @throws UsageError where the schedule in `file`, or else the scope's prefix, cannot happen. */
+function demandStart({ scope, options }: Task, file?: string): void {
+  const { from, bounds, kernel, properties } = options;
+  const start = from && startAfter(from, bounds, kernel, null, properties);
+  if (start === undefined || !("fault" in start)) return;
+  const { line, fault } = start;
+  if (file !== undefined) throw new UsageError(`${file}:${line}: ${fault}`);
+  const action = from?.actions[line - 1]?.text;
+  throw new UsageError(`the prefix of scope ${scope} fails at line ${line}, "${action}": ${fault}`);
+}
+
+function boundFlagsIn({ bounds }: Input): readonly string[] {
+  return boundNames.filter((it) => Option.isSome(bounds[it])).map((it) => `--${boundLabel(it)}`);
+}
+
+/** Those of the flags `names` that are given. */
+function flagsIn(input: Input, names: readonly (keyof Input)[]): readonly string[] {
+  const isGiven = (value: unknown): boolean => value !== undefined && value !== false;
+  return names.filter((name) => isGiven(input[name])).map((name) => `--${name}`);
+}
+
+/** Flags that are about one search. */
+const OF_ONE_SEARCH = ["bug", "from", "checkpoint", "trace", "svg", "verbose"] as const;
+
+/** @throws UsageError where a flag contradicts `--canaries`. */
+function canaryTasks(given: Input): readonly Task[] {
+  const others = flagsIn(given, OF_ONE_SEARCH).concat(
+    given.properties === "all" ? ["--properties all"] : [],
+  );
+  if (others.length > 0) throw new UsageError(`--canaries does not go with ${others.join(", ")}`);
+  const input = { ...given, properties: "end-to-end" } as const;
+  if (input.all) return settingsForAll(input, false).tasks;
+  const scope = Option.getOrElse(input.scope, defaultScope);
+  const task = { scope: scope.name, options: optionsFor(input, scope, null) };
+  demandStart(task);
+  return [task];
+}
+
+/** @throws UsageError where something else is asked for that means one scope. */
+function settingsForAll(input: Input, canColor: boolean): AllSettings {
+  const single = [
+    ...(Option.isSome(input.scope) ? [input.scope.value.name] : []),
+    ...boundFlagsIn(input),
+    ...flagsIn(input, OF_ONE_SEARCH),
+  ];
+  if (single.length > 0) {
+    throw new UsageError(`--all checks the scopes as they are, without ${single.join(", ")}`);
+  }
+  const { json, quiet, threads = threadsForAll() } = input;
+  const tasks = scopes
+    .filter(({ isLong }) => isLong !== true)
+    .map((scope): Task => {
+      const options = optionsFor({ ...input, threads: 1 }, scope, null);
+      const reduce = options.reduce === "at once" && options.reduce;
+      return { scope: scope.name, options: { ...options, reduce } };
+    });
+  return { tasks, atOnce: threads, json, quiet, canColor };
+}
+
+/** One a core, as far as memory goes. */
+function threadsForAll(): number {
+  return Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_A_SCOPE)));
+}
+
+async function runAll(input: Input, canColor: boolean): Promise<void> {
+  const settings = settingsForAll(input, canColor);
+  const threads = new CheckThreads();
+  await runAllScopes(threads.check, settings).finally(() => threads.end());
+}
+
+/** @throws UsageError where a search cannot make its file in `folder`. */
+function demandSpillable(folder: string): void {
+  try {
+    new SpillStore(folder).close();
+  } catch (error) {
+    throw new UsageError((error as Error).message);
+  }
+}
+
+async function run({ scope, ...given }: Given, canColor: boolean): Promise<void> {
+  if (given.spill !== undefined) demandSpillable(given.spill);
+  const named = Option.getOrNull(scope);
+  if (typeof named === "string") {
+    return runProtocolCheck(protocolSettings(named, given, canColor));
+  }
+  const input = { ...given, scope: Option.fromNullishOr(named) };
+  if (input.bug === "") printBugs(input.json);
+  else if (input.canaries) await runCanaries({ ...input, tasks: canaryTasks(input) });
+  else if (input.all) await runAll(input, canColor);
+  else await runCheck(check, await settingsFor(input, canColor));
+}
+
+/** The subcommand. Its flags are read here, and the check is conducted elsewhere. */
+export const command = Command.make("check", parameters, (input) =>
+  work((canColor) => run(input, canColor)),
+).pipe(
+  Command.withDescription("Visit every state of a cluster within bounds and check every property"),
+  Command.withExamples([
+    { command: "quorate check", description: "The main check, in seconds" },
+    { command: "quorate check --canaries", description: "The seeded bugs that it must catch" },
+    {
+      command: "quorate check figure-8 --bug figure-8 --properties end-to-end",
+      description: "See a known bug lose a command",
+    },
+    { command: "quorate check default --crashes 2", description: "A scope with a wider bound" },
+    { command: "quorate check smoke --json", description: "A short one, for programs" },
+    { command: "quorate check --all", description: "Every scope, in some minutes" },
+    {
+      command: "quorate check two-phase-commit.ts --crashes 1",
+      description: "A protocol of your own",
+    },
+    {
+      command: "quorate check --from start.trace --crashes 1",
+      description: "From where a schedule ends, with one more crash",
+    },
+    {
+      command: "quorate check --servers 3 --crashes 2 --trace violation.trace",
+      description: "Bounds of your own",
+    },
+  ]),
+);

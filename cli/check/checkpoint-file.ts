@@ -1,0 +1,211 @@
+/**
+ * `--checkpoint FILE`: a search that stops early, so that the same command goes on with it. The
+ * file is a list of blocks, each with its length and its checksum. The first says what is searched.
+ */
+import { createHash } from "node:crypto";
+import {
+  closeSync,
+  fstatSync,
+  fsyncSync,
+  globSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from "node:fs";
+import { fileURLToPath } from "node:url";
+import { crc32 } from "node:zlib";
+import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
+import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
+import { type Checkpoint, CheckpointError } from "../../model-checker/search/checkpoint.ts";
+
+/** How each file begins. */
+const MAGIC = "quorate search 2\n";
+/** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
+const MAGIC_1 = "quorate search 1\n";
+const IMPLIED_IN_1: About = {
+  "--commands": "1",
+  "--settings": "same",
+  "--properties": "all",
+  witnesses: "none",
+};
+/** Before each block: its bytes, and their checksum. */
+const HEAD_BYTES = 8;
+
+/** What is searched, as texts by the name that a user knows. */
+type About = Readonly<Record<string, string>>;
+
+/** What a search must have in common with the one that is kept. */
+export function aboutSearch(
+  { bounds, symmetry, reduce, conform, from, properties = "all", witnesses = [] }: CheckOptions,
+  bug: string | null,
+): About {
+  const flags = boundNames.map((name) => [
+    `--${boundLabel(name)}`,
+    String(bounds[name] ?? defaultBounds[name]),
+  ]);
+  return {
+    version: version(),
+    ...Object.fromEntries(flags),
+    "--bug": bug ?? "none",
+    "--no-symmetry": symmetry === false ? "on" : "off",
+    "--no-reduce": reduce === false ? "on" : "off",
+    "--conform": conform ? "on" : "off",
+    "--from": from === undefined ? "nothing" : digestOf([JSON.stringify(from)]),
+    "--properties": properties,
+    witnesses: witnesses.join(", ") || "none",
+  };
+}
+
+function digestOf(texts: readonly (string | Buffer)[]): string {
+  const hash = createHash("sha256");
+  for (const text of texts) hash.update(text).update("\0");
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** Differs between any two versions of what decides a search. */
+function version(): string {
+  const root = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
+  const isSource = import.meta.url.endsWith(".ts");
+  const checker = isSource
+    ? "{kernel,state-machine,spec,tables,model-checker}/**/*.ts"
+    : "dist/cli/*";
+  const files = globSync([checker, "tla/*.tla"], { cwd: root }).sort();
+  return digestOf(files.flatMap((file) => [file, readFileSync(root + file)]));
+}
+
+/** A file that keeps a search. */
+export class CheckpointFile implements Checkpoint {
+  isUsed: boolean;
+  /** Called before the search is written, which may take a while. */
+  onWrite: () => void = () => {};
+  private readonly file: string;
+  private readonly about: About;
+  private fault: string | null = null;
+  private isVersion1 = false;
+  private isDiscarded = false;
+  private source = -1;
+  private target = -1;
+  private at = 0;
+
+  /** @throws CheckpointError where the file keeps something else. */
+  constructor(file: string, about: About) {
+    this.file = file;
+    this.about = about;
+    this.isUsed = (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
+    if (this.isUsed) this.open();
+  }
+
+  private open(): void {
+    const { file } = this;
+    this.source = openSync(file, "r");
+    const magic = Buffer.alloc(MAGIC.length);
+    readSync(this.source, magic, 0, magic.length, 0);
+    const isVersion1 = magic.toString() === MAGIC_1;
+    if (magic.toString() !== MAGIC && !isVersion1)
+      throw new CheckpointError(`${file} keeps no search`);
+    this.at = magic.length;
+    this.isVersion1 = isVersion1;
+    // The sources of version 1 differ from ours, but not in their properties of states. All else
+    // is in the digest of the local transitions, which the engine compares when it resumes.
+    const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.about["version"] } : {};
+    const kept: About = { ...JSON.parse(this.block().toString()), ...migration };
+    if (kept["version"] !== this.about["version"]) {
+      const why = "was written by another version of quorate. Delete it to begin anew";
+      throw new CheckpointError(`${file} ${why}`);
+    }
+    const differences = Object.entries(this.about)
+      .filter(([name, value]) => kept[name] !== value)
+      .map(([name, value]) => `${name} is ${kept[name]} there, and ${value} here`);
+    if (differences.length === 0) return;
+    throw new CheckpointError(`${file} keeps another search: ${differences.join("; ")}`);
+  }
+
+  private block(): Buffer<ArrayBuffer> {
+    const head = this.bytes(HEAD_BYTES);
+    const block = this.bytes(head.readUInt32LE(0));
+    if (crc32(block) === head.readUInt32LE(4)) return block;
+    throw new CheckpointError(`${this.file} is damaged before byte ${this.at}`);
+  }
+
+  private bytes(count: number): Buffer<ArrayBuffer> {
+    if (this.at + count > fstatSync(this.source).size) {
+      throw new CheckpointError(`${this.file} is damaged: it ends too early`);
+    }
+    const buffer = Buffer.from(new ArrayBuffer(count));
+    readSync(this.source, buffer, 0, count, this.at);
+    this.at += count;
+    return buffer;
+  }
+
+  /** The states of another kernel prove nothing about this one, so version 1 may begin anew. */
+  discard(): boolean {
+    if (!this.isVersion1 || !this.isUsed) return false;
+    this.isUsed = false;
+    this.isDiscarded = true;
+    return true;
+  }
+
+  read(): Int32Array<ArrayBuffer> {
+    return new Int32Array(this.block().buffer);
+  }
+
+  /** If the disk is full, `finish` tells: what was found so far is worth more than the file. */
+  write(block: Int32Array): void {
+    if (this.fault !== null) return;
+    try {
+      if (this.target === -1) {
+        this.onWrite();
+        this.target = openSync(this.part, "w");
+        writeSync(this.target, MAGIC);
+        this.put(Buffer.from(JSON.stringify(this.about)));
+      }
+      this.put(Buffer.from(block.buffer, block.byteOffset, block.byteLength));
+    } catch (error) {
+      this.fault = (error as Error).message;
+    }
+  }
+
+  private get part(): string {
+    return `${this.file}.part`;
+  }
+
+  private put(bytes: Buffer): void {
+    const head = Buffer.alloc(HEAD_BYTES);
+    head.writeUInt32LE(bytes.length, 0);
+    head.writeUInt32LE(crc32(bytes), 4);
+    for (const part of [head, bytes]) {
+      for (let done = 0; done < part.length; ) done += writeSync(this.target, part, done);
+    }
+  }
+
+  /** Ends the file after the check, and deletes it if nothing is left to do: what to tell. */
+  finish(result: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
+    const hint = this.close(result);
+    if (!this.isDiscarded) return hint;
+    const notice = `${this.file} kept the states of an earlier kernel, so the search began anew.`;
+    return hint === null ? notice : `${notice}\n${hint}`;
+  }
+
+  private close({ verdict, stoppedBy }: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
+    const { file, part, source, target } = this;
+    if (source !== -1) closeSync(source);
+    if (target !== -1) {
+      if (this.fault === null) fsyncSync(target);
+      closeSync(target);
+      if (this.fault === null) renameSync(part, file);
+      else rmSync(part);
+    }
+    if (verdict !== "limit") rmSync(file, { force: true });
+    if (verdict !== "limit") return null;
+    if (this.fault !== null) return `The search could not be kept: ${this.fault}`;
+    if (!this.isUsed && target === -1) return `The search had only begun: ${file} was not written.`;
+    const isTimeUp = stoppedBy === "seconds" || stoppedBy === "interrupted";
+    const how = isTimeUp ? "run the same command again" : "run this command with a higher limit";
+    return `To go on, ${how}: ${file} keeps the search.`;
+  }
+}

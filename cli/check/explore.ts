@@ -1,0 +1,174 @@
+/**
+ * `quorate explore [RUN]`: shows the web page that runs the kernel, at the start or at a run. Or it
+ * shows a protocol.
+ */
+import { spawn } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { gunzipSync } from "node:zlib";
+import * as Argument from "effect/cli/Argument";
+import * as Command from "effect/cli/Command";
+import * as Option from "effect/Option";
+import { linkTo } from "../../explorer/model/link.ts";
+import { OWN } from "../../explorer/protocols/own.ts";
+import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
+import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { printLines } from "../common/terminal.ts";
+import { readGiven, writeGiven } from "../common/user-files.ts";
+import { loadProtocol } from "./protocol-file.ts";
+import type { ServedModules } from "./served-modules.ts";
+
+interface Input {
+  readonly run: Option.Option<string>;
+  readonly noOpen: boolean;
+  readonly port?: string | undefined;
+  readonly out?: string | undefined;
+}
+
+/** The package holds the page. In a checkout it is built from the sources as they are. */
+async function pageText(): Promise<string> {
+  if (import.meta.url.endsWith(".js")) {
+    const page = readFileSync(new URL("../explorer/index.html.gz", import.meta.url));
+    return gunzipSync(page).toString();
+  }
+  const { buildPage } = await import("../../explorer/build.ts");
+  return buildPage();
+}
+
+/** What follows the # of an address: letters of runs, and none that a shell or a page changes. */
+const LINK = /^[a-z0-9-]+([!@+~=][^\s]*)?$/;
+
+/** The end of the page's address for what the user names: a file, or such an end itself. */
+function linkFor(run: string): string {
+  if (!existsSync(run) && LINK.test(run)) return run;
+  const text = readGiven(run);
+  if (text.includes("\n----")) {
+    throw new UsageError(`${run} is a script: open it in the page, under File`);
+  }
+  const prefix = parsePrefix(text);
+  if ("fault" in prefix) throw new UsageError(`${run}:${prefix.line}: ${prefix.fault}`);
+  const schedule = prefix.actions.map((action) => action.text);
+  return linkTo({ ...prefix, bounds: prefix.bounds ?? defaultBounds, schedule });
+}
+
+function portOf(text = "0"): number {
+  const port = /^\d+$/.test(text) ? Number(text) : Number.NaN;
+  if (port <= 65535) return port;
+  throw new UsageError(`--port takes a number from 0 to 65535, not "${text}"`);
+}
+
+/** What the page asks for, or null: there is no such thing. Throws where a module has a fault. */
+async function answerTo(
+  path: string,
+  page: string,
+  modules: ServedModules | null,
+): Promise<Answer | null> {
+  if (path === "/") return { type: "text/html", text: page };
+  const text = (await modules?.textAt(path)) ?? null;
+  return text === null ? null : { type: "text/javascript", text };
+}
+
+interface Answer {
+  readonly type: string;
+  readonly text: string;
+}
+
+/** Serves the page to this machine alone. */
+async function serve(page: string, port: number, modules: ServedModules | null): Promise<Server> {
+  const server = createServer(async ({ url = "/" }, response) => {
+    try {
+      const answer = await answerTo(url, page, modules);
+      response.writeHead(answer === null ? 404 : 200, {
+        "content-type": `${answer?.type ?? "text/plain"}; charset=utf-8`,
+        "cache-control": "no-store",
+      });
+      response.end(answer?.text);
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      process.stderr.write(`${why}\n`);
+      response.writeHead(500, { "content-type": "text/plain; charset=utf-8" }).end(why);
+    }
+  });
+  await new Promise<void>((resolve, reject) => {
+    const fail = (error: Error): void => {
+      reject(new UsageError(`cannot serve at port ${port}: ${error.message}`));
+    };
+    server.once("error", fail).listen(port, "127.0.0.1", resolve);
+  });
+  return server;
+}
+
+const OPENERS: Partial<Record<NodeJS.Platform, string>> = { darwin: "open", win32: "explorer" };
+
+/** Where there is no browser, the printed address is enough. */
+function openBrowser(address: string): void {
+  const command = OPENERS[process.platform] ?? "xdg-open";
+  spawn(command, [address], { stdio: "ignore", detached: true })
+    .on("error", () => {})
+    .unref();
+}
+
+/** What the user names if it is a program: a protocol to play with. */
+async function modulesOf(run: string | undefined): Promise<ServedModules | null> {
+  if (run === undefined || !/\.[mc]?[jt]s$/.test(run)) return null;
+  // Only this needs esbuild.
+  const { ServedModules } = await import("./served-modules.ts");
+  await loadProtocol(run);
+  return ServedModules.of(run);
+}
+
+async function explore({ run: given, noOpen, port, out }: Input): Promise<void> {
+  const wanted = portOf(port);
+  const run = Option.getOrUndefined(given);
+  const modules = await modulesOf(run);
+  const link = run === undefined ? "" : `#${modules === null ? linkFor(run) : OWN}`;
+  const page = await pageText();
+  if (out !== undefined) {
+    if (modules !== null) throw new UsageError("--out writes no page for a protocol of your own");
+    writeGiven(out, page);
+    return printLines([`${out}: open it in a browser`]);
+  }
+  const own = modules === null ? page : page.replace('data-own=""', `data-own="${modules.url}"`);
+  const server = await serve(own, wanted, modules);
+  const address = `http://localhost:${(server.address() as AddressInfo).port}/${link}`;
+  for (const signal of ["SIGINT", "SIGTERM"]) {
+    process.once(signal, () => server.close().closeAllConnections());
+  }
+  printLines([`The explorer is at ${address}`]);
+  process.stderr.write("Ctrl+C ends it\n");
+  if (!noOpen) openBrowser(address);
+}
+
+/** The subcommand. The server keeps the process alive until a signal ends it. */
+export const command = Command.make(
+  "explore",
+  {
+    run: Argument.String("run").pipe(
+      Argument.withMetavar("RUN"),
+      Argument.withDescription(
+        "A trace, a schedule, what a counterexample ends with, or a protocol",
+      ),
+      Argument.optional,
+    ),
+    noOpen: switchFlag("no-open", "Print the address, and open no browser"),
+    port: textFlag("port", "N", "Serve at this port (default: any free port)"),
+    out: textFlag(
+      "out",
+      "FILE",
+      "Write the page to FILE, without a protocol of your own: it needs no server",
+    ),
+  },
+  (input) => work(() => explore(input)),
+).pipe(
+  Command.withDescription("Watch the kernel in a browser, and try to break it"),
+  Command.withExamples([
+    { command: "quorate explore", description: "Stories, and clusters of your own" },
+    { command: "quorate explore violation.trace", description: "What a check found" },
+    { command: "quorate explore figure-8-overwritten", description: "One of the stories" },
+    { command: "quorate explore my-protocol.ts", description: "A protocol of your own" },
+  ]),
+);

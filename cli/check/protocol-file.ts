@@ -1,0 +1,60 @@
+/** A file of a user that exports a protocol. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
+import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
+import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { importUsersFile } from "./user-modules.ts";
+
+/**
+ * What `file` exports as `protocol` and `bounds`.
+ * @throws UsageError that says what is missing, and how it looks.
+ */
+export async function loadProtocol(
+  file: string,
+): Promise<{ readonly protocol: AnyProtocol; readonly bounds: ProtocolBounds }> {
+  if (!existsSync(file)) throw new UsageError("there is no such file");
+  const module = (await importUsersFile(file).catch((error: unknown) => {
+    const isCommon = /import statement outside a module|Unexpected token 'export'/.test(`${error}`);
+    const hint = isCommon ? ' (add "type": "module" to package.json)' : "";
+    throw new UsageError(`cannot be loaded: ${String(error)}${hint}`);
+  })) as { readonly protocol?: Partial<AnyProtocol>; readonly bounds?: ProtocolBounds };
+  const { protocol, bounds = {} } = module;
+  if (protocol === undefined) {
+    const how = "export const protocol: Protocol<...> = { processes, step, always }";
+    throw new UsageError(`exports no protocol: ${how}`);
+  }
+  const misspelt = Object.keys(module).find((name) => /^bounds?$/i.test(name));
+  if (module.bounds === undefined && misspelt !== undefined && misspelt !== "bounds") {
+    throw new UsageError(`exports ${misspelt}, which nothing reads: name it bounds`);
+  }
+  return { protocol: protocol as AnyProtocol, bounds };
+}
+
+/** What to say of `error`, and whether the user can mend it in `file`. */
+export function refusalOf(
+  error: unknown,
+  file: string,
+): { readonly why: string; readonly isRefusal: boolean } {
+  const stacks = error instanceof Error ? [causeOf(error)?.stack, error.stack] : [];
+  const place = stacks
+    .flatMap((stack) => stack?.split("\n") ?? [])
+    .find((line) => line.includes(urlOf(file)) || line.includes(resolve(file)));
+  const isKnown = error instanceof UsageError || error instanceof ProtocolError;
+  if (error instanceof Error && place === undefined && !isKnown) {
+    return { why: error.stack ?? error.message, isRefusal: false };
+  }
+  const line = /:\d+(?=:\d+\)?$)/.exec(place ?? "")?.[0] ?? "";
+  const what = error instanceof Error ? error.message : String(error);
+  return { why: `${file}${line}: ${what}`, isRefusal: true };
+}
+
+function causeOf({ cause }: Error): Error | undefined {
+  return cause instanceof Error ? cause : undefined;
+}
+
+function urlOf(file: string): string {
+  return pathToFileURL(resolve(file)).href;
+}

@@ -1,0 +1,72 @@
+/** The flags of `quorate check` that a protocol of one's own takes. */
+import * as Option from "effect/Option";
+import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
+import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import type { ProtocolSettings } from "./run-protocol-check.ts";
+
+/** What is given beside the file. Flags that are about Raft alone are known by name only. */
+interface Given {
+  readonly bounds: Readonly<Record<keyof Bounds, Option.Option<Bounds[keyof Bounds]>>>;
+  readonly noSymmetry: boolean;
+  readonly noReduce: boolean;
+  readonly exact: boolean;
+  readonly threads: number | undefined;
+  readonly spill: string | undefined;
+  readonly maxStates: number | undefined;
+  readonly maxSeconds: number | undefined;
+  readonly maxMemory: number | undefined;
+  readonly json: boolean;
+  readonly quiet: boolean;
+  readonly verbose: boolean;
+}
+
+const GIBIBYTE = 2 ** 30;
+const BOUNDS: readonly (keyof Bounds)[] = ["messages", "duplications", "crashes"];
+
+/** The flags that go with a file, for people. */
+export const PROTOCOL_FLAGS =
+  "--crashes, --messages, --duplications, --no-symmetry, --no-reduce, --exact, --threads, " +
+  "--spill, --max-states, --max-seconds, --max-memory, --json and --quiet";
+
+/** @throws UsageError that names the flags which mean nothing here. */
+export function protocolSettings(file: string, given: Given, canColor: boolean): ProtocolSettings {
+  const { bounds, noSymmetry, noReduce, exact, threads, spill, ...rest } = given;
+  const { maxStates, maxSeconds, maxMemory, json, quiet, ...others } = rest;
+  const flags = [
+    ...boundNames
+      .filter((name) => Option.isSome(bounds[name]) && !BOUNDS.includes(name))
+      .map(boundLabel),
+    ...Object.entries(others)
+      .filter(([, value]) => (Option.isOption(value) ? Option.isSome(value) : Boolean(value)))
+      .map(([name]) => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)),
+  ];
+  if (flags.length > 0) {
+    const list = flags.map((flag) => `--${flag}`).join(", ");
+    throw new UsageError(
+      `${list}: only for Raft. ${file} exports its own \`bounds\`, such as its network. ` +
+        `Beside it go ${PROTOCOL_FLAGS}`,
+    );
+  }
+  const found = BOUNDS.flatMap((name) =>
+    Option.match(bounds[name], { onNone: () => [], onSome: (value) => [[name, value] as const] }),
+  );
+  return {
+    file,
+    bounds: Object.fromEntries(found) as ProtocolBounds,
+    options: {
+      symmetry: !noSymmetry,
+      reduce: !noReduce,
+      exact,
+      ...(threads === undefined ? {} : { threads }),
+      ...(spill === undefined ? {} : { spill }),
+      ...(maxStates === undefined ? {} : { maxStates }),
+      ...(maxSeconds === undefined ? {} : { maxSeconds }),
+      ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),
+    },
+    json,
+    quiet,
+    canColor,
+  };
+}

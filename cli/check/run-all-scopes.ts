@@ -1,0 +1,155 @@
+/** All scopes, several at once: one table, one exit code. */
+
+import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { EXIT } from "../common/exit-codes.ts";
+import { jsonText } from "../common/json.ts";
+import { duration, grouped } from "../common/progress.ts";
+import { tableLines } from "../common/table.ts";
+import { type Paint, paint, printLines } from "../common/terminal.ts";
+import { withProgress } from "../common/with-progress.ts";
+import { exitCodeOf } from "./report.ts";
+import type { Checker } from "./run-check.ts";
+
+/** One scope to check. */
+export interface Task {
+  readonly scope: string;
+  readonly options: CheckOptions;
+}
+
+/** What to check and how to show it. */
+export interface AllSettings {
+  readonly tasks: readonly Task[];
+  /** How many to check at the same time. */
+  readonly atOnce: number;
+  readonly json: boolean;
+  readonly quiet: boolean;
+  readonly canColor: boolean;
+}
+
+/** A scope that was checked, as far as that went. */
+interface Outcome {
+  readonly scope: string;
+  readonly result: CheckResult;
+}
+
+/** From the best to the worst. */
+const SEVERITY: readonly number[] = [EXIT.ok, EXIT.limit, EXIT.violated];
+
+/**
+ * Checks `tasks` and prints one table, in their order. Sets the exit code: the worst of all. A
+ * signal ends the checks in progress, and what was done until then is printed.
+ */
+export async function runAllScopes(check: Checker, settings: AllSettings): Promise<void> {
+  const { tasks, atOnce, json, quiet, canColor } = settings;
+  const started = performance.now();
+  const results = new Map<Task, CheckResult>();
+  const signalCode = await withProgress(quiet, async ({ signal, exitCode, show }) => {
+    const waiting = [...tasks];
+    const running = new Map<string, string>();
+    const checkNext = async (): Promise<void> => {
+      const task = signal.aborted ? undefined : waiting.shift();
+      if (task === undefined) return;
+      const { scope, options } = task;
+      const onProgress: CheckOptions["onProgress"] = ({ distinct, depth }) => {
+        running.set(scope, `${scope}: ${grouped(distinct)} states, depth ${depth}`);
+        show(`${results.size}/${tasks.length}  ${[...running.values()].join("  ")}`);
+      };
+      results.set(task, await check({ ...options, signal, onProgress }));
+      running.delete(scope);
+      return checkNext();
+    };
+    await Promise.all(Array.from({ length: atOnce }, checkNext));
+    return exitCode();
+  });
+  const outcomes = tasks.flatMap((task): Outcome[] => {
+    const result = results.get(task);
+    return result === undefined ? [] : [{ scope: task.scope, result }];
+  });
+  const worst = Math.max(...outcomes.map(({ result }) => SEVERITY.indexOf(exitCodeOf(result))));
+  process.exitCode = signalCode ?? SEVERITY[worst] ?? EXIT.ok;
+  const left = tasks.filter((task) => !results.has(task)).map(({ scope }) => scope);
+  const summary = summaryOf(outcomes, left, (performance.now() - started) / 1000);
+  if (json) printLines([jsonOf(outcomes)]);
+  else if (quiet) printLines([summary]);
+  else printLines(humanLines(outcomes, summary, paint(canColor)));
+}
+
+function jsonOf(outcomes: readonly Outcome[]): string {
+  const scopes = outcomes.map(({ scope, result }) => ({ scope, ...result }));
+  return jsonText({ scopes });
+}
+
+/** The verdict on a scope in a word or two. */
+function verdictOf(result: CheckResult): string {
+  const { verdict, stoppedBy, trace } = result;
+  if (verdict === "violated") return `violated: ${trace?.property ?? "a property"}`;
+  if (verdict === "limit") {
+    return stoppedBy === "interrupted" ? "interrupted" : `limit of ${stoppedBy}`;
+  }
+  const missing = result.unreached.length;
+  return missing === 0 ? "verified" : `incomplete: ${missing} not reached`;
+}
+
+function cellsOf({ scope, result }: Outcome): readonly string[] {
+  const sometimes = result.properties.filter(({ kind }) => kind === "sometimes");
+  const reached = sometimes.filter((property) => property.result === "reached");
+  const { conformance, progress, distinct, generated, depth, seconds } = result;
+  return [
+    scope,
+    verdictOf(result),
+    grouped(distinct),
+    grouped(generated),
+    String(depth),
+    duration(seconds),
+    `${reached.length}/${sometimes.length}`,
+    conformance === null ? "-" : `${conformance.conforming}/${conformance.transitions}`,
+    progress === null ? "-" : grouped(progress.demanded),
+  ];
+}
+
+const HEADER = [
+  "scope",
+  "verdict",
+  "distinct",
+  "generated",
+  "depth",
+  "time",
+  "sometimes",
+  "conformance",
+  "progress",
+];
+/** The scope and its verdict; what follows are figures. */
+const WORDS = 2;
+
+function humanLines(
+  outcomes: readonly Outcome[],
+  summary: string,
+  paint: Paint,
+): readonly string[] {
+  const [head, ...lines] = tableLines([HEADER, ...outcomes.map(cellsOf)], { words: WORDS });
+  const colours = { [EXIT.ok]: "green", [EXIT.violated]: "red" } as const;
+  const painted = outcomes.map(({ result }, row) => {
+    const colour = colours[exitCodeOf(result) as keyof typeof colours] ?? "yellow";
+    const verdict = verdictOf(result);
+    return (lines[row] as string).replace(verdict, paint(verdict, colour));
+  });
+  const stories = outcomes.flatMap(({ scope, result: { trace, selection } }) => {
+    const flag = selection === "all" ? "" : ` --properties ${selection}`;
+    return trace === null ? [] : [`To see the way to it: npx quorate check ${scope}${flag}`];
+  });
+  return [head as string, ...painted, "", summary, ...stories];
+}
+
+/** All of it in a sentence. */
+function summaryOf(outcomes: readonly Outcome[], left: readonly string[], seconds: number): string {
+  const good = outcomes.filter(({ result }) => exitCodeOf(result) === EXIT.ok);
+  const bad = outcomes.filter((outcome) => !good.includes(outcome));
+  const named = bad.map(({ scope, result }) => `; ${scope}: ${verdictOf(result)}`).join("");
+  const rest = left.length === 0 ? "" : `; not checked: ${left.join(", ")}`;
+  const share = `${good.length} of ${counted(outcomes.length, "scope")}`;
+  const isEndToEnd = outcomes.some(({ result }) => result.selection === "end-to-end");
+  const against = isEndToEnd ? " for the end-to-end properties" : "";
+  const head = `${share} verified${against}, in ${duration(seconds)}`;
+  return head + named + rest;
+}

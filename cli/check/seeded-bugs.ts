@@ -1,0 +1,58 @@
+/** Known bugs on the command line: their list, and the kernel that has one of them. */
+import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import { bugGroups, bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import { kernelSources, kernelWith, switchableKernel } from "../../model-checker/raft/bugs/load.ts";
+import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
+import type { PropertySelection } from "../../model-checker/raft/model/property-selection.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { jsonText } from "../common/json.ts";
+import { tableLines } from "../common/table.ts";
+import { printLines } from "../common/terminal.ts";
+
+/**
+ * The bug of that name.
+ * @throws UsageError that names those most like it.
+ */
+export function bugGiven(name: string): Bug {
+  try {
+    return bugNamed(name);
+  } catch (error) {
+    throw new UsageError(`${(error as Error).message}\nTo list all bugs: npx quorate check --bug`);
+  }
+}
+
+/** The kernel with the bug of that name, or the real one for `undefined`. */
+export async function kernelFor(
+  name: string | undefined,
+  properties?: PropertySelection,
+): Promise<Kernel> {
+  if (name !== undefined) return kernelWith(bugGiven(name));
+  // Only a kernel that is loaded from its sources can turn its assertions off.
+  return properties === "end-to-end" ? switchableKernel(kernelSources(), "real") : realKernel;
+}
+
+/** Prints every bug in a line, or all as JSON. */
+export function printBugs(isJson: boolean): void {
+  if (isJson) {
+    const data = bugGroups.flatMap(({ title, bugs }) =>
+      bugs.map(({ name, about, breaks, harms, source = null }) => {
+        return { name, group: title, about, breaks, harms, source };
+      }),
+    );
+    return printLines([jsonText(data)]);
+  }
+  const width = Math.max(...bugGroups.flatMap(({ bugs }) => bugs.map(({ name }) => name.length)));
+  const lines = bugGroups.flatMap(({ title, bugs }) => {
+    const rows = bugs.map(({ name, about, breaks }) => {
+      return [name, breaks === null ? `${about} (not caught yet)` : about];
+    });
+    return [title, ...tableLines(rows, { words: 2, widths: [width], isIndented: true }), ""];
+  });
+  printLines([...lines, "To see one break the kernel: npx quorate check --bug NAME"]);
+}
+
+/** What is said of a bug before the outcome. */
+export function bugLines({ name, about, source }: Bug): readonly string[] {
+  const known = source === undefined ? "" : ` Known from ${source}.`;
+  return [`The kernel has the bug ${name}: ${about}.${known}`, ""];
+}

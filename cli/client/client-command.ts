@@ -1,0 +1,179 @@
+/** The common part of the subcommands that talk to a running cluster. */
+
+import * as Argument from "effect/cli/Argument";
+import * as Command from "effect/cli/Command";
+import {
+  type ClientOptions,
+  Failed,
+  makePromiseClient,
+  type PromiseClient,
+  Unknown,
+} from "../../service/client/index.ts";
+import { validateAuthority } from "../../shell/transport/certificates.ts";
+import { printableMessage } from "../../text/printable.ts";
+import { EXIT, UsageError } from "../common/exit-codes.ts";
+import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { LOCAL_PORT, LOCAL_SERVERS, localUrls } from "../common/local-cluster.ts";
+import { paint, printLines } from "../common/terminal.ts";
+import { readGiven } from "../common/user-files.ts";
+
+const clientFlags = {
+  endpoints: textFlag(
+    "endpoints",
+    "URLS",
+    "URLs of servers, separated by commas (QUORATE_ENDPOINTS; default: a local cluster)",
+  ),
+  tokenFile: textFlag(
+    "token-file",
+    "FILE",
+    "The file with the bearer token (or give the token in QUORATE_TOKEN)",
+  ),
+  ca: textFlag("ca", "FILE", "The authority that signed the servers' certificates (QUORATE_CA)"),
+  deadline: limitFlag("deadline", "SECONDS", "Give up after this time (default: 10)"),
+  json: switchFlag("json", "Print the result as JSON"),
+};
+
+type ClientInput = Command.Command.Config.Infer<typeof clientFlags>;
+
+/** The result of a command, for people and for programs. */
+export interface Said {
+  readonly text: string;
+  readonly json: unknown;
+  /** The exit code; 0 unless given. */
+  readonly code?: number;
+  /** A remark for people, on stderr. */
+  readonly note?: string;
+}
+
+/** What a command may use. */
+export interface ClientContext {
+  readonly client: PromiseClient;
+  /** The servers that were given. */
+  readonly endpoints: readonly string[];
+  /** Makes a client of a single server, which is asked once. */
+  readonly clientOf: (url: string) => PromiseClient;
+  readonly emphasise: ReturnType<typeof paint>;
+}
+
+/** A positional argument. */
+export function word(name: string, about: string): Argument.Argument<string> {
+  return Argument.String(name).pipe(
+    Argument.withMetavar(name.toUpperCase()),
+    Argument.withDescription(about),
+  );
+}
+
+/** The endpoints that were given; null if none were. */
+function endpointsOf(input: ClientInput): string | null {
+  return input.endpoints ?? process.env["QUORATE_ENDPOINTS"] ?? null;
+}
+
+function optionsOf(input: ClientInput): ClientOptions {
+  const endpoints = endpointsOf(input);
+  const { tokenFile: file } = input;
+  const token = file === undefined ? process.env["QUORATE_TOKEN"] : readGiven(file).trim();
+  if (token !== undefined && /[^\t -~\x80-\xff]/.test(token)) {
+    const what = "expected one line, of characters that an HTTP header can hold";
+    throw new UsageError(`${file ?? "QUORATE_TOKEN"}: ${what}`);
+  }
+  const ca = input.ca ?? process.env["QUORATE_CA"];
+  return {
+    endpoints:
+      endpoints === null
+        ? localUrls(LOCAL_SERVERS, LOCAL_PORT)
+        : endpoints.split(",").map((url) => url.trim()),
+    deadline: Math.ceil((input.deadline ?? 10) * 1000),
+    ...(token === undefined ? {} : { token }),
+    ...(ca === undefined ? {} : { ca: authorityIn(ca, input.ca ? "--ca" : "QUORATE_CA") }),
+  };
+}
+
+/** Reads an authority's certificate. Node would accept any file, and then trust nobody. */
+function authorityIn(file: string, namedBy: string): string {
+  const ca = readGiven(file, namedBy);
+  const fault = validateAuthority(ca);
+  if (fault !== null) throw new UsageError(`${namedBy}: ${file}: ${fault}`);
+  return ca;
+}
+
+/** Runs a command. The exit code tells a definite failure from an unknown outcome. */
+async function conduct(
+  input: ClientInput,
+  canColor: boolean,
+  name: string,
+  run: (context: ClientContext) => Promise<Said>,
+): Promise<void> {
+  const options = optionsOf(input);
+  const clients: PromiseClient[] = [];
+  const make = (more: Partial<ClientOptions>): PromiseClient => {
+    try {
+      const client = makePromiseClient({ ...options, ...more });
+      clients.push(client);
+      return client;
+    } catch (error) {
+      throw error instanceof RangeError ? new UsageError(error.message) : error;
+    }
+  };
+  const emphasise = paint(canColor);
+  try {
+    const { endpoints } = options;
+    const clientOf = (url: string): PromiseClient => make({ endpoints: [url], retry: false });
+    const context = { client: make({}), endpoints, clientOf, emphasise };
+    const { text, json, code, note } = await run(context);
+    if (input.json) process.stdout.write(`${JSON.stringify(json, null, 2)}\n`);
+    else if (text !== "" && process.stdout.isTTY) printLines([text]);
+    else if (text !== "") process.stdout.write(`${text}\n`);
+    if (note !== undefined && !input.json)
+      process.stderr.write(`quorate ${name}: ${printableMessage(note)}\n`);
+    process.exitCode = code ?? EXIT.ok;
+  } catch (error) {
+    process.exitCode = answerTo(error, name, input);
+  } finally {
+    await Promise.all(clients.map((client) => client.close()));
+  }
+}
+
+/** What to do about a failure, by its code. */
+const ADVICE: Readonly<Record<string, string>> = {
+  untrusted: "name the authority that signed the servers' certificates with --ca",
+  unauthorized: "give the token with --token-file, or in QUORATE_TOKEN",
+};
+
+function answerTo(error: unknown, name: string, input: ClientInput): number {
+  const isDefinite = error instanceof Failed;
+  if (error instanceof RangeError) throw new UsageError(error.message);
+  if (!isDefinite && !(error instanceof Unknown)) throw error;
+  const code = isDefinite ? error.code : "outcome-unknown";
+  const { message } = error;
+  if (input.json)
+    process.stdout.write(`${JSON.stringify({ error: { code, message } }, null, 2)}\n`);
+  const what = isDefinite ? `${message} (${code})` : `nobody knows whether it happened: ${message}`;
+  process.stderr.write(`quorate ${name}: ${printableMessage(what)}\n`);
+  if (code === "deadline" && endpointsOf(input) === null) {
+    process.stderr.write(
+      "(start a local cluster with quorate cluster, or name servers with --endpoints)\n",
+    );
+  }
+  const advice = ADVICE[code];
+  if (advice !== undefined) process.stderr.write(`(${advice})\n`);
+  return isDefinite ? EXIT.failed : EXIT.unknown;
+}
+
+/** Makes a subcommand that talks to a cluster. */
+export function clientCommand<const C extends Command.Command.Config>(
+  name: string,
+  about: string,
+  parameters: C,
+  run: (context: ClientContext, input: Command.Command.Config.Infer<C>) => Promise<Said>,
+): Command.Command.Any {
+  return Command.make(name, { client: clientFlags, input: parameters }, (all) =>
+    work((canColor) => {
+      const { client, input } = all as unknown as {
+        client: ClientInput;
+        input: Command.Command.Config.Infer<C>;
+      };
+      return conduct(client, canColor, name, (context) => run(context, input));
+    }),
+  ).pipe(Command.withDescription(about));
+}

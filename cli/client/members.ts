@@ -1,0 +1,112 @@
+/** `quorate members [ACTION]`: prints or changes the members of the cluster. */
+import * as Argument from "effect/cli/Argument";
+import * as Flag from "effect/cli/Flag";
+import { UsageError } from "../common/exit-codes.ts";
+import { type Member, parseMember } from "../common/member-text.ts";
+import { tableLines } from "../common/table.ts";
+import { type ClientContext, clientCommand, type Said } from "./client-command.ts";
+import { survey } from "./cluster-status.ts";
+
+const ABOUT = `Print the members, or change them
+
+  list                             print the members and their addresses (default)
+  add ID=HOST:PORT@URL             add a learner, which receives the log and does not vote;
+                                   or store another address of a member
+  promote ID                       make a learner a voter, once it is up to date
+  remove ID                        remove a member
+  replace ID ID=HOST:PORT@URL      replace the first by the second, once that is up to date
+
+Nothing can undo a change whose majority never answers. So the leader refuses a change if
+servers that must agree have not answered lately, and names them.`;
+
+/** What follows each action. */
+const EXPECTED: ReadonlyMap<string, string> = new Map([
+  ["list", ""],
+  ["add", "ID=HOST:PORT@URL"],
+  ["promote", "ID"],
+  ["remove", "ID"],
+  ["replace", "ID ID=HOST:PORT@URL"],
+]);
+
+const parameters = {
+  words: Argument.String("action").pipe(
+    Argument.withMetavar("ACTION"),
+    Argument.withDescription("list, add, promote, remove or replace, with its arguments"),
+    Argument.variadic({ min: 0 }),
+  ),
+  force: Flag.Boolean("force").pipe(
+    Flag.withDescription("change the members although servers that must agree are silent"),
+    Flag.withDefault(false),
+  ),
+};
+
+/** @throws UsageError if the text is not a server with its addresses. */
+function memberOf(text: string): Member {
+  const member = parseMember(text);
+  if (typeof member === "string") throw new UsageError(`${JSON.stringify(text)}: ${member}`);
+  return member;
+}
+
+async function list(context: ClientContext): Promise<Said> {
+  const { members } = await survey(context);
+  const { voters, outgoingVoters, learners, addresses } = members;
+  const roleOf = (id: string): string => {
+    if (voters.includes(id)) return outgoingVoters.includes(id) ? "voter (joint)" : "voter";
+    if (outgoingVoters.includes(id)) return "leaving voter";
+    return learners.includes(id) ? "learner" : "not a member";
+  };
+  const ids = [...new Set([...voters, ...outgoingVoters, ...learners])];
+  const rows = ids.map((id) => {
+    const address = addresses.find((it) => it.id === id);
+    return [id, roleOf(id), address?.peer ?? "?", address?.client ?? "?"];
+  });
+  const head = ["server", "role", "peers at", "clients at"];
+  return { text: tableLines([head, ...rows]).join("\n"), json: members };
+}
+
+async function change(
+  { client }: ClientContext,
+  words: readonly string[],
+  force: boolean,
+): Promise<string> {
+  const [action, first, second] = words;
+  const expected = EXPECTED.get(action ?? "");
+  if (expected === undefined) {
+    throw new UsageError(`${action}: expected ${[...EXPECTED.keys()].join(", ")}`);
+  }
+  const wants = expected === "" ? 1 : 1 + expected.split(" ").length;
+  if (words.length !== wants || first === undefined) {
+    const got = words.slice(1).join(" ") || "nothing";
+    throw new UsageError(`${action}: expected ${expected || "nothing"}, got ${got}`);
+  }
+  const { members } = client;
+  switch (action) {
+    case "add": {
+      const { id, peer } = memberOf(first);
+      await members.add(memberOf(first), { force });
+      const { voters } = await members.list();
+      if (voters.includes(id)) return `${id} stays a voter, and is expected at ${peer} now`;
+      return `${id} is a learner now: promote it once it is up to date`;
+    }
+    case "promote":
+      await members.promote(first, { force });
+      return `${first} is a voter now`;
+    case "remove":
+      await members.remove(first, { force });
+      return `${first} is no longer a member: stop it`;
+    default:
+      await members.replace(first, memberOf(second as string), { force });
+      return (
+        `${memberOf(second as string).id} is a voter now, ` +
+        `and ${first} is no longer a member: stop it`
+      );
+  }
+}
+
+/** The subcommand. */
+export const command = clientCommand("members", ABOUT, parameters, async (context, given) => {
+  const { words, force } = given;
+  const [action = "list"] = words;
+  if (action === "list" && words.length <= 1) return list(context);
+  return { text: await change(context, words, force), json: { done: true } };
+});

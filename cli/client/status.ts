@@ -1,0 +1,126 @@
+/** `quorate status`: every server of the cluster, in a table. */
+import { newText } from "../../service/api/handler.ts";
+import { expiryWarning } from "../../service/expiry.ts";
+import { removalText } from "../../shell/driver/server.ts";
+import { bytesText } from "../common/bytes.ts";
+import { EXIT } from "../common/exit-codes.ts";
+import { tableLines } from "../common/table.ts";
+import { type ClientContext, clientCommand, type Said } from "./client-command.ts";
+import { type Survey, type Surveyed, survey } from "./cluster-status.ts";
+
+const HEAD = [
+  "server",
+  "role",
+  "term",
+  "commit",
+  "applied",
+  "log",
+  "lag",
+  "disk",
+  "version",
+  "votes",
+  "clients at",
+];
+
+/** What a server is called that gives no status, by why. */
+const SILENT: Readonly<Record<string, string>> = {
+  untrusted: "not trusted",
+  unauthorized: "refuses the token",
+  forbidden: "refuses the token",
+};
+
+function cellsOf({ id, url, status, fault }: Surveyed, found: Survey): readonly string[] {
+  const { voters, outgoingVoters, learners } = found.members;
+  const isVoter = voters.includes(id) || outgoingVoters.includes(id);
+  const votes = isVoter ? "yes" : learners.includes(id) ? "learner" : "no";
+  if (status === null) {
+    const what = url === null ? "address unknown" : SILENT[fault?.code ?? ""];
+    return [id, what ?? "does not answer", "", "", "", "", "", "", "", votes, url ?? "?"];
+  }
+  const { role, term, commitIndex, appliedIndex, snapshotIndex, lastIndex, disk } = status;
+  const { leader } = found;
+  const lag =
+    leader === null ? "?" : Math.max(0, leader.lastIndex - lastIndex).toLocaleString("en");
+  return [
+    id,
+    status.removedAt !== null ? "removed" : votes === "no" ? "not a member" : role,
+    String(term),
+    commitIndex.toLocaleString("en"),
+    appliedIndex.toLocaleString("en"),
+    `${snapshotIndex + 1}-${lastIndex}`,
+    lag,
+    disk === undefined ? "?" : bytesText(disk.log + disk.snapshots),
+    status.version ?? "?",
+    votes,
+    url ?? "?",
+  ];
+}
+
+/** What to know of a server, and to do. */
+function remarkOn({ id, status, fault }: Surveyed, { members }: Survey): readonly string[] {
+  if (status === null) return fault === undefined ? [] : [`${id}: ${fault.message}`];
+  const { voters, outgoingVoters, learners } = members;
+  if (status.removedAt !== null) {
+    return [`${id} ${removalText(status)}`];
+  }
+  if (status.trouble !== undefined) return [`${id} takes no part: ${status.trouble}`];
+  if (status.awaits !== undefined) return [newText(id, status.awaits)];
+  if ([...voters, ...outgoingVoters, ...learners].includes(id)) return [];
+  return [`${id} is not a member: add it with quorate members add, or stop it`];
+}
+
+function expiryOf({ id, status }: Surveyed): readonly string[] {
+  const at = status?.certificateExpires;
+  const warning = expiryWarning(at === undefined ? null : Date.parse(at), Date.now());
+  return warning === null ? [] : [`${id} ${warning}`];
+}
+
+function leadershipOf({ leader, leaderId, servers }: Survey): readonly string[] {
+  if (leader !== null) return [];
+  if (leaderId !== null) return [`${leaderId} leads, say the others, but gives no status`];
+  const missing = servers.filter(({ status }) => status === null).map(({ id }) => id);
+  const why = missing.length === 0 ? "" : `: start ${missing.join(", ")}, or see why not`;
+  return [`there is no leader${why}`];
+}
+
+/** Where servers contradict each other, so that clients may see two histories. */
+function disagreementsOf({ servers }: Survey): readonly string[] {
+  const statuses = servers.flatMap(({ status }) => status ?? []);
+  const clusters = Map.groupBy(statuses, ({ clusterId }) => clusterId);
+  clusters.delete(undefined);
+  const named = [...clusters].map(([id, all]) => `${all.map((it) => it.id).join(", ")} to ${id}`);
+  const leaders = statuses.filter(({ role }) => role === "leader");
+  const terms = leaders.map(({ id, term }) => `${id} in term ${term}`);
+  return [
+    ...(named.length > 1 ? [`the servers belong to different clusters: ${named.join("; ")}`] : []),
+    ...(terms.length > 1 ? [`several servers lead: ${terms.join(", ")}`] : []),
+  ];
+}
+
+async function statusOf(context: ClientContext): Promise<Said> {
+  const found = await survey(context);
+  const { servers, leader, leaderId } = found;
+  const [head = "", ...lines] = tableLines([HEAD, ...servers.map((it) => cellsOf(it, found))]);
+  const painted = lines.map((line, at) => {
+    const status = servers[at]?.status;
+    if (status === null) return context.emphasise(line, "red");
+    return status?.role === "leader" ? context.emphasise(line, "green") : line;
+  });
+  const remarks = servers.flatMap((it) => [...remarkOn(it, found), ...expiryOf(it)]);
+  const disagreements = disagreementsOf(found);
+  const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
+  const isWell = leader !== null && takePart && disagreements.length === 0;
+  return {
+    text: [head, ...painted, ...remarks, ...leadershipOf(found), ...disagreements].join("\n"),
+    json: { leader: leaderId, servers, disagreements },
+    code: isWell ? EXIT.ok : EXIT.violated,
+  };
+}
+
+/** The subcommand. */
+export const command = clientCommand(
+  "status",
+  "Print the status of each server; exit code 1 if one is unwell, they disagree, or none leads",
+  {},
+  statusOf,
+);

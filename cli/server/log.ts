@@ -1,0 +1,27 @@
+/** The log of a server: one line an event, for people or for programs. */
+import type { Logger, LogLevel } from "../../shell/driver/log.ts";
+
+/** The forms of a log. */
+export const LOG_FORMATS = ["text", "json"] as const;
+export type LogFormat = (typeof LOG_FORMATS)[number];
+
+/**
+ * Writes events as lines to stderr, each with its time, level and server. One stream keeps their
+ * order.
+ *
+ *     2026-01-31T09:00:00.000Z info  n1 leads term 3
+ */
+export function lineLogger(
+  format: LogFormat,
+  write: (line: string) => void = (line) => void process.stderr.write(line),
+): Logger {
+  const at = (level: LogLevel) => (message: string, fields: object) => {
+    const time = new Date().toISOString();
+    const line =
+      format === "json"
+        ? JSON.stringify({ time, level, ...fields, message })
+        : `${time} ${level.padEnd(5)} ${message}`;
+    write(`${line}\n`);
+  };
+  return { info: at("info"), warn: at("warn"), error: at("error") };
+}

@@ -1,0 +1,96 @@
+/** Runs a server as a process: it prints events, handles signals, and sets the exit code. */
+import { isIPv6 } from "node:net";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import * as Scope from "effect/Scope";
+import { runService, type Service } from "../../service/service.ts";
+import { successorOf } from "../../shell/driver/leadership-transfer.ts";
+import { type LogFunction, logFunctionOf } from "../../shell/driver/log.ts";
+import { saidBy } from "../../shell/driver/thrown.ts";
+import { EXIT } from "../common/exit-codes.ts";
+import { onInterruption } from "../common/interrupt.ts";
+import { lineLogger } from "./log.ts";
+import type { ServeSettings } from "./serve-settings.ts";
+import { onHangUp } from "./sighup.ts";
+
+/**
+ * Runs a server until a signal comes, its parent process ends, or it fails. The exit code tells a
+ * failure from the rest.
+ */
+export async function runServer(settings: ServeSettings): Promise<void> {
+  const { options } = settings;
+  const logger = lineLogger(settings.logFormat);
+  const tell = logFunctionOf(options.id, logger);
+  const interruption = onInterruption();
+  let service: Service | null = null;
+  const hasFiles = options.peerTls !== null || options.api.tls || options.api.tokens?.length;
+  // Without certificates and tokens there is nothing to read again, and SIGHUP ends the server.
+  const hangUp = !hasFiles
+    ? null
+    : onHangUp(() => service !== null && reread(settings, service, tell));
+  const ending = Promise.withResolvers<string>();
+  interruption.signal.addEventListener("abort", () => ending.resolve("it received a signal"));
+  // A server that `quorate cluster` started ends with it.
+  process.once("disconnect", () => ending.resolve("its cluster was stopped"));
+  const scope = await Effect.runPromise(Scope.make());
+  const started = await Effect.runPromiseExit(
+    Scope.provide(runService({ ...options, logger }), scope),
+  );
+  if (Exit.isFailure(started)) {
+    await Effect.runPromise(Scope.close(scope, Exit.void));
+    const reason = reasonOf(started);
+    tell("error", "failed", `cannot serve: ${reason}`);
+    // While a machine starts, its addresses may not be there yet.
+    process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN/.test(reason) ? EXIT.violated : EXIT.failed;
+    return done(interruption, hangUp);
+  }
+  service = started.value;
+  const { api, failed } = service;
+  const { host, port } = options.peerListen;
+  const peer = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
+  const { url } = api;
+  tell("info", "serving", `serves clients at ${url} and listens for peers at ${peer}`, {
+    url,
+    peer,
+  });
+  process.send?.("ready");
+  hangUp?.begin();
+  const failure = Effect.runPromise(failed).then(({ message }) => ({ message }));
+  const end = await Promise.race([failure, ending.promise]);
+  if (typeof end === "string") {
+    const successor = successorOf(await Effect.runPromise(service.server.status));
+    const next = successor === null ? "" : `; ${successor} should lead next`;
+    tell("info", "stopping", `is stopping: ${end}${next}`, { successor });
+  } else tell("error", "failed", `has stopped: ${end.message}`);
+  await Effect.runPromise(Scope.close(scope, Exit.void));
+  if (typeof end === "string") tell("info", "stopped", "has stopped");
+  else process.exitCode = EXIT.failed;
+  done(interruption, hangUp);
+}
+
+/** Reads certificates and tokens again. If one cannot be used, all old ones stay. */
+function reread(settings: ServeSettings, service: Service, tell: LogFunction): void {
+  try {
+    const tokens = settings.tokens();
+    Effect.runSync(service.replaceCertificates(settings.certificates()));
+    if (tokens.length > 0) service.replaceTokens(tokens);
+    tell("info", "certificates", "has read its certificates and tokens again");
+  } catch (error) {
+    const reason = (error as Error).message;
+    const text = `keeps its old certificates and tokens: ${reason}`;
+    tell("error", "certificates-refused", text, { reason });
+  }
+}
+
+function reasonOf(exit: Exit.Failure<unknown, { readonly message: string }>): string {
+  const failure = exit.cause.reasons[0];
+  if (failure === undefined) return "the reason is unknown";
+  const error =
+    failure._tag === "Fail" ? failure.error : "defect" in failure ? failure.defect : failure;
+  return saidBy(error);
+}
+
+function done(...listeners: readonly ({ readonly dispose: () => void } | null)[]): void {
+  for (const listener of listeners) listener?.dispose();
+  if (process.connected) process.disconnect();
+}

@@ -1,0 +1,47 @@
+/** `quorate serve`: one server of the replicated key-value service. */
+import * as Command from "effect/cli/Command";
+import * as Flag from "effect/cli/Flag";
+import * as Effect from "effect/Effect";
+import * as Option from "effect/Option";
+import { runServer } from "./run-server.ts";
+import { SETTINGS } from "./serve-flags.ts";
+import { flagValues, readServe, settingFlags } from "./serve-settings.ts";
+
+const parameters = {
+  settings: settingFlags(SETTINGS),
+  config: Flag.String("config").pipe(
+    Flag.withMetavar("FILE"),
+    Flag.withDescription("Settings as JSON, for example dataDir for --data-dir"),
+    Flag.optional,
+  ),
+};
+
+/** The subcommand. */
+export const command = Command.make("serve", parameters, ({ settings, config }) =>
+  Effect.tryPromise({
+    try: async () => {
+      const file = Option.getOrNull(config);
+      await runServer(readServe(flagValues(settings), process.env, file));
+    },
+    catch: (error) => error,
+  }),
+).pipe(
+  Command.withDescription(
+    "Run one server of the key-value service, until SIGTERM or SIGINT\n\n" +
+      "Give each setting as a flag (--data-dir), as a variable (QUORATE_DATA_DIR) or in the file " +
+      "(dataDir). A flag overrides a variable, and a variable overrides the file.\n\n" +
+      "On SIGHUP a server reads the files of its certificates and tokens again.",
+  ),
+  Command.withExamples([
+    {
+      command: "quorate serve --config n1.json",
+      description: "A server with the settings of a file",
+    },
+    {
+      command:
+        "quorate serve --id n1 --data-dir n1 --insecure" +
+        " --members n1=127.0.0.1:9101@http://127.0.0.1:8101",
+      description: "A cluster of one, on this machine",
+    },
+  ]),
+);

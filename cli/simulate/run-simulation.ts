@@ -1,0 +1,99 @@
+/** A simulation from start to exit code: workers, progress, interruption, the report. */
+import { availableParallelism } from "node:os";
+import type { Counts } from "../../simulator/index.ts";
+import { EXIT } from "../common/exit-codes.ts";
+import { jsonText } from "../common/json.ts";
+import { duration, grouped } from "../common/progress.ts";
+import { tableLines } from "../common/table.ts";
+import { paint, printLines } from "../common/terminal.ts";
+import { withProgress } from "../common/with-progress.ts";
+import { type Block, RUNS_IN_BLOCK } from "./simulate-block.ts";
+import { type Found, runPool } from "./simulate-pool.ts";
+
+/** What to simulate and how to show it. */
+export interface SimulateSettings {
+  readonly minutes: number;
+  readonly seed: number;
+  readonly bug: string | null;
+  readonly json: boolean;
+  readonly quiet: boolean;
+  readonly canColor: boolean;
+}
+
+/** What was run until now. */
+interface Total {
+  runs: number;
+  milliseconds: number;
+  readonly counts: Record<string, number>;
+}
+
+/** Runs blocks for so many minutes, and prints what was found. Sets the exit code. */
+export async function runSimulation(settings: SimulateSettings): Promise<void> {
+  const { minutes, seed, bug, quiet } = settings;
+  const started = performance.now();
+  const elapsed = (): number => (performance.now() - started) / 1000;
+  const total: Total = { runs: 0, milliseconds: 0, counts: {} };
+  const { found, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
+    const found = await runPool({
+      // Two at least, for each block is run in two processes.
+      workers: Math.max(2, availableParallelism()),
+      seed,
+      bug,
+      isOver: () => signal.aborted || elapsed() >= minutes * 60,
+      onBlock: (block) => {
+        add(total, block);
+        show(`${summaryOf(total)}, in ${duration(elapsed())}`);
+      },
+    });
+    return { found, signalCode: exitCode() };
+  });
+  process.exitCode = found === null ? (signalCode ?? EXIT.ok) : EXIT.violated;
+  const seconds = elapsed();
+  if (settings.json) printLines([jsonText({ seed, bug, seconds, ...total, found })]);
+  else printLines(reportOf(settings, total, found, seconds));
+}
+
+function add(total: Total, { counts, milliseconds }: Block): void {
+  total.runs += RUNS_IN_BLOCK;
+  total.milliseconds += milliseconds;
+  for (const [name, count] of Object.entries(counts)) {
+    total.counts[name] = (total.counts[name] ?? 0) + count;
+  }
+}
+
+function summaryOf({ runs, milliseconds }: Total): string {
+  return `${grouped(runs)} runs, ${duration(milliseconds / 1000)} of virtual time`;
+}
+
+function reportOf(
+  { seed, bug, quiet, canColor }: SimulateSettings,
+  total: Total,
+  found: Found | null,
+  seconds: number,
+): readonly string[] {
+  const ink = paint(canColor);
+  const summary = `${summaryOf(total)}, in ${duration(seconds)}; seed ${seed}`;
+  if (found === null) {
+    const verdict = `${ink("Nothing was found", "green")} in ${summary}.`;
+    return quiet ? [verdict] : [verdict, "", ...countLines(total.counts)];
+  }
+  if (found.kind === "difference") {
+    const what = `Seed ${found.seed} gave another run in another process`;
+    return [ink(what, "red"), `hashes: ${found.hashes.join(" and ")}`];
+  }
+  const { story = "", replay = "" } = found.block.failure ?? {};
+  const [first = "", ...rest] = story.split("\n");
+  if (quiet) return [ink(first, "red")];
+  const again = `npx quorate simulate ${bug === null ? "" : `--bug ${bug} `}--replay ${replay}`;
+  return [ink(first, "red"), ...rest, "", `Found after ${summary}.`, "", `See it again: ${again}`];
+}
+
+function countLines(counts: Counts): readonly string[] {
+  const sorted = Object.entries(counts).sort(([, a], [, b]) => b - a);
+  return tableLines(
+    [["what happened", "times"], ...sorted.map(([name, n]) => [name, grouped(n)])],
+    {
+      words: 1,
+    },
+  );
+}

@@ -1,0 +1,78 @@
+/** `quorate simulate`: random runs of clusters of real servers, in virtual time. */
+import * as Command from "effect/cli/Command";
+import * as Flag from "effect/cli/Flag";
+import { EXIT, UsageError } from "../common/exit-codes.ts";
+import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { printLines } from "../common/terminal.ts";
+import { runSimulation } from "./run-simulation.ts";
+import { bugsOf, runBlock } from "./simulate-block.ts";
+
+const parameters = {
+  minutes: limitFlag("minutes", "N", "Go on for so long (default: 1)"),
+  seed: limitFlag("seed", "S", "Begin with this seed (default: another one each time)"),
+  bug: textFlag("bug", "NAME", "Put a known bug into the kernel: see quorate check --bug"),
+  replay: textFlag("replay", "TOKEN", "Run only the run that a failure printed"),
+  json: switchFlag("json", "Print the outcome as one JSON object"),
+  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  worker: switchFlag("worker", "Run the blocks that another process sends").pipe(Flag.withHidden),
+};
+
+type Input = Command.Command.Config.Infer<typeof parameters>;
+
+const ABOUT = `Attack clusters of real servers in virtual time, at random
+
+Each run has clients that retry, and servers that crash, lose writes, have slow disks and wrong
+clocks, leave and join, while messages are lost, late, repeated or cut off. The kernel, the driver
+and the key-value machine are real. Disks, clocks and the network are simulated.
+
+All processors are used, and each run is made twice, in two processes: both must be the same. To
+simulate a state machine of your own, import quorate/simulator.`;
+
+async function run(input: Input, canColor: boolean): Promise<void> {
+  const { minutes = 1, bug = null, replay, json, quiet } = input;
+  const seed = input.seed ?? Math.floor(Math.random() * 1e9);
+  if (!Number.isSafeInteger(seed)) throw new UsageError(`--seed: ${seed} is not a whole number`);
+  const bugs = await bugsOf(bug).catch((error: Error) => {
+    throw new UsageError(`--bug: ${error.message}`);
+  });
+  if (input.worker) {
+    process.on("message", ({ seed }: { readonly seed: number }) => {
+      process.send?.(runBlock(seed, bugs));
+    });
+    // Without the other process there is nothing to do.
+    return new Promise((resolve) => process.once("disconnect", resolve));
+  }
+  if (replay === undefined) {
+    return runSimulation({ minutes, seed, bug, json, quiet, canColor });
+  }
+  const { failure } = replayed(replay, bugs);
+  process.exitCode = failure === null ? EXIT.ok : EXIT.violated;
+  if (json) printLines([JSON.stringify({ failure }, null, 2)]);
+  else printLines([failure?.story ?? "This run finds nothing."]);
+}
+
+/** Throws UsageError if `token` is none. */
+function replayed(
+  token: string,
+  bugs: Parameters<typeof runBlock>[1],
+): ReturnType<typeof runBlock> {
+  try {
+    return runBlock(0, bugs, token);
+  } catch (error) {
+    if (error instanceof RangeError) throw new UsageError(`--${error.message}`);
+    throw error;
+  }
+}
+
+/** The subcommand. */
+export const command = Command.make("simulate", parameters, (input) =>
+  work((canColor) => run(input, canColor)),
+).pipe(
+  Command.withDescription(ABOUT),
+  Command.withExamples([
+    { command: "quorate simulate", description: "For a minute" },
+    { command: "quorate simulate --minutes 60 --seed 1", description: "Overnight, or in CI" },
+    { command: "quorate simulate --bug lease-never-ends", description: "See a bug being found" },
+  ]),
+);

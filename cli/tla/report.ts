@@ -1,0 +1,308 @@
+/** The outcome of checking a TLA+ module, in words, as data, and traces in TLC's layout. */
+import { basename } from "node:path";
+import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import type { StopReason } from "../../model-checker/search/verdict.ts";
+import { expectedCollisions } from "../../tables/visited.ts";
+import type { TlaResult, TlaViolation } from "../../tla-checker/exploration/explore.ts";
+import type { LeftOut, TlaModel } from "../../tla-checker/exploration/model.ts";
+import { gapsOf } from "../../tla-checker/exploration/premises.ts";
+import type { SimulationResult } from "../../tla-checker/exploration/simulate.ts";
+import type { TraceStep } from "../../tla-checker/exploration/trail.ts";
+import type { Span } from "../../tla-checker/syntax/tree.ts";
+import { RecordValue, show, type Value } from "../../tla-checker/values/index.ts";
+import { duration, grouped, memory, rounded } from "../common/progress.ts";
+import { tableLines } from "../common/table.ts";
+import type { Paint } from "../common/terminal.ts";
+import { laidOut } from "./format-value.ts";
+import { faultLines } from "./module-error.ts";
+
+/** A finished check with what it was of. */
+export interface TlaRun<Result = TlaResult> {
+  readonly file: string;
+  readonly config: string;
+  readonly model: TlaModel;
+  readonly result: Result;
+  /** Whether only a search without SYMMETRY and VIEW found the violation. */
+  readonly isHidden?: boolean;
+}
+
+type AnyRun = TlaRun<TlaResult | SimulationResult>;
+
+export const STOPPED: Readonly<Record<StopReason, string>> = {
+  states: "Stopped at the limit of states (--max-states)",
+  seconds: "Stopped at the limit of time (--max-seconds)",
+  memory: "Stopped at the limit of memory",
+  interrupted: "Interrupted",
+};
+
+/** The verdict in one sentence. */
+export function sentenceOf({ model, result, isHidden }: TlaRun): string {
+  const { verdict, distinct, stoppedBy, violation } = result;
+  const hidden = isHidden ? `, which is hidden by ${model.reductions?.join(" or ")}` : "";
+  if (violation !== null) return violationSentence(violation) + hidden;
+  const gaps = gapsOf(model, result);
+  if (gaps.length > 0) return `Incomplete: no violation was found, but ${gaps.join("; and ")}`;
+  if (verdict === "exhausted" && model.leftOut.length > 0) {
+    const notChecked = model.leftOut.map(leftOutText).join("; ");
+    const all = `all ${grouped(distinct)} reachable states`;
+    return `Verified except liveness: the rest holds in ${all}. Not checked: ${notChecked}`;
+  }
+  if (verdict === "exhausted") {
+    return `Verified: everything asked for holds in all ${grouped(distinct)} reachable states`;
+  }
+  const why = STOPPED[stoppedBy ?? "interrupted"];
+  return `${why}: no violation in the ${grouped(distinct)} states visited so far`;
+}
+
+export function violationSentence({ kind, name, trace }: TlaViolation): string {
+  if (kind === "assumption" || kind === "postcondition") return `Violated: ${kind} ${name}`;
+  if (kind === "witness") return `Not reached: witness ${name}`;
+  const way = counted(trace.length, "state");
+  if (kind === "error") return `Error: an expression has no value, after ${way}`;
+  const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
+  return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
+}
+
+function leftOutText({ name, what }: LeftOut): string {
+  return `${name} (${what.join(", ")})`;
+}
+
+/** One thing that a configuration asks for. */
+interface Asked {
+  readonly name: string;
+  readonly kind: keyof typeof PLURALS;
+  /** `holds in part`: its liveness was left out. */
+  readonly result: "holds" | "holds in part" | "violated" | "not checked";
+}
+
+/** Everything that is asked for; `holds` means as far as the check went. */
+function askedOf({ model, result: { verdict, violation } }: AnyRun): readonly Asked[] {
+  const { initialGoals, stepGoals, lastingGoals, leftOut } = model;
+  const names = (goals: readonly { readonly name: string }[]) => goals.map(({ name }) => name);
+  const invariants = names(model.invariants);
+  const properties = names([...initialGoals, ...stepGoals, ...lastingGoals]);
+  const checked = new Set([...invariants, ...properties]);
+  const unchecked = names(leftOut).filter((name) => !checked.has(name));
+  const resultOf = (kind: Asked["kind"], name: string): Asked["result"] => {
+    if (violation?.kind === kind && violation.name === name) return "violated";
+    if (kind === "postcondition" && verdict !== "exhausted") return "not checked";
+    if (kind === "assumption" || !names(leftOut).includes(name)) return "holds";
+    return checked.has(name) ? "holds in part" : "not checked";
+  };
+  const groups: readonly (readonly [Asked["kind"], readonly string[]])[] = [
+    ["assumption", names(model.assumptions)],
+    ["invariant", invariants],
+    ["property", [...properties, ...unchecked]],
+    ["postcondition", names(model.postconditions)],
+  ];
+  return groups.flatMap(([kind, all]) =>
+    [...new Set(all)].map((name) => ({ name, kind, result: resultOf(kind, name) })),
+  );
+}
+
+/** What `--json` prints: the names that `quorate check --json` has, where they mean the same. */
+export function jsonOf(run: TlaRun): object {
+  const { file, config, result } = run;
+  const { verdict, stoppedBy, distinct, generated, depth, queue, seconds } = result;
+  return {
+    verdict,
+    stoppedBy,
+    module: file,
+    config,
+    distinct,
+    generated,
+    depth,
+    queue,
+    seconds,
+    expectedCollisions: expectedCollisions(distinct),
+    peakMemoryBytes: peakMemory(),
+    actions: result.actions,
+    gaps: gapsOf(run.model, result),
+    ...findingsOf(run),
+  };
+}
+
+/** The fields of `--json` that a search and a simulation share. */
+export function findingsOf(run: AnyRun): object {
+  const { model } = run;
+  const { violation, witnesses } = run.result;
+  return {
+    witnesses,
+    properties: askedOf(run),
+    leftOut: model.leftOut.map(leftOutText),
+    violation: violation === null ? null : violationData(violation),
+    trace: violation === null ? null : traceData(violation, model),
+  };
+}
+
+function violationData({ kind, name, error }: TlaViolation): object {
+  if (error === null) return { kind, name };
+  return { kind, name, message: error.reason, at: error.at === null ? null : place(error.at) };
+}
+
+function peakMemory(): number {
+  return process.resourceUsage().maxRSS * 1024;
+}
+
+function traceData({ trace }: TlaViolation, model: TlaModel): readonly object[] {
+  return trace.map((step, i) => ({
+    action: step.action?.label ?? null,
+    at: step.action === null ? null : place(step.action.body),
+    state: Object.fromEntries(
+      shown(step, trace[i + 1] ?? step, i + 1, model).map(([name, value]) => [name, show(value)]),
+    ),
+  }));
+}
+
+/** The whole outcome in lines. */
+export function tlaLines(run: TlaRun, paint: Paint, verbose: boolean): readonly string[] {
+  const figures = [...figureLines(run.result), ...premiseLines(run)];
+  const parts = { sentence: sentenceOf(run), figures, actions: actionLines(run) };
+  return reportLines(run, parts, paint, verbose);
+}
+
+/** The parts in which the reports of a search and of a simulation differ. */
+interface ReportParts {
+  readonly sentence: string;
+  readonly figures: readonly string[];
+  readonly actions: readonly string[];
+}
+
+export function reportLines(
+  run: AnyRun,
+  { sentence, figures, actions }: ReportParts,
+  paint: Paint,
+  verbose: boolean,
+): readonly string[] {
+  const { file, config, model, result } = run;
+  const colour = {
+    exhausted: "green",
+    simulated: "green",
+    violated: "red",
+    limit: "yellow",
+    error: "red",
+  } as const;
+  const colon = sentence.indexOf(":");
+  const word = sentence.slice(0, colon);
+  const head = paint(word, word === "Incomplete" ? "red" : colour[result.verdict]);
+  const { violation } = result;
+  const asked = [...askedLines(run, verbose), ...witnessLines(run)];
+  return [
+    `${head}${sentence.slice(colon)}`,
+    `  module ${model.module} (${file}), configuration ${config}`,
+    ...(violation?.error ? ["", ...faultLines(violation.error)] : []),
+    "",
+    ...figures,
+    ...(asked.length > 0 ? ["", ...asked] : []),
+    ...model.leftOut.map((part) => `  left out (--without-liveness): ${leftOutText(part)}`),
+    ...(verbose ? ["", ...actions] : []),
+    ...(violation === null || violation.trace.length === 0
+      ? []
+      : ["", ...traceLines(violation, model)]),
+  ];
+}
+
+/** What bounds a verdict, and what it takes on trust. */
+function premiseLines({ model, result }: TlaRun): readonly string[] {
+  const { constraints = [], reductions = [] } = model;
+  if (result.verdict !== "exhausted") return [];
+  return [
+    ...(constraints.length === 0 ? [] : [`  within the constraints: ${constraints.join(", ")}`]),
+    ...(reductions.length === 0 ? [] : [`  assumed to hide nothing: ${reductions.join(", ")}`]),
+  ];
+}
+
+function figureLines(result: TlaResult): readonly string[] {
+  const { distinct, generated, depth, queue, seconds } = result;
+  const rate = seconds > 0 ? rounded(distinct / seconds) : "-";
+  const figures: readonly (readonly [string, string])[] = [
+    ["distinct states", grouped(distinct)],
+    ["generated", `${grouped(generated)}, to depth ${depth}`],
+    ["queue", grouped(queue)],
+    ["time", `${duration(seconds)}, ${rate} distinct states a second`],
+    ["peak memory", memory(peakMemory())],
+    ["expected collisions", expectedCollisions(distinct).toPrecision(2)],
+  ];
+  return tableLines(figures, { words: 2, isIndented: true });
+}
+
+const PLURALS = {
+  assumption: "assumptions",
+  invariant: "invariants",
+  property: "properties",
+  postcondition: "postconditions",
+} as const;
+
+function askedLines(run: AnyRun, verbose: boolean): readonly string[] {
+  const soFar = run.result.verdict === "exhausted" ? "" : " as far as the check went";
+  const asked = askedOf(run);
+  return (Object.keys(PLURALS) as Asked["kind"][]).flatMap((kind) => {
+    const all = asked.filter((one) => one.kind === kind);
+    if (all.length === 0) return [];
+    const violated = all.filter(({ result }) => result === "violated");
+    const held = all.filter(({ result }) => result === "holds").length;
+    const summary =
+      violated.length === 0
+        ? `${held === all.length ? `all ${held}` : `${held} of ${all.length}`} hold${soFar}`
+        : `${violated.length} of ${all.length} violated: ${violated.map((p) => p.name).join(", ")}`;
+    const listed = verbose ? all.map(({ result, name }) => `    ${result.padEnd(9)}  ${name}`) : [];
+    return [`  ${PLURALS[kind]}: ${summary}`, ...listed];
+  });
+}
+
+function witnessLines({ result: { witnesses } }: AnyRun): readonly string[] {
+  return [true, false].flatMap((reached) => {
+    const names = witnesses.filter((it) => it.reached === reached).map(({ name }) => name);
+    if (names.length === 0) return [];
+    return [`  witnesses ${reached ? "reached" : "not reached"}: ${names.join(", ")}`];
+  });
+}
+
+/** As TLC's coverage has them: states found first by an action, then all that it generated. */
+function actionLines({ model, result }: TlaRun): readonly string[] {
+  return result.actions.map(({ name, distinct, generated }) => {
+    const action = model.actions.find((one) => one.name === name);
+    const where = action === undefined ? "" : ` ${place(action.at)}`;
+    return `<${name}${where}>: ${distinct}:${generated}`;
+  });
+}
+
+function traceLines({ trace }: TlaViolation, model: TlaModel): readonly string[] {
+  return trace.flatMap((step, i) => {
+    const { action } = step;
+    const by = action === null ? "Initial predicate" : `${action.label} ${place(action.body)}`;
+    const parts = shown(step, trace[i + 1] ?? step, i + 1, model);
+    const bullet = parts.length > 1 ? "/\\ " : "";
+    const lines = parts.map(([name, value]) => `${bullet}${name} = ${laidOut(value)}`);
+    return [...(i === 0 ? [] : [""]), `State ${i + 1}: <${by}>`, ...lines];
+  });
+}
+
+/** What is shown of a state: its variables, or the fields of the configuration's ALIAS. */
+function shown(
+  { state }: TraceStep,
+  following: TraceStep,
+  level: number,
+  { variables, alias }: TlaModel,
+): readonly (readonly [string, Value])[] {
+  const value = alias === null ? null : aliased(() => alias(state, following.state, level));
+  if (value instanceof RecordValue) {
+    return value.names.map((name, i) => [name.text, value.values[i] as Value]);
+  }
+  return variables.map((name, i) => [name, state[i] as Value]);
+}
+
+/** As in TLC, an ALIAS that has no value in a state leaves the state as it is. */
+function aliased(evaluate: () => Value): Value | null {
+  try {
+    return evaluate();
+  } catch {
+    return null;
+  }
+}
+
+/** A place as TLC words it. */
+export function place({ file, line, column, endLine, endColumn }: Span): string {
+  const module = basename(file, ".tla");
+  return `line ${line}, col ${column} to line ${endLine}, col ${endColumn} of module ${module}`;
+}

@@ -1,0 +1,58 @@
+/** The outcome of random walks through a TLA+ module, in words and as data. */
+import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import type {
+  SimulationProgress,
+  SimulationResult,
+} from "../../tla-checker/exploration/simulate.ts";
+import { duration, grouped } from "../common/progress.ts";
+import { tableLines } from "../common/table.ts";
+import type { Paint } from "../common/terminal.ts";
+import { findingsOf, reportLines, STOPPED, type TlaRun, violationSentence } from "./report.ts";
+
+/** A finished simulation. */
+export interface SimulationRun extends TlaRun<SimulationResult> {
+  /** The command that repeats the walk at fault, or else all walks. */
+  readonly reproduce: string;
+}
+
+export function simulationProgressLine({ walks, steps, seconds }: SimulationProgress): string {
+  return `${counted(walks, "walk")}  ${grouped(steps)} steps  ${duration(seconds)}`;
+}
+
+/** The verdict in one sentence, with the seed. */
+export function simulationSentence({ model, result }: SimulationRun): string {
+  const { violation, stoppedBy, walks, repeat } = result;
+  if (violation !== null) return `${violationSentence(violation)} (seed ${repeat.seed})`;
+  const head = stoppedBy === null ? "Simulated" : STOPPED[stoppedBy];
+  const found = `no violation in ${counted(walks, "random walk")} (seed ${repeat.seed})`;
+  const rest = model.leftOut.length > 0 ? "Liveness and other behaviours" : "Other behaviours";
+  return `${head}: ${found}. ${rest} were not checked`;
+}
+
+/** What `--json` prints. */
+export function simulationJson(run: SimulationRun): object {
+  const { file, config, result, reproduce } = run;
+  return { ...result, module: file, config, reproduce, ...findingsOf(run) };
+}
+
+/** The whole outcome in lines. */
+export function simulationLines(
+  run: SimulationRun,
+  paint: Paint,
+  verbose: boolean,
+): readonly string[] {
+  const { walks, steps, depth, seconds, witnesses, actions, repeat } = run.result;
+  const rows = [
+    ["walks", grouped(walks)],
+    ["steps", grouped(steps)],
+    ["longest walk", `${grouped(depth)} of at most ${counted(repeat.depth, "state")}`],
+    ["time", duration(seconds)],
+    ...witnesses.map((it) => [`witness ${it.name}`, `in ${counted(it.walks, "walk")}`]),
+  ];
+  const parts = {
+    sentence: simulationSentence(run),
+    figures: tableLines(rows, { words: 2, isIndented: true }),
+    actions: actions.map((it) => `<${it.name}>: ${it.steps}`),
+  };
+  return [...reportLines(run, parts, paint, verbose), "", `reproduce: ${run.reproduce}`];
+}

@@ -1,0 +1,138 @@
+/** `quorate tla`: explores a TLA+ module as its configuration asks, or proves its invariant. */
+import * as Argument from "effect/cli/Argument";
+import * as Command from "effect/cli/Command";
+import * as Flag from "effect/cli/Flag";
+import {
+  DEFAULT_DEPTH,
+  DEFAULT_WALKS,
+  validateSimulateOptions,
+} from "../../tla-checker/exploration/simulate.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { runProof } from "./run-proof.ts";
+import { runTlaCheck, type TlaSettings } from "./run-tla-check.ts";
+
+const parameters = {
+  module: Argument.String("file").pipe(
+    Argument.withMetavar("FILE"),
+    Argument.withDescription("The module, FILE.tla"),
+  ),
+  config: textFlag("config", "FILE", "The configuration, in TLC's format: FILE.cfg unless given"),
+  libraries: Flag.String("library").pipe(
+    Flag.withMetavar("DIR"),
+    Flag.withDescription("Where else to look for modules, after the folder of FILE (repeatable)"),
+    Flag.atLeast(0),
+  ),
+  withoutLiveness: switchFlag(
+    "without-liveness",
+    "Leave out what properties say of the future; else such a property is refused",
+  ),
+  noDeadlock: switchFlag("no-deadlock", "Let behaviours end: a state may have no successor"),
+  simulate: switchFlag("simulate", "Take random walks, and do not visit every state"),
+  walks: limitFlag("walks", "N", `With --simulate: how many walks (default: ${DEFAULT_WALKS})`),
+  depth: limitFlag("depth", "N", `With --simulate: states in a walk (default: ${DEFAULT_DEPTH})`),
+  seed: textFlag("seed", "S", "With --simulate: the seed of the first walk (default: random)"),
+  maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
+  maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
+  json: switchFlag("json", "Print the outcome as one JSON object"),
+  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  verbose: switchFlag("verbose", "List how often each action was taken, and every property"),
+};
+
+type Input = Command.Command.Config.Infer<typeof parameters>;
+
+function simulationFor(input: Input): TlaSettings["simulation"] {
+  const { simulate, seed, walks, depth, maxStates } = input;
+  if (!simulate) {
+    const stray = (["seed", "walks", "depth"] as const).find((name) => input[name] !== undefined);
+    if (stray !== undefined) throw new UsageError(`--${stray} needs --simulate`);
+    return null;
+  }
+  if (maxStates !== undefined) {
+    throw new UsageError("--max-states: a simulation counts no distinct states; use --walks");
+  }
+  if (seed !== undefined && !/^\d+$/.test(seed)) {
+    throw new UsageError(`--seed must be a whole number, not "${seed}"`);
+  }
+  const options = { seed: seed === undefined ? undefined : Number(seed), walks, depth };
+  const invalid = validateSimulateOptions(options);
+  if (invalid !== null) throw new UsageError(`--${invalid}`);
+  return options;
+}
+
+function settingsFor(input: Input, canColor: boolean): TlaSettings {
+  const { config = null, maxStates, maxSeconds, ...rest } = input;
+  const limits = {
+    ...(maxStates === undefined ? {} : { maxStates }),
+    ...(maxSeconds === undefined ? {} : { maxSeconds }),
+  };
+  return { ...rest, config, limits, simulation: simulationFor(input), canColor };
+}
+
+const check = Command.make("check", parameters, (input) =>
+  work((canColor) => runTlaCheck(settingsFor(input, canColor))),
+).pipe(
+  Command.withDescription(
+    "Visit every state of a TLA+ module, as its configuration bounds it, and check what it asks. " +
+      "Generated and distinct states and the depth are counted as TLC counts them: the depth is " +
+      "the number of states, the first included, on the longest of the shortest ways to any state.",
+  ),
+  Command.withExamples([
+    { command: "quorate tla check Raft.tla", description: "As Raft.cfg says" },
+    {
+      command: "quorate tla check MC.tla --config Small.cfg --verbose",
+      description: "With a configuration of another name, and the actions counted",
+    },
+    {
+      command: "quorate tla check MC.tla --simulate --walks 1000 --seed 1",
+      description: "Random walks through a model that is too large to exhaust",
+    },
+  ]),
+);
+
+const proveParameters = {
+  module: parameters.module,
+  invariants: Flag.String("invariant").pipe(
+    Flag.withMetavar("NAME"),
+    Flag.withDescription("What must hold in every reachable state: Inv unless given (repeatable)"),
+    Flag.atLeast(0),
+  ),
+  init: textFlag("init", "NAME", "The initial predicate: that of Spec, or Init, unless given"),
+  next: textFlag("next", "NAME", "The next-state relation: that of Spec, or Next, unless given"),
+  libraries: parameters.libraries,
+  solver: Flag.Literals("solver", ["package", "z3", "cvc5"]).pipe(
+    Flag.withDescription("The npm package z3-solver, or a program that is installed"),
+    Flag.withDefault("package" as const),
+  ),
+  steps: limitFlag("steps", "N", "What the solver may spend on a condition, in steps of its own"),
+  maxSeconds: parameters.maxSeconds,
+  saveHints: switchFlag("save-hints", "Write down what each condition needs: later runs are fast"),
+  json: parameters.json,
+  quiet: parameters.quiet,
+  verbose: switchFlag("verbose", "List every condition, and show every counterexample"),
+};
+
+const prove = Command.make("prove", proveParameters, ({ steps, ...input }) =>
+  work((canColor) => runProof({ ...input, steps: steps ?? null, canColor })),
+).pipe(
+  Command.withDescription(
+    "Prove that an invariant of a TLA+ module holds in every reachable state, for any values of " +
+      "its constants: it holds at first, and every action keeps it. If an action does not, you " +
+      "see a step that breaks it. Some part of it, such as TypeOK, must say what values each " +
+      "variable has.",
+  ),
+  Command.withExamples([
+    { command: "quorate tla prove Mutex.tla", description: "That TypeOK and Inv always hold" },
+    {
+      command: "quorate tla prove Mutex.tla --invariant MutualExclusion",
+      description: "That another formula does",
+    },
+  ]),
+);
+
+/** The subcommand, with its own. */
+export const command = Command.make("tla").pipe(
+  Command.withDescription("Check a TLA+ specification, with TLC's semantics, or prove it"),
+  Command.withSubcommands([check, prove]),
+);

@@ -1,0 +1,10 @@
+/** The package entry `quorate/spec`: its exports, and their deprecated names. */
+export * from "../spec/index.ts";
+export {
+  /** @deprecated Use `exactlyOnceViolation`. */
+  exactlyOnceViolation as exactlyOnceFault,
+  /** @deprecated Use `invariant`. */
+  invariant as must,
+  /** @deprecated Use `quiescence`. */
+  quiescence as atRest,
+} from "../spec/index.ts";

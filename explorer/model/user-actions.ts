@@ -1,0 +1,118 @@
+/** All that a visitor can do to a server: what it is called, its key, and why it is in vain now. */
+import type { ServerId } from "../../kernel/index.ts";
+import type { Process } from "../../model-checker/raft/model/process.ts";
+import {
+  type Action,
+  enabledActions,
+  type PLAIN_ACTIONS,
+  perform,
+  type ServerAction,
+  type World,
+} from "../../model-checker/raft/model/world.ts";
+import { summarizeStep } from "../../model-checker/raft/trace/render/step-summary.ts";
+
+export interface UserAction {
+  readonly kind: ServerAction["kind"] | "partition";
+  readonly label: string;
+  /** The key that does it to the chosen server. */
+  readonly key: string | null;
+  readonly action: Action;
+}
+
+/** What clients, clocks and disks do to one server, in the order of the menu. */
+const PLAIN: Readonly<
+  Partial<Record<ServerAction["kind"], readonly [label: string, key: string | null]>>
+> = {
+  propose: ["store", "s"],
+  read: ["read", "r"],
+  timeout: ["time out", "t"],
+  heartbeat: ["send heartbeats", "h"],
+  "minimum-timeout": ["forget the leader", "f"],
+  "lease-timeout": ["let its lease end", "l"],
+  flush: ["complete its write", "w"],
+  snapshot: ["take a snapshot", "p"],
+  campaign: ["campaign on request", "g"],
+  crash: ["crash", "c"],
+  restart: ["restart", "c"],
+};
+
+/** What names another server as well. */
+const WITH_PEER: Readonly<Partial<Record<ServerAction["kind"], string>>> = {
+  transfer: "hand over to",
+  disconnect: "lose the connection to",
+  "snapshot-sent": "report the snapshot sent to",
+  "snapshot-failed": "report the snapshot failed to",
+};
+
+function processOf(world: World, id: ServerId): Process | undefined {
+  return world.processes.find((process) => process.id === id);
+}
+
+/** The next command or read that nobody has asked for yet. */
+function nextName({ environment }: World, kind: "propose" | "read"): string {
+  if (kind === "read") return `r${environment.history.reads.length + 1}`;
+  return String.fromCharCode(97 + (environment.budget.proposals % 26));
+}
+
+function plainAction(world: World, kind: ServerAction["kind"], server: ServerId): Action {
+  if (kind === "propose") return { kind, server, command: nextName(world, kind) };
+  if (kind === "read") return { kind, server, read: nextName(world, kind) };
+  return { kind: kind as (typeof PLAIN_ACTIONS)[number], server };
+}
+
+/** What may be asked of the server by itself, possible now or not. */
+export function userActionsFor(world: World, id: ServerId): readonly UserAction[] {
+  const isDown = processOf(world, id)?.kind === "down";
+  return Object.entries(PLAIN).flatMap(([name, [label, key]]) => {
+    const kind = name as ServerAction["kind"];
+    if (kind === (isDown ? "crash" : "restart")) return [];
+    const action = plainAction(world, kind, id);
+    const what = kind === "propose" ? `${label} ${nextName(world, kind)}` : label;
+    return [{ kind, label: what, key, action }];
+  });
+}
+
+/** What is possible now between this server and another. */
+export function peerActions(world: World, id: ServerId): readonly UserAction[] {
+  return enabledActions(world).flatMap((action) => {
+    if (!("peer" in action) || action.server !== id) return [];
+    const label = `${WITH_PEER[action.kind]} ${action.peer}`;
+    return [{ kind: action.kind, label, key: null, action }];
+  });
+}
+
+/** The two or three things that are most often done to a server. */
+export function primaryActions(world: World, id: ServerId): readonly UserAction[] {
+  const process = processOf(world, id);
+  const kinds =
+    process?.kind === "down"
+      ? ["restart"]
+      : process?.state.role.kind === "leader"
+        ? ["propose"]
+        : ["timeout"];
+  return userActionsFor(world, id).filter(({ kind }) => kinds.includes(kind));
+}
+
+/** Why nothing would come of it now; null: something would. */
+export function disabledReason(world: World, action: Action): string | null {
+  const outcome = perform(world, action);
+  if ("refused" in outcome) return outcome.refused;
+  const { news, isIgnored } = summarizeStep(world, outcome);
+  return isIgnored ? (news[0] ?? "").replace("ignores it: ", "") : null;
+}
+
+/** The servers on the smaller side of a cut. */
+export function cutOff({ network }: World): readonly ServerId[] {
+  const largest = network.partition?.toSorted((a, b) => b.length - a.length)[0];
+  return network.partition?.filter((group) => group !== largest).flat() ?? [];
+}
+
+/** Moves a server to the other side of the cut; nobody there: the network is whole. */
+export function cutting(world: World, id: ServerId): Action {
+  const off = cutOff(world);
+  const next = off.includes(id) ? off.filter((it) => it !== id) : [...off, id];
+  const rest = world.configs.map((it) => it.id).filter((it) => !next.includes(it));
+  return next.length === 0 || rest.length === 0
+    ? { kind: "heal" }
+    : { kind: "partition", groups: [next, rest] };
+}

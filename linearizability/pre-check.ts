@@ -1,0 +1,78 @@
+/**
+ * What a glance decides: an answer that nothing around it can have led to. A value that nobody
+ * wrote is one, and a value that was certainly replaced before the read began.
+ */
+import { deadState, type Model, type Operation, unknown } from "./model.ts";
+import type { Timeline } from "./timeline.ts";
+
+/**
+ * Whether some answer is impossible, whatever the order of the other operations. Each is looked at
+ * by itself, from the last moment before it at which the state is known. False also where more
+ * than `most` operations would have to be looked at.
+ */
+export function failsPreCheck<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  timeline: Timeline<Input, Output>,
+  most: number,
+): boolean {
+  const { outlook, stateAfter } = model;
+  if (outlook === undefined) return false;
+  const { operations, completed, byInvocation, invokedAt, respondedAt } = timeline;
+  const earliest = earliestInvocations(timeline);
+  let looks = 0;
+  let state = model.initial;
+  /** The invocation after which that state was known. */
+  let since = -1;
+  /** The first response after that. */
+  let first = 0;
+  let past = 0;
+  for (const number of byInvocation) {
+    for (; (respondedAt[past] as number) < (invokedAt[number] as number); past++) {
+      if (stateAfter === undefined || (invokedAt[past] as number) < since) continue;
+      const known = stateAfter(...answerOf(operations[past] as Operation<Input, Output>));
+      if (known === unknown) continue;
+      state = known;
+      since = invokedAt[past] as number;
+    }
+    while ((respondedAt[first] as number) < since) first++;
+    const [input, output] = answerOf(operations[number] as Operation<Input, Output>);
+    if (output === unknown) continue;
+    const end = respondedAt[number] as number;
+    const hasOther: Parameters<typeof outlook>[3] = (test) => {
+      const passes = (other: number): boolean => {
+        looks++;
+        return other !== number && test(...answerOf(operations[other] as Operation<Input, Output>));
+      };
+      // What explains an answer mostly ended just before it. So only the others cost a long look.
+      for (let other = number - 1; other >= first && looks < most; other--) {
+        if (passes(other)) return true;
+      }
+      for (let other = number + 1; (earliest[other] as number) < end && looks < most; other++) {
+        if ((invokedAt[other] as number) < end && passes(other)) return true;
+      }
+      for (let other = completed; (invokedAt[other] as number) < end; other++) {
+        if (passes(other)) return true;
+      }
+      return looks >= most;
+    };
+    if (outlook(state, input, output, hasOther) === deadState) return true;
+    if (looks >= most) return false;
+  }
+  return false;
+}
+
+function answerOf<Input, Output>({ input, response }: Operation<Input, Output>) {
+  return [input, response === null ? unknown : response.output] as const;
+}
+
+/** For each response: the earliest invocation of what responds then or later. */
+function earliestInvocations<Input, Output>(timeline: Timeline<Input, Output>): Int32Array {
+  const { completed, invokedAt } = timeline;
+  const earliest = new Int32Array(completed);
+  let least = Number.POSITIVE_INFINITY;
+  for (let number = completed - 1; number >= 0; number--) {
+    least = Math.min(least, invokedAt[number] as number);
+    earliest[number] = least;
+  }
+  return earliest;
+}

@@ -1,0 +1,151 @@
+/**
+ * What is around the processes: the history that everybody together has seen, and how much of
+ * each budget is used. Few different changes of it exist, so what comes of each is remembered.
+ */
+import { Int32List } from "../../tables/growable.ts";
+import { PairTable } from "../../tables/pair-table.ts";
+import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
+import { countOf } from "../protocol/reference-model.ts";
+import type { Renaming } from "../protocol/symmetry.ts";
+import { CheckpointError } from "../search/checkpoint.ts";
+import { InternTable, type Rename } from "../search/intern-table.ts";
+import { Interned } from "../search/interned.ts";
+import { IMPOSSIBLE, NO_CHANGE, UNKNOWN } from "./layout.ts";
+
+/** A protocol whose data the engine only hands through. */
+export type AnyProtocol = Protocol<unknown, unknown, unknown, unknown, unknown, unknown>;
+
+/** What is around the processes. */
+export interface AuxiliaryState {
+  readonly history: unknown;
+  readonly spent: Readonly<Record<string, number>>;
+}
+
+/** What a move changes: it pays with one of `pays`, and `name` is seen to do `seen`. */
+export interface Change {
+  readonly pays: string | null;
+  readonly name: string;
+  readonly seen: readonly unknown[];
+}
+
+/** Interned surroundings, and what changes make of them. */
+export class AuxiliaryStates {
+  readonly components: InternTable<AuxiliaryState>;
+  readonly histories = new Interned<unknown>();
+  /** The history, by surroundings. */
+  readonly historyOf = new Int32List();
+  private readonly changes = new Interned<Change>();
+  private readonly changeImages = new PairTable();
+  private readonly next = new PairTable();
+  /** All that `after` said of changes: surroundings, change, and what comes of it. */
+  readonly known = new Int32List();
+  private readonly protocol: AnyProtocol;
+  private readonly bounds: ProtocolBounds;
+  private readonly group: readonly { readonly names: Renaming }[];
+  private readonly rename: Rename;
+
+  constructor(
+    protocol: AnyProtocol,
+    bounds: ProtocolBounds,
+    group: readonly { readonly names: Renaming }[],
+    rename: Rename,
+  ) {
+    this.protocol = protocol;
+    this.bounds = bounds;
+    this.group = group;
+    this.rename = rename;
+    this.components = new InternTable("surroundings", group, rename, ({ history }) => {
+      this.historyOf.push(this.histories.intern(history));
+    });
+    this.changes.intern({ pays: null, name: "", seen: [] });
+  }
+
+  /** Surroundings before anything happened. */
+  initial(): number {
+    return this.components.intern({ history: this.protocol.history?.initial ?? null, spent: {} });
+  }
+
+  /** The id of a change; what is without limit costs nothing. */
+  changeOf(pays: string | null, name: string, seen: readonly unknown[]): number {
+    const isLimited = pays !== null && this.limitOf(pays) !== undefined;
+    const facts = this.protocol.history === undefined ? [] : seen;
+    return this.changes.intern({
+      pays: isLimited ? pays : null,
+      name: facts.length === 0 ? "" : name,
+      seen: facts,
+    });
+  }
+
+  /** `change` under exchange `r` of names. */
+  changeUnder(change: number, r: number): number {
+    const known = this.changeImages.get(change, r, UNKNOWN);
+    if (known !== UNKNOWN) return known;
+    const { names } = this.group[r] as { readonly names: Renaming };
+    const { pays, name, seen } = this.changes.values[change] as Change;
+    const image = this.changes.intern({
+      pays,
+      name: names.get(name) ?? name,
+      seen: seen.map((fact) => this.rename(fact, names)),
+    });
+    this.changeImages.add(change, r, image);
+    return image;
+  }
+
+  /** `change` where it costs a duplication. */
+  duplicated(change: number): number {
+    return this.changes.intern({ ...(this.changes.values[change] as Change), pays: DUPLICATIONS });
+  }
+
+  private limitOf(item: string): number | undefined {
+    if (item === CRASHES) return this.bounds.crashes ?? 0;
+    if (item === DUPLICATIONS) return this.bounds.duplications ?? 0;
+    return countOf(this.bounds.inputs, item);
+  }
+
+  /** The surroundings after `change`, or `IMPOSSIBLE`. */
+  after(surroundings: number, change: number): number {
+    if (change === NO_CHANGE) return surroundings;
+    const known = this.next.get(surroundings, change, UNKNOWN);
+    if (known !== UNKNOWN) return known;
+    const { pays, name, seen } = this.changes.values[change] as Change;
+    const { spent, history } = this.components.valueOf(surroundings);
+    const used = pays === null ? 0 : (countOf(spent, pays) ?? 0) + 1;
+    const isPaid = pays === null || used <= (this.limitOf(pays) ?? 0);
+    const later = isPaid ? this.historyAfter(history, name, seen) : { isPossible: false };
+    const result = later.isPossible
+      ? this.components.intern({
+          history: later.history,
+          spent: pays === null ? spent : { ...spent, [pays]: used },
+        })
+      : IMPOSSIBLE;
+    this.next.add(surroundings, change, result);
+    for (const id of [surroundings, change, result]) this.known.push(id);
+    return result;
+  }
+
+  /** Answers again what was asked in another run, so that all ids are the same. */
+  repeat(known: Int32Array): void {
+    for (let i = 0; i < known.length; i += 3) {
+      const [before, change, after] = known.subarray(i, i + 3) as unknown as readonly number[];
+      if (this.after(before as number, change as number) === after) continue;
+      throw new CheckpointError("what is kept there is no part of this search");
+    }
+  }
+
+  private historyAfter(
+    before: unknown,
+    name: string,
+    seen: readonly unknown[],
+  ): { readonly isPossible: boolean; readonly history?: unknown } {
+    let history = before;
+    for (const fact of seen) {
+      history = this.protocol.history?.after(history, fact, name) ?? null;
+      if (history === null) return { isPossible: false };
+    }
+    return { isPossible: true, history };
+  }
+}
+
+/** The names of two budgets in `spent`; others are kinds of inputs. */
+export const CRASHES = "crashes";
+export const DUPLICATIONS = "duplications";

@@ -1,0 +1,225 @@
+/** What every single process can do: equal arguments call the protocol once. */
+import type { Int32List } from "../../tables/growable.ts";
+import type {
+  ByzantineMessage,
+  ProtocolAction,
+  ProtocolBounds,
+  ProtocolEvent,
+  Sending,
+} from "../protocol/protocol.ts";
+import { crashStep, kindOf, mergesEqual, THROWN } from "../protocol/reference-model.ts";
+import { type Renaming, renamed } from "../protocol/symmetry.ts";
+import { InternTable, type Rename } from "../search/intern-table.ts";
+import { type AnyProtocol, AuxiliaryStates, CRASHES } from "./auxiliary-state.ts";
+import { NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
+import { type Move, Moves } from "./moves.ts";
+import { Network } from "./network.ts";
+import { PropertyEvaluator } from "./property-evaluator.ts";
+
+/** A process with its name: equal ones under different names are different. */
+export interface NamedProcess {
+  readonly name: string;
+  readonly process: unknown;
+}
+
+/** A way to exchange processes: the one at position i goes to `to[i]`. */
+export interface Permutation {
+  readonly names: Renaming;
+  readonly to: readonly number[];
+}
+
+/** What leads to an own move. */
+type OwnAction = ProtocolAction<unknown, unknown>;
+
+/** The moves of all processes, computed when they are asked for. */
+export class LocalTransitions {
+  readonly processes: InternTable<NamedProcess>;
+  readonly network: Network;
+  readonly surroundings: AuxiliaryStates;
+  readonly judge: PropertyEvaluator;
+  readonly moves: Moves;
+  /** What leads to each slot; null where a message arrives. */
+  readonly actions: (OwnAction | null)[] = [];
+  /** Calls of the protocol's `step` and `restart`. */
+  calls = 0;
+
+  readonly rename: Rename;
+
+  private readonly protocol: AnyProtocol;
+  private readonly bounds: ProtocolBounds;
+  private readonly names: readonly string[];
+  private readonly isFifo: boolean;
+  private readonly isSet: boolean;
+  private readonly lies: readonly (ByzantineMessage<unknown> & { readonly from: string })[];
+  /** Lists of what a lie quotes, by signatures; the first is empty. */
+  readonly quotes: (readonly number[])[] = [[]];
+
+  constructor(
+    protocol: AnyProtocol,
+    bounds: ProtocolBounds,
+    names: readonly string[],
+    group: readonly Permutation[],
+  ) {
+    this.protocol = protocol;
+    this.bounds = bounds;
+    this.names = names;
+    this.isFifo = bounds.network === "fifo";
+    this.isSet = mergesEqual(bounds);
+    const rename = protocol.rename?.bind(protocol) ?? renamed;
+    this.rename = rename;
+    this.surroundings = new AuxiliaryStates(protocol, bounds, group, rename);
+    this.judge = new PropertyEvaluator(
+      protocol,
+      names,
+      this.surroundings,
+      (id) => this.processes.valueOf(id).process,
+    );
+    this.processes = new InternTable<NamedProcess>("process", group, rename, ({ name, process }) =>
+      this.judge.addProcess(name, process),
+    );
+    this.lies = (bounds.liars ?? []).flatMap((from) =>
+      (protocol.lies?.(from) ?? []).map((lie) => ({ ...lie, from })),
+    );
+    this.network = new Network(names, group, rename, this.lies);
+    this.moves = new Moves(this.processes, this.network.components, group.length);
+  }
+
+  /** By process: a number for all that properties see of it. */
+  get looks(): Int32List {
+    return this.judge.looks;
+  }
+
+  /** Whether some processes are told what nobody sent. */
+  get hasLies(): boolean {
+    return this.lies.length > 0;
+  }
+
+  /** The processes at the beginning. */
+  initial(): readonly number[] {
+    return this.names.map((name) => {
+      return this.processes.intern({ name, process: this.protocol.processes[name] });
+    });
+  }
+
+  /** What is in flight at the beginning. */
+  initialPackets(): readonly number[] {
+    const { packets = [] } = this.protocol;
+    const inFlight = packets.flatMap(({ from, ...sending }) => this.packetsOf(from, [sending]));
+    if (!this.isFifo) return this.isSet ? [...new Set(inFlight)] : inFlight;
+    const { links } = this.network;
+    return inFlight.map((packet, i) => {
+      const ahead = inFlight.slice(0, i).filter((it) => links.data[it] === links.data[packet]);
+      return this.network.atRank(packet, ahead.length);
+    });
+  }
+
+  /** The slot of `packet` at `process`; `NO_MOVE` where it cannot arrive. */
+  onPacket(process: number, packet: number): number {
+    const known = this.moves.onPacket(process, packet);
+    if (known !== UNKNOWN) return known;
+    const { from, message } = this.network.components.valueOf(packet);
+    const slot = this.step(process, { kind: "message", message, from }, packet, null, null);
+    this.moves.setOnPacket(process, packet, slot);
+    return slot;
+  }
+
+  /** The slots of what `process` does by itself. */
+  own(process: number): readonly number[] {
+    this.moves.own[process] ??= this.ownMoves(process).filter((slot) => slot !== NO_MOVE);
+    return this.moves.own[process];
+  }
+
+  private ownMoves(id: number): readonly number[] {
+    const { name, process } = this.processes.valueOf(id);
+    const told = this.lies.map((lie) => {
+      const { from, to, message } = lie;
+      if (to !== name) return NO_MOVE;
+      const action = { kind: "lie", from, to, message } as const;
+      const quotes = this.network.quotesOf(lie);
+      const place = quotes.length === 0 ? 0 : this.quotes.push(quotes) - 1;
+      return this.step(id, { kind: "message", message, from }, NO_MOVE, null, action, place);
+    });
+    const inputs = this.protocol.inputs?.(name, process) ?? [];
+    const own = inputs.map((input) => {
+      const action = { kind: "input", name, input } as const;
+      return this.step(id, { kind: "input", input }, NO_MOVE, kindOf(input), action);
+    });
+    return [...told, ...own, ...((this.bounds.crashes ?? 0) > 0 ? [this.crash(id)] : [])];
+  }
+
+  private crash(from: number): number {
+    const { name, process } = this.processes.valueOf(from);
+    this.calls += 1;
+    const next = this.protocol.restart?.(name, process) ?? this.protocol.processes[name];
+    const to = this.processes.intern({ name, process: next });
+    const change = this.surroundings.changeOf(CRASHES, name, []);
+    return this.add(
+      { kind: "crash", name },
+      {
+        mover: this.names.indexOf(name),
+        from,
+        to,
+        arrives: NO_MOVE,
+        sent: [],
+        change,
+        matters: this.judge.ofStep(crashStep(name, process, next)),
+        quotes: 0,
+      },
+    );
+  }
+
+  private step(
+    from: number,
+    event: ProtocolEvent<unknown, unknown>,
+    arrives: number,
+    pays: string | null,
+    action: OwnAction | null,
+    quotes = 0,
+  ): number {
+    const { name, process: before } = this.processes.valueOf(from);
+    const mover = this.names.indexOf(name);
+    const { surroundings, judge } = this;
+    this.calls += 1;
+    let step: ReturnType<AnyProtocol["step"]>;
+    try {
+      step = this.protocol.step(name, before, event);
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      const change = surroundings.changeOf(pays, name, []);
+      const matters = judge.ofThrown(THROWN + why);
+      return this.add(action, {
+        mover,
+        from,
+        to: from,
+        arrives,
+        sent: [],
+        change,
+        matters,
+        quotes,
+      });
+    }
+    if (step === null) return NO_MOVE;
+    const isSame = Object.is(step.next, before);
+    const to = isSame ? from : this.processes.intern({ name, process: step.next });
+    const change = surroundings.changeOf(pays, name, step.seen ?? []);
+    const matters = judge.ofStep({ ...step, name, before, event });
+    const sent = this.packetsOf(name, step.sent ?? []);
+    return this.add(action, { mover, from, to, arrives, sent, change, matters, quotes });
+  }
+
+  /** A new slot. `action` leads to it; null: a message arrives. */
+  add(action: OwnAction | null, move: Omit<Move, "changeAgain">): number {
+    const mayRepeat = move.arrives !== NO_MOVE && (this.bounds.duplications ?? 0) > 0;
+    const changeAgain = mayRepeat ? this.surroundings.duplicated(move.change) : NO_CHANGE;
+    this.actions.push(action);
+    return this.moves.add({ ...move, changeAgain });
+  }
+
+  private packetsOf(from: string, sent: readonly Sending<unknown>[]): readonly number[] {
+    const packets = sent
+      .map((sending) => ({ from, ...sending }))
+      .filter((packet) => this.names.includes(packet.to) || this.network.isQuotable(packet))
+      .map((packet) => this.network.intern(packet));
+    return this.isSet ? [...new Set(packets)] : packets;
+  }
+}

@@ -1,0 +1,13 @@
+/** All that concerns protocols other than Raft. It also runs in a browser. */
+
+export type { ProtocolState, Visit } from "../protocol/evaluate-properties.ts";
+export {
+  describeAction,
+  formatCounterexample,
+  type ProtocolSteps,
+} from "../protocol/format-counterexample.ts";
+export { ProtocolError } from "../protocol/plain-data.ts";
+export * from "../protocol/protocol.ts";
+export { referenceModel } from "../protocol/reference-model.ts";
+export * from "./check-protocol.ts";
+export type { ProtocolOptions, ProtocolStatus } from "./options.ts";

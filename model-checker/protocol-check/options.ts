@@ -1,0 +1,40 @@
+/** How to check a protocol. A misspelt option would change nothing: it is refused. */
+import { demandNames } from "../../state-machine/known-names.ts";
+import type { Limits } from "../search/run-search.ts";
+import type { CheckStatus } from "../search/verdict.ts";
+import type { SearchOptions, Tuning } from "./protocol-search.ts";
+
+/** How far a check has come. */
+export interface ProtocolStatus extends CheckStatus {
+  /** What may grow for ever, or null. */
+  readonly hint: string | null;
+}
+
+/** How to check, and when to stop. */
+export interface ProtocolOptions extends Omit<Limits, "onProgress">, Omit<SearchOptions, Tuning> {
+  /** Called a few times a second. */
+  readonly onProgress?: (status: ProtocolStatus) => void;
+  /** Called with the name of each function before it is asked, and null after it answered. */
+  readonly onCall?: (what: string | null) => void;
+}
+
+/** The options that `check` takes, too. */
+export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onCall">, true>> = {
+  reduce: true,
+  symmetry: true,
+  exact: true,
+  threads: true,
+  threadsFrom: true,
+  checkpoint: true,
+  spill: true,
+  maxStates: true,
+  maxSeconds: true,
+  maxMemoryBytes: true,
+  onProgress: true,
+  signal: true,
+};
+
+/** Throws RangeError if an option is given that does not exist. */
+export function demandOptions(options: object): void {
+  demandNames("options", options, { ...SEARCH_OPTIONS, onCall: true });
+}

@@ -1,0 +1,127 @@
+/** A counterexample for people: a line for each step, with what it changed. */
+import { encode } from "../search/canonical.ts";
+import type { ProtocolState } from "./evaluate-properties.ts";
+import type { Packet, Protocol, ProtocolAction, ProtocolEvent, Sending } from "./protocol.ts";
+
+/** Steps of a protocol, each with the state after it. */
+export type ProtocolSteps<Process, Message, Input, History> = readonly {
+  readonly action: ProtocolAction<Message, Input>;
+  readonly state: ProtocolState<Process, Message, History>;
+}[];
+
+/** Longer actions do not push what they changed to the right. */
+const WIDEST_ACTION = 60;
+
+/**
+ * `steps` of `protocol` in lines: what happened, what is new in the process that acted, and what it
+ * sent. Those from `again` on happen for ever, if it is given.
+ */
+export function formatCounterexample<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  steps: ProtocolSteps<P, M, I, H>,
+  again?: number,
+): readonly string[] {
+  /** How often each message may still arrive for the first time. */
+  const copies = new Map<string, number>();
+  const count = (packet: Packet<M>, change: number): number => {
+    const text = encode([packet.from, packet.to, packet.message]);
+    const left = (copies.get(text) ?? 0) + change;
+    copies.set(text, Math.max(left, 0));
+    return left;
+  };
+  for (const packet of protocol.packets ?? []) count(packet, 1);
+  const rows = steps.map(({ action, state }, i) => {
+    const name = action.kind === "input" || action.kind === "crash" ? action.name : action.to;
+    const before = (steps[i - 1]?.state.processes ?? protocol.processes)[name] as P;
+    const isAgain = "message" in action && action.kind !== "lie" && count(action, -1) < 0;
+    const sent = sentBy(protocol, name, before, action);
+    for (const sending of sent) count({ from: name, ...sending }, 1);
+    const parts = [changes(before, state.processes[name]), sendings(sent)].filter(Boolean);
+    return [describeAction(action, isAgain), parts.join("; ")] as const;
+  });
+  const width = Math.min(WIDEST_ACTION, Math.max(...rows.map(([action]) => action.length)));
+  const digits = String(rows.length).length;
+  const lines = rows.map(([action, changed], i) => {
+    const arrow = changed === "" ? "" : `  -> ${changed}`;
+    return `${String(i + 1).padStart(digits)}. ${action.padEnd(width)}${arrow}`.trimEnd();
+  });
+  if (again === undefined) return lines;
+  const isEnd = again === steps.length;
+  return lines.toSpliced(again, 0, isEnd ? "Nothing more has to happen." : "Then, for ever:");
+}
+
+/** An action in a line; `isAgain`: this message arrived before, and was not sent again. */
+export function describeAction<M, I>(action: ProtocolAction<M, I>, isAgain = false): string {
+  if (action.kind === "crash") return `${action.name} crashes and restarts`;
+  if (action.kind === "input") return `${action.name}: ${textOf(action.input)}`;
+  const { kind, from, to, message } = action;
+  const text = textOf(message);
+  if (kind === "lose") return `lost on the way from ${from} to ${to}: ${text}`;
+  const again = isAgain ? "again " : "";
+  const how = {
+    deliver: `gets ${again}from`,
+    duplicate: `gets ${again}(and may get again) from`,
+    lie: "is told by",
+  }[kind];
+  return `${to} ${how} ${from}: ${text}`;
+}
+
+/** What the step sent: the same question has the same answer. */
+function sentBy<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  name: string,
+  before: P,
+  action: ProtocolAction<M, I>,
+): readonly Sending<M>[] {
+  if (action.kind === "crash" || action.kind === "lose") return [];
+  const event: ProtocolEvent<M, I> =
+    action.kind === "input"
+      ? { kind: "input", input: action.input }
+      : { kind: "message", message: action.message, from: action.from };
+  try {
+    return protocol.step(name, before, event)?.sent ?? [];
+  } catch {
+    return [];
+  }
+}
+
+/** Who gets what. Of several messages only the kind: the rest can be read where they arrive. */
+function sendings<M>(sent: readonly Sending<M>[]): string {
+  const isOne = new Set(sent.map(({ message }) => encode(message))).size === 1;
+  const nameOf = ({ message }: Sending<M>): string => textOf(isOne ? message : kindOf(message));
+  const receivers = [...Map.groupBy(sent, nameOf)].map(([name, all]) => {
+    return { name, to: [...new Set(all.map(({ to }) => to))].join(", ") };
+  });
+  const texts = [...Map.groupBy(receivers, ({ to }) => to)].map(
+    ([to, all]) => `${all.map(({ name }) => name).join(", ")} to ${to}`,
+  );
+  return texts.length === 0 ? "" : `sends ${texts.join(" and ")}`;
+}
+
+function kindOf(message: unknown): unknown {
+  return isRecord(message) ? (message["kind"] ?? message) : message;
+}
+
+/** The fields that differ, or the whole process where it has none. */
+function changes(before: unknown, after: unknown): string {
+  if (!isRecord(before) || !isRecord(after)) {
+    return encode(before) === encode(after) ? "" : textOf(after);
+  }
+  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
+  const changed = names.filter((name) => encode(before[name]) !== encode(after[name]));
+  return changed.map((name) => `${name}: ${textOf(after[name])}`).join(", ");
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Plain data without the quotes of JSON. A record that has a `kind` begins with it. */
+export function textOf(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
+  if (!isRecord(value)) return String(value ?? "none");
+  const { kind, ...rest } = value;
+  const fields = Object.entries(rest).map(([name, field]) => `${name}: ${textOf(field)}`);
+  const text = fields.length === 0 && kind !== undefined ? "" : `{${fields.join(", ")}}`;
+  return kind === undefined ? text : `${textOf(kind)} ${text}`.trimEnd();
+}

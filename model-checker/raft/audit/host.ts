@@ -1,0 +1,115 @@
+/**
+ * One server as its journal shows it: the kernel's state, what is durable, and the effects that
+ * wait for writes. Thesis §3.8, §10.2.1. As `process.ts` has it, with logs that share what they
+ * have in common, for here they are long.
+ */
+import {
+  appendEntries,
+  baseIndex,
+  compactTo,
+  type Durable,
+  type Effect,
+  entriesBetween,
+  type Log,
+  lastIndex,
+  logAfter,
+  type Message,
+  type PersistEffect,
+  promiseOf,
+  type Snapshot,
+  type State,
+  termAt,
+  truncateAfter,
+} from "../../../kernel/index.ts";
+
+/** What is durable. */
+export interface Disk {
+  readonly currentTerm: number;
+  readonly votedFor: string | null;
+  readonly snapshot: Snapshot;
+  readonly log: Log;
+  readonly leasePromise?: number;
+}
+
+/** A write that was asked for and is not confirmed yet. */
+export interface Write {
+  readonly effect: PersistEffect;
+  /** What is durable once it is done. */
+  readonly disk: Disk;
+  /** The messages that wait for it. */
+  readonly held: readonly Message[];
+}
+
+export interface Host {
+  readonly state: State;
+  readonly disk: Disk;
+  /** The oldest first. */
+  readonly writes: readonly Write[];
+}
+
+/** What `durable` is as a disk. Throws where its entries are no log. */
+export function diskOf(durable: Durable): Disk {
+  const { currentTerm, votedFor, snapshot, entries } = durable;
+  const log = appendEntries(logAfter(snapshot.lastIndex, snapshot.lastTerm), entries);
+  return { currentTerm, votedFor, snapshot, log, ...promiseOf(durable) };
+}
+
+/** What a kernel is started with from a disk. */
+export function durableOf(disk: Disk): Durable {
+  const { currentTerm, votedFor, snapshot, log } = disk;
+  const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));
+  return { currentTerm, votedFor, snapshot, entries, ...promiseOf(disk) };
+}
+
+/** The disk once `write` is durable. */
+export function stored(disk: Disk, write: PersistEffect): Disk {
+  const { currentTerm, votedFor, replaceFrom, entries } = write;
+  const snapshot = write.snapshot ?? disk.snapshot;
+  let { log } = disk;
+  if (replaceFrom <= lastIndex(log)) log = truncateAfter(log, replaceFrom - 1);
+  const { lastIndex: base, lastTerm } = snapshot;
+  if (base > lastIndex(log)) log = logAfter(base, lastTerm);
+  else if (base > baseIndex(log)) log = { ...compactTo(log, base), baseTerm: lastTerm };
+  return { currentTerm, votedFor, snapshot, log: appendEntries(log, entries), ...promiseOf(write) };
+}
+
+/** Whether `durable` is what is on the disk. O(log). */
+export function isOnDisk(disk: Disk, durable: Durable): boolean {
+  const { currentTerm, votedFor, snapshot, log } = disk;
+  if (currentTerm !== durable.currentTerm || votedFor !== durable.votedFor) return false;
+  if (JSON.stringify(snapshot) !== JSON.stringify(durable.snapshot)) return false;
+  if (lastIndex(log) !== snapshot.lastIndex + durable.entries.length) return false;
+  const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));
+  return entries.every((entry, i) => JSON.stringify(entry) === JSON.stringify(durable.entries[i]));
+}
+
+/** Whether a crash can have left `durable`: the first of the writes were done, or none. */
+export function mayHaveLeft({ disk, writes }: Host, durable: Durable): boolean {
+  return [disk, ...writes.map((write) => write.disk)].some((it) => isOnDisk(it, durable));
+}
+
+/** The host after a step of its kernel, and the messages that leave now. */
+export function carriedOut(
+  { disk, writes }: Host,
+  state: State,
+  effects: readonly Effect[],
+): { readonly host: Host; readonly sent: readonly Message[] } {
+  const sent: Message[] = [];
+  const waiting = [...writes];
+  for (const effect of effects) {
+    const last = waiting.at(-1);
+    if (effect.kind === "persist") {
+      waiting.push({ effect, disk: stored(last?.disk ?? disk, effect), held: [] });
+    } else if (effect.kind === "send-snapshot") sent.push(effect.message);
+    else if (effect.kind === "send") {
+      if (effect.early || last === undefined) sent.push(effect.message);
+      else waiting[waiting.length - 1] = { ...last, held: [...last.held, effect.message] };
+    }
+  }
+  return { host: { state, disk, writes: waiting }, sent };
+}
+
+/** The term of the entry at `index` of a log, where it is still known. */
+export function knownTerm(log: Log, index: number): number | null {
+  return index >= baseIndex(log) && index <= lastIndex(log) ? termAt(log, index) : null;
+}

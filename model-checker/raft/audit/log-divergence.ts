@@ -1,0 +1,103 @@
+/**
+ * Where two logs disagree about an entry, an audit looks once more: it names who has which entry,
+ * and blames the server that disagrees with most others. The first look keeps no entries.
+ */
+import type { Entry, ServerId } from "../../../kernel/index.ts";
+import { payloadText } from "../../../spec/index.ts";
+import { ClusterFacts } from "./cluster-facts.ts";
+import type { JournalFile } from "./files.ts";
+import { LogFacts } from "./log-facts.ts";
+import { ServerReplay } from "./replay.ts";
+import { AuditFailure, type AuditViolation, type EntryName, type Place } from "./report.ts";
+
+/** The entry as one server stored it first. */
+interface Holding {
+  readonly place: Place;
+  readonly text: string;
+  readonly previousTerm: number;
+}
+
+/** Remembers one entry of all that a server stores. */
+class Witness extends LogFacts {
+  readonly #entry: EntryName;
+  holding: Holding | null = null;
+
+  constructor(entry: EntryName) {
+    super();
+    this.#entry = entry;
+  }
+
+  override hold(entries: readonly Entry[], previousTerm: number | null, place: Place): void {
+    let before = previousTerm;
+    for (const entry of entries) {
+      const isIt = entry.index === this.#entry.index && entry.term === this.#entry.term;
+      if (isIt && before !== null) {
+        this.holding ??= { place, text: payloadText(entry), previousTerm: before };
+      }
+      before = entry.term;
+    }
+  }
+}
+
+/** `fault` with what each server has at `entry`. Gives the steps so far after each line. */
+export function* reportLogDivergence(
+  fault: AuditViolation,
+  entry: EntryName,
+  cluster: string,
+  servers: ReadonlyMap<ServerId, readonly JournalFile[]>,
+): Generator<number, AuditViolation> {
+  const sides = new Map<string, Holding[]>();
+  for (const [server, files] of servers) {
+    const witness = new Witness(entry);
+    const replay = new ServerReplay(server, cluster, new ClusterFacts([server], witness));
+    try {
+      for (const steps of replay.replay(files)) {
+        if (witness.holding !== null) break;
+        yield steps;
+      }
+    } catch (error) {
+      // Its other faults are not the first one.
+      if (!(error instanceof AuditFailure)) throw error;
+    }
+    const { holding } = witness;
+    if (holding === null) continue;
+    const key = `${holding.previousTerm} ${holding.text}`;
+    sides.set(key, [...(sides.get(key) ?? []), holding]);
+  }
+  const [least, next, ...more] = [...sides.values()].sort((a, b) => a.length - b.length);
+  // A server may also contradict itself.
+  if (least === undefined || next === undefined) return fault;
+  const what = `entry ${entry.index} of term ${entry.term} is not the same in all logs`;
+  const told = sidesText([least, next, ...more]);
+  const place = least.length < next.length ? (least[0]?.place ?? fault.place) : fault.place;
+  return { ...fault, what: `${what}:\n${told}`, place };
+}
+
+function sidesText(sides: readonly (readonly Holding[])[]): string {
+  const texts = sides.map(([first]) => first?.text ?? "");
+  const isSameText = new Set(texts).size === 1;
+  const from = differenceOf(texts);
+  return sides
+    .map((side) => {
+      const who = side.map(({ place }) => `${place.server} (${place.file}:${place.line})`);
+      const [{ text, previousTerm } = { text: "", previousTerm: 0 }] = side;
+      const after = isSameText ? ` after an entry of term ${previousTerm}` : "";
+      return `  ${excerpt(text, from)}${after}: ${who.join(", ")}`;
+    })
+    .join("\n");
+}
+
+/** Where texts begin to differ. */
+function differenceOf([first = "", ...others]: readonly string[]): number {
+  const at = [...first].findIndex((_, i) => others.some((it) => it[i] !== first[i]));
+  return at === -1 ? first.length : at;
+}
+
+/** Characters that are shown of an entry before the difference, and in all. */
+const [BEFORE, MOST] = [80, 160];
+
+function excerpt(text: string, difference: number): string {
+  const from = Math.max(0, difference - BEFORE);
+  const end = from + MOST;
+  return `${from > 0 ? "..." : ""}${text.slice(from, end)}${end < text.length ? "..." : ""}`;
+}

@@ -1,0 +1,86 @@
+/** Which options `check` takes, and which of them go together. */
+import { situations } from "../../../spec/index.ts";
+import { demandNames } from "../../../state-machine/known-names.ts";
+import { SEARCH_OPTIONS } from "../../protocol-check/options.ts";
+import { defaultBounds, validateBounds } from "../model/bounds.ts";
+import { propertySelections } from "../model/property-selection.ts";
+import type { Scope } from "../model/scopes.ts";
+import { permutations } from "../model/symmetry.ts";
+import type { CheckOptions, CheckRequest } from "./result.ts";
+import { scopeOptions } from "./scope-options.ts";
+
+/** A scope may stand for the options: `check({ ...scope, kernel })`. */
+const OPTIONS: Readonly<Record<keyof CheckOptions | keyof Scope, true>> = {
+  ...SEARCH_OPTIONS,
+  bounds: true,
+  kernel: true,
+  from: true,
+  properties: true,
+  witnesses: true,
+  conform: true,
+  progress: true,
+  fair: true,
+  name: true,
+  about: true,
+  prefix: true,
+  canaries: true,
+  isReducible: true,
+  isLong: true,
+};
+
+/** @throws RangeError where `request` makes no sense, or cannot be checked exhaustively. */
+export function optionsOf(request: CheckRequest): CheckOptions {
+  // Programs in JavaScript forget it.
+  if (typeof request?.bounds !== "object") {
+    throw new RangeError("check needs bounds: check({ bounds: { servers: 3, terms: 2 } })");
+  }
+  demandNames("options", request, OPTIONS);
+  const from = request.from ?? scopeOptions(request as Scope).from;
+  const options = {
+    ...request,
+    ...(from && { from }),
+    bounds: { ...defaultBounds, ...request.bounds },
+  };
+  const fault = validateCheckOptions(options);
+  if (fault !== null) throw new RangeError(fault);
+  return options;
+}
+
+/** More renamings than those of five servers cost more than they save. */
+const MAX_RENAMINGS = 120;
+
+/** Why these options cannot be checked exhaustively, or null. */
+export function validateCheckOptions(options: CheckOptions): string | null {
+  const { bounds, symmetry = true, progress = false, fair = false } = options;
+  const fault = validateBounds(bounds) ?? validateProperties(options);
+  if (fault !== null) return fault;
+  // What these limit is limited by the proposals and the reads in any case.
+  const unbounded = Object.entries({ ...bounds, uncommitted: 0, chars: 0, pending: 0 }).find(
+    ([, value]) => value === Number.POSITIVE_INFINITY,
+  );
+  if (unbounded !== undefined) return `${unbounded[0]} must be finite to be exhausted`;
+  if ((progress !== false || fair) && bounds.network === "fifo") {
+    return "progress is demanded on an unordered network only: on FIFO links what is lost shows";
+  }
+  if (symmetry && permutations(bounds).length > MAX_RENAMINGS) {
+    return `symmetry works for at most ${MAX_RENAMINGS} renamings of servers: turn it off`;
+  }
+  return null;
+}
+
+/** What is wrong with the selection of properties or with the witnesses, or null. */
+export function validateProperties(options: CheckOptions): string | null {
+  const { properties = "all", witnesses = [] } = options;
+  if (!propertySelections.includes(properties)) {
+    const choices = propertySelections.join(" or ");
+    return `properties must be ${choices}, not ${JSON.stringify(properties)}`;
+  }
+  const other = (["conform", "progress", "fair"] as const).find((name) => options[name]);
+  if (properties === "end-to-end" && other !== undefined) {
+    return `the end-to-end properties are checked alone: turn ${other} off`;
+  }
+  if (!Array.isArray(witnesses)) return 'witnesses must be a list like ["leader elected"]';
+  const unknown = witnesses.filter((name) => !situations.some((it) => it.name === name));
+  if (unknown.length === 0) return null;
+  return `there is no witness "${unknown[0]}": see \`situations\` of quorate/spec`;
+}

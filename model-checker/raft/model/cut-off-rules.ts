@@ -1,0 +1,48 @@
+/** Which bounds of a cluster keep a server from a step that it could otherwise take. */
+import type { Message } from "../../../kernel/index.ts";
+import { DUPLICATIONS } from "../../engine/auxiliary-state.ts";
+import type { CutOffRules } from "../../engine/task.ts";
+import { kernelConfigOf } from "./bounds.ts";
+import { type Budget, type Environment, limitOf } from "./environment.ts";
+import { exceeds, possibleEvents } from "./possible-events.ts";
+import type { Process, ServerEvent } from "./process.ts";
+import { stepProcess } from "./step-process.ts";
+import type { World } from "./world.ts";
+
+const LIMITS = ["terms", "log", "heartbeats"];
+
+/** The rules for a search from `world`. A budget of zero turns a feature off, and is left out. */
+export function cutOffRules({ kernel, bounds, environment }: World): CutOffRules {
+  const { budget: usedBefore } = environment;
+  const budgets = (Object.keys(usedBefore) as (keyof Budget)[]).filter(
+    (item) => limitOf(bounds, item) > usedBefore[item],
+  );
+  const wider = { ...bounds, terms: Number.POSITIVE_INFINITY, heartbeats: true };
+  const exceededBy = (process: Process, event: ServerEvent): readonly string[] => {
+    const outcome = stepProcess(kernel, kernelConfigOf(bounds, process.id), process, event, bounds);
+    const bound = exceeds(outcome.process, bounds);
+    return bound === null ? [] : [bound];
+  };
+  return {
+    bounds: [...LIMITS, ...budgets],
+    limitingInputs(process: Process) {
+      const offered = possibleEvents(kernel, process, bounds, null).map(({ event }) => event.kind);
+      return possibleEvents(kernel, process, wider, null).flatMap(({ event, spends }) => {
+        const withholding = event.kind === "heartbeat-timeout" ? "heartbeats" : "terms";
+        const limits = offered.includes(event.kind) ? exceededBy(process, event) : [withholding];
+        return spends === null ? limits : [...limits, spends];
+      });
+    },
+    limitingDelivery: (process: Process, message: Message) =>
+      process.kind === "down"
+        ? []
+        : [DUPLICATIONS, ...exceededBy(process, { kind: "message", message })],
+    binding({ history, spent }) {
+      // The engine counts the duplications of the search, and the history all else.
+      const { budget } = history as Environment;
+      const isUsedUp = (item: keyof Budget): boolean =>
+        budget[item] + (spent[item] ?? 0) >= limitOf(bounds, item);
+      return [...LIMITS, ...budgets.filter(isUsedUp)];
+    },
+  };
+}

@@ -1,0 +1,133 @@
+/**
+ * The properties, evaluated naively: everything, on every step, nothing remembered. Simulator,
+ * scripts, replay and oracle use this; the engine remembers verdicts and must agree with it.
+ */
+import type { ServerId } from "../../../kernel/index.ts";
+import {
+  type Always,
+  type AlwaysOver,
+  always,
+  committedConfiguration,
+  isMajorityOfCommitted,
+  logViewOf,
+  type Reason,
+  type ServerView,
+  type Sometimes,
+  sometimes,
+  type Views,
+  type Witness,
+  witnessOf,
+} from "../../../spec/index.ts";
+import { viewOf } from "./step-process.ts";
+import type { Action, World, WorldStep } from "./world.ts";
+
+/** The name under which a throwing kernel is reported: it contradicted itself. */
+export const KERNEL_INVARIANTS = "Kernel Invariants";
+
+/** What properties see of all servers. */
+export function viewsOf(world: World): readonly ServerView[] {
+  return world.processes.map((process, position) => {
+    const config = world.configs[position];
+    if (config === undefined) throw new Error("a world has a configuration for every process");
+    return viewOf(config, process);
+  });
+}
+
+/** Answers for one view of a property, and for the servers that the view is of. */
+type Judge = <Over extends keyof Views>(
+  property: AlwaysOver<Over>,
+  servers: readonly ServerId[],
+  ...view: Views[Over]
+) => boolean;
+
+/** Whether `property` holds in the outcome of a step, with `judge` to say so of each view. */
+function holdsIn(property: Always, { world, steps, server }: WorldStep, judge: Judge): boolean {
+  const { history } = world.environment;
+  const views = property.over === "step" || property.over === "history" ? [] : viewsOf(world);
+  switch (property.over) {
+    case "step":
+      return steps.every((step) => judge(property, [step.config.id], step));
+    case "history":
+      return judge(property, server === null ? [] : [server], history, world.kernel.withSessions);
+    case "server":
+      return views.every((view) => judge(property, [view.id], view));
+    case "pair": {
+      const logs = views.map((view) => ({ id: view.id, log: logViewOf(view).log }));
+      return logs.every((a, i) =>
+        logs.toSpliced(i, 1).every((b) => judge(property, [a.id, b.id], a.log, b.log)),
+      );
+    }
+    case "server-history":
+      return views.every((view) => judge(property, [view.id], logViewOf(view), history));
+    case "quorum-history": {
+      const holders = views.filter((view) => judge(property, [view.id], logViewOf(view), history));
+      return isMajorityOfCommitted(
+        history,
+        holders.map(({ id }) => id),
+      );
+    }
+  }
+}
+
+/** The first property that the step into this world, or the world itself, violates, or null. */
+export function violationOf(outcome: WorldStep, properties = always): Always["name"] | null {
+  if (outcome.broken !== null) return KERNEL_INVARIANTS;
+  const verdict: Judge = (property, _, ...view) => property.holds(...view);
+  return properties.find((property) => !holdsIn(property, outcome, verdict))?.name ?? null;
+}
+
+/**
+ * Why the last step of `run` violates `property`. The run is all that happened since the cluster
+ * was founded: it tells when things were done.
+ */
+export function witnessIn(property: Always, run: readonly WorldStep[]): Witness | null {
+  const outcome = run.at(-1);
+  const found: { readonly reason: Reason; readonly servers: readonly ServerId[] }[] = [];
+  const ask: Judge = (property, servers, ...view) => {
+    const reason = property.why(...view);
+    if (reason !== null) found.push({ reason, servers });
+    return reason === null;
+  };
+  if (outcome === undefined || holdsIn(property, outcome, ask)) return null;
+  const [first] = found;
+  if (first === undefined) return null;
+  // Where a majority must hold something, the sentence is about all who do not.
+  const subjects =
+    property.over === "quorum-history"
+      ? [
+          votersAmong(
+            outcome,
+            found.flatMap(({ servers }) => servers),
+          ),
+        ]
+      : first.servers.map((id) => [id]);
+  return witnessOf(
+    first.reason,
+    subjects,
+    run.map(({ steps }) => steps),
+  );
+}
+
+function votersAmong({ world }: WorldStep, names: readonly ServerId[]): readonly ServerId[] {
+  const { history } = world.environment;
+  const { voters } = committedConfiguration(history, history.committed.length);
+  return voters.filter((id) => names.includes(id));
+}
+
+/** The names of the "sometimes" properties that `action`, with this outcome, reaches. */
+export function reachedBy(
+  before: World,
+  action: Action,
+  outcome: WorldStep,
+  properties: readonly Sometimes[] = sometimes,
+): readonly string[] {
+  const server = (world: World): ServerView | undefined =>
+    viewsOf(world).find(({ id }) => "server" in action && id === action.server);
+  const reaches = (property: Sometimes): boolean => {
+    if (property.over === "step") return outcome.steps.some(property.reached);
+    if (property.over !== action.kind) return false;
+    const view = server(property.over === "crash" ? before : outcome.world);
+    return view !== undefined && property.reached(view);
+  };
+  return properties.filter(reaches).map(({ name }) => name);
+}

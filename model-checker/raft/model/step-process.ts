@@ -1,0 +1,278 @@
+/**
+ * What one event does to one server of the world. Pure, and the only place that calls the kernel,
+ * so simulator, oracle and engine mean the same by a step.
+ */
+import {
+  baseIndex,
+  type Durable,
+  type Effect,
+  type Event,
+  entriesBetween,
+  type KernelConfig,
+  type Message,
+  type Peer,
+  type PersistEffect,
+  type SendEffect,
+  type State,
+} from "../../../kernel/index.ts";
+import {
+  type History,
+  hostAfter,
+  hostAtStart,
+  type KernelStep,
+  nothingKnown,
+  type ServerView,
+} from "../../../spec/index.ts";
+import { asksWhoAnswered, type Bounds, otherSettings } from "./bounds.ts";
+import { clockObservations } from "./clocks.ts";
+import { type HistoryObservation, historyAfter, type Observation } from "./environment.ts";
+import type { Kernel } from "./kernel.ts";
+import type { Process, ServerEvent, Up } from "./process.ts";
+
+/**
+ * One thing that happened to a server, as the specification counts: an event, or the completion
+ * of one write, which with synchronous storage follows at once.
+ */
+export interface ServerStep {
+  readonly config: KernelConfig;
+  readonly event: ServerEvent;
+  readonly before: Process;
+  readonly after: Process;
+  readonly sent: readonly Message[];
+}
+
+/** What came of it. */
+export interface ServerOutcome {
+  readonly process: Process;
+  readonly sent: readonly Message[];
+  readonly serverSteps: readonly ServerStep[];
+  readonly observations: readonly Observation[];
+  /** Every call of the kernel, in order: with synchronous storage a write completes at once. */
+  readonly steps: readonly KernelStep[];
+  /** What the kernel threw, if it did: always a violation. */
+  readonly broken: string | null;
+}
+
+/** A server that starts with `durable`, and what its kernel asks for first. */
+export function start(
+  kernel: Kernel,
+  config: KernelConfig,
+  durable: Durable,
+): { readonly process: Up; readonly effects: readonly Effect[] } {
+  const { state, effects } = kernel.recover(config, durable);
+  const host = hostAtStart(config, state, effects);
+  return { process: { kind: "up", id: config.id, state, host, durable, stream: [] }, effects };
+}
+
+/** The settings that `process` runs with, if `usual` are those of its bounds. */
+export function settingsOf(usual: KernelConfig, process: Process): KernelConfig {
+  return process.kind === "up" && process.hasOtherSettings ? otherSettings(usual) : usual;
+}
+
+/** What properties see of a process. */
+export function viewOf(usual: KernelConfig, process: Process): ServerView {
+  const { id, durable } = process;
+  const config = settingsOf(usual, process);
+  const { state, host } = process.kind === "up" ? process : { state: null, host: nothingKnown };
+  return { id, config, state, host, durable };
+}
+
+/** A local step in the making. */
+interface Draft {
+  process: Process;
+  readonly kernel: Kernel;
+  readonly config: KernelConfig;
+  readonly bounds: Pick<Bounds, "storage" | "changes">;
+  /** Whether some server uses leases. */
+  readonly hasClocks: boolean;
+  readonly sent: Message[];
+  readonly serverSteps: ServerStep[];
+  readonly observations: Observation[];
+  readonly steps: KernelStep[];
+}
+
+/** Lets `event` happen to `process`. Total: what the kernel throws is in the outcome. */
+export function stepProcess(
+  kernel: Kernel,
+  usual: KernelConfig,
+  process: Process,
+  event: ServerEvent,
+  bounds: Pick<Bounds, "storage" | "changes">,
+): ServerOutcome {
+  const config = event.kind === "restart-other" ? otherSettings(usual) : settingsOf(usual, process);
+  const empty = { sent: [], serverSteps: [], observations: [], steps: [] };
+  const draft: Draft = { process, kernel, config, bounds, hasClocks: usual.leaseReads, ...empty };
+  let broken: string | null = null;
+  try {
+    carryOut(draft, event);
+    while (bounds.storage === "synchronous" && isWriting(draft.process)) {
+      carryOut(draft, { kind: "flush" });
+    }
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    broken = why.replace("kernel invariant broken: ", "");
+  }
+  const { sent, serverSteps, observations, steps } = draft;
+  return { process: draft.process, sent, serverSteps, observations, steps, broken };
+}
+
+function isWriting(process: Process): boolean {
+  return process.kind === "up" && process.stream.length > 0;
+}
+
+function carryOut(draft: Draft, event: ServerEvent): void {
+  const { process: before, config, sent, serverSteps } = draft;
+  const sentBefore = sent.length;
+  carryOutEvent(draft, event);
+  serverSteps.push({ config, event, before, after: draft.process, sent: sent.slice(sentBefore) });
+}
+
+function carryOutEvent(draft: Draft, event: ServerEvent): void {
+  const { process, kernel, config } = draft;
+  const { id, durable } = process;
+  if (event.kind === "crash") {
+    draft.process = { kind: "down", id, durable };
+    observeClocks(draft, process, [], event);
+  } else if (event.kind === "restart" || event.kind === "restart-other") {
+    const started = start(kernel, config, durable);
+    draft.process =
+      event.kind === "restart" ? started.process : { ...started.process, hasOtherSettings: true };
+    observeClocks(draft, process, started.effects, event);
+  } else if (event.kind === "flush") {
+    flush(draft);
+  } else {
+    callKernel(draft, event);
+  }
+}
+
+/** Steps the kernel and queues its effects: early sends leave, others wait behind writes. */
+function callKernel(draft: Draft, event: Event): void {
+  const { process, kernel, config } = draft;
+  if (process.kind === "down") return;
+  const { state: before, host } = process;
+  const { state: after, effects } = kernel.step(config, before, event);
+  const step: KernelStep = { config, host, before, event, after, effects };
+  draft.steps.push(step);
+  draft.observations.push(...observationsOf(step));
+  const stream = [...process.stream];
+  for (const effect of effects) {
+    if (effect.kind === "persist") stream.push(effect);
+    const send = sendOf(effect);
+    if (send === null) continue;
+    if (send.early || stream.length === 0) draft.sent.push(send.message);
+    else stream.push(send);
+  }
+  const state = withoutUnread(config, draft.bounds, after);
+  const stepped = { ...process, state, host: hostAfter(step) };
+  draft.process = { ...stepped, stream: inCanonicalOrder(stream) };
+  observeClocks(draft, process, effects, event);
+}
+
+/**
+ * The state without what no rule reads within the bounds, which would only split equal states: how
+ * long a peer was silent matters to a quorum check, and to a change that is not forced. Only such a
+ * change reads the round of a learner.
+ */
+export function withoutUnread(
+  config: KernelConfig,
+  bounds: Pick<Bounds, "changes">,
+  state: State,
+): State {
+  const { role } = state;
+  if (role.kind !== "leader" || asksWhoAnswered(bounds)) return state;
+  const isKept = config.checkQuorum;
+  const peers = role.peers.map(
+    ({ roundEnd: _, ...peer }): Peer => ({
+      ...peer,
+      silentFor: isKept && peer.silentFor === 0 ? 0 : 2,
+    }),
+  );
+  return { ...state, role: { ...role, peers } };
+}
+
+/** Clocks matter only where leases are used: elsewhere they would split equal states. */
+function observeClocks(
+  draft: Draft,
+  before: Process,
+  effects: readonly Effect[],
+  event: ServerEvent | Event,
+): void {
+  const { hasClocks, process, observations } = draft;
+  if (hasClocks) observations.push(...clockObservations(before, process, effects, event));
+}
+
+/** What an effect puts on the network: here a snapshot's bytes take no time. */
+function sendOf(effect: Effect): SendEffect | null {
+  if (effect.kind === "send") return effect;
+  if (effect.kind !== "send-snapshot") return null;
+  return { kind: "send", message: effect.message, early: true };
+}
+
+/** The write in draft completes: what waited for it leaves, and the kernel is told. */
+function flush(draft: Draft): void {
+  const { process, kernel } = draft;
+  const write = process.kind === "up" ? process.stream[0] : undefined;
+  if (process.kind === "down" || write?.kind !== "persist") return;
+  const next = process.stream.findIndex(({ kind }, i) => i > 0 && kind === "persist");
+  const end = next === -1 ? process.stream.length : next;
+  for (const effect of process.stream.slice(1, end)) {
+    if (effect.kind === "send") draft.sent.push(effect.message);
+  }
+  const durable = kernel.durableAfter(process.durable, write);
+  draft.process = { ...process, durable, stream: process.stream.slice(end) };
+  const { currentTerm, lastIndex: last, lastTerm } = write;
+  callKernel(draft, { kind: "persisted", currentTerm, lastIndex: last, lastTerm });
+}
+
+/**
+ * The stream with the sends between two writes sorted by receiver: they leave together, so only
+ * the order on each link can be seen, and states that behave alike must be equal.
+ */
+export function inCanonicalOrder(stream: Up["stream"]): Up["stream"] {
+  const result: (PersistEffect | SendEffect)[] = [];
+  let sends: SendEffect[] = [];
+  const release = (): void => {
+    sends.sort((a, b) => (a.message.to < b.message.to ? -1 : a.message.to > b.message.to ? 1 : 0));
+    result.push(...sends);
+    sends = [];
+  };
+  for (const effect of stream) {
+    if (effect.kind === "send") sends.push(effect);
+    else {
+      release();
+      result.push(effect);
+    }
+  }
+  release();
+  return result;
+}
+
+/** What the history records of a step. */
+function observationsOf(step: KernelStep): readonly HistoryObservation[] {
+  const { config, before, event, after, effects } = step;
+  const observations: HistoryObservation[] = [];
+  if (event.kind === "read") observations.push({ kind: "read-asked", read: event.read });
+  for (const effect of effects) {
+    if (effect.kind === "read-ready") observations.push(effect);
+    if (effect.kind === "reject" && effect.request === "read" && effect.read !== null) {
+      observations.push({ kind: "read-rejected", read: effect.read });
+    }
+  }
+  if (after.role.kind === "leader" && before.role.kind !== "leader") {
+    observations.push({ kind: "elected", id: config.id, term: after.currentTerm });
+  }
+  if (after.commitIndex > before.commitIndex) {
+    const from = Math.max(before.commitIndex, baseIndex(after.log)) + 1;
+    const entries = entriesBetween(after.log, from, after.commitIndex);
+    observations.push({ kind: "committed", term: after.currentTerm, entries });
+  }
+  return observations;
+}
+
+/**
+ * The history after a step of the kernel. With it the properties of `quorate/spec` judge a cluster
+ * that you run yourself. Begin with `{ founding, leaders: [], committed: [], reads: [] }`.
+ */
+export function historyAfterStep(history: History, step: KernelStep): History {
+  return observationsOf(step).reduce(historyAfter, history);
+}

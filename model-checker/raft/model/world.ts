@@ -1,0 +1,362 @@
+/**
+ * The cluster world: servers, network, budgets and history, and everything that can happen to
+ * them. Immutable. Checker, oracle, simulator, scripts and replay all run this.
+ */
+import type {
+  KernelConfig,
+  LogIndex,
+  Message,
+  ServerId,
+  SnapshotTransfer,
+} from "../../../kernel/index.ts";
+import {
+  awaitedTransfers,
+  isAmong,
+  type KernelStep,
+  neededTimers,
+  reportOf,
+  timerOf,
+} from "../../../spec/index.ts";
+import { type Bounds, bootstrapDurable, kernelConfigOf, serverNames, targetOf } from "./bounds.ts";
+import { isBound, passesElectionTimer } from "./clocks.ts";
+import {
+  type Budget,
+  type Environment,
+  initialEnvironment,
+  limitOf,
+  record,
+  spend,
+} from "./environment.ts";
+import { type Kernel, realKernel } from "./kernel.ts";
+import {
+  emptyNetwork,
+  isDeliverable,
+  type Network,
+  partitioned,
+  positionInFlight,
+  without,
+  withSent,
+} from "./network.ts";
+import { exceeds, possibleEvents } from "./possible-events.ts";
+import type { Process, ServerEvent } from "./process.ts";
+import { type ServerStep, start, stepProcess } from "./step-process.ts";
+
+/** A cluster at one moment. `configs` and `processes` are in the order of the servers' names. */
+export interface World {
+  /** What the servers run. All else is plain data. */
+  readonly kernel: Kernel;
+  readonly bounds: Bounds;
+  readonly configs: readonly KernelConfig[];
+  readonly processes: readonly Process[];
+  readonly network: Network;
+  readonly environment: Environment;
+}
+
+/** What happens to one server by itself, in the words of the schedule syntax. */
+export type ServerAction = { readonly server: ServerId } & (
+  | { readonly kind: Exclude<(typeof PLAIN_ACTIONS)[number], "snapshot"> }
+  /** A snapshot up to `lastIndex`, or of all that the server knows to be committed. */
+  | { readonly kind: "snapshot"; readonly lastIndex?: LogIndex }
+  | { readonly kind: "propose"; readonly command: string }
+  | { readonly kind: "propose-batch"; readonly commands: readonly string[] }
+  | { readonly kind: "read"; readonly read: string }
+  /** A change of the members to `target`, as the bounds write it. */
+  | { readonly kind: "configure"; readonly target: string }
+  | { readonly kind: "transfer" | "disconnect"; readonly peer: ServerId }
+  | (SnapshotTransfer & { readonly kind: "snapshot-sent" | "snapshot-failed" })
+);
+
+/** The local actions that say nothing but the server they happen to. */
+export const PLAIN_ACTIONS = [
+  "timeout",
+  "minimum-timeout",
+  "heartbeat",
+  "lease-timeout",
+  "flush",
+  "crash",
+  "restart",
+  "restart-other",
+  "campaign",
+  "snapshot",
+] as const;
+
+/** What happens to a message in flight. `duplicate` delivers a copy and leaves the message. */
+export interface MessageAction {
+  readonly kind: "deliver" | "duplicate" | "drop";
+  readonly message: Message;
+}
+
+/** One thing that can happen to a world. */
+export type Action =
+  | ServerAction
+  | MessageAction
+  | { readonly kind: "partition"; readonly groups: readonly (readonly ServerId[])[] }
+  | { readonly kind: "heal" };
+
+/** What came of an action. */
+export interface WorldStep {
+  readonly world: World;
+  /** The server it happened to, if one. */
+  readonly server: ServerId | null;
+  readonly sent: readonly Message[];
+  readonly serverSteps: readonly ServerStep[];
+  readonly steps: readonly KernelStep[];
+  /** What the kernel threw, if it did. */
+  readonly broken: string | null;
+}
+
+/** Why an action was not carried out: not possible here, or outside the bounds. */
+export interface Refusal {
+  readonly refused: string;
+  /** Whether it could happen, but the bounds leave it out. */
+  readonly outOfBounds: boolean;
+}
+
+/** What a local action is to the server it happens to, in `process`. */
+export function serverEventOf(action: ServerAction, process: Process): ServerEvent {
+  switch (action.kind) {
+    case "timeout":
+      return { kind: "election-timeout" };
+    case "minimum-timeout":
+      return { kind: "minimum-election-timeout" };
+    case "heartbeat":
+      return { kind: "heartbeat-timeout" };
+    case "snapshot": {
+      const committed = process.kind === "up" ? process.state.commitIndex : 0;
+      return { kind: "snapshot-taken", lastIndex: action.lastIndex ?? committed };
+    }
+    case "propose":
+      return { kind: "propose", command: action.command };
+    case "propose-batch":
+      return { kind: "propose-batch", commands: action.commands };
+    case "read":
+      return { kind: "read", read: action.read };
+    case "configure":
+      return { kind: "propose-configuration", ...targetOf(action.target) };
+    case "transfer":
+      return { kind: "transfer-leadership", to: action.peer };
+    case "disconnect":
+      return { kind: "peer-unreachable", peer: action.peer };
+    case "snapshot-sent":
+    case "snapshot-failed": {
+      const { server: _, ...event } = action;
+      return event;
+    }
+    default:
+      return { kind: action.kind };
+  }
+}
+
+/** The local action that gives `server` this event. */
+export function serverActionOf(event: ServerEvent, server: ServerId): ServerAction {
+  switch (event.kind) {
+    case "election-timeout":
+      return { kind: "timeout", server };
+    case "minimum-election-timeout":
+      return { kind: "minimum-timeout", server };
+    case "heartbeat-timeout":
+      return { kind: "heartbeat", server };
+    case "snapshot-taken":
+      return { kind: "snapshot", server };
+    case "propose":
+      return { kind: "propose", server, command: event.command };
+    case "propose-batch":
+      return { ...event, server };
+    case "read":
+      return { kind: "read", server, read: event.read };
+    case "propose-configuration": {
+      const learners = event.learners.length === 0 ? "" : `+${event.learners.join(",")}`;
+      const force = event.force ? "!" : "";
+      return { kind: "configure", server, target: `${event.voters.join(",")}${learners}${force}` };
+    }
+    case "transfer-leadership":
+      return { kind: "transfer", server, peer: event.to };
+    case "peer-unreachable":
+      return { kind: "disconnect", server, peer: event.peer };
+    case "snapshot-sent":
+    case "snapshot-failed":
+      return { ...event, server };
+    case "message":
+      throw new Error("a message arrives by no local action");
+    default:
+      return { kind: event.kind, server };
+  }
+}
+
+/** What of the budget a local action uses. */
+const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
+  crash: "crashes",
+  propose: "proposals",
+  "propose-batch": "proposals",
+  snapshot: "snapshots",
+  configure: "changes",
+  transfer: "transfers",
+  read: "reads",
+  campaign: "campaigns",
+  disconnect: "disconnections",
+};
+
+/** The cluster before anything happened; its servers run `kernel`. */
+export function initialWorld(bounds: Bounds, kernel = realKernel): World {
+  const configs = serverNames(bounds).map((id) => kernelConfigOf(bounds, id));
+  return {
+    kernel,
+    bounds,
+    configs,
+    processes: configs.map(
+      (config) => start(kernel, config, bootstrapDurable(bounds, config.id)).process,
+    ),
+    network: emptyNetwork(bounds.network),
+    environment: initialEnvironment(bounds),
+  };
+}
+
+/** The position of a server, or -1. */
+export function positionOf(world: World, id: ServerId): number {
+  return world.configs.findIndex((config) => config.id === id);
+}
+
+/**
+ * Everything that can happen now within the bounds, except what would send too much or grow a
+ * log too long, which only `perform` can tell. In a fixed order: messages in the order of
+ * sending, then servers by name. Partitions are for scripts: loss covers them.
+ */
+export function enabledActions(world: World): readonly Action[] {
+  const { bounds, network, processes, environment } = world;
+  const actions: Action[] = [];
+  const { budget } = environment;
+  network.messages.forEach((message, position) => {
+    if (!isDeliverable(network, position)) return;
+    if (processes[positionOf(world, message.to)]?.kind === "up") {
+      actions.push({ kind: "deliver", message });
+      if (budget.duplications < bounds.duplications) actions.push({ kind: "duplicate", message });
+    }
+    if (bounds.loss) actions.push({ kind: "drop", message });
+  });
+  for (const process of processes) {
+    for (const { event, spends } of possibleEvents(world.kernel, process, bounds, budget)) {
+      if (spends !== null && budget[spends] >= limitOf(bounds, spends)) continue;
+      if (isTooEarly(world, process.id, event)) continue;
+      actions.push(serverActionOf(event, process.id));
+    }
+  }
+  return actions;
+}
+
+function refuse(refused: string, outOfBounds = false): Refusal {
+  return { refused, outOfBounds };
+}
+
+/** Lets `action` happen, or says why it cannot. */
+export function perform(world: World, action: Action): WorldStep | Refusal {
+  switch (action.kind) {
+    case "partition":
+    case "heal": {
+      const groups = action.kind === "heal" ? null : action.groups;
+      return environmentStep({ ...world, network: partitioned(world.network, groups) });
+    }
+    case "deliver":
+    case "duplicate":
+    case "drop":
+      return performOnMessage(world, action);
+    default:
+      return performOnServer(world, action);
+  }
+}
+
+/** A step in which no server takes part; also how a world stands before anything happened. */
+export function environmentStep(world: World): WorldStep {
+  return { world, server: null, sent: [], serverSteps: [], steps: [], broken: null };
+}
+
+function performOnMessage(world: World, { kind, message }: MessageAction): WorldStep | Refusal {
+  const { network, environment, bounds } = world;
+  const position = positionInFlight(network, message);
+  if (position === -1) return refuse("no such message is in flight");
+  if (!isDeliverable(network, position)) return refuse("an earlier message of this link is ahead");
+  const rest = without(network, position);
+  if (kind === "drop") return environmentStep({ ...world, network: rest });
+  if (kind === "deliver") {
+    return stepServer({ ...world, network: rest }, message.to, { kind: "message", message });
+  }
+  const spent = spend(environment, "duplications", bounds);
+  if (spent === null) return refuse("no duplication is left", true);
+  return stepServer({ ...world, environment: spent }, message.to, { kind: "message", message });
+}
+
+function performOnServer(world: World, action: ServerAction): WorldStep | Refusal {
+  const { environment, bounds, processes } = world;
+  const process = processes[positionOf(world, action.server)];
+  if (process === undefined) return refuse(`there is no server ${action.server}`);
+  const item = SPENDS[action.kind];
+  const spent = item === undefined ? environment : spend(environment, item, bounds);
+  if (spent === null) return refuse(`no ${action.kind} is left`, true);
+  const event = serverEventOf(action, process);
+  if (isTooEarly(world, action.server, event)) {
+    return refuse("clocks that run alike allow it only once the leader's lease has ended", true);
+  }
+  if (event.kind === "restart-other" && bounds.settings !== "mixed") {
+    return refuse("all servers have the same settings", true);
+  }
+  if (event.kind === "read" && isNameUsed(environment, event.read)) {
+    return refuse(`a read named ${event.read} was asked before`);
+  }
+  return stepServer({ ...world, environment: spent }, action.server, event);
+}
+
+/** Whether the bounds' clocks rule out that `event` happens to the server `id` now. */
+function isTooEarly({ bounds, environment }: World, id: ServerId, event: ServerEvent): boolean {
+  if (bounds.clocks === "free" || !passesElectionTimer(event)) return false;
+  return isBound(environment.leases, id);
+}
+
+function isNameUsed({ history }: Environment, name: string): boolean {
+  return history.reads.some(({ read }) => read === name);
+}
+
+/** Why `process` cannot take `event`, or null. */
+function impossible(config: KernelConfig, process: Process, event: ServerEvent): string | null {
+  const isRestart = event.kind === "restart" || event.kind === "restart-other";
+  if (process.kind === "down") return isRestart ? null : `${process.id} is down`;
+  if (isRestart) return `${process.id} is not down`;
+  if (event.kind === "flush" && process.stream.length === 0) {
+    return `${process.id} has no write in progress`;
+  }
+  const report = reportOf(event);
+  if (report !== null && isAmong(awaitedTransfers(process.state), report)) {
+    const isOpen = isAmong(process.host.transfers, report);
+    return isOpen ? null : `${process.id} is not sending ${report.peer} that snapshot`;
+  }
+  const timer = timerOf(event);
+  if (timer === null || process.host.timers.includes(timer)) return null;
+  const isNeeded = neededTimers(config, process.state).includes(timer);
+  return isNeeded ? `the ${timer} timer of ${process.id} does not run` : null;
+}
+
+function stepServer(world: World, id: ServerId, event: ServerEvent): WorldStep | Refusal {
+  const { kernel, bounds, configs, processes } = world;
+  const position = positionOf(world, id);
+  const [config, process] = [configs[position], processes[position]];
+  if (config === undefined || process === undefined) return refuse(`there is no server ${id}`);
+  const fault = impossible(config, process, event);
+  if (fault !== null) return refuse(fault);
+  const outcome = stepProcess(kernel, config, process, event, bounds);
+  const { sent, serverSteps, steps, broken } = outcome;
+  const excess = exceeds(outcome.process, bounds);
+  if (excess !== null) {
+    return refuse(excess === "log" ? "the log would be too long" : "no term is left", true);
+  }
+  const network = withSent(world.network, sent);
+  // A kernel that throws is reported, whether or not what it sent before has room.
+  if (broken === null && network.messages.length > bounds.messages) {
+    return refuse("too many messages would be in flight", true);
+  }
+  const environment = record(world.environment, outcome.observations);
+  const next = {
+    ...world,
+    processes: processes.with(position, outcome.process),
+    network,
+    environment,
+  };
+  return { world: next, server: id, sent, serverSteps, steps, broken };
+}

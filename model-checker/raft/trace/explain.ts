@@ -1,0 +1,57 @@
+/** Why a run ends with a violation, whatever kind of rule was broken. */
+import { always, endToEnd, FAIR_PROGRESS, PROGRESS, type Witness } from "../../../spec/index.ts";
+import {
+  CONFORMANCE,
+  type Conformance,
+  firstNonconformance,
+  nonconformanceLines,
+} from "../conformance/contract.ts";
+import { KERNEL_INVARIANTS, witnessIn } from "../model/evaluate.ts";
+import { FAULTS_STOP, missingGoals, missingLines } from "../model/progress.ts";
+import type { WorldStep } from "../model/world.ts";
+import { lassoFrom, lassoLines } from "./lasso.ts";
+
+/** A witness, with further lines where a sentence is not enough. */
+export interface Explanation extends Witness {
+  readonly details: readonly string[];
+}
+
+/** Why the last step of `run`, all that happened since the founding, violates `property`. */
+export function explain(
+  property: string,
+  run: readonly WorldStep[],
+  conformance: Conformance | null = null,
+): Explanation {
+  const outcome = run.at(-1);
+  const server = outcome?.server ?? null;
+  const told = (sentence: string, details: readonly string[] = []): Explanation => {
+    const servers = server === null ? [] : [server];
+    return { sentence, servers, indexes: [], steps: [run.length], details };
+  };
+  if (outcome === undefined) return told("Nothing has happened.");
+  if (property === KERNEL_INVARIANTS) {
+    const broken = outcome.broken ?? "no property can read its state";
+    return told(`${server} notices a contradiction, and a real server would stop here: ${broken}.`);
+  }
+  if (property === CONFORMANCE) {
+    const fault = firstNonconformance(conformance, outcome.serverSteps);
+    return told(
+      `What ${server} does here is no step of tla/Raft.tla.`,
+      fault === null ? [] : nonconformanceLines(fault),
+    );
+  }
+  if (property === PROGRESS) {
+    const details = missingLines(missingGoals(outcome.world) ?? []);
+    return told("From here the cluster cannot get back to work, even without faults.", details);
+  }
+  if (property === FAIR_PROGRESS) {
+    const run = lassoFrom(outcome.world);
+    const details = run === null ? [] : [FAULTS_STOP, ...lassoLines(run)];
+    return told("From here the cluster may never get back to work, even without faults.", details);
+  }
+  const clauses = [...new Set([...always, ...endToEnd])].filter(({ name }) => name === property);
+  const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);
+  return witness === undefined
+    ? told(`Nothing violates ${property} here.`)
+    : { ...witness, details: [] };
+}

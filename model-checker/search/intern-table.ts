@@ -1,0 +1,114 @@
+/**
+ * Interning. The parts of a global state (processes, packets, the environment) are few, while
+ * their combinations are many: each gets a dense id, and a 64-bit key made once from its content.
+ */
+
+import { Int32List } from "../../tables/growable.ts";
+import { encode, type Key, keyOf } from "./canonical.ts";
+
+/** A way to exchange names, and what it does to a value that contains them. */
+export interface IdPermutation {
+  readonly names: ReadonlyMap<string, string>;
+}
+export type Rename = <T>(value: T, names: IdPermutation["names"]) => T;
+
+/** Interned values of one kind, with their keys under every renaming of the servers. */
+export class InternTable<T> {
+  readonly values: T[] = [];
+  /** Key of `id` under renaming `r`: entries 2 * (id * renamings + r) and the one after. */
+  readonly keys = new Int32List();
+  private readonly ids = new Map<string, number>();
+  private readonly images = new Int32List();
+  /** By id: an earlier value of which it is an image, and under which renaming. */
+  private readonly origins = new Map<number, readonly [id: number, r: number]>();
+  private readonly products: (readonly number[] | undefined)[] = [];
+  private readonly kind: string;
+  private readonly group: readonly IdPermutation[];
+  private readonly rename: Rename;
+  private readonly onNew: (value: T) => void;
+
+  /** `kind` keeps the keys of different kinds apart; `onNew` is told of every id, in order. */
+  constructor(
+    kind: string,
+    group: readonly IdPermutation[],
+    rename: Rename,
+    onNew: (value: T) => void,
+  ) {
+    this.kind = kind;
+    this.group = group;
+    this.rename = rename;
+    this.onNew = onNew;
+  }
+
+  /** The id of `value`; equal values have equal ids. */
+  intern(value: T): number {
+    return this.add(value, (r, text) => {
+      const { names } = this.group[r] as IdPermutation;
+      return keyOf(`${this.kind} ${r === 0 ? text : encode(this.rename(value, names))}`);
+    });
+  }
+
+  private add(value: T, keyUnder: (r: number, text: string) => Key): number {
+    const text = encode(value);
+    const known = this.ids.get(text);
+    if (known !== undefined) return known;
+    // What may throw comes first: the search may go on, and all tables must have the same ids.
+    const keys = this.group.map((_, r) => keyUnder(r, text));
+    this.onNew(value);
+    const id = this.values.push(value) - 1;
+    this.ids.set(text, id);
+    for (const [low, high] of keys) {
+      this.keys.push(low);
+      this.keys.push(high);
+      this.images.push(-1);
+    }
+    return id;
+  }
+
+  /** The value of `id`. */
+  valueOf(id: number): T {
+    return this.values[id] as T;
+  }
+
+  /** The id of the value renamed by renaming `r`; interns it where it is new. */
+  image(id: number, r: number): number {
+    const at = id * this.group.length + r;
+    const known = this.images.data[at] as number;
+    if (known !== -1) return known;
+    const origin = this.origins.get(id);
+    const result = origin ? this.image(origin[0], this.product(origin[1], r)) : this.renamed(id, r);
+    this.images.data[at] = result;
+    return result;
+  }
+
+  /** An image has the keys and the images of its origin, in another order. */
+  private renamed(id: number, r: number): number {
+    const { names } = this.group[r] as IdPermutation;
+    const result = this.add(this.rename(this.valueOf(id), names), (next) => {
+      const at = 2 * (id * this.group.length + this.product(r, next));
+      return [this.keys.data[at] as number, this.keys.data[at + 1] as number];
+    });
+    if (result > id) this.origins.set(result, [id, r]);
+    return result;
+  }
+
+  private product(first: number, next: number): number {
+    this.products[first] ??= productsOf((this.group[first] as IdPermutation).names, this.group);
+    return this.products[first][next] as number;
+  }
+}
+
+/** For each renaming of `group`: the one that does `first` and then it. */
+function productsOf(
+  first: IdPermutation["names"],
+  group: readonly IdPermutation[],
+): readonly number[] {
+  const textOf = (all: Iterable<string>, { names }: IdPermutation): string =>
+    JSON.stringify(Array.from(all, (name) => names.get(name)));
+  const byText = new Map(group.map((it, r) => [textOf(first.keys(), it), r]));
+  return group.map((next) => {
+    const product = byText.get(textOf(first.values(), next));
+    if (product === undefined) throw new Error("two renamings in turn are not a renaming");
+    return product;
+  });
+}

@@ -1,0 +1,33 @@
+/** Verdicts and progress reports that all searches share. */
+
+/**
+ * `exhausted`: every state within the bounds was visited; `limit`: not all were. If the bounds are
+ * very small, hardly anything happens in them: look at `unreached`, too.
+ */
+export type Verdict = "exhausted" | "limit" | "violated";
+
+/** Why an exploration ended before every state was visited. */
+export type StopReason = "states" | "seconds" | "memory" | "interrupted";
+
+/** Why a check of a protocol did; `unbounded`: equal messages pile up without end. */
+export type ProtocolStopReason = StopReason | "unbounded";
+
+/** How one property fared. */
+export interface PropertyResult {
+  readonly name: string;
+  readonly kind: "always" | "sometimes";
+  readonly result: "holds" | "violated" | "reached" | "unreached";
+}
+
+/** How far a running check has come. */
+export interface CheckStatus {
+  readonly distinct: number;
+  readonly generated: number;
+  readonly depth: number;
+  /** States found whose successors are not yet known. */
+  readonly queue: number;
+  /** Only while the search waits for all steps of single processes: how many are computed. */
+  readonly prepared?: number | undefined;
+  readonly seconds: number;
+  readonly memoryBytes: number;
+}

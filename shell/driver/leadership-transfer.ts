@@ -1,0 +1,36 @@
+/** A leader that stops hands leadership over first (thesis §3.10). */
+import * as Effect from "effect/Effect";
+import type { ServerId } from "../../kernel/index.ts";
+import type { PeerStatus, Server, Status } from "./server.ts";
+
+/** How long a leader waits for its successor before it stops. */
+const PATIENCE = "2 seconds";
+
+/**
+ * The voter that should lead next: the most up-to-date one that answers, or else the one that was
+ * heard last. Null if this server is not the leader or the only voter.
+ */
+export function successorOf({ id, role, peers, configuration }: Status): ServerId | null {
+  if (role !== "leader") return null;
+  const others = peers.filter((peer) => peer.id !== id && configuration.voters.includes(peer.id));
+  const replicates = ({ mode }: PeerStatus): number => (mode === "replicate" ? 1 : 0);
+  // A frozen server keeps its connection, and in an idle cluster also its place in the log.
+  const [best] = others.toSorted(
+    (a, b) =>
+      (a.silentMs ?? 0) - (b.silentMs ?? 0) ||
+      replicates(b) - replicates(a) ||
+      b.matchIndex - a.matchIndex,
+  );
+  return best?.id ?? null;
+}
+
+/**
+ * Hands leadership to the best other voter, if this server leads and there is one. Ends when that
+ * server leads, when it is certain that it does not, or after two seconds. Never fails.
+ */
+export function transferLeadership<S, R>(server: Server<S, R>): Effect.Effect<void> {
+  return Effect.gen(function* () {
+    const successor = successorOf(yield* server.status);
+    if (successor !== null) yield* server.transfer(successor);
+  }).pipe(Effect.timeoutOption(PATIENCE), Effect.ignore);
+}

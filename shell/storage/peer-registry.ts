@@ -1,0 +1,176 @@
+/**
+ * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and what it
+ * remembers of its peers. Format 2 adds fields to the first, which had no number. Earlier releases
+ * keep the fields that they do not know.
+ */
+import { randomUUID } from "node:crypto";
+import {
+  closeSync,
+  existsSync,
+  fsync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import type { ServerId } from "../../kernel/index.ts";
+import type { IdentityStore, PeerRegistry } from "../driver/services.ts";
+import { detectDataLoss, withMark } from "../identity/admission.ts";
+import type { StoredIdentity } from "../identity/identity.ts";
+import { about, fail } from "./errors.ts";
+import { syncDirectory } from "./files.ts";
+import { checksumOf } from "./records.ts";
+
+const FORMAT = 2;
+/** High-water marks rise with every write of a peer. They are stored this often, in ms. */
+const MARK_INTERVAL = 500;
+
+interface Contents extends StoredIdentity {
+  readonly format?: number;
+  /** The incarnation. */
+  readonly directory: string;
+  /** The servers whose removal from the cluster was committed. */
+  readonly removed: readonly ServerId[];
+}
+
+function fileOf(directory: string): string {
+  return join(directory, "peers.json");
+}
+
+/** What the file of `directory` holds; null if there is none. Throws StorageError if it is bad. */
+export function readIdentityFile(directory: string): Contents | null {
+  const path = fileOf(directory);
+  if (!existsSync(path)) return null;
+  const line = about(path, () => readFileSync(path, "utf8")).trimEnd();
+  const text = line.slice(line.indexOf(" ") + 1);
+  if (line !== `${checksumOf(text)} ${text}`) {
+    // Without it this server would have another identity, and its peers would refuse it.
+    fail(path, "the checksum does not match", "replace this server under a new name");
+  }
+  const contents = JSON.parse(text) as Contents;
+  const { format = 1 } = contents;
+  if (format <= FORMAT) return contents;
+  return fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
+}
+
+/** The file, which is replaced as a whole. */
+class IdentityFile {
+  readonly #directory: string;
+  readonly #path: string;
+  contents: Contents;
+  /** Counts the writes, so that one in the background never replaces a later one. */
+  #version = 0;
+  #isDirty = false;
+  #isBusy = false;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#path = fileOf(directory);
+    const found = readIdentityFile(directory);
+    this.contents = found ?? { directory: randomUUID(), peers: {}, removed: [] };
+    if (found === null) this.write(this.contents);
+  }
+
+  /** Returns when `contents` is durable. Throws StorageError. */
+  write(contents: Contents): void {
+    this.#version++;
+    about(this.#path, () => {
+      writeFileSync(`${this.#path}.tmp`, lineOf(contents), { mode: 0o600, flush: true });
+      renameSync(`${this.#path}.tmp`, this.#path);
+      syncDirectory(this.#directory);
+    });
+    this.contents = contents;
+    this.#isDirty = false;
+  }
+
+  /** Stores `contents` soon, and the thread does not wait for the disk. */
+  writeSoon(contents: Contents): void {
+    this.contents = contents;
+    this.#isDirty = true;
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    this.#isDirty = false;
+    const [version, temporary] = [++this.#version, `${this.#path}.next`];
+    const rest = (): void => {
+      setTimeout(() => {
+        this.#isBusy = false;
+        if (this.#isDirty) this.writeSoon(this.contents);
+      }, MARK_INTERVAL).unref();
+    };
+    const file = attempt(() => openSync(temporary, "w", 0o600));
+    if (file === undefined) return rest();
+    const isWritten = attempt(() => writeFileSync(file, lineOf(contents)) ?? true);
+    fsync(file, (error) => {
+      attempt(() => closeSync(file));
+      const isGood = isWritten && error === null && version === this.#version;
+      if (isGood) attempt(() => renameSync(temporary, this.#path));
+      rest();
+    });
+  }
+
+  /** Stores what waits. Nothing is written afterwards. */
+  close(): void {
+    if (this.#isBusy) attempt(() => this.write(this.contents));
+    this.#isDirty = false;
+    attempt(() => rmSync(`${this.#path}.next`, { force: true }));
+  }
+}
+
+function lineOf(contents: Contents): string {
+  const text = JSON.stringify({ ...contents, format: FORMAT });
+  return `${checksumOf(text)} ${text}\n`;
+}
+
+/** A disk that is full or broken also fails the next write of the log, which stops the server. */
+function attempt<A>(work: () => A): A | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
+/** What the server of `directory` remembers. `writes` gives the number of its durable writes. */
+export function acquaintancesOf(
+  directory: string,
+  writes: () => number,
+  lockOutEarlierReleases: () => void = () => {},
+): Required<PeerRegistry> & { readonly close: () => void } {
+  const file = new IdentityFile(directory);
+  const [run, found] = [randomUUID(), writes()];
+  const identity: IdentityStore = {
+    lockOutEarlierReleases,
+    read: () => {
+      const { format, directory, removed, ...stored } = file.contents;
+      return stored;
+    },
+    write: (stored, mustBeDurable) => {
+      const contents = { ...stored, directory: file.contents.directory, removed: removed() };
+      if (mustBeDurable) file.write(contents);
+      else file.writeSoon(contents);
+    },
+  };
+  const removed = (): readonly ServerId[] => file.contents.removed;
+  const change = (next: Partial<Contents>): void => {
+    file.contents = { ...file.contents, ...next };
+    attempt(() => file.write(file.contents));
+  };
+  return {
+    identity,
+    own: () => ({ directory: file.contents.directory, run, found, writes: writes() }),
+    meet: (peer, data) => {
+      const fault = detectDataLoss(file.contents, peer, data);
+      if (fault === null) change(withMark(file.contents, peer, data));
+      return fault;
+    },
+    removed,
+    isRemoved: (id) => removed().includes(id),
+    remove: (ids) => {
+      const others = ids.filter((id) => !removed().includes(id));
+      if (others.length > 0) change({ removed: [...removed(), ...others] });
+    },
+    close: () => file.close(),
+  };
+}

@@ -1,0 +1,50 @@
+/**
+ * What is simulated: a state machine, and what must hold of it. The types of this module are those
+ * of the package, so they need no other package.
+ */
+import type { recover, step } from "../kernel/index.ts";
+import type { Model } from "../linearizability/index.ts";
+import type { Timing } from "../shell/driver/timers.ts";
+import type { StateMachine, withSessions } from "../state-machine/index.ts";
+
+/**
+ * What must hold of every state. It returns false or throws if it does not. `before` is the state
+ * before the last command. Before the first command, both are the initial state.
+ */
+// biome-ignore lint/suspicious/noConfusingVoidType: a function of assertions returns nothing
+export type Invariant<S> = (state: S, before: S) => boolean | void;
+
+/** A kernel, such as one with a bug. */
+export interface KernelCode {
+  readonly step: typeof step;
+  readonly recover: typeof recover;
+}
+
+/** Disks with a bug, to see that a simulation notices. */
+export interface DiskBugs {
+  /** Acknowledges a write that is only in a cache. If the power fails, the last ones are gone. */
+  readonly neverSyncs?: boolean;
+  /** Replaces all that it holds in place, so half a write also destroys what was there before. */
+  readonly writesInPlace?: boolean;
+}
+
+/** Bugs around the state machine, to see that a simulation notices them. */
+export interface Bugs extends DiskBugs {
+  /** A host ends leases by its monotonic clock alone, which stands still in a suspend. */
+  readonly ignoresWallClock?: boolean;
+  /** A kernel with a bug. */
+  readonly kernel?: KernelCode & { readonly withSessions?: typeof withSessions };
+  readonly timing?: Partial<Timing>;
+  /** The host takes a write for durable after so many milliseconds. */
+  readonly writePatience?: number;
+}
+
+/** What is simulated. */
+export interface SystemUnderTest<S, R> {
+  readonly machine: StateMachine<S, R>;
+  readonly invariant?: Invariant<S> | undefined;
+  /** What the responses must look like. Default: those of the machine. */
+  // biome-ignore lint/suspicious/noExplicitAny: its states matter to nobody else
+  readonly model?: Model<any, string, R> | undefined;
+  readonly bugs?: Bugs | undefined;
+}

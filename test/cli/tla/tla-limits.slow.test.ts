@@ -1,0 +1,58 @@
+/** Time limits and Ctrl-C end work that would take years. */
+import { describe, expect, it } from "vitest";
+import { file, quorate } from "../run.ts";
+
+function endless(name: string, units: string, next = "x' = x"): string {
+  file(`${name}.cfg`, "INIT Init NEXT Next INVARIANT Inv");
+  return file(
+    `${name}.tla`,
+    `---- MODULE ${name} ----
+EXTENDS Integers, TLC
+VARIABLE x
+TypeOK == x \\in Nat  Init == x \\in 0..1
+${units}
+Next == ${next}
+====`,
+  );
+}
+
+const SUMS = "\\A a, b, c \\in 1..100000 : a + b + c > x";
+const evaluation = endless("LongEvaluation", `Inv == PrintT(x) /\\ ${SUMS}`);
+const constant = endless("LongConstant", `Long == ${SUMS.replace("x", "0")}  Inv == Long`);
+const loading = endless(
+  "LongLoading",
+  "Inv == TRUE  Set(i) == x' = i",
+  `\\E i \\in {j \\in 1..2 : ${SUMS.replace("x", "j")}} : Set(i)`,
+);
+const doublings = Array.from({ length: 60 }, (_, i) => `D${i + 1} == D${i} /\\ D${i}`);
+const translation = endless(
+  "LongTranslation",
+  `D0 == x < 2\n${doublings.join("\n")}\nInv == ~~D60`,
+);
+const cubes = endless("LongSolving", "Inv == \\A a, b, c \\in Nat \\ {0} : a*a*a + b*b*b # c*c*c");
+const solving = ["prove", cubes, "--steps", "4000000000"];
+
+describe("--max-seconds", () => {
+  it.each([
+    ["one evaluation of a search", ["check", evaluation]],
+    ["one evaluation of a simulation", ["check", constant, "--simulate"]],
+    ["an evaluation while the model is loaded", ["check", loading]],
+    ["the translation of a proof", ["prove", translation]],
+    ["the solver", solving],
+  ])("ends %s", async (_what, words) => {
+    const { code, stdout } = await quorate(["tla", ...words, "--max-seconds", "1"]);
+    expect(stdout).toMatch(/^Stopped at the limit of time/);
+    expect(code).toBe(3);
+  });
+});
+
+describe("Ctrl-C", () => {
+  it.each([
+    ["one evaluation", ["check", evaluation]],
+    ["the solver", solving],
+  ])("ends %s", async (_what, words) => {
+    const { code, stdout } = await quorate(["tla", ...words], { signal: "SIGINT" });
+    expect(stdout).toMatch(/^Interrupted/);
+    expect(code).toBe(130);
+  });
+});

@@ -1,0 +1,95 @@
+/** What engine and oracle say of a kernel with a bug: whichever is asked, the answer is the same. */
+
+import { check } from "../../../model-checker/raft/check/check.ts";
+import type { Bounds } from "../../../model-checker/raft/model/bounds.ts";
+import { clusterModel } from "../../../model-checker/raft/model/cluster-model.ts";
+import { violationOf } from "../../../model-checker/raft/model/evaluate.ts";
+import type { Kernel } from "../../../model-checker/raft/model/kernel.ts";
+import { initialWorld, perform } from "../../../model-checker/raft/model/world.ts";
+import { replay } from "../../../model-checker/raft/trace/replay.ts";
+import { parseAction } from "../../../model-checker/raft/trace/schedule.ts";
+import { type Counterexample, traceOf } from "../../../model-checker/raft/trace/trace.ts";
+import { explore } from "../../../model-checker/search/reference-search.ts";
+import { always, PROGRESS } from "../../../spec/index.ts";
+import { decidePlainly } from "../raft/liveness/progress-oracle.ts";
+
+/** A violation as one of them sees it. */
+export interface Opinion {
+  readonly route: string;
+  readonly property: string | null;
+  /** Actions to the violation. */
+  readonly length: number | null;
+  /** Whether in the plain world the same schedule ends with that violation, and has none before. */
+  readonly isReplayed: boolean;
+}
+
+function isReplayed(kernel: Kernel, { bounds, schedule, property }: Counterexample): boolean {
+  const named = always.filter(({ name }) => name === property);
+  let world = initialWorld(bounds, kernel);
+  for (const [position, line] of schedule.entries()) {
+    const action = parseAction(world, line);
+    if ("fault" in action) return false;
+    const outcome = perform(world, action);
+    if ("refused" in outcome) return false;
+    if (position === schedule.length - 1) return violationOf(outcome, named) === property;
+    if (violationOf(outcome) !== null) return false;
+    world = outcome.world;
+  }
+  return false;
+}
+
+/** What the engine finds first, in every way that it can search. */
+async function engineOpinions(
+  kernel: Kernel,
+  bounds: Bounds,
+  progress: false | "only",
+  isRight: (trace: Counterexample) => boolean,
+): Promise<readonly Opinion[]> {
+  const result: Opinion[] = [];
+  // Of writes that complete later there is too much local behaviour to know it all.
+  const reduce = bounds.storage === "asynchronous" ? true : ("at once" as const);
+  const switches = [false, true].flatMap((symmetry) =>
+    [false, true].flatMap((exact) => [
+      { symmetry, exact, reduce: false },
+      ...(progress === false ? [{ symmetry, exact, reduce }] : []),
+    ]),
+  );
+  for (const options of switches) {
+    const { trace } = await check({ bounds, kernel, progress, ...options });
+    result.push({
+      route: `engine, ${JSON.stringify(options)}`,
+      property: trace?.property ?? null,
+      length: trace?.schedule.length ?? null,
+      isReplayed: trace !== null && isRight(trace),
+    });
+  }
+  return result;
+}
+
+/** On safety: two opinions of the oracle, then eight of the engine. */
+export async function opinionsOn(kernel: Kernel, bounds: Bounds): Promise<readonly Opinion[]> {
+  const oracle = [false, true].map((symmetry): Opinion => {
+    const { violation } = explore(clusterModel(bounds, symmetry, initialWorld(bounds, kernel)));
+    const property = violation?.property ?? null;
+    const length = violation?.steps.length ?? null;
+    return { route: `oracle, symmetry ${symmetry}`, property, length, isReplayed: true };
+  });
+  const isRight = (trace: Counterexample): boolean => isReplayed(kernel, trace);
+  return [...oracle, ...(await engineOpinions(kernel, bounds, false, isRight))];
+}
+
+/** On Progress: one of the oracle, if it is asked, then four of the engine. */
+export async function opinionsOnProgress(
+  kernel: Kernel,
+  bounds: Bounds,
+  isOracleAsked = true,
+): Promise<readonly Opinion[]> {
+  const oracle: Opinion[] = [];
+  if (isOracleAsked) {
+    const { length } = decidePlainly(bounds, "is lost", kernel);
+    const property = length === null ? null : PROGRESS;
+    oracle.push({ route: "oracle", property, length, isReplayed: true });
+  }
+  const isRight = (trace: Counterexample): boolean => replay(traceOf(trace), kernel).ok;
+  return [...oracle, ...(await engineOpinions(kernel, bounds, "only", isRight))];
+}

@@ -1,0 +1,34 @@
+/** What a failed attack leaves behind: a file, and one command that runs it again. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
+import { replay } from "../../../../model-checker/raft/trace/replay.ts";
+import { formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
+import type { Violation } from "./run.ts";
+
+const FOLDER = ".tmp";
+
+/** The text of a violation as a trace file; that nothing happens is no property of a state. */
+export function traceText(violation: Violation): string {
+  const { property, detail } = violation;
+  const trace = traceOf(violation);
+  const about = detail === "" ? "" : `# ${property}: ${detail}\n`;
+  return formatTrace(property === LIVENESS ? { ...trace, property: null } : trace) + about;
+}
+
+/** Saves the schedule of `violation` and says how to run it again. */
+export function report(violation: Violation, name: string): string {
+  const { property, detail, schedule } = violation;
+  mkdirSync(FOLDER, { recursive: true });
+  const file = join(FOLDER, `${name}.trace`);
+  writeFileSync(file, traceText(violation));
+  // That nothing gets done is no property of a state: the simulation has its own words for it.
+  const replayed = property === LIVENESS ? null : replay(traceOf(violation));
+  const why = (replayed?.ok && replayed.explanation?.sentence) || detail;
+  return [
+    `${property} is violated by ${schedule.length} actions`,
+    ...(why === "" ? [] : [why]),
+    `reproduce: npm run quorate -- replay ${file}`,
+    `watch it:  npm run explore -- ${file}`,
+  ].join("\n");
+}

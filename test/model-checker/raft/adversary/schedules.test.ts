@@ -1,0 +1,15 @@
+/**
+ * A few adversarial schedules of real kernels, drawn anew by each `npm test`. `QUORATE_RUNS` makes
+ * them more.
+ */
+import { expect, it } from "vitest";
+import { SEED } from "../../../tools/seed.ts";
+import { report } from "./report.ts";
+import { attack } from "./run.ts";
+
+const RUNS = Number(process.env["QUORATE_RUNS"] ?? 50);
+
+it.each([3, 5, 7])("%i voters break nothing and recover", (voters) => {
+  const { violation } = attack({ runs: RUNS, seed: SEED, servers: [voters] });
+  if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
+});

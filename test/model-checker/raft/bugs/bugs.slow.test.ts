@@ -1,0 +1,47 @@
+/** The checks notice every known bug but those that are marked, and nothing in the right kernel. */
+import { describe, expect, it } from "vitest";
+import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
+import { smallBounds } from "../../../../model-checker/raft/bugs/small-bounds.ts";
+import { check } from "../../../../model-checker/raft/check/check.ts";
+import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate.ts";
+import { optionsFor, shownBy } from "./shown.ts";
+
+/** What a check of the right kernel may cost: a violation would show in far fewer states. */
+const MAX_STATES = 1_000_000;
+
+const caught = bugs.filter(({ breaks }) => breaks !== null);
+
+describe("the check of a bug", () => {
+  it.each(caught)("$name finds: $breaks", async (bug) => {
+    expect(await shownBy(bug)).toBe(bug.breaks);
+  });
+
+  it.each(bugs.filter(({ breaks }) => breaks === null))(
+    "$name finds nothing yet; when it does, say what in `breaks`",
+    async (bug) => {
+      expect(await shownBy(bug)).toBeNull();
+    },
+  );
+
+  it.each(caught)(
+    "$name finds a step that tla/Raft.tla forbids, unless it is open",
+    async (bug) => {
+      const { conformance, trace } = await check({
+        ...(await optionsFor(bug)),
+        conform: true,
+        fair: false,
+      });
+      const isSeen = conformance !== null && conformance.conforming < conformance.transitions;
+      // A kernel that stops takes no step that could be compared.
+      if (!isSeen && trace?.property === KERNEL_INVARIANTS) return;
+      expect(isSeen).toBe(bug.unspecified === undefined);
+    },
+  );
+});
+
+describe("the check of the right kernel", () => {
+  it.each(Object.entries(smallBounds))("finds nothing within: %s", async (_, bounds) => {
+    const { trace } = await check({ bounds, maxStates: MAX_STATES });
+    expect(trace).toBeNull();
+  });
+});

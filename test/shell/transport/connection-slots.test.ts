@@ -1,0 +1,48 @@
+/** Who loses a connection if there are too many. */
+import { EventEmitter } from "node:events";
+import type { Socket } from "node:net";
+import { expect, test } from "vitest";
+import { ConnectionSlots, holderOf } from "../../../shell/transport/connection-slots.ts";
+
+function socketFrom(remoteAddress: string, remotePort: number): Socket {
+  return Object.assign(new EventEmitter(), { remoteAddress, remotePort }) as unknown as Socket;
+}
+
+test("a flood from one address takes places from that address only", () => {
+  const places = new ConnectionSlots(4, 1);
+  const client = socketFrom("10.0.0.1", 1);
+  expect(places.enter(client)).toBe(null);
+  const flood = Array.from({ length: 100 }, (_, port) => socketFrom("10.0.0.2", port));
+  const evicted = flood.map((socket) => places.enter(socket)).filter((it) => it !== null);
+  expect(evicted).toEqual(flood.slice(0, 97));
+  expect(places.size).toBe(4);
+  client.emit("close");
+  expect(places.size).toBe(3);
+});
+
+test("the connection that was used least recently goes first", () => {
+  const places = new ConnectionSlots(2, 1);
+  const [a, b, c] = [1, 2, 3].map((port) => socketFrom("10.0.0.1", port)) as [
+    Socket,
+    Socket,
+    Socket,
+  ];
+  places.enter(a);
+  places.enter(b);
+  places.used("10.0.0.1", 1);
+  expect(places.enter(c)).toBe(b);
+  places.leave(a);
+  expect(places.size).toBe(1);
+});
+
+test.each([
+  ["10.0.0.1", "10.0.0.1"],
+  ["::ffff:10.0.0.1", "10.0.0.1"],
+  ["2001:db8:1:2:3:4:5:6", "2001:db8:1:2"],
+  ["2001:db8::6", "2001:db8:0:0"],
+  ["fe80::1%eth0", "fe80:0:0:0"],
+  ["::1", "0:0:0:0"],
+  [undefined, ""],
+])("%s holds its places as %s", (address, holder) => {
+  expect(holderOf(address)).toBe(holder);
+});
