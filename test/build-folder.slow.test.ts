@@ -10,7 +10,7 @@ const INPUTS = [
   "build.ts",
   "package.json",
   "tsconfig.json",
-  "docs",
+  "docs/images",
   "examples",
   "tla",
   "test/scripts",

@@ -43,7 +43,7 @@ describe("the README", () => {
     const named = rowsUnder(read("README.md"), "Folder").flatMap(([names = ""]) =>
       [...names.matchAll(/`([\w-]+)\/`/g)].map(([, name]) => name as string),
     );
-    expect(named.sort()).toEqual([...FOLDERS, "tla", "docs", "deploy"].sort());
+    expect(named.sort()).toEqual([...FOLDERS, "tla", "deploy"].sort());
   });
 });
 

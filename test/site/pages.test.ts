@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { groupsOf, modulesOf, pageOfText, undocumented } from "../../site/pages.ts";
+import { groupsOf, modulesOf, pageOfText, undocumented } from "../../docs/site/pages.ts";
 import { linkFaults } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");

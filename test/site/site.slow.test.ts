@@ -10,7 +10,7 @@ import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
 import { linkFaults } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const DIST = join(ROOT, "site/dist");
+const DIST = join(ROOT, "docs/site/dist");
 const texts = new Map<string, string | null>();
 
 /** The text of a file of the site, or null. */
@@ -24,7 +24,7 @@ function read(path: string): string | null {
 }
 
 beforeAll(() => {
-  execFileSync(process.execPath, ["site/build.ts"], { cwd: ROOT, stdio: "pipe" });
+  execFileSync(process.execPath, ["docs/site/build.ts"], { cwd: ROOT, stdio: "pipe" });
 });
 
 describe("the pages of the site", () => {

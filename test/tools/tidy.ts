@@ -23,7 +23,7 @@ export const PRODUCT = [
   "cli",
   "explorer",
 ] as const;
-export const FOLDERS = [...PRODUCT, "test", "bench", "examples", "site"] as const;
+export const FOLDERS = [...PRODUCT, "test", "bench", "examples", "docs"] as const;
 
 /** Which folders a folder may import from, itself included. Everything else: all of them. */
 const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> = {
@@ -54,7 +54,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 
 /** The rooms of a folder: each imports from itself and from those before it. */
 const ROOMS: Readonly<Record<string, readonly string[]>> = {
-  "model-checker": ["search", "protocol", "engine", "protocol-check", "raft"],
+  "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
   "tla-checker": [
     "syntax",
     "values",
@@ -68,7 +68,7 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** These serve any protocol, so they know nothing of Raft. */
-const GENERAL = /^model-checker\/(?:search|protocol|engine|protocol-check)\//;
+const GENERAL = /^model-checker\/(?:search|protocol|engine|unbounded|protocol-check)\//;
 const FOR_GENERAL = /^(?:tables|state-machine)\//;
 
 /** Folders that run anywhere, a browser included: no package and no built-in module. */

@@ -11,11 +11,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { buildPage } from "../explorer/build.ts";
+import { buildPage } from "../../explorer/build.ts";
 import { modulesOf, pageOf, pageOfSource, pageOfText, undocumented } from "./pages.ts";
 
 const SITE = import.meta.dirname;
-const ROOT = join(SITE, "..");
+const ROOT = join(SITE, "../..");
 /** What the generator reads. */
 const PAGES = join(SITE, "pages");
 const TEXTS = ["*.md", "docs/*.md", "*/README.md"];
@@ -40,7 +40,7 @@ function writePage(page: string, text: string): void {
 /** The reference, from the doc comments of all that the package exports. */
 function writeReference(): void {
   const modules = modulesOf(readFileSync(join(ROOT, "package.json"), "utf8"));
-  const entries = modules.flatMap(({ source }) => ["--entryPoints", join("..", source)]);
+  const entries = modules.flatMap(({ source }) => ["--entryPoints", join("../..", source)]);
   run("node_modules/.bin/typedoc", ...entries);
   const missing = undocumented(modules, (name) => read(join(PAGES, `api/${name}.md`)));
   if (missing.length > 0) {
@@ -84,7 +84,7 @@ function build(page: string): void {
   writePage("public/index.html", page);
   console.log("3. Build the site");
   run("node_modules/.bin/vitepress", "build");
-  console.log("site/dist is the site: copy it to any web host.");
+  console.log("docs/site/dist is the site: copy it to any web host.");
 }
 
 try {

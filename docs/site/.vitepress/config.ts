@@ -4,9 +4,6 @@ import { groupsOf } from "../pages.ts";
 
 const pages = new URL("../pages/", import.meta.url);
 const index = readFileSync(new URL("docs/index.md", pages), "utf8");
-const { repository } = JSON.parse(
-  readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
-);
 const modules = globSync("api/quorate/**/*.md", { cwd: pages }).sort();
 
 /** Gives each line of a source an address. The generator writes them in small letters. */
@@ -39,7 +36,6 @@ export default {
       { text: "Guides", link: "/docs/", activeMatch: "^/(docs|kernel|spec|tla|explorer)/" },
       { text: "Reference", link: "/api/", activeMatch: "^/api/" },
     ],
-    socialLinks: [{ icon: "github", link: repository.url.replace(/^git\+|\.git$/g, "") }],
     sidebar: {
       "/api/": [
         {
