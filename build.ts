@@ -62,9 +62,9 @@ function bundleCommand(): Promise<readonly string[]> {
 async function bundleSimulator(): Promise<void> {
   for (const file of globSync("dist/simulator/*.js")) rmSync(file);
   await build({
-    entryPoints: ["compat/simulator.ts", "simulator/fast-check.ts"],
-    outdir: "dist",
-    chunkNames: "simulator/shared",
+    entryPoints: ["compat/simulator.ts", "compat/fast-check.ts"],
+    outdir: "dist/compat",
+    chunkNames: "simulator-shared",
     bundle: true,
     splitting: true,
     format: "esm",

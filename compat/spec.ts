@@ -8,3 +8,11 @@ export {
   /** @deprecated Use `quiescence`. */
   quiescence as atRest,
 } from "../spec/index.ts";
+export {
+  /** @deprecated Import it from `quorate/state-machine`. */
+  checkDeterminism,
+  /** @deprecated Import it from `quorate/state-machine`. */
+  type DeterminismOptions,
+} from "../state-machine/index.ts";
+/** @deprecated Import `quorate/linearizability`. */
+export * as linearizability from "./linearizability.ts";

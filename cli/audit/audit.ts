@@ -25,6 +25,7 @@ const parameters = {
   trace: textFlag("trace", "FILE", "Save what led to a fault, for quorate explore FILE"),
   replayOnly: switchFlag("replay-only", "Do not compare steps with tla/Raft.tla: much faster"),
   wholeLogs: switchFlag("whole-logs", "Compare each step on the whole log: much slower"),
+  eachStep: switchFlag("each-step", "Deprecated, without effect: every step is evaluated"),
   threads: countFlag("threads", "How many threads compare steps (default: one a core)"),
   json: switchFlag("json", "Print the report as one JSON object"),
   quiet: switchFlag("quiet", "Print the verdict only, and no progress"),

@@ -5,6 +5,7 @@ import { backupOfStored, snapshotOfBackup } from "../../service/backup.ts";
 import { StorageError } from "../../shell/driver/services.ts";
 import { readStored, saveBackup } from "../../shell/storage/index.ts";
 import { UsageError } from "../common/exit-codes.ts";
+import { textFlag } from "../common/flags.ts";
 import { clientCommand, word } from "./client-command.ts";
 
 const parameters = {
@@ -14,6 +15,7 @@ const parameters = {
     Flag.withDescription("Read this directory of a stopped server, instead of a running cluster"),
     Flag.optional,
   ),
+  cluster: textFlag("cluster", "NAME", "Deprecated: the name to record if the server gives none"),
 };
 
 const INCOMPLETE =
@@ -26,12 +28,13 @@ export const command = clientCommand(
   "Write all keys to a file, from which quorate restore starts a new cluster\n\n" +
     "If most servers are lost for good, no leader can make a backup. Then give --data-dir.",
   parameters,
-  async ({ client }, { file, dataDir }) => {
+  async ({ client }, { file, dataDir, cluster: fallback }) => {
     try {
       const directory = Option.getOrNull(dataDir);
       const stored = directory === null ? null : await readStored(directory);
       const text = stored === null ? await client.backup() : backupOfStored(stored);
-      const { cluster, snapshot, data } = snapshotOfBackup(text);
+      const { cluster: reported, snapshot, data } = snapshotOfBackup(text);
+      const cluster = reported || (fallback ?? "");
       await saveBackup(file, cluster, snapshot, data);
       const { lastIndex, lastTerm } = snapshot;
       const end = `entry ${lastIndex} of term ${lastTerm}`;

@@ -1,5 +1,5 @@
 /** The log of a server: one line an event, for people or for programs. */
-import type { Logger, LogLevel } from "../../shell/driver/log.ts";
+import type { LogFields, Logger, LogLevel } from "../../shell/driver/log.ts";
 
 /** The forms of a log. */
 export const LOG_FORMATS = ["text", "json"] as const;
@@ -22,6 +22,27 @@ export function lineLogger(
         ? JSON.stringify({ time, level, ...fields, message })
         : `${time} ${level.padEnd(5)} ${message}`;
     write(`${line}\n`);
+  };
+  return { info: at("info"), warn: at("warn"), error: at("error") };
+}
+
+/** The events of the deprecated `serve --json`, by their names in the log. */
+const LIFE_CYCLE: Readonly<Record<string, string>> = {
+  serving: "ready",
+  certificates: "certificates",
+  "certificates-refused": "refused",
+  stopping: "stopping",
+  stopped: "stopped",
+  failed: "failed",
+};
+
+/** Prints life-cycle events to stdout as JSON lines, and leaves all other events to `log`. */
+export function eventLogger(log: Logger): Logger {
+  const at = (level: LogLevel) => (message: string, fields: LogFields) => {
+    const { event, server, ...details } = fields;
+    const name = LIFE_CYCLE[event];
+    if (name === undefined) return log[level](message, fields);
+    process.stdout.write(`${JSON.stringify({ event: name, id: server, ...details })}\n`);
   };
   return { info: at("info"), warn: at("warn"), error: at("error") };
 }

@@ -5,11 +5,10 @@ import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { runService, type Service } from "../../service/service.ts";
 import { successorOf } from "../../shell/driver/leadership-transfer.ts";
-import { type LogFunction, logFunctionOf } from "../../shell/driver/log.ts";
+import { type LogFunction, type Logger, logFunctionOf } from "../../shell/driver/log.ts";
 import { saidBy } from "../../shell/driver/thrown.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
-import { lineLogger } from "./log.ts";
 import type { ServeSettings } from "./serve-settings.ts";
 import { onHangUp } from "./sighup.ts";
 
@@ -17,9 +16,8 @@ import { onHangUp } from "./sighup.ts";
  * Runs a server until a signal comes, its parent process ends, or it fails. The exit code tells a
  * failure from the rest.
  */
-export async function runServer(settings: ServeSettings): Promise<void> {
+export async function runServer(settings: ServeSettings, logger: Logger): Promise<void> {
   const { options } = settings;
-  const logger = lineLogger(settings.logFormat);
   const tell = logFunctionOf(options.id, logger);
   const interruption = onInterruption();
   let service: Service | null = null;
@@ -39,7 +37,7 @@ export async function runServer(settings: ServeSettings): Promise<void> {
   if (Exit.isFailure(started)) {
     await Effect.runPromise(Scope.close(scope, Exit.void));
     const reason = reasonOf(started);
-    tell("error", "failed", `cannot serve: ${reason}`);
+    tell("error", "failed", `cannot serve: ${reason}`, { reason });
     // While a machine starts, its addresses may not be there yet.
     process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN/.test(reason) ? EXIT.violated : EXIT.failed;
     return done(interruption, hangUp);
@@ -60,8 +58,8 @@ export async function runServer(settings: ServeSettings): Promise<void> {
   if (typeof end === "string") {
     const successor = successorOf(await Effect.runPromise(service.server.status));
     const next = successor === null ? "" : `; ${successor} should lead next`;
-    tell("info", "stopping", `is stopping: ${end}${next}`, { successor });
-  } else tell("error", "failed", `has stopped: ${end.message}`);
+    tell("info", "stopping", `is stopping: ${end}${next}`, { reason: end, successor });
+  } else tell("error", "failed", `has stopped: ${end.message}`, { reason: end.message });
   await Effect.runPromise(Scope.close(scope, Exit.void));
   if (typeof end === "string") tell("info", "stopped", "has stopped");
   else process.exitCode = EXIT.failed;

@@ -3,6 +3,8 @@ import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
+import { switchFlag } from "../common/flags.ts";
+import { eventLogger, lineLogger } from "./log.ts";
 import { runServer } from "./run-server.ts";
 import { SETTINGS } from "./serve-flags.ts";
 import { flagValues, readServe, settingFlags } from "./serve-settings.ts";
@@ -14,14 +16,17 @@ const parameters = {
     Flag.withDescription("Settings as JSON, for example dataDir for --data-dir"),
     Flag.optional,
   ),
+  json: switchFlag("json", "Deprecated, use --log-format json: print life-cycle events to stdout"),
 };
 
 /** The subcommand. */
-export const command = Command.make("serve", parameters, ({ settings, config }) =>
+export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
   Effect.tryPromise({
     try: async () => {
       const file = Option.getOrNull(config);
-      await runServer(readServe(flagValues(settings), process.env, file));
+      const read = readServe(flagValues(settings), process.env, file);
+      const logger = lineLogger(read.logFormat);
+      await runServer(read, json ? eventLogger(logger) : logger);
     },
     catch: (error) => error,
   }),

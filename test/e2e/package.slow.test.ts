@@ -18,6 +18,9 @@ import { writeProject } from "../tools/typescript-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MODULES = join(ROOT, "node_modules");
+const DEPENDENCIES = Object.keys(
+  JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).dependencies,
+);
 const LEFT_OUT = ["node_modules", "dist", ".git", "coverage"];
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
@@ -61,7 +64,7 @@ beforeAll(() => {
   run(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
   // No registry is asked: the dependencies are packed from this checkout, too.
   const binaries = readdirSync(join(MODULES, "@esbuild")).map((name) => `@esbuild/${name}`);
-  const others = ["tsx", "esbuild", ...binaries].map((name) => join(MODULES, name));
+  const others = [...DEPENDENCIES, ...binaries].map((name) => join(MODULES, name));
   run(folder, "npm", "pack", "--ignore-scripts", ...others);
   const files = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
   mkdirSync(project);
@@ -83,11 +86,9 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the package", () => {
-  it("depends only on what loads TypeScript, and is a few megabytes", () => {
-    const { dependencies } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
-    expect(Object.keys(dependencies)).toEqual(["esbuild", "tsx"]);
-    const names = readdirSync(join(project, "node_modules")).filter((it) => !it.startsWith("."));
-    expect(names).toEqual(["@esbuild", "esbuild", "quorate", "tsx"]);
+  it("installs effect but no solver, and is a few megabytes", () => {
+    const names = readdirSync(join(project, "node_modules")).filter((it) => /^\w/.test(it));
+    expect(names).toEqual(["effect", "esbuild", "quorate", "sorted-btree", "tsx"]);
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
     const sizes = files
       .filter((file) => file.isFile())
@@ -144,7 +145,7 @@ describe("the package", () => {
   });
 
   it("can be imported and has types at every entry, beside the packages that it names", () => {
-    for (const name of ["effect", "fast-check", "sorted-btree", "@types/node"]) link(name);
+    for (const name of ["fast-check", "@types/node"]) link(name);
     writeFileSync(join(project, "main.ts"), importAll(exported));
     run(project, process.execPath, "main.ts");
     compile("--module", "esnext", "--moduleResolution", "bundler", "--types", "node", "main.ts");
