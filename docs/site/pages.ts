@@ -50,6 +50,7 @@ export interface Module {
 
 /** The reference leaves out deprecated names: `compat/kernel.ts` adds them to `kernel/index.ts`. */
 function withoutCompat(source: string): string {
+  if (source === "compat/fast-check.ts") return "simulator/fast-check.ts";
   return source.replace(/^compat\/(.+)\.ts$/, "$1/index.ts");
 }
 
