@@ -107,6 +107,7 @@ export interface ServiceCertificates {
  * Runs a server until the scope closes. A leader hands over first. Fails if the storage cannot be
  * trusted, or if the server cannot listen. Throws RangeError for bad options.
  */
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: it wires all parts of a server together
 export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,
 ): Effect.fn.Return<Service, StorageError | TransportError | ApiError | JournalError, Scope.Scope> {

@@ -114,6 +114,7 @@ function timeOf(clock: Clock.Clock): number {
  * Starts a server, which runs until the scope closes or its storage fails. Fails if the storage
  * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
  */
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: its closures share a server's state
 export const makeServer = Effect.fnUntraced(function* <S, R>(
   options: ServerOptions<S, R>,
 ): Effect.fn.Return<

@@ -1,12 +1,12 @@
 /**
- * The rules of the house as pure functions `(path, text) -> faults`: no compiler, no files, so
- * that a planted violation is one line. Paths are relative to the root, with forward slashes.
- * The text is taken to be formatted: a function ends where its indentation does.
+ * The lint rules that Biome lacks; `biome.json` has the others. Each is a pure function
+ * `(path, text) -> errors`. Paths are relative to the root, with forward slashes.
  */
+import { posix } from "node:path";
 
 export type Check = (path: string, text: string) => readonly string[];
 
-/** The folders of the product; what else there is may be longer, and may look at everything. */
+/** The folders of the product. Other folders may have longer lines, and import anything. */
 export const PRODUCT = [
   "kernel",
   "state-machine",
@@ -25,7 +25,10 @@ export const PRODUCT = [
 ] as const;
 export const FOLDERS = [...PRODUCT, "test", "bench", "examples", "docs"] as const;
 
-/** Which folders a folder may import from, itself included. Everything else: all of them. */
+/**
+ * The folders that a folder may import from, itself included. Biome's `noRestrictedImports` cannot
+ * express this: it matches the text of a relative specifier, not the file that it resolves to.
+ */
 const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> = {
   kernel: ["kernel"],
   "state-machine": ["state-machine", "kernel"],
@@ -52,8 +55,8 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
   explorer: ["explorer", "examples", "model-checker", "spec", "state-machine", "kernel"],
 };
 
-/** The rooms of a folder: each imports from itself and from those before it. */
-const ROOMS: Readonly<Record<string, readonly string[]>> = {
+/** The layers of a folder: each imports from itself and from those before it. */
+const LAYERS: Readonly<Record<string, readonly string[]>> = {
   "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
   "tla-checker": [
     "syntax",
@@ -71,11 +74,7 @@ const ROOMS: Readonly<Record<string, readonly string[]>> = {
 const GENERAL = /^model-checker\/(?:search|protocol|engine|unbounded|protocol-check)\//;
 const FOR_GENERAL = /^(?:tables|state-machine)\//;
 
-/** Folders that run anywhere, a browser included: no package and no built-in module. */
-const SELF_CONTAINED = ["kernel", "state-machine", "spec", "tables", "linearizability"];
-
 const MAX_COLUMNS = 100;
-const MAX_FUNCTION_LINES = 70;
 
 function folderOf(path: string): string {
   return path.split("/")[0] ?? "";
@@ -85,36 +84,15 @@ function isProduct(folder: string): folder is keyof typeof MAY_IMPORT {
   return Object.hasOwn(MAY_IMPORT, folder);
 }
 
-function blank(text: string): string {
-  return text.replace(/[^\n]/g, " ");
-}
-
-const COMMENT_OR_TEXT =
+const COMMENT_OR_STRING =
   /\/\*[\s\S]*?\*\/|\/\/[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
 
-/** The text with comments blanked, every line and column kept. */
-export function withoutComments(text: string): string {
-  return text.replace(COMMENT_OR_TEXT, (it) => (it.startsWith("/") ? blank(it) : it));
-}
-
-/** The text with comments and the insides of literals blanked; `${...}` stays: it is code. */
-export function codeOf(text: string): string {
-  return text.replace(COMMENT_OR_TEXT, (it) => {
-    if (!it.startsWith("`")) return blank(it);
-    return it
-      .split(/(\$\{[^}]*\})/)
-      .reduce((all, part, at) => all + (at % 2 ? part : blank(part)), "");
+/** The text without comments, and with empty template literals. */
+function codeOf(text: string): string {
+  return text.replace(COMMENT_OR_STRING, (it) => {
+    if (it.startsWith("/")) return "";
+    return it.startsWith("`") ? "``" : it;
   });
-}
-
-/** Where `folder/file.ts` lands when `path` names it relatively. */
-function resolved(path: string, specifier: string): string {
-  const parts = path.split("/").slice(0, -1);
-  for (const part of specifier.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== ".") parts.push(part);
-  }
-  return parts.join("/");
 }
 
 const STATIC_IMPORT = /^(?:import|export)\b(?:[^"'`;]*\bfrom)?\s*["']([^"'\n]+)["']/gm;
@@ -123,130 +101,47 @@ const COMPUTED_IMPORT = /\b(?:import|require)\s*\((?!\s*["'])/;
 
 /** Every module that `text` names: imports, re-exports, dynamic imports, imported types. */
 export function specifiersOf(text: string): readonly string[] {
-  const source = withoutComments(text);
+  const source = codeOf(text);
   const found = [...source.matchAll(STATIC_IMPORT), ...source.matchAll(DYNAMIC_IMPORT)];
   return found.map((match) => match[1] ?? "");
 }
 
-function directionFault(path: string, specifier: string): string | null {
+function directionError(path: string, specifier: string): string | null {
   const folder = folderOf(path);
-  if (!isProduct(folder)) return null;
-  if (specifier.startsWith(".")) {
-    const file = resolved(path, specifier);
-    const target = folderOf(file);
-    if (GENERAL.test(path) && !GENERAL.test(file) && !FOR_GENERAL.test(file)) {
-      return "the engine serves any protocol, so it imports nothing of Raft";
-    }
-    if (target === folder) return roomFault(folder, path, file);
-    if (MAY_IMPORT[folder].includes(target)) return null;
-    return `${folder}/ may import from ${MAY_IMPORT[folder].join(", ")}, not from ${target}/`;
+  if (!isProduct(folder) || !specifier.startsWith(".")) return null;
+  const file = posix.join(path, "..", specifier);
+  const target = folderOf(file);
+  if (GENERAL.test(path) && !GENERAL.test(file) && !FOR_GENERAL.test(file)) {
+    return "the engine serves any protocol, so it imports nothing of Raft";
   }
-  if (!SELF_CONTAINED.includes(folder)) return null;
-  return `${folder}/ runs anywhere: it imports no package and no built-in module`;
+  if (target === folder) return layerError(folder, path, file);
+  if (MAY_IMPORT[folder].includes(target)) return null;
+  return `${folder}/ may import from ${MAY_IMPORT[folder].join(", ")}, not from ${target}/`;
 }
 
-function roomFault(folder: string, from: string, to: string): string | null {
-  const rooms = ROOMS[folder] ?? [];
+function layerError(folder: string, from: string, to: string): string | null {
+  const layers = LAYERS[folder] ?? [];
   const [own, other] = [from, to].map((path) => path.split("/")[1] ?? "") as [string, string];
-  if (!rooms.includes(own) || rooms.indexOf(other) <= rooms.indexOf(own)) return null;
+  if (!layers.includes(own) || layers.indexOf(other) <= layers.indexOf(own)) return null;
   return `${folder}/${own}/ comes before ${other}/, so it may not import from there`;
 }
 
-/** These import modules that are made meanwhile: the kernel's with a bug, and a user's protocol. */
+/** These import modules that are known only at run time: a patched kernel, a user's protocol. */
 const LOADERS = [
   "model-checker/raft/bugs/load.ts",
   "cli/check/user-modules.ts",
   "explorer/protocols/catalog.ts",
 ];
 
-/** The direction of imports. */
+/** The direction of imports. A computed specifier would escape the check. */
 export const importDirection: Check = (path, text) => {
-  const faults = specifiersOf(text).flatMap((specifier) => {
-    const fault = directionFault(path, specifier);
-    return fault === null ? [] : [`${path}: imports "${specifier}": ${fault}`];
+  const errors = specifiersOf(text).flatMap((specifier) => {
+    const error = directionError(path, specifier);
+    return error === null ? [] : [`${path}: imports "${specifier}": ${error}`];
   });
-  const isLoose = isProduct(folderOf(path)) && !LOADERS.includes(path);
-  const isComputed = isLoose && COMPUTED_IMPORT.test(withoutTemplates(text));
-  return isComputed ? [...faults, `${path}: imports a computed name: name the module`] : faults;
-};
-
-/** The specifiers of imports stay, so that only a computed one looks computed. */
-function withoutTemplates(text: string): string {
-  return withoutComments(text).replace(/`(?:\\.|[^`\\])*`/g, blank);
-}
-
-/** Relative imports carry `.ts`, so that Node runs the sources as they are. */
-export const importExtension: Check = (path, text) =>
-  specifiersOf(text)
-    .filter((specifier) => specifier.startsWith(".") && !/\.(?:tsx?|json)$/.test(specifier))
-    .map((specifier) => `${path}: imports "${specifier}": a relative import carries .ts`);
-
-/** A source file, its path relative to the root. */
-export interface Source {
-  readonly path: string;
-  readonly text: string;
-}
-
-/**
- * The circles in which files import each other, types included: each as `a.ts -> b.ts -> a.ts`,
- * starting at its first file. One circle is shown for each file that closes one.
- */
-export function importCycles(sources: readonly Source[]): readonly string[] {
-  const imports = new Map(
-    sources.map(({ path, text }) => {
-      const relative = specifiersOf(text).filter((specifier) => specifier.startsWith("."));
-      return [path, relative.map((specifier) => resolved(path, specifier))];
-    }),
-  );
-  const done = new Set<string>();
-  const cycles: string[] = [];
-  const visit = (path: string, way: readonly string[]): void => {
-    const start = way.indexOf(path);
-    if (start !== -1) cycles.push([...way.slice(start), path].join(" -> "));
-    if (start !== -1 || done.has(path)) return;
-    for (const next of imports.get(path) ?? []) visit(next, [...way, path]);
-    done.add(path);
-  };
-  for (const path of imports.keys()) visit(path, []);
-  return cycles;
-}
-
-/** What the kernel must not touch, and what it does instead. */
-const AMBIENT: readonly (readonly [RegExp, string, string])[] = [
-  [/\bDate\b/, "Date", "time arrives as events"],
-  [/\bperformance\b/, "performance", "time arrives as events"],
-  [/\bset(?:Timeout|Interval|Immediate)\b/, "a timer", "ask by the effect reset-timer"],
-  [/\bqueueMicrotask\b/, "queueMicrotask", "a step is synchronous"],
-  [/\b(?:async|await|Promise)\b/, "a promise", "a step is synchronous"],
-  [/\bMath\s*(?:\.|\?\.|\[\s*")\s*random\b/, "Math.random", "chance arrives as events"],
-  [/\bcrypto\b/, "crypto", "chance arrives as events"],
-  [/\b(?:process|Deno|Bun)\b/, "the process", "configuration is an argument"],
-  [/\b(?:globalThis|navigator)\b|\bwindow\s*\./, "a global object", "everything is an argument"],
-  [/\b(?:console|alert)\b/, "the console", "say it by an effect"],
-  [/\b(?:fetch|XMLHttpRequest|WebSocket)\b/, "the network", "ask by the effect send"],
-  [/\bimport\.meta\b/, "import.meta", "everything is an argument"],
-  [/\b(?:eval|Function)\s*\(/, "eval", "write the code"],
-  [/\b(?:WeakRef|FinalizationRegistry)\b/, "the collector", "it is another kind of chance"],
-  [/\b(?:localeCompare|toLocale\w*|Intl)\b/, "the locale", "compare by code units"],
-];
-
-/** No clock, chance, network, console or locale in the kernel. */
-export const noAmbient: Check = (path, text) => {
-  if (folderOf(path) !== "kernel") return [];
-  return codeOf(text)
-    .split("\n")
-    .flatMap((line, at) =>
-      AMBIENT.filter(([pattern]) => pattern.test(line)).map(
-        ([, name, instead]) => `${path}:${at + 1}: ${name} is banned in kernel/: ${instead}`,
-      ),
-    );
-};
-
-/** Node's recursive `mkdir` tries for ever where a directory that is there takes none. */
-export const noEndlessMkdir: Check = (path, text) => {
-  if (!isProduct(folderOf(path))) return [];
-  if (!/\bmkdir(?:Sync)?\([^;]*\brecursive\b/.test(codeOf(text))) return [];
-  return [`${path}: a recursive mkdir is banned: use makeDirectory of shell/storage/`];
+  const isChecked = isProduct(folderOf(path)) && !LOADERS.includes(path);
+  const isComputed = isChecked && COMPUTED_IMPORT.test(codeOf(text));
+  return isComputed ? [...errors, `${path}: imports a computed name: name the module`] : errors;
 };
 
 /** Every kernel file names the sections of the thesis that it implements. */
@@ -255,7 +150,7 @@ export const citesThesis: Check = (path, text) => {
   return isRule && !text.includes("§") ? [`${path}: cites no section (§) of the thesis`] : [];
 };
 
-/** Lines fit a screen. */
+/** Biome's formatter wraps code, but leaves long comments and strings. */
 export const lineWidth: Check = (path, text) => {
   if (!isProduct(folderOf(path))) return [];
   return text.split("\n").flatMap((line, at) => {
@@ -265,41 +160,10 @@ export const lineWidth: Check = (path, text) => {
   });
 };
 
-const FUNCTION = /^\s*(?:export\s+)?(?:default\s+)?(?:async\s+)?function\b/;
-const ARROW = /=>\s*\{$/;
-const METHOD = /^\s+(?:[a-z]+\s+)*[*#]?[\w$]+(?:<[^>]*>)?\([^;]*\{$/;
-const STATEMENT = /^\s*(?:\}\s*)?(?:if|else|for|while|switch|catch|return|do|with|new|await)\b/;
-
-function startsFunction(line: string): boolean {
-  if (FUNCTION.test(line) || ARROW.test(line)) return true;
-  return METHOD.test(line) && !STATEMENT.test(line);
-}
-
-function indentOf(line: string): number {
-  return line.length - line.trimStart().length;
-}
-
-/** A function fits a screen, so that it is read as a whole. */
-export const functionLength: Check = (path, text) => {
-  if (!isProduct(folderOf(path))) return [];
-  const lines = codeOf(text)
-    .split("\n")
-    .map((line) => line.trimEnd());
-  return lines.flatMap((line, start) => {
-    if (!startsFunction(line)) return [];
-    const closes = (it: string): boolean =>
-      indentOf(it) === indentOf(line) && /^\s*\}/.test(it) && !/[{(]$/.test(it);
-    const after = lines.slice(start + 1).findIndex(closes);
-    const length = after + 2;
-    if (after === -1 || length <= MAX_FUNCTION_LINES) return [];
-    return [`${path}:${start + 1}: a function of ${length} lines, at most ${MAX_FUNCTION_LINES}`];
-  });
-};
-
 // In two parts, so that this file does not name what it forbids.
 const UNFINISHED = new RegExp(`\\b(?:${["TO", "DO"].join("")}|${["FIX", "ME"].join("")})\\b`);
 
-/** What is not finished is not merged. */
+/** No marker of unfinished work is merged. */
 export const nothingUnfinished: Check = (path, text) =>
   text.split("\n").flatMap((line, at) => {
     const found = UNFINISHED.exec(line);
@@ -309,11 +173,7 @@ export const nothingUnfinished: Check = (path, text) =>
 /** Every rule, under the sentence that a failing test shows. */
 export const CHECKS: Readonly<Record<string, Check>> = {
   "imports go in one direction": importDirection,
-  "relative imports carry .ts": importExtension,
-  "the kernel touches no clock, chance, network, console or locale": noAmbient,
-  "no directory is made by Node's recursive mkdir": noEndlessMkdir,
   "every kernel file cites a section of the thesis": citesThesis,
   "no line is longer than 100 columns": lineWidth,
-  "no function is longer than 70 lines": functionLength,
   "nothing is left unfinished": nothingUnfinished,
 };
