@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { finish, judgeCommand, type Outcome } from "./outcome.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
 
-/** One thing to run. It says at once how far it is; test files that it ran are added to `files`. */
+/** One thing to run. It prints its progress; test files that it ran are added to `files`. */
 interface Step {
   readonly name: string;
   readonly run: (files: FileReport[]) => Promise<Outcome>;
@@ -56,11 +56,13 @@ const COVERING = [
   "test/scripts",
   "test/model-checker/raft/adversary",
 ];
+/** Only these folders have a threshold. `npm run coverage` reports on the whole product. */
+const THRESHOLD = "--check-coverage --include=kernel --include=spec";
 const slow: readonly Step[] = [
   command(
-    "coverage",
-    `c8 vitest run --project quick --reporter dot ${COVERING.join(" ")}`,
-    // Whether enough is covered must not be a matter of luck.
+    "coverage of kernel and spec",
+    `c8 ${THRESHOLD} vitest run --project quick --reporter dot ${COVERING.join(" ")}`,
+    // A fixed seed, so that the coverage is reproducible.
     "1",
   ),
   tests("slow tests", "slow"),
@@ -71,6 +73,7 @@ const TIERS: Readonly<Record<string, readonly Step[]>> = {
   nightly: [
     ...quick,
     ...slow,
+    command("coverage of the product", "npm run coverage"),
     tests("nightly tests", "nightly"),
     command("every scope", "node cli/main.ts check --all"),
   ],
