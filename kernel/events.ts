@@ -97,7 +97,7 @@ export type Effect =
   | { readonly kind: "read-ready"; readonly read: string; readonly index: LogIndex }
   | RejectEffect
   /**
-   * This server is no member any more since the entry at `index`, says a peer. It may have been
+   * A peer's last committed configuration, at `index`, excludes this server. It may have been
    * added again since: then a leader will send it entries.
    */
   | { readonly kind: "removed"; readonly index: LogIndex }

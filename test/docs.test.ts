@@ -86,8 +86,8 @@ describe("links", () => {
     expect(deadLinks(path, read)).toEqual([]);
   });
 
-  it("lead from the index to every page", () => {
-    const index = read("docs/README.md") ?? "";
+  it.for(["README.md", "docs/README.md"])("lead from %s to every page", (path) => {
+    const index = (read(path) ?? "").replaceAll("](docs/", "](");
     const names = globSync("*.md", { cwd: join(ROOT, "docs") }).filter((it) => it !== "README.md");
     expect(names.filter((name) => !index.includes(`](${name})`))).toEqual([]);
   });
@@ -101,7 +101,7 @@ describe("links", () => {
 
 describe("commands", () => {
   const { scripts } = JSON.parse(read("package.json") ?? "");
-  const known = [...Object.keys(scripts), "ci", "install", "pkg"];
+  const known = [...Object.keys(scripts), "ci", "install", "pack", "pkg"];
   const reference = "docs/command-line.md";
   let help: ReadonlyMap<string, string>;
   beforeAll(async () => {

@@ -1,4 +1,4 @@
-/** What the pages list is complete, and what they name exists. */
+/** The lists on the pages are complete, and the names in them exist. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -7,6 +7,7 @@ import { SPEC_ACTIONS } from "../model-checker/raft/conformance/actions.ts";
 import { scopes } from "../model-checker/raft/model/scopes.ts";
 import * as spec from "../spec/index.ts";
 import * as stateMachine from "../state-machine/index.ts";
+import { rowsUnder } from "./tools/pages.ts";
 import { FOLDERS } from "./tools/tidy.ts";
 
 const { always, FAIR_PROGRESS, goals, PROGRESS, sometimes } = spec;
@@ -19,31 +20,19 @@ function read(path: string): string {
 const ledger = read("spec/README.md");
 const kernelFiles = readdirSync(join(root, "kernel")).filter((name) => name.endsWith(".ts"));
 
-/** The rows of all tables under the head that starts with `first`, as cells. */
-function rowsUnder(text: string, first: string): readonly (readonly string[])[] {
-  const rows: (readonly string[])[] = [];
-  let isInside = false;
-  for (const line of text.split("\n")) {
-    if (!line.startsWith("|")) isInside = false;
-    else if (line.startsWith(`| ${first} |`)) isInside = true;
-    else if (isInside && !line.startsWith("| ---")) {
-      rows.push(
-        line
-          .split("|")
-          .slice(1, -1)
-          .map((cell) => cell.trim()),
-      );
-    }
-  }
-  return rows;
-}
-
-describe("the README", () => {
+describe("docs/architecture.md", () => {
   test("says what each folder is for", () => {
-    const named = rowsUnder(read("README.md"), "Folder").flatMap(([names = ""]) =>
+    const named = rowsUnder(read("docs/architecture.md"), "Folder").flatMap(([names = ""]) =>
       [...names.matchAll(/`([\w-]+)\/`/g)].map(([, name]) => name as string),
     );
     expect(named.sort()).toEqual([...FOLDERS, "tla", "deploy"].sort());
+  });
+
+  test("names sources that exist", () => {
+    const rows = rowsUnder(read("docs/architecture.md"), "Technique");
+    const paths = rows.flatMap(([, sources = ""]) => sources.replaceAll("`", "").split(", "));
+    expect(paths.length).toBeGreaterThan(5);
+    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 });
 
@@ -121,6 +110,7 @@ function outOfReachTable(): string {
     "## Out of reach\n",
     `Of ${bugs.length} bugs, ${count("safety")} harm safety, ${count("liveness")} harm liveness ` +
       `and ${count("design")} only break a rule of our design.`,
+    `${bugs.filter(({ source }) => source !== undefined).length} name a source.`,
     `All that harm safety are canaries, except for these ${missed.length}. Step rules catch them.\n`,
     "| Bug | Why no scope shows its harm |",
     "| --- | --- |",
@@ -140,7 +130,7 @@ function bugTables(): string {
         return `| \`${name}\` | ${cells.join(" | ")} |`;
       });
       const head = [
-        "| Bug | What is wrong | Harms | Canary of | Breaks first | Where it was |",
+        "| Bug | What is wrong | Harms | Canary of | Breaks first | Source |",
         "| --- | --- | --- | --- | --- | --- |",
       ];
       return `## ${title}\n\n${[...head, ...rows].join("\n")}\n\n`;

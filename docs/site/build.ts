@@ -12,11 +12,18 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildPage } from "../../explorer/build.ts";
-import { modulesOf, pageOf, pageOfSource, pageOfText, undocumented } from "./pages.ts";
+import {
+  modulesOf,
+  pageOf,
+  pageOfSource,
+  pageOfText,
+  referenceIndex,
+  undocumented,
+} from "./pages.ts";
 
 const SITE = import.meta.dirname;
 const ROOT = join(SITE, "../..");
-/** What the generator reads. */
+/** The input of VitePress. */
 const PAGES = join(SITE, "pages");
 const TEXTS = ["*.md", "docs/*.md", "*/README.md"];
 
@@ -42,6 +49,7 @@ function writeReference(): void {
   const modules = modulesOf(readFileSync(join(ROOT, "package.json"), "utf8"));
   const entries = modules.flatMap(({ source }) => ["--entryPoints", join("../..", source)]);
   run("node_modules/.bin/typedoc", ...entries);
+  writePage("api/README.md", referenceIndex());
   const missing = undocumented(modules, (name) => read(join(PAGES, `api/${name}.md`)));
   if (missing.length > 0) {
     const hint = "its first comment must end with `@module` and its name";

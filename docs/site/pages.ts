@@ -1,4 +1,4 @@
-/** The pages of the site as texts: where each is, and where its links lead. Pure functions. */
+/** Maps the repository's files to pages of the site, and rewrites their links. Pure functions. */
 import { posix } from "node:path";
 
 /** The page that shows the file `path` of the repository: a text as it is, others as code. */
@@ -66,8 +66,8 @@ export function modulesOf(packageJson: string): readonly Module[] {
 }
 
 /**
- * The modules that the reference says nothing about. A tool that reports success although it
- * documented nothing must not go unnoticed. `read` gives the reference of a module, or null.
+ * The modules whose reference is empty. TypeDoc can report success although it
+ * documented nothing. `read` gives the reference of a module, or null.
  */
 export function undocumented(
   modules: readonly Module[],
@@ -81,7 +81,7 @@ interface Group {
   readonly items: readonly { readonly text: string; readonly link: string }[];
 }
 
-/** The navigation, from the index of the documentation: a group a table, a page a row. */
+/** The sidebar from an index page: each table is a group, and each row a page. */
 export function groupsOf(index: string): readonly Group[] {
   return index
     .split(/^(?=\| [^|\]]+ \| \|$)/m)
@@ -96,4 +96,34 @@ export function groupsOf(index: string): readonly Group[] {
         })),
       };
     });
+}
+
+/** The modules of the API reference by task, each with its purpose. */
+const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "Build a service": {
+    "quorate/state-machine": "the state machine interface, and client sessions",
+    "quorate/shell": "an embeddable server, with storage and transport",
+    "quorate/service": "the key-value service",
+    "quorate/client": "its client",
+  },
+  "Test your own code": {
+    "quorate/simulator": "deterministic simulation of your state machine",
+    "quorate/simulator/fast-check": "the same as a property of fast-check",
+    "quorate/linearizability": "a linearizability checker for histories",
+  },
+  "Model-check": {
+    "quorate/model-checker": "explicit-state search of the kernel, or of your protocol",
+    "quorate/spec": "the properties of Raft",
+    "quorate/tla-checker": "model checking and proofs of TLA+ modules",
+  },
+  "Write a host": { "quorate/kernel": "Raft as a pure function" },
+};
+
+/** The index of the API reference, in the form that `groupsOf` reads. */
+export function referenceIndex(): string {
+  const tables = Object.entries(MODULES).map(([task, modules]) => {
+    const rows = Object.entries(modules).map(([name, use]) => `| [${name}](${name}.md) | ${use} |`);
+    return [`| ${task} | |`, "| --- | --- |", ...rows].join("\n");
+  });
+  return `# API reference\n\n${tables.join("\n\n")}\n`;
 }

@@ -1,7 +1,7 @@
 /**
  * A plain, obviously right explorer of any finite model: breadth first, every state kept as its
  * text in a Set. It serves your own protocol (`docs/your-protocol.md`), and is the oracle of the
- * engine, which is faster and knows Raft.
+ * engine, which is faster.
  */
 
 import { encode as canonicalText } from "./canonical.ts";

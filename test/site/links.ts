@@ -10,7 +10,7 @@ function decoded(text: string): string {
 }
 
 /** What is wrong with the links of a page: dead ones, and files that it loads from elsewhere. */
-export function linkFaults(page: string, read: Read): readonly string[] {
+export function linkErrors(page: string, read: Read): readonly string[] {
   const text = read(page) ?? "";
   return [...text.matchAll(ADDRESS)].flatMap(([, tag = "", link = ""]) => {
     if (/^(?:[a-z]+:|\/\/)/.test(link)) {

@@ -2,8 +2,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { groupsOf, modulesOf, pageOfText, undocumented } from "../../docs/site/pages.ts";
-import { linkFaults } from "./links.ts";
+import {
+  groupsOf,
+  modulesOf,
+  pageOfText,
+  referenceIndex,
+  undocumented,
+} from "../../docs/site/pages.ts";
+import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const modules = modulesOf(readFileSync(join(ROOT, "package.json"), "utf8"));
@@ -34,7 +40,7 @@ describe("links on the site", () => {
       "a/b.html": '<p id="x">',
       "a/index.html": "",
     };
-    expect(linkFaults("a/a.html", (path) => files[path] ?? null)).toEqual([
+    expect(linkErrors("a/a.html", (path) => files[path] ?? null)).toEqual([
       "a/a.html: b.html#y",
       "a/a.html: c.html",
       "a/a.html: /b.html works in one folder only",
@@ -46,11 +52,20 @@ describe("links on the site", () => {
 describe("the navigation of the site", () => {
   it("has the groups and pages of the index", () => {
     const groups = groupsOf(readFileSync(join(ROOT, "docs/README.md"), "utf8"));
-    expect(groups.map(({ text }) => text)).toEqual(["Check it", "Test with it", "Run it"]);
-    expect(groups[2]?.items.at(-1)).toEqual({
-      text: "The command quorate",
-      link: "command-line.md",
-    });
+    expect(groups.map(({ text }) => text)).toEqual([
+      "Start",
+      "Review the verification",
+      "Test your own code",
+      "Build a service",
+      "Operate a cluster",
+      "Look up",
+    ]);
+    expect(groups.at(-1)?.items[1]).toEqual({ text: "KernelConfig", link: "kernel-config.md" });
+  });
+
+  it("has every module of the package once in the API reference", () => {
+    const listed = groupsOf(referenceIndex()).flatMap(({ items }) => items.map(({ text }) => text));
+    expect(listed.sort()).toEqual(modules.map(({ name }) => name).sort());
   });
 });
 

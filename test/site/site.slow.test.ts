@@ -7,7 +7,7 @@ import { extname, join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
-import { linkFaults } from "./links.ts";
+import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const DIST = join(ROOT, "docs/site/dist");
@@ -31,7 +31,7 @@ describe("the pages of the site", () => {
   it("have no dead link, and load nothing from elsewhere", () => {
     const pages = globSync("**/*.html", { cwd: DIST });
     expect(pages.length).toBeGreaterThan(100);
-    expect(pages.flatMap((page) => linkFaults(page, read))).toEqual([]);
+    expect(pages.flatMap((page) => linkErrors(page, read))).toEqual([]);
   });
 });
 
@@ -43,7 +43,7 @@ const TYPES: Readonly<Record<string, string>> = {
 
 describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
   const base = "/some/path/";
-  const faults: string[] = [];
+  const errors: string[] = [];
   let server: Server;
   let browser: Browser;
   let origin = "";
@@ -64,18 +64,18 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
   afterAll(async () => {
     await browser?.close();
     server?.close();
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
   });
 
   async function visit(path: string): Promise<Page> {
     const context = await browser.newContext();
     context.setDefaultTimeout(PATIENCE);
     const page = await context.newPage();
-    page.on("pageerror", (error) => faults.push(error.message));
-    page.on("console", (line) => line.type() === "error" && faults.push(line.text()));
+    page.on("pageerror", (error) => errors.push(error.message));
+    page.on("console", (line) => line.type() === "error" && errors.push(line.text()));
     page.on("request", (request) => {
       const url = request.url();
-      if (!url.startsWith(origin) && !/^(?:data|blob):/.test(url)) faults.push(url);
+      if (!url.startsWith(origin) && !/^(?:data|blob):/.test(url)) errors.push(url);
     });
     await page.goto(origin + base + path);
     return page;

@@ -1,10 +1,10 @@
 /**
- * What a page of documentation promises, as pure functions of its text. All `ts` blocks of a page
- * are one program, in order. It prints what the page shows: in a comment behind `console.log`, or
- * in a `text` block after the program. A block marked `ts no-run` has its page type-checked only.
+ * Parses the programs, links, commands and tables of a page. All `ts` blocks of a page are one
+ * program, in order. The page shows its output in a comment after `console.log`, or in a `text`
+ * block after the program. A page with a block marked `ts no-run` is only type-checked.
  */
 
-/** A fenced block: what stands behind its three ticks, and what is in it. */
+/** A fenced block: its info string and its contents. */
 export interface Block {
   readonly info: string;
   readonly text: string;
@@ -86,4 +86,18 @@ export function commandsOf(page: string): readonly Command[] {
       return { script, subcommand, flags };
     }),
   );
+}
+
+/** The rows of all tables whose first column is headed `first`, as cells. */
+export function rowsUnder(text: string, first: string): readonly (readonly string[])[] {
+  const tables = text.match(/^\|.*(?:\n\|.*)*/gm) ?? [];
+  return tables
+    .filter((table) => table.startsWith(`| ${first} |`))
+    .flatMap((table) => table.split("\n").slice(2))
+    .map((row) =>
+      row
+        .split(/(?<!\\)\|/)
+        .slice(1, -1)
+        .map((cell) => cell.trim()),
+    );
 }

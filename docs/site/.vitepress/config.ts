@@ -1,12 +1,11 @@
-/** The generator's settings. `../build.ts` wrote the pages before they are read. */
-import { globSync, readFileSync } from "node:fs";
+/** The settings of VitePress. `../build.ts` wrote the pages before they are read. */
+import { readFileSync } from "node:fs";
 import { groupsOf } from "../pages.ts";
 
 const pages = new URL("../pages/", import.meta.url);
-const index = readFileSync(new URL("docs/index.md", pages), "utf8");
-const modules = globSync("api/quorate/**/*.md", { cwd: pages }).sort();
+const sidebarOf = (index: string) => groupsOf(readFileSync(new URL(index, pages), "utf8"));
 
-/** Gives each line of a source an address. The generator writes them in small letters. */
+/** Gives each line of a source an anchor. VitePress writes anchors in lower case. */
 const lineAddresses = {
   name: "line-addresses",
   line(
@@ -20,7 +19,7 @@ const lineAddresses = {
 
 export default {
   title: "quorate",
-  description: "Raft that you can check",
+  description: "A formally specified Raft kernel in TypeScript, with the tools that check it",
   lang: "en",
   srcDir: "pages",
   outDir: "dist",
@@ -33,21 +32,10 @@ export default {
     search: { provider: "local" },
     nav: [
       { text: "Explorer", link: "/" },
-      { text: "Guides", link: "/docs/", activeMatch: "^/(docs|kernel|spec|tla|explorer)/" },
-      { text: "Reference", link: "/api/", activeMatch: "^/api/" },
+      { text: "Manual", link: "/docs/", activeMatch: "^/(docs|kernel|spec|tla|explorer)/" },
+      { text: "API", link: "/api/", activeMatch: "^/api/" },
     ],
-    sidebar: {
-      "/api/": [
-        {
-          text: "Reference",
-          items: modules.map((file) => ({
-            text: file.slice("api/".length, -".md".length),
-            link: `/${file.slice(0, -".md".length)}`,
-          })),
-        },
-      ],
-      "/": groupsOf(index),
-    },
+    sidebar: { "/api/": sidebarOf("api/index.md"), "/": sidebarOf("docs/index.md") },
     outline: [2, 3],
   },
 };

@@ -1,5 +1,5 @@
 /**
- * Known bugs, most of which were once shipped by some implementation of Raft. Put back into this
+ * Seeded bugs, some of which follow a report about another implementation of Raft. Put into this
  * kernel, one at a time, they show that the checks notice them.
  */
 import { FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
