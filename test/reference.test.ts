@@ -18,7 +18,8 @@ import { blocksOf, rowsUnder } from "./tools/pages.ts";
 const read = (path: string) => readFileSync(join(import.meta.dirname, "..", path), "utf8");
 const all = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, it = ""]) => it);
 const codeIn = (text = "") => all(text, /`([^`]+)`/g);
-const shown = (value: unknown) => value?.toLocaleString("en-US") ?? "";
+const shown = (value: unknown) =>
+  typeof value === "number" ? value.toLocaleString("en-US") : String(value ?? "");
 
 /** The rows of a page's tables, without the marks of code. */
 const rowsOf = (page: string, first: string) =>

@@ -29,7 +29,7 @@ export function workload(seed: number): { digest: number; seen: string[] } {
   const seen = new Set<string>();
   let digest = 0x811c9dc5;
 
-  function execute(id: string, result: StepResult): void {
+  function execute(id: string, result: StepResult<State>): void {
     const text = JSON.stringify(result);
     for (let i = 0; i < text.length; i++) digest = Math.imul(digest ^ text.charCodeAt(i), 16777619);
     states.set(id, result.state);
