@@ -1,7 +1,6 @@
 /**
- * What `dist/` holds beside the compiled sources, so that the package needs few other packages:
- * the command `quorate` and the simulator with all that they use, the explorer's page, and what
- * reads TLA+.
+ * The build steps after `tsc`, which keep the package's dependencies few: bundles of the command
+ * and of the simulator, the explorer's page, and the TLA+ parser.
  */
 import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -20,15 +19,15 @@ function minifyLibraries({ outputs }: Metafile): void {
 }
 
 function bundleCommand(): Promise<readonly string[]> {
-  // The names of its parts change with their content.
+  // Chunk names depend on their content, so old chunks would pile up.
   rmSync("dist/cli", { recursive: true, force: true });
   return build({
-    // Threads begin with a file of their own, beside the one that starts them.
+    // Each worker thread is an entry point, beside the code that starts it.
     entryPoints: {
       main: "cli/main.ts",
-      "audit-thread": "cli/audit/audit-thread.ts",
-      "check-thread": "cli/check/check-thread.ts",
-      "protocol-thread": "cli/check/protocol-thread.ts",
+      "audit-worker": "cli/audit/audit-worker.ts",
+      "check-worker": "cli/check/check-worker.ts",
+      "protocol-worker": "cli/check/protocol-worker.ts",
       "search-thread": "model-checker/engine/threads/search-thread.ts",
     },
     outdir: "dist/cli",
@@ -39,8 +38,7 @@ function bundleCommand(): Promise<readonly string[]> {
     target: "node22",
     minifyWhitespace: true,
     minifySyntax: true,
-    // The package has the page, and needs nothing that builds it. A proof needs 35 MB more:
-    // whoever wants one installs z3-solver.
+    // The page is prebuilt. z3-solver takes 35 MB, so it is an optional peer dependency.
     external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver"],
     metafile: true,
     logLevel: "warning",
@@ -86,17 +84,17 @@ function copyTreeSitter(): readonly string[] {
   return ["web-tree-sitter", "@tlaplus/tree-sitter-tlaplus"];
 }
 
-/** What `quorate explore` shows. To build it takes what reads TLA+. */
+/** The page of `quorate explore`. Building it needs the TLA+ parser. */
 async function writeExplorer(): Promise<void> {
   const { buildPage } = await import("./explorer/build.ts");
   mkdirSync("dist/explorer", { recursive: true });
   writeFileSync("dist/explorer/index.html.gz", gzipSync(await buildPage(), { level: 9 }));
 }
 
-const readers = copyTreeSitter();
+const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
-const names = [...(await bundleCommand()), ...readers];
+const names = [...(await bundleCommand()), ...parsers];
 const licences = names.map((name) => {
   const [file] = globSync(`node_modules/${name}/LICENSE*`);
   return `${name}\n\n${readFileSync(file ?? `node_modules/${name}/LICENSE`, "utf8")}`;

@@ -20,136 +20,71 @@ import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
 import { endQuietlyOnClosedPipe } from "./common/terminal.ts";
 
-interface Subcommand {
-  readonly name: string;
-  readonly about: string;
-  readonly load: () => Promise<{ readonly command: Command.Command.Any }>;
-}
-
-const SUBCOMMANDS: readonly Subcommand[] = [
-  {
-    name: "cluster",
-    about: "Run a cluster of servers on this machine",
-    load: () => import("./server/cluster.ts"),
-  },
-  {
-    name: "serve",
-    about: "Run one server of the replicated key-value service",
-    load: () => import("./server/serve.ts"),
-  },
-  {
-    name: "certs",
-    about: "Make certificates for the servers of a cluster",
-    load: () => import("./server/certs.ts"),
-  },
-  {
-    name: "check",
-    about: "Visit every state of a cluster within bounds and check every property",
-    load: () => import("./check/check.ts"),
-  },
-  {
-    name: "replay",
-    about: "Run a saved trace again and show what happens",
-    load: () => import("./check/replay.ts"),
-  },
-  {
-    name: "explore",
-    about: "Watch the kernel in a browser, and try to break it",
-    load: () => import("./check/explore.ts"),
-  },
-  {
-    name: "scopes",
-    about: "List the named scopes with their bounds",
-    load: () => import("./check/scopes.ts"),
-  },
-  {
-    name: "simulate",
-    about: "Attack clusters of real servers in virtual time, at random",
-    load: () => import("./simulate/simulate.ts"),
-  },
-  {
-    name: "linearizability",
-    about: "Decide whether a history of operations is linearizable",
-    load: () => import("./linearizability/linearizability.ts"),
-  },
-  {
-    name: "put",
-    about: "Write a key of a running cluster",
-    load: () => import("./client/put.ts"),
-  },
-  {
-    name: "get",
-    about: "Print the value of a key",
-    load: () => import("./client/get.ts"),
-  },
-  {
-    name: "delete",
-    about: "Remove a key",
-    load: () => import("./client/delete.ts"),
-  },
-  {
-    name: "cas",
-    about: "Compare and set: write a key only if it is as expected",
-    load: () => import("./client/cas.ts"),
-  },
-  {
-    name: "list",
-    about: "Print keys in order",
-    load: () => import("./client/list.ts"),
-  },
-  {
-    name: "status",
-    about: "Print the status of each server of a cluster",
-    load: () => import("./client/status.ts"),
-  },
-  {
-    name: "members",
-    about: "Print the members of a cluster, or change them",
-    load: () => import("./client/members.ts"),
-  },
-  {
-    name: "transfer",
-    about: "Hand leadership over",
-    load: () => import("./client/transfer.ts"),
-  },
-  {
-    name: "snapshot",
-    about: "Store a snapshot on a server",
-    load: () => import("./client/snapshot.ts"),
-  },
-  {
-    name: "backup",
-    about: "Write all keys of a cluster to a file",
-    load: () => import("./client/backup.ts"),
-  },
-  {
-    name: "restore",
-    about: "Start a new cluster from a backup",
-    load: () => import("./server/restore.ts"),
-  },
-  {
-    name: "inspect",
-    about: "Check the data of a stopped server",
-    load: () => import("./server/inspect.ts"),
-  },
-  {
-    name: "audit",
-    about: "Verify what a cluster did, by the journals of its servers",
-    load: () => import("./audit/audit.ts"),
-  },
-  {
-    name: "tla",
-    about: "Check a TLA+ specification, with TLC's semantics",
-    load: () => import("./tla/tla.ts"),
-  },
+type Subcommand = readonly [
+  about: string,
+  load: () => Promise<{ readonly command: Command.Command.Any }>,
 ];
 
-/** Subcommands that `args` do not name are known by name only; completions need all of them. */
+/** The subcommands by task, in the order of the help. */
+const GROUPS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
+  Check: {
+    check: ["Model-check the kernel or your own protocol", () => import("./check/check.ts")],
+    scopes: ["List the named scopes with their bounds", () => import("./check/scopes.ts")],
+    replay: ["Replay a trace, such as a counterexample", () => import("./check/replay.ts")],
+    explore: ["Step through the kernel in a browser", () => import("./check/explore.ts")],
+    tla: ["Model-check TLA+, or prove an inductive invariant by SMT", () => import("./tla/tla.ts")],
+  },
+  Test: {
+    simulate: [
+      "Deterministic simulation with fault injection",
+      () => import("./simulate/simulate.ts"),
+    ],
+    linearizability: [
+      "Check a history of operations for linearizability",
+      () => import("./linearizability/linearizability.ts"),
+    ],
+  },
+  "Run a server": {
+    cluster: ["Run a cluster of servers on this machine", () => import("./server/cluster.ts")],
+    serve: ["Run one server of the key-value service", () => import("./server/serve.ts")],
+    certs: ["Make TLS certificates for a cluster", () => import("./server/certs.ts")],
+    restore: ["Start a new cluster from a backup", () => import("./server/restore.ts")],
+  },
+  "Talk to a cluster": {
+    put: ["Write a key", () => import("./client/put.ts")],
+    get: ["Print the value of a key", () => import("./client/get.ts")],
+    delete: ["Remove a key", () => import("./client/delete.ts")],
+    cas: ["Compare and set a key", () => import("./client/cas.ts")],
+    list: ["Print keys in order", () => import("./client/list.ts")],
+    status: ["Print the status of each server", () => import("./client/status.ts")],
+    members: ["Print or change the members", () => import("./client/members.ts")],
+    transfer: ["Transfer leadership", () => import("./client/transfer.ts")],
+    snapshot: ["Take a snapshot, and compact the log", () => import("./client/snapshot.ts")],
+    backup: ["Write all keys to a file", () => import("./client/backup.ts")],
+  },
+  Audit: {
+    audit: [
+      "Validate servers' journals against the specification",
+      () => import("./audit/audit.ts"),
+    ],
+    inspect: ["Check the data directory of a stopped server", () => import("./server/inspect.ts")],
+  },
+};
+const SUBCOMMANDS = new Map(Object.values(GROUPS).flatMap((group) => Object.entries(group)));
+
+/** Adds a heading above each group. Only subcommands are indented by two: tools parse the list. */
+function withGroups(help: string): string {
+  return Object.entries(GROUPS).reduce((text, [title, group]) => {
+    return text.replace(new RegExp(`^(?=  ${Object.keys(group)[0]} )`, "m"), ` ${title}:\n`);
+  }, help);
+}
+
+/** Loads only the subcommand that is called. Shell completions need all of them. */
 async function subcommandsFor(args: readonly string[]): Promise<readonly Command.Command.Any[]> {
-  const called = args.find((word) => SUBCOMMANDS.some(({ name }) => name === word));
+  const called = args.find((word) => SUBCOMMANDS.has(word));
   const isAll = args.some((word) => word.startsWith("--completions"));
   return Promise.all(
-    SUBCOMMANDS.map(async ({ name, about, load }) => {
+    [...SUBCOMMANDS].map(async ([name, [about, load]]) => {
       if (isAll || name === called) return (await load()).command;
       return Command.make(name).pipe(Command.withDescription(about));
     }),
@@ -167,7 +102,8 @@ const presenter: CliOutput.Presenter = {
     if (event._tag === "Version") return print(process.stdout, `${event.name} ${event.version}\n`);
     const help = CliOutput.defaultFormatter().formatHelpDoc(event.helpDoc);
     const [, subcommand] = event.commandPath;
-    return print(process.stdout, `${help}\n\n${exitCodesHelp(subcommand)}\n`);
+    const text = subcommand === undefined ? withGroups(help) : help;
+    return print(process.stdout, `${text}\n\n${exitCodesHelp(subcommand)}\n`);
   },
 };
 
@@ -176,7 +112,7 @@ function print(stream: NodeJS.WriteStream, text: string): Effect.Effect<void> {
 }
 
 /** The parser asks for these, and uses none: subcommands read and write files by themselves. */
-const unused = Effect.die("quorate asks nobody");
+const unused = Effect.die("quorate is not interactive");
 const services = Layer.mergeAll(
   FileSystem.layerNoop({}),
   Path.layer,
@@ -204,7 +140,7 @@ const services = Layer.mergeAll(
 export async function main(args: readonly string[]): Promise<void> {
   endQuietlyOnClosedPipe();
   const quorate = Command.make("quorate").pipe(
-    Command.withDescription("A Raft consensus kernel, and its exhaustive model checker"),
+    Command.withDescription("A formally specified Raft kernel, with a model checker and a server"),
     Command.withSubcommands([...(await subcommandsFor(args))] as Command.Command<
       string,
       unknown
@@ -216,14 +152,13 @@ export async function main(args: readonly string[]): Promise<void> {
   const given = args.map((word, at) => (isAlone(word, at) ? `${word}=` : word));
   const program = Command.runWith(quorate, { version: VERSION })(given);
   const exit = await Effect.runPromiseExit(Effect.provide(program, services));
-  if (Exit.isFailure(exit)) process.exitCode = answerTo(Cause.squash(exit.cause), args);
+  if (Exit.isFailure(exit)) process.exitCode = reportFailure(Cause.squash(exit.cause), args);
 }
 
-/** Says what failed, where nobody has yet, and gives the exit code for it. */
-function answerTo(error: unknown, args: readonly string[]): number {
+/** Prints an error that the parser has not printed, and returns its exit code. */
+function reportFailure(error: unknown, args: readonly string[]): number {
   if (CliError.isCliError(error)) return EXIT.usage;
-  const command = SUBCOMMANDS.find(({ name }) => name === args[0]);
-  const prefix = command === undefined ? "quorate" : `quorate ${command.name}`;
+  const prefix = SUBCOMMANDS.has(args[0] ?? "") ? `quorate ${args[0]}` : "quorate";
   if (error instanceof UsageError || error instanceof CheckpointError) {
     process.stderr.write(`${prefix}: ${printableMessage(error.message)}\n`);
     return EXIT.usage;
@@ -231,6 +166,6 @@ function answerTo(error: unknown, args: readonly string[]): number {
   const what = printableMessage(
     error instanceof Error ? (error.stack ?? error.message) : String(error),
   );
-  process.stderr.write(`${prefix}: a fault in quorate itself, please report it: ${what}\n`);
+  process.stderr.write(`${prefix}: an internal error, please report it: ${what}\n`);
   return EXIT.internal;
 }

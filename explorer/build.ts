@@ -1,4 +1,4 @@
-/** Builds the explorer: one page with everything in it, which also works from a file. */
+/** Builds the explorer as one self-contained HTML file. */
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -9,8 +9,8 @@ function pathOf(name: string): string {
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
-/** The page carries the values that `content.ts` has here, not its code. */
-const carryContent: Plugin = {
+/** Embeds the values that `content.ts` computes at build time, in place of its code. */
+const embedContent: Plugin = {
   name: "content",
   setup(it) {
     it.onLoad({ filter: /\/explorer\/content\.ts$/ }, () => ({
@@ -21,8 +21,8 @@ const carryContent: Plugin = {
   },
 };
 
-/** The page carries `tla/Raft.tla`, where the command reads files. */
-const carrySpecification: Plugin = {
+/** Swaps the module that reads `tla/Raft.tla` from disk for one with an embedded copy. */
+const embedSpecification: Plugin = {
   name: "specification",
   setup(it) {
     it.onResolve({ filter: /\/conformance\/conformance\.ts$/ }, () => {
@@ -31,8 +31,8 @@ const carrySpecification: Plugin = {
   },
 };
 
-/** The examples need no more of the package than what runs in a browser. */
-const carryExamples: Plugin = {
+/** The examples import only the part of the package that runs in a browser. */
+const browserEntry: Plugin = {
   name: "examples",
   setup(it) {
     it.onResolve({ filter: /^quorate\/model-checker$/ }, () => {
@@ -43,10 +43,15 @@ const carryExamples: Plugin = {
 
 const LIBRARIES = ["preact", "@preact/signals", "@preact/signals-core"];
 
-const HOME = "https://github.com/quorate-raft/quorate#readme";
+/** Below the headline on the site. Whoever runs `quorate explore` has installed it already. */
+const siteIntro = (home: string): string => `<p class="install">
+  <span>In a clone of the repository:</span> <code>npm ci &amp;&amp; npx quorate check</code>
+  <a href="${home}">Documentation</a>
+</p>
+<p>Below, the explorer runs that kernel in your browser. Seed a bug, and see it caught.</p>`;
 
-/** The page as HTML. It says where `home` is to those who come by a link. */
-export async function buildPage(home = HOME): Promise<string> {
+/** The page as HTML. With `home`, the URL of the documentation, it is the site's first page. */
+export async function buildPage(home?: string): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [pathOf("main.tsx"), pathOf("style.css")],
     outdir: "out",
@@ -57,9 +62,9 @@ export async function buildPage(home = HOME): Promise<string> {
     target: "es2023",
     jsx: "automatic",
     jsxImportSource: "preact",
-    plugins: [carryContent, carrySpecification, carryExamples],
+    plugins: [embedContent, embedSpecification, browserEntry],
     logLevel: "warning",
-    // The page searches with one thread, so it never asks where the file for others is.
+    // The page searches on one thread, so it never needs the URL of the worker module.
     logOverride: { "empty-import-meta": "silent" },
   });
   const textOf = (end: string): string =>
@@ -68,7 +73,7 @@ export async function buildPage(home = HOME): Promise<string> {
     return `${name}\n\n${readFileSync(pathOf(`../node_modules/${name}/LICENSE`), "utf8")}`;
   });
   return readFileSync(pathOf("page.html"), "utf8")
-    .replace("<!--home-->", home)
+    .replace("<!--site-->", () => (home === undefined ? "" : siteIntro(home)))
     .replace("/*style*/", () => textOf(".css"))
     .replace("/*script*/", () => textOf(".js").replaceAll("</script", "<\\/script"))
     .replace("<!--licences-->", () => `<!--\n${licences.join("\n")}-->`);

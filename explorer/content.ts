@@ -1,6 +1,6 @@
 /**
- * What the page carries beside its code: the texts of the stories, and the kernel's modules with
- * what each known bug changes in them. This runs when the page is built, and in tests.
+ * Data that is embedded in the page: the stories, the specification, and the kernel's modules with
+ * the patch of each seeded bug. This runs at build time, and in tests.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
@@ -26,12 +26,12 @@ export const scripts: Readonly<Record<string, string>> = Object.fromEntries(
     }),
 );
 
-/** `tla/Raft.tla`, to check steps against it. */
+/** `tla/Raft.tla`, for the conformance check. */
 const written = await readSpecification();
 /** After `Spec` come only properties, which the check of a step does not read. */
 const lines = written.text.split("\n");
 const lastLine = lines.findIndex((line) => line.startsWith("Spec ==")) + 1;
-/** Without its properties and comments. All else stays in its line and column. */
+/** Without properties and comments. The rest keeps its line and column. */
 export const specification: Packed = packed({
   modules: written.modules
     .filter(({ name }) => name === "Raft")
@@ -44,15 +44,15 @@ export const specification: Packed = packed({
 
 const sources = kernelSources();
 
-/** Lines of a file that a reader can look at. */
-export interface Passage {
+/** An excerpt of a source file. */
+export interface Excerpt {
   readonly file: string;
   readonly line: number;
   readonly text: string;
 }
 
 /** From the line that matches `first` to the first that matches `last`. */
-function passageIn(file: string, text: string, first: RegExp, last: RegExp): Passage | null {
+function excerptIn(file: string, text: string, first: RegExp, last: RegExp): Excerpt | null {
   const lines = text.split("\n");
   const from = lines.findIndex((line) => first.test(line));
   if (from === -1) return null;
@@ -67,23 +67,23 @@ function passageIn(file: string, text: string, first: RegExp, last: RegExp): Pas
   };
 }
 
-function passageOf(name: string): Passage {
+function excerptOf(name: string): Excerpt {
   const { text } = written;
-  const ofSpecification = passageIn("tla/Raft.tla", text, RegExp(`^${name}(\\(.*\\))? ==`), /^$/);
+  const ofSpecification = excerptIn("tla/Raft.tla", text, RegExp(`^${name}(\\(.*\\))? ==`), /^$/);
   const ofKernel = [...sources].map(([path, source]) => {
-    return passageIn(path, source, RegExp(`^export function ${name}\\(`), /^}$/);
+    return excerptIn(path, source, RegExp(`^export function ${name}\\(`), /^}$/);
   });
   const found = [ofSpecification, ...ofKernel].find((passage) => passage !== null);
   if (found === undefined || found === null) throw new Error(`${name} is written nowhere`);
   return found;
 }
 
-/** Where the rules are written: functions of the kernel, and actions of the specification. */
-export const passages: Readonly<Record<string, Passage>> = Object.fromEntries(
+/** The source of each rule: a function of the kernel, and an action of the specification. */
+export const excerpts: Readonly<Record<string, Excerpt>> = Object.fromEntries(
   rules
     .flatMap(({ tla, handler }) => [tla, handler])
     .filter((name) => name !== null)
-    .map((name) => [name, passageOf(name)]),
+    .map((name) => [name, excerptOf(name)]),
 );
 
 async function compiled(text: string): Promise<string> {
@@ -118,7 +118,7 @@ function importedSources(): readonly (readonly [string, string])[] {
 /** The kernel's modules as JavaScript, by their paths. */
 export const modules: Readonly<Record<string, string>> = await mapped(importedSources(), compiled);
 
-/** What each bug changes in them. */
+/** The patch of each seeded bug. */
 export const patches: Readonly<Record<string, readonly Splice[]>> = await mapped(
   bugs.map((bug) => [bug.name, bug] as const),
   async (bug) => {

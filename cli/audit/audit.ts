@@ -1,44 +1,47 @@
-/** `quorate audit DIR...`: verifies what a cluster did, by its servers' journals. */
+/** `quorate audit DIR...`: trace validation of a cluster's journals. */
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
-import * as Option from "effect/Option";
 import { namedModels } from "../../linearizability/index.ts";
-import { countFlag, switchFlag, textFlag } from "../common/flags.ts";
+import {
+  countFlag,
+  optional,
+  outputFlags,
+  positional,
+  switchFlag,
+  textFlag,
+} from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { runAudit } from "./run-audit.ts";
 
 const parameters = {
-  directories: Argument.String("directory").pipe(
-    Argument.withMetavar("DIR"),
-    Argument.withDescription("Where journals are, or directories with one of each server"),
-    Argument.variadic({ min: 1 }),
-  ),
-  history: textFlag("history", "FILE", "What clients saw, as `quorate linearizability` reads it"),
-  model: Flag.Literals("model", [...namedModels.keys()]).pipe(
-    Flag.withMetavar("NAME"),
-    Flag.withDescription("What the operations of the history are on"),
-    Flag.optional,
-    Flag.map(Option.getOrUndefined),
+  directories: positional(
+    "directory",
+    "Journals, or a directory of them for each server",
+    "DIR",
+  ).pipe(Argument.variadic({ min: 1 })),
+  history: textFlag("history", "FILE", "A client history, as `quorate linearizability` reads it"),
+  model: optional(
+    Flag.Literals("model", [...namedModels.keys()]),
+    "NAME",
+    "The sequential model of the history",
   ),
   html: textFlag("html", "FILE", "Write the report as a page, too"),
-  trace: textFlag("trace", "FILE", "Save what led to a fault, for quorate explore FILE"),
+  trace: textFlag("trace", "FILE", "Save the trace of a violation, for quorate explore FILE"),
   replayOnly: switchFlag("replay-only", "Do not compare steps with tla/Raft.tla: much faster"),
   wholeLogs: switchFlag("whole-logs", "Compare each step on the whole log: much slower"),
   eachStep: switchFlag("each-step", "Deprecated, without effect: every step is evaluated"),
   threads: countFlag("threads", "How many threads compare steps (default: one a core)"),
-  json: switchFlag("json", "Print the report as one JSON object"),
-  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  ...outputFlags,
 };
 
-const ABOUT = `Verify what a cluster did, by the journals of its servers
+const ABOUT = `Verify what a cluster did, by the journals of its servers (trace validation)
 
-Every step is made again by the kernel and must come to what was recorded; it must be a step of
-tla/Raft.tla; and what the servers did together must be safe: one leader and one vote a term, logs
-that agree, nothing committed that is lost, no message that nobody sent. Names the first step
-that is not as it must be. Journals are written by servers with --journal.`;
+The kernel replays every step, which must have the recorded outcome and be a step of tla/Raft.tla.
+Together the servers must be safe: one leader and one vote a term, Log Matching, no committed entry
+lost, no message that nobody sent. Names the first step that violates one of these. Servers write
+journals with --journal.`;
 
-/** The subcommand. */
 export const command = Command.make("audit", parameters, (input) =>
   work((canColor) => runAudit({ ...input, canColor })),
 ).pipe(
@@ -50,11 +53,11 @@ export const command = Command.make("audit", parameters, (input) =>
     },
     {
       command: "quorate audit journals --history clients.jsonl --model key-value --html audit.html",
-      description: "With what its clients saw",
+      description: "With a linearizability check of its clients' history",
     },
     {
       command: "quorate audit journals --trace fault.trace",
-      description: "What led to a fault, to watch in the explorer",
+      description: "Save the trace of a violation, to watch in the explorer",
     },
   ]),
 );

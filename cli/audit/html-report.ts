@@ -1,14 +1,14 @@
-/** An audit as one page that needs nothing else, for people who were not there. */
+/** An audit's report as a self-contained HTML page. */
 
 import { duration } from "../common/progress.ts";
 import {
   type AuditRun,
   auditSentence,
   checksOf,
-  faultLinesOf,
-  openOf,
+  notCoveredOf,
   serverLine,
   verdictOf,
+  violationLines,
 } from "./report.ts";
 
 const STYLE = `body{font:16px/1.5 system-ui,sans-serif;max-width:50rem;margin:0 auto;padding:1rem;
@@ -20,7 +20,7 @@ code{overflow-wrap:anywhere}td{vertical-align:top;padding:.15rem .6rem .15rem 0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
 @media(prefers-color-scheme:dark){body{color:#e6e6e6;background:#161616}pre{background:#242424}}`;
 
-/** Text as it is shown: nothing of a journal is taken for markup. */
+/** Escapes HTML, since journals are untrusted. */
 export function escaped(text: string): string {
   const names: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot" };
   return text.replace(/[&<>"]/g, (it) => `&${names[it]};`);
@@ -48,12 +48,15 @@ export function auditPage(run: AuditRun): string {
     `<p>Audited by quorate in ${duration(seconds)}.</p>`,
     ...(fault === null
       ? []
-      : ["<h2>First offending step</h2>", `<pre>${escaped(faultLinesOf(fault).join("\n"))}</pre>`]),
+      : [
+          "<h2>First offending step</h2>",
+          `<pre>${escaped(violationLines(fault).join("\n"))}</pre>`,
+        ]),
     `<h2>Servers</h2><ul>${servers.join("\n")}</ul>`,
-    `<h2>Checked${fault === null ? "" : " before the fault"}</h2>`,
+    `<h2>Checked${fault === null ? "" : " before the violation"}</h2>`,
     `<table>${checks.join("\n")}</table>`,
     "<h2>Not covered</h2>",
-    `<ul>${openOf(run)
+    `<ul>${notCoveredOf(run)
       .map((line) => `<li>${escaped(line)}</li>`)
       .join("\n")}</ul>`,
     "</body></html>",

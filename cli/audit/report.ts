@@ -1,12 +1,15 @@
-/** An audit in words: what holds, what it rests on, what is not covered, and the first fault. */
+/** An audit's report: the verdict, the checks, the gaps, and the first violation. */
 import type {
   AuditCounts,
   AuditReport,
   AuditViolation,
-  Place,
+  JournalPosition,
   ServerReport,
 } from "../../model-checker/raft/audit/report.ts";
+import { counted } from "../../text/format.ts";
+import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
+import { paintVerdict } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 
@@ -26,10 +29,15 @@ export interface AuditRun {
   readonly seconds: number;
 }
 
-/** What the journals and the history come to together. */
+/** The combined verdict of the journals and the history. */
 export function verdictOf({ report, history }: AuditRun): AuditReport["verdict"] {
   if (report.verdict === "violated" || history?.verdict === "violated") return "violated";
   return history?.verdict === "unknown" ? "interrupted" : report.verdict;
+}
+
+export function exitCodeOf(run: AuditRun): number {
+  const verdict = verdictOf(run);
+  return verdict === "verified" ? EXIT.ok : verdict === "violated" ? EXIT.violated : EXIT.limit;
 }
 
 /** The verdict in one sentence. */
@@ -39,7 +47,7 @@ export function auditSentence(run: AuditRun): string {
   const whose = `cluster ${cluster}`;
   switch (verdictOf(run)) {
     case "verified": {
-      const of = `${servers.length} ${servers.length === 1 ? "server" : "servers"}`;
+      const of = counted(servers.length, "server");
       return `Verified: ${grouped(counts.steps)} steps of ${of}, ${whose}`;
     }
     case "violated": {
@@ -48,13 +56,13 @@ export function auditSentence(run: AuditRun): string {
       return `Violated: ${fault.rule}${at}, ${whose}`;
     }
     case "incomplete":
-      return `Incomplete: no fault, but some steps of an older kernel were not replayed, ${whose}`;
+      return `Incomplete: no violation, but steps of an older kernel were not replayed, ${whose}`;
     case "interrupted":
-      return `Interrupted: no fault in the first ${grouped(counts.steps)} steps, ${whose}`;
+      return `Interrupted: no violation in the first ${grouped(counts.steps)} steps, ${whose}`;
   }
 }
 
-function placeText({ file, line }: Place): string {
+function placeText({ file, line }: JournalPosition): string {
   return `${file}:${line}`;
 }
 
@@ -77,18 +85,16 @@ export function checksOf({ report, history }: AuditRun): readonly (readonly [str
   return history === null ? checks : [...checks, ["1", `client history: ${history.sentence}`]];
 }
 
-/** What was not covered. */
-export function openOf({ report, history }: AuditRun): readonly string[] {
+export function notCoveredOf({ report, history }: AuditRun): readonly string[] {
   if (history !== null) return report.notCovered;
   return [...report.notCovered, "No client history was given (--history)."];
 }
 
-/** What is said of one server. */
 export function serverLine(it: ServerReport): string {
   const parts = [
     `${grouped(it.steps)} steps`,
-    `${it.runs} ${it.runs === 1 ? "run" : "runs"} (${it.crashes} crashed)`,
-    `${it.files} ${it.files === 1 ? "file" : "files"}`,
+    `${counted(it.runs, "run")} (${it.crashes} crashed)`,
+    counted(it.files, "file"),
     `term ${it.term}`,
     `committed ${grouped(it.commitIndex)} of ${grouped(it.lastIndex)}`,
     it.isSealed ? "sealed" : "unsealed",
@@ -97,7 +103,7 @@ export function serverLine(it: ServerReport): string {
 }
 
 /** The offending step, in lines. */
-export function faultLinesOf({ rule, what, place, event }: AuditViolation): readonly string[] {
+export function violationLines({ rule, what, place, event }: AuditViolation): readonly string[] {
   const step = place?.step ?? null;
   const at = place === null ? "" : `${place.server}, run ${place.run}`;
   return [
@@ -114,28 +120,20 @@ export function faultLinesOf({ rule, what, place, event }: AuditViolation): read
 /** The whole report as text. */
 export function auditLines(run: AuditRun, paint: Paint): readonly string[] {
   const { report, seconds } = run;
-  const sentence = auditSentence(run);
-  const colon = sentence.indexOf(":");
-  const colour = {
-    verified: "green",
-    violated: "red",
-    interrupted: "yellow",
-    incomplete: "yellow",
-  } as const;
   const { fault } = report;
   return [
-    paint(sentence.slice(0, colon), colour[verdictOf(run)]) + sentence.slice(colon),
+    paintVerdict(auditSentence(run), exitCodeOf(run), paint),
     `  in ${duration(seconds)}, ${grouped(report.counts.steps / seconds)} steps a second`,
-    ...(fault === null ? [] : ["", ...faultLinesOf(fault).map((line) => `  ${line}`)]),
+    ...(fault === null ? [] : ["", ...violationLines(fault).map((line) => `  ${line}`)]),
     "",
     "Servers",
     ...report.servers.flatMap((it) => [`  ${it.server}: ${serverLine(it)}`, `    head ${it.head}`]),
     "",
-    fault === null ? "Checked" : "Checked before the fault",
+    fault === null ? "Checked" : "Checked before the violation",
     ...tableLines(checksOf(run), { isIndented: true }),
     "",
     "Not covered",
-    ...openOf(run).map((line) => `  ${line}`),
+    ...notCoveredOf(run).map((line) => `  ${line}`),
   ];
 }
 
@@ -144,5 +142,12 @@ export function auditJson(run: AuditRun): object {
   const { report, history, seconds } = run;
   // `evaluated` is a deprecated name of `conforming`.
   const counts = { ...report.counts, evaluated: report.counts.conforming };
-  return { ...report, counts, verdict: verdictOf(run), notCovered: openOf(run), history, seconds };
+  return {
+    ...report,
+    counts,
+    verdict: verdictOf(run),
+    notCovered: notCoveredOf(run),
+    history,
+    seconds,
+  };
 }

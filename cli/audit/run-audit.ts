@@ -1,45 +1,36 @@
-/** One audit from its directories to the exit code: progress, interruption, the reports. */
+/** Runs `quorate audit`, from the directories to the exit code. */
 
-import {
-  checkLinearizability,
-  isHistoryError,
-  namedModels,
-  operationsOf,
-  parseHistory,
-} from "../../linearizability/index.ts";
+import { checkLinearizability } from "../../linearizability/index.ts";
 import { reconstructTrace } from "../../model-checker/raft/audit/reconstruct-trace.ts";
-import {
-  AuditInputError,
-  type AuditReport,
-  type AuditViolation,
-} from "../../model-checker/raft/audit/report.ts";
+import type { AuditReport, AuditViolation } from "../../model-checker/raft/audit/report.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { MAX_BYTES } from "../../text/read.ts";
 import { exploreLine } from "../check/run-check.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { duration, grouped, rounded } from "../common/progress.ts";
-import { paint, printLines } from "../common/terminal.ts";
-import { readGiven, writeGiven } from "../common/user-files.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
+import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import { sentenceOf } from "../linearizability/report.ts";
-import { auditOnThreads } from "./audit-threads.ts";
+import { parseOperations } from "../linearizability/run-linearizability.ts";
+import { asUsageError } from "./audit-worker.ts";
 import { auditPage } from "./html-report.ts";
+import { auditInParallel } from "./parallel-audit.ts";
 import {
   type AuditRun,
   auditJson,
   auditLines,
   auditSentence,
+  exitCodeOf,
   type HistoryOutcome,
-  verdictOf,
 } from "./report.ts";
 
-/** What to audit and how to show it. */
-export interface AuditSettings {
+export interface AuditSettings extends OutputSettings {
   readonly directories: readonly string[];
   readonly history: string | undefined;
   readonly model: string | undefined;
   readonly html: string | undefined;
-  /** Where to save what led to a fault. */
+  /** Where to save the trace of a violation. */
   readonly trace: string | undefined;
   /** Steps are replayed, but not compared with the specification. */
   readonly replayOnly: boolean;
@@ -47,52 +38,45 @@ export interface AuditSettings {
   readonly wholeLogs: boolean;
   /** How many threads compare steps; by default one a core. */
   readonly threads: number | undefined;
-  readonly json: boolean;
-  readonly quiet: boolean;
-  readonly canColor: boolean;
 }
 
 /**
- * Audits the journals and prints what was found. Sets the exit code.
- * @throws UsageError for what cannot be read.
+ * Audits the journals and prints the report. Sets the exit code.
+ * @throws UsageError for input that cannot be read.
  */
 export async function runAudit(settings: AuditSettings): Promise<void> {
-  const { html, json, quiet, canColor } = settings;
+  const { html, quiet } = settings;
   const started = performance.now();
   const history = historyOutcome(settings);
-  const { report, signalCode } = await withProgress(quiet, async (attendance) => {
-    const report = await audited(settings, started, attendance);
-    return { report, signalCode: attendance.exitCode() };
+  const { report, signalCode } = await withProgress(quiet, async (progress) => {
+    const report = await auditWithProgress(settings, started, progress);
+    return { report, signalCode: progress.exitCode() };
   });
   const run: AuditRun = { report, history, seconds: (performance.now() - started) / 1000 };
-  const verdict = verdictOf(run);
-  const limit = signalCode ?? EXIT.limit;
-  process.exitCode = {
-    verified: EXIT.ok,
-    violated: EXIT.violated,
-    interrupted: limit,
-    incomplete: EXIT.limit,
-  }[verdict];
-  if (html !== undefined) writeGiven(html, auditPage(run));
+  const code = exitCodeOf(run);
+  process.exitCode = code === EXIT.limit ? (signalCode ?? code) : code;
+  if (html !== undefined) writeUserFile(html, auditPage(run));
   const end = report.fault === null ? [] : ["", traceLine(settings, report.fault)];
-  if (json) printLines([JSON.stringify(auditJson(run), null, 2)]);
-  else if (quiet) printLines([auditSentence(run)]);
-  else printLines([...auditLines(run, paint(canColor)), ...end]);
+  printReport(settings, {
+    data: () => auditJson(run),
+    verdict: auditSentence(run),
+    lines: (paint) => [...auditLines(run, paint), ...end],
+  });
 }
 
-/** Saves what led to a fault, if that is wished. Says how to watch it, or why nobody can. */
+/** Saves the trace of a violation if `--trace` is given. Returns a hint for the user. */
 function traceLine({ trace, directories }: AuditSettings, fault: AuditViolation): string {
-  if (trace === undefined) return "To watch what led to this fault, add --trace FILE.";
-  const told = reconstructTrace(directories, fault);
-  if ("fault" in told) return `${trace} is not written: ${told.fault}.`;
-  writeGiven(trace, formatTrace(traceOf(told)));
+  if (trace === undefined) return "To watch what led to this violation, add --trace FILE.";
+  const schedule = reconstructTrace(directories, fault);
+  if ("fault" in schedule) return `${trace} is not written: ${schedule.fault}.`;
+  writeUserFile(trace, formatTrace(traceOf(schedule)));
   return exploreLine(trace);
 }
 
 /** Milliseconds between two lines of progress. */
 const PAUSE = 100;
 
-async function audited(
+async function auditWithProgress(
   { directories, replayOnly, wholeLogs, threads }: AuditSettings,
   started: number,
   { signal, show }: ProgressHandle,
@@ -105,15 +89,9 @@ async function audited(
     const seconds = (now - started) / 1000;
     show(`${grouped(steps)} steps  ${rounded(steps / seconds)}/s  ${duration(seconds)}`);
   };
-  try {
-    const shouldStop = (): boolean => signal.aborted;
-    const conformance = !replayOnly;
-    const options = { directories, conformance, wholeLogs, onProgress, shouldStop };
-    return await auditOnThreads(options, threads);
-  } catch (error) {
-    if (error instanceof AuditInputError) throw new UsageError(error.message);
-    throw error;
-  }
+  const shouldStop = (): boolean => signal.aborted;
+  const options = { directories, conformance: !replayOnly, wholeLogs, onProgress, shouldStop };
+  return auditInParallel(options, threads).catch(asUsageError);
 }
 
 function historyOutcome({ history, model }: AuditSettings): HistoryOutcome | null {
@@ -121,12 +99,12 @@ function historyOutcome({ history, model }: AuditSettings): HistoryOutcome | nul
   if (history === undefined || model === undefined) {
     throw new UsageError("--history FILE and --model NAME go together");
   }
-  const named = namedModels.get(model);
-  if (named === undefined) throw new UsageError(`there is no model ${model}`);
-  const calls = parseHistory(readGiven(history, undefined, MAX_BYTES.history), "auto");
-  const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
-  if (isHistoryError(operations))
-    throw new UsageError(`${history}:${operations.line}: ${operations.fault}`);
+  const text = readUserFile(history, undefined, MAX_BYTES.history);
+  const { named, operations } = parseOperations(text, history, {
+    model,
+    format: "auto",
+    independent: false,
+  });
   const outcome = checkLinearizability(named.model, operations);
   const run = { named, operations, outcome, seconds: 0, isInterrupted: false };
   return { file: history, sentence: sentenceOf(run), verdict: outcome.verdict };

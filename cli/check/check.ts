@@ -1,4 +1,4 @@
-/** `quorate check [SCOPE]`: visits every state within bounds and says what it found. */
+/** `quorate check [SCOPE]`: model-checks the kernel, or a user's protocol, within bounds. */
 import { availableParallelism, totalmem } from "node:os";
 import { isDeepStrictEqual } from "node:util";
 import * as Argument from "effect/cli/Argument";
@@ -13,7 +13,7 @@ import {
   validateCheckOptions,
   validateProperties,
 } from "../../model-checker/raft/check/check.ts";
-import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
+import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import { propertySelections } from "../../model-checker/raft/model/property-selection.ts";
 import { customScope, reducibleBounds } from "../../model-checker/raft/model/scopes/custom.ts";
@@ -21,29 +21,31 @@ import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/model/s
 import { type Prefix, parsePrefix, startAfter } from "../../model-checker/raft/trace/prefix.ts";
 import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { SpillStore } from "../../model-checker/search/spill-store.ts";
+import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
   boundFlags,
   countFlag,
   limitFlag,
+  optional,
+  outputFlags,
   switchFlag,
   textFlag,
   withFlags,
 } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
-import { demandWritable, readGiven } from "../common/user-files.ts";
-import { CheckThreads } from "./check-threads.ts";
-import { aboutSearch, CheckpointFile } from "./checkpoint-file.ts";
-import { PROTOCOL_FLAGS, protocolSettings } from "./protocol-flags.ts";
+import { assertWritable, readUserFile } from "../common/user-files.ts";
+import { Worker } from "../common/workers.ts";
+import { CheckpointFile, searchParameters } from "./checkpoint-file.ts";
+import { PROTOCOL_FLAGS, protocolSettings, searchOptions } from "./protocol-flags.ts";
 import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
 import { runCanaries } from "./run-canaries.ts";
-import { runCheck, type Settings } from "./run-check.ts";
+import { type Checker, runCheck, type Settings } from "./run-check.ts";
 import { runProtocolCheck } from "./run-protocol-check.ts";
 import { bugGiven, kernelFor, printBugs } from "./seeded-bugs.ts";
 
-const GIBIBYTE = 2 ** 30;
-/** What the largest scopes need, each. */
-const BYTES_A_SCOPE = 2 * GIBIBYTE;
+/** The memory that one of the largest scopes needs. */
+const BYTES_PER_SCOPE = 2 * 2 ** 30;
 /** The ending of a file that exports a protocol. */
 const PROGRAM = /\.[cm]?[jt]s$/;
 const scopeNames = scopes.map(({ name }) => name).join(", ");
@@ -65,7 +67,7 @@ const scope = Argument.String("scope").pipe(
   Argument.optional,
 );
 
-/** The shell completes the names. Else any text will do: the error then names what is alike. */
+/** Literals are for shell completion. Otherwise any text parses, and the error suggests names. */
 const bugFlag = process.argv.some((word) => word.startsWith("--completions"))
   ? Flag.Literals(
       "bug",
@@ -75,31 +77,30 @@ const bugFlag = process.argv.some((word) => word.startsWith("--completions"))
 
 const parameters = {
   scope,
-  bug: bugFlag.pipe(
-    Flag.withMetavar("NAME"),
-    Flag.withDescription(
-      "Put a known bug into the kernel and see it fail; without NAME: list them",
-    ),
-    Flag.optional,
-    Flag.map(Option.getOrUndefined),
+  bug: optional(
+    bugFlag,
+    "NAME",
+    "Put a seeded bug into the kernel and see it fail; without NAME: list them",
   ),
-  properties: Flag.Literals("properties", propertySelections).pipe(
-    Flag.withMetavar("WHICH"),
-    Flag.withDescription("end-to-end: no step rules, conformance or kernel assertions"),
-    Flag.optional,
-    Flag.map(Option.getOrUndefined),
+  properties: optional(
+    Flag.Literals("properties", propertySelections),
+    "WHICH",
+    "end-to-end: no step rules, conformance or kernel assertions",
   ),
-  canaries: switchFlag("canaries", "Run the scope's canaries: each bug must show end-to-end harm"),
+  canaries: switchFlag("canaries", "Check that each canary (seeded bug) of the scope is caught"),
   bounds: boundFlags,
   all: switchFlag("all", "Check every scope but the large ones, several at once"),
   from: textFlag(
     "from",
     "FILE",
-    "Start where a schedule ends: a trace (its bounds, no SCOPE) or actions",
+    "Start after a prefix: a trace (its bounds, no SCOPE) or a list of actions",
   ),
-  exact: switchFlag("exact", "Know states by themselves, not by a fingerprint: slower, certain"),
-  noSymmetry: switchFlag("no-symmetry", "Visit states that differ only by servers' names"),
-  noReduce: switchFlag("no-reduce", "Visit every state, also where fewer decide the same"),
+  exact: switchFlag("exact", "Store whole states, not fingerprints: slower, but no collisions"),
+  noSymmetry: switchFlag("no-symmetry", "Turn symmetry reduction off"),
+  noReduce: switchFlag(
+    "no-reduce",
+    "Visit every state: no bisimulation quotient (partial-order reduction stays)",
+  ),
   threads: countFlag(
     "threads",
     "How many threads a long search uses, or --all (default: one a core)",
@@ -107,73 +108,74 @@ const parameters = {
   checkpoint: textFlag(
     "checkpoint",
     "FILE",
-    "Keep a search that stops early here: the same command then goes on with it",
+    "Save a search that stops early: the same command resumes it",
   ),
-  spill: textFlag("spill", "DIR", "Keep waiting states and traces in this folder, not in memory"),
+  spill: textFlag(
+    "spill",
+    "DIR",
+    "Spill the frontier and the trails to this folder, to save memory",
+  ),
   maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   maxMemory: limitFlag("max-memory", "GIB", "Stop at this much memory"),
   conform: Flag.Boolean("conform").pipe(
-    Flag.withDescription("Check every step against tla/Raft.tla (most scopes: on)"),
+    Flag.withDescription("Check refinement: every step is one of tla/Raft.tla (most scopes: on)"),
     Flag.optional,
   ),
   progress: Flag.Boolean("progress").pipe(
-    Flag.withDescription("Demand that work can go on once faults stop (scope progress: on)"),
+    Flag.withDescription(
+      "Check that progress is possible (AG EF) once faults stop (scope progress: on)",
+    ),
     Flag.optional,
   ),
-  fair: switchFlag("fair", "Demand that work goes on in every fair run then (small bounds only)"),
-  json: switchFlag("json", "Print the outcome as one JSON object"),
+  fair: switchFlag(
+    "fair",
+    "Check liveness under strong fairness once faults stop (small bounds only)",
+  ),
   trace: textFlag("trace", "FILE", "Save a counterexample, for quorate replay FILE"),
   svg: textFlag("svg", "FILE", "Draw a counterexample as a picture"),
-  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  ...outputFlags,
   verbose: switchFlag("verbose", "Add all figures, and every property with its rule"),
 };
 
 type Given = Command.Command.Config.Infer<typeof parameters>;
-/** What is given for a cluster. */
+/** The input of a check of Raft. */
 type Input = Omit<Given, "scope"> & { readonly scope: Option.Option<Scope> };
 
 /**
- * How to check `named`, with what the flags change.
- * @throws UsageError where the bounds make no sense together.
+ * The options of the scope `named`, overridden by flags.
+ * @throws UsageError if the bounds contradict each other.
  */
 function optionsFor(input: Input, named: Scope, from: Prefix | null): CheckOptions {
   const isScopeGiven = Option.isSome(input.scope);
   const base = isScopeGiven ? named.bounds : (from?.bounds ?? named.bounds);
   const bounds = withFlags(base, input.bounds);
-  const { threads, spill, maxStates, maxSeconds, maxMemory } = input;
   const usual = scopeOptions(named, input.properties ?? from?.properties);
   const reducible = [...reducibleBounds, ...(named.isReducible ? [named.bounds] : [])];
   const isReducible = reducible.some((it) => isDeepStrictEqual(it, bounds));
   const options: CheckOptions = {
     ...usual,
     bounds,
-    exact: input.exact,
-    symmetry: !input.noSymmetry,
+    ...searchOptions(input),
     reduce: !input.noReduce && (isReducible ? "at once" : true),
     conform: Option.getOrElse(input.conform, () => usual.conform === true),
     progress: Option.getOrElse(input.progress, () => usual.progress === true),
     fair: input.fair || usual.fair === true,
     // A scope's witnesses belong to the state from which it starts.
     ...(from === null ? {} : { from, witnesses: [] }),
-    ...(threads === undefined ? {} : { threads }),
-    ...(spill === undefined ? {} : { spill }),
-    ...(maxStates === undefined ? {} : { maxStates }),
-    ...(maxSeconds === undefined ? {} : { maxSeconds }),
-    ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),
   };
   const conflict = validateProperties(options);
   if (conflict !== null) throw new UsageError(conflict);
-  const fault = validateCheckOptions(options);
-  if (fault !== null) {
-    const isSymmetryAtFault = validateCheckOptions({ ...options, symmetry: false }) === null;
-    const hint = isSymmetryAtFault ? " (--no-symmetry)" : "";
-    throw new UsageError(`these bounds cannot be exhausted: ${fault}${hint}`);
+  const error = validateCheckOptions(options);
+  if (error !== null) {
+    const needsNoSymmetry = validateCheckOptions({ ...options, symmetry: false }) === null;
+    const hint = needsNoSymmetry ? " (--no-symmetry)" : "";
+    throw new UsageError(`these bounds cannot be exhausted: ${error}${hint}`);
   }
   return options;
 }
 
-/** @throws UsageError where the schedule cannot be read, or cannot happen. */
+/** @throws UsageError if the schedule cannot be read, or cannot run. */
 async function settingsFor(input: Input, canColor: boolean): Promise<Settings> {
   const { from: file, trace: traceFile = null, svg: svgFile = null } = input;
   const from = file === undefined ? null : readPrefix(file);
@@ -184,18 +186,18 @@ async function settingsFor(input: Input, canColor: boolean): Promise<Settings> {
   const named = Option.getOrUndefined(input.scope) ?? usual;
   const asked = optionsFor(input, named, from);
   const options = { ...asked, kernel: await kernelFor(bugName, asked.properties) };
-  demandStart({ scope: named.name, options }, file);
+  assertPrefixRuns({ scope: named.name, options }, file);
   const { json, quiet, verbose, checkpoint } = input;
-  if (checkpoint !== undefined) demandWritable(checkpoint);
-  const searchFile =
+  if (checkpoint !== undefined) assertWritable(checkpoint);
+  const checkpointFile =
     checkpoint === undefined
       ? null
-      : new CheckpointFile(checkpoint, aboutSearch(options, bug?.name ?? null));
-  return { options, bug, json, quiet, verbose, canColor, traceFile, svgFile, searchFile };
+      : new CheckpointFile(checkpoint, searchParameters(options, bug?.name ?? null));
+  return { options, bug, json, quiet, verbose, canColor, traceFile, svgFile, checkpointFile };
 }
 
 function readPrefix(file: string): Prefix {
-  const prefix = parsePrefix(readGiven(file));
+  const prefix = parsePrefix(readUserFile(file));
   if ("fault" in prefix) throw new UsageError(`${file}:${prefix.line}: ${prefix.fault}`);
   return prefix;
 }
@@ -204,8 +206,8 @@ function defaultScope(): Scope {
   return scopeNamed("default") as Scope;
 }
 
-/** @throws UsageError where the schedule in `file`, or else the scope's prefix, cannot happen. */
-function demandStart({ scope, options }: Task, file?: string): void {
+/** @throws UsageError if the schedule in `file`, or else the scope's prefix, cannot run. */
+function assertPrefixRuns({ scope, options }: Task, file?: string): void {
   const { from, bounds, kernel, properties } = options;
   const start = from && startAfter(from, bounds, kernel, null, properties);
   if (start === undefined || !("fault" in start)) return;
@@ -228,7 +230,7 @@ function flagsIn(input: Input, names: readonly (keyof Input)[]): readonly string
 /** Flags that are about one search. */
 const OF_ONE_SEARCH = ["bug", "from", "checkpoint", "trace", "svg", "verbose"] as const;
 
-/** @throws UsageError where a flag contradicts `--canaries`. */
+/** @throws UsageError if a flag contradicts `--canaries`. */
 function canaryTasks(given: Input): readonly Task[] {
   const others = flagsIn(given, OF_ONE_SEARCH).concat(
     given.properties === "all" ? ["--properties all"] : [],
@@ -238,11 +240,11 @@ function canaryTasks(given: Input): readonly Task[] {
   if (input.all) return settingsForAll(input, false).tasks;
   const scope = Option.getOrElse(input.scope, defaultScope);
   const task = { scope: scope.name, options: optionsFor(input, scope, null) };
-  demandStart(task);
+  assertPrefixRuns(task);
   return [task];
 }
 
-/** @throws UsageError where something else is asked for that means one scope. */
+/** @throws UsageError if something else is asked for that means one scope. */
 function settingsForAll(input: Input, canColor: boolean): AllSettings {
   const single = [
     ...(Option.isSome(input.scope) ? [input.scope.value.name] : []),
@@ -260,22 +262,32 @@ function settingsForAll(input: Input, canColor: boolean): AllSettings {
       const reduce = options.reduce === "at once" && options.reduce;
       return { scope: scope.name, options: { ...options, reduce } };
     });
-  return { tasks, atOnce: threads, json, quiet, canColor };
+  return { tasks, concurrency: threads, json, quiet, canColor };
 }
 
 /** One a core, as far as memory goes. */
 function threadsForAll(): number {
-  return Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_A_SCOPE)));
+  return Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_SCOPE)));
 }
 
 async function runAll(input: Input, canColor: boolean): Promise<void> {
   const settings = settingsForAll(input, canColor);
-  const threads = new CheckThreads();
-  await runAllScopes(threads.check, settings).finally(() => threads.end());
+  const all: Worker<CheckOptions, CheckResult, CheckStatus>[] = [];
+  const idle: typeof all = [];
+  const checkInWorker: Checker = async ({ signal, onProgress, ...options }) => {
+    const worker = idle.pop() ?? Worker.thread("check-worker", import.meta.url);
+    if (!all.includes(worker)) all.push(worker);
+    const result = await worker.call(options, { signal, onProgress });
+    idle.push(worker);
+    return result;
+  };
+  await runAllScopes(checkInWorker, settings).finally(() => {
+    for (const worker of all) void worker.end();
+  });
 }
 
-/** @throws UsageError where a search cannot make its file in `folder`. */
-function demandSpillable(folder: string): void {
+/** @throws UsageError if a search cannot make its file in `folder`. */
+function assertSpillable(folder: string): void {
   try {
     new SpillStore(folder).close();
   } catch (error) {
@@ -284,7 +296,7 @@ function demandSpillable(folder: string): void {
 }
 
 async function run({ scope, ...given }: Given, canColor: boolean): Promise<void> {
-  if (given.spill !== undefined) demandSpillable(given.spill);
+  if (given.spill !== undefined) assertSpillable(given.spill);
   const named = Option.getOrNull(scope);
   if (typeof named === "string") {
     return runProtocolCheck(protocolSettings(named, given, canColor));
@@ -296,17 +308,18 @@ async function run({ scope, ...given }: Given, canColor: boolean): Promise<void>
   else await runCheck(check, await settingsFor(input, canColor));
 }
 
-/** The subcommand. Its flags are read here, and the check is conducted elsewhere. */
 export const command = Command.make("check", parameters, (input) =>
   work((canColor) => run(input, canColor)),
 ).pipe(
-  Command.withDescription("Visit every state of a cluster within bounds and check every property"),
+  Command.withDescription(
+    "Model-check the kernel, or your own protocol: every state within bounds",
+  ),
   Command.withExamples([
     { command: "quorate check", description: "The main check, in seconds" },
     { command: "quorate check --canaries", description: "The seeded bugs that it must catch" },
     {
       command: "quorate check figure-8 --bug figure-8 --properties end-to-end",
-      description: "See a known bug lose a command",
+      description: "See a seeded bug lose a command",
     },
     { command: "quorate check default --crashes 2", description: "A scope with a wider bound" },
     { command: "quorate check smoke --json", description: "A short one, for programs" },
@@ -317,7 +330,7 @@ export const command = Command.make("check", parameters, (input) =>
     },
     {
       command: "quorate check --from start.trace --crashes 1",
-      description: "From where a schedule ends, with one more crash",
+      description: "After a prefix, with one more crash",
     },
     {
       command: "quorate check --servers 3 --crashes 2 --trace violation.trace",

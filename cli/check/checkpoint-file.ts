@@ -1,6 +1,6 @@
 /**
- * `--checkpoint FILE`: a search that stops early, so that the same command goes on with it. The
- * file is a list of blocks, each with its length and its checksum. The first says what is searched.
+ * `--checkpoint FILE`: saves a search that stops early, so that the same command resumes it. The
+ * file is a list of blocks, each with its length and checksum. The first describes the search.
  */
 import { createHash } from "node:crypto";
 import {
@@ -27,7 +27,7 @@ import { type Checkpoint, CheckpointError } from "../../model-checker/search/che
 const MAGIC = "quorate search 2\n";
 /** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
 const MAGIC_1 = "quorate search 1\n";
-const IMPLIED_IN_1: About = {
+const IMPLIED_IN_1: SearchParameters = {
   "--commands": "1",
   "--settings": "same",
   "--properties": "all",
@@ -36,14 +36,14 @@ const IMPLIED_IN_1: About = {
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 
-/** What is searched, as texts by the name that a user knows. */
-type About = Readonly<Record<string, string>>;
+/** The parameters of a search, by the names that a user knows. */
+type SearchParameters = Readonly<Record<string, string>>;
 
-/** What a search must have in common with the one that is kept. */
-export function aboutSearch(
+/** The parameters that must be equal to resume a search. */
+export function searchParameters(
   { bounds, symmetry, reduce, conform, from, properties = "all", witnesses = [] }: CheckOptions,
   bug: string | null,
-): About {
+): SearchParameters {
   const flags = boundNames.map((name) => [
     `--${boundLabel(name)}`,
     String(bounds[name] ?? defaultBounds[name]),
@@ -67,7 +67,7 @@ function digestOf(texts: readonly (string | Buffer)[]): string {
   return hash.digest("hex").slice(0, 16);
 }
 
-/** Differs between any two versions of what decides a search. */
+/** A digest of the code that decides a search. */
 function version(): string {
   const root = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
   const isSource = import.meta.url.endsWith(".ts");
@@ -78,24 +78,23 @@ function version(): string {
   return digestOf(files.flatMap((file) => [file, readFileSync(root + file)]));
 }
 
-/** A file that keeps a search. */
 export class CheckpointFile implements Checkpoint {
   isUsed: boolean;
   /** Called before the search is written, which may take a while. */
   onWrite: () => void = () => {};
   private readonly file: string;
-  private readonly about: About;
-  private fault: string | null = null;
+  private readonly parameters: SearchParameters;
+  private writeError: string | null = null;
   private isVersion1 = false;
   private isDiscarded = false;
   private source = -1;
   private target = -1;
   private at = 0;
 
-  /** @throws CheckpointError where the file keeps something else. */
-  constructor(file: string, about: About) {
+  /** @throws CheckpointError if the file is no checkpoint of this search. */
+  constructor(file: string, parameters: SearchParameters) {
     this.file = file;
-    this.about = about;
+    this.parameters = parameters;
     this.isUsed = (statSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0;
     if (this.isUsed) this.open();
   }
@@ -112,15 +111,15 @@ export class CheckpointFile implements Checkpoint {
     this.isVersion1 = isVersion1;
     // The sources of version 1 differ from ours, but not in their properties of states. All else
     // is in the digest of the local transitions, which the engine compares when it resumes.
-    const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.about["version"] } : {};
-    const kept: About = { ...JSON.parse(this.block().toString()), ...migration };
-    if (kept["version"] !== this.about["version"]) {
+    const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.parameters["version"] } : {};
+    const saved: SearchParameters = { ...JSON.parse(this.block().toString()), ...migration };
+    if (saved["version"] !== this.parameters["version"]) {
       const why = "was written by another version of quorate. Delete it to begin anew";
       throw new CheckpointError(`${file} ${why}`);
     }
-    const differences = Object.entries(this.about)
-      .filter(([name, value]) => kept[name] !== value)
-      .map(([name, value]) => `${name} is ${kept[name]} there, and ${value} here`);
+    const differences = Object.entries(this.parameters)
+      .filter(([name, value]) => saved[name] !== value)
+      .map(([name, value]) => `${name} is ${saved[name]} there, and ${value} here`);
     if (differences.length === 0) return;
     throw new CheckpointError(`${file} keeps another search: ${differences.join("; ")}`);
   }
@@ -154,19 +153,19 @@ export class CheckpointFile implements Checkpoint {
     return new Int32Array(this.block().buffer);
   }
 
-  /** If the disk is full, `finish` tells: what was found so far is worth more than the file. */
+  /** `finish` reports a write error: the result so far matters more than the file. */
   write(block: Int32Array): void {
-    if (this.fault !== null) return;
+    if (this.writeError !== null) return;
     try {
       if (this.target === -1) {
         this.onWrite();
         this.target = openSync(this.part, "w");
         writeSync(this.target, MAGIC);
-        this.put(Buffer.from(JSON.stringify(this.about)));
+        this.put(Buffer.from(JSON.stringify(this.parameters)));
       }
       this.put(Buffer.from(block.buffer, block.byteOffset, block.byteLength));
     } catch (error) {
-      this.fault = (error as Error).message;
+      this.writeError = (error as Error).message;
     }
   }
 
@@ -183,7 +182,7 @@ export class CheckpointFile implements Checkpoint {
     }
   }
 
-  /** Ends the file after the check, and deletes it if nothing is left to do: what to tell. */
+  /** Closes the file, and deletes it if the search is complete. Returns a hint for the user. */
   finish(result: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
     const hint = this.close(result);
     if (!this.isDiscarded) return hint;
@@ -195,14 +194,14 @@ export class CheckpointFile implements Checkpoint {
     const { file, part, source, target } = this;
     if (source !== -1) closeSync(source);
     if (target !== -1) {
-      if (this.fault === null) fsyncSync(target);
+      if (this.writeError === null) fsyncSync(target);
       closeSync(target);
-      if (this.fault === null) renameSync(part, file);
+      if (this.writeError === null) renameSync(part, file);
       else rmSync(part);
     }
     if (verdict !== "limit") rmSync(file, { force: true });
     if (verdict !== "limit") return null;
-    if (this.fault !== null) return `The search could not be kept: ${this.fault}`;
+    if (this.writeError !== null) return `The search could not be kept: ${this.writeError}`;
     if (!this.isUsed && target === -1) return `The search had only begun: ${file} was not written.`;
     const isTimeUp = stoppedBy === "seconds" || stoppedBy === "interrupted";
     const how = isTimeUp ? "run the same command again" : "run this command with a higher limit";

@@ -1,7 +1,4 @@
-/**
- * `quorate explore [RUN]`: shows the web page that runs the kernel, at the start or at a run. Or it
- * shows a protocol.
- */
+/** `quorate explore [RUN]`: serves the explorer, at a given run or with a user's protocol. */
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -15,10 +12,10 @@ import { OWN } from "../../explorer/protocols/own.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { switchFlag, textFlag } from "../common/flags.ts";
+import { positional, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { printLines } from "../common/terminal.ts";
-import { readGiven, writeGiven } from "../common/user-files.ts";
+import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { loadProtocol } from "./protocol-file.ts";
 import type { ServedModules } from "./served-modules.ts";
 
@@ -39,13 +36,13 @@ async function pageText(): Promise<string> {
   return buildPage();
 }
 
-/** What follows the # of an address: letters of runs, and none that a shell or a page changes. */
+/** An address of the explorer: a URL fragment. */
 const LINK = /^[a-z0-9-]+([!@+~=][^\s]*)?$/;
 
-/** The end of the page's address for what the user names: a file, or such an end itself. */
+/** The URL fragment for a file, or `run` itself if it is a fragment. */
 function linkFor(run: string): string {
   if (!existsSync(run) && LINK.test(run)) return run;
-  const text = readGiven(run);
+  const text = readUserFile(run);
   if (text.includes("\n----")) {
     throw new UsageError(`${run} is a script: open it in the page, under File`);
   }
@@ -61,7 +58,7 @@ function portOf(text = "0"): number {
   throw new UsageError(`--port takes a number from 0 to 65535, not "${text}"`);
 }
 
-/** What the page asks for, or null: there is no such thing. Throws where a module has a fault. */
+/** The response for `path`, or null for a 404. Throws if the user's module does not build. */
 async function answerTo(
   path: string,
   page: string,
@@ -112,7 +109,7 @@ function openBrowser(address: string): void {
     .unref();
 }
 
-/** What the user names if it is a program: a protocol to play with. */
+/** The user's protocol, if `run` names a program. */
 async function modulesOf(run: string | undefined): Promise<ServedModules | null> {
   if (run === undefined || !/\.[mc]?[jt]s$/.test(run)) return null;
   // Only this needs esbuild.
@@ -129,7 +126,7 @@ async function explore({ run: given, noOpen, port, out }: Input): Promise<void> 
   const page = await pageText();
   if (out !== undefined) {
     if (modules !== null) throw new UsageError("--out writes no page for a protocol of your own");
-    writeGiven(out, page);
+    writeUserFile(out, page);
     return printLines([`${out}: open it in a browser`]);
   }
   const own = modules === null ? page : page.replace('data-own=""', `data-own="${modules.url}"`);
@@ -143,16 +140,12 @@ async function explore({ run: given, noOpen, port, out }: Input): Promise<void> 
   if (!noOpen) openBrowser(address);
 }
 
-/** The subcommand. The server keeps the process alive until a signal ends it. */
+/** The server keeps the process alive until a signal ends it. */
 export const command = Command.make(
   "explore",
   {
-    run: Argument.String("run").pipe(
-      Argument.withMetavar("RUN"),
-      Argument.withDescription(
-        "A trace, a schedule, what a counterexample ends with, or a protocol",
-      ),
-      Argument.optional,
+    run: Argument.optional(
+      positional("run", "A trace, a schedule, the address that a check printed, or a protocol"),
     ),
     noOpen: switchFlag("no-open", "Print the address, and open no browser"),
     port: textFlag("port", "N", "Serve at this port (default: any free port)"),
@@ -167,7 +160,7 @@ export const command = Command.make(
   Command.withDescription("Watch the kernel in a browser, and try to break it"),
   Command.withExamples([
     { command: "quorate explore", description: "Stories, and clusters of your own" },
-    { command: "quorate explore violation.trace", description: "What a check found" },
+    { command: "quorate explore violation.trace", description: "A counterexample" },
     { command: "quorate explore figure-8-overwritten", description: "One of the stories" },
     { command: "quorate explore my-protocol.ts", description: "A protocol of your own" },
   ]),

@@ -6,17 +6,17 @@ import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts"
 import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { importUsersFile } from "./user-modules.ts";
+import { importUserModule } from "./user-modules.ts";
 
 /**
- * What `file` exports as `protocol` and `bounds`.
- * @throws UsageError that says what is missing, and how it looks.
+ * The exports `protocol` and `bounds` of `file`.
+ * @throws UsageError that names a missing export.
  */
 export async function loadProtocol(
   file: string,
 ): Promise<{ readonly protocol: AnyProtocol; readonly bounds: ProtocolBounds }> {
   if (!existsSync(file)) throw new UsageError("there is no such file");
-  const module = (await importUsersFile(file).catch((error: unknown) => {
+  const module = (await importUserModule(file).catch((error: unknown) => {
     const isCommon = /import statement outside a module|Unexpected token 'export'/.test(`${error}`);
     const hint = isCommon ? ' (add "type": "module" to package.json)' : "";
     throw new UsageError(`cannot be loaded: ${String(error)}${hint}`);
@@ -33,22 +33,17 @@ export async function loadProtocol(
   return { protocol: protocol as AnyProtocol, bounds };
 }
 
-/** What to say of `error`, and whether the user can mend it in `file`. */
-export function refusalOf(
-  error: unknown,
-  file: string,
-): { readonly why: string; readonly isRefusal: boolean } {
+/** `error` as a UsageError with its line in `file`, unless it is an internal error. */
+export function locatedIn(file: string, error: unknown): Error {
   const stacks = error instanceof Error ? [causeOf(error)?.stack, error.stack] : [];
   const place = stacks
     .flatMap((stack) => stack?.split("\n") ?? [])
     .find((line) => line.includes(urlOf(file)) || line.includes(resolve(file)));
   const isKnown = error instanceof UsageError || error instanceof ProtocolError;
-  if (error instanceof Error && place === undefined && !isKnown) {
-    return { why: error.stack ?? error.message, isRefusal: false };
-  }
+  if (error instanceof Error && place === undefined && !isKnown) return error;
   const line = /:\d+(?=:\d+\)?$)/.exec(place ?? "")?.[0] ?? "";
   const what = error instanceof Error ? error.message : String(error);
-  return { why: `${file}${line}: ${what}`, isRefusal: true };
+  return new UsageError(`${file}${line}: ${what}`);
 }
 
 function causeOf({ cause }: Error): Error | undefined {

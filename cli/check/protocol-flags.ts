@@ -4,9 +4,10 @@ import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { UsageError } from "../common/exit-codes.ts";
+import { definedOnly } from "../common/flags.ts";
 import type { ProtocolSettings } from "./run-protocol-check.ts";
 
-/** What is given beside the file. Flags that are about Raft alone are known by name only. */
+/** The flags that a protocol takes. Any other flag is only for Raft. */
 interface Given {
   readonly bounds: Readonly<Record<keyof Bounds, Option.Option<Bounds[keyof Bounds]>>>;
   readonly noSymmetry: boolean;
@@ -30,7 +31,20 @@ export const PROTOCOL_FLAGS =
   "--crashes, --messages, --duplications, --no-symmetry, --no-reduce, --exact, --threads, " +
   "--spill, --max-states, --max-seconds, --max-memory, --json and --quiet";
 
-/** @throws UsageError that names the flags which mean nothing here. */
+/** The options that Raft and other protocols share. */
+export function searchOptions(
+  given: Given,
+): Pick<
+  ProtocolSettings["options"],
+  "exact" | "symmetry" | "threads" | "spill" | "maxStates" | "maxSeconds" | "maxMemoryBytes"
+> {
+  const { exact, threads, spill, maxStates, maxSeconds, maxMemory } = given;
+  const maxMemoryBytes = maxMemory && maxMemory * GIBIBYTE;
+  const limits = definedOnly({ threads, spill, maxStates, maxSeconds, maxMemoryBytes });
+  return { exact, symmetry: !given.noSymmetry, ...limits };
+}
+
+/** @throws UsageError that names the flags which are only for Raft. */
 export function protocolSettings(file: string, given: Given, canColor: boolean): ProtocolSettings {
   const { bounds, noSymmetry, noReduce, exact, threads, spill, ...rest } = given;
   const { maxStates, maxSeconds, maxMemory, json, quiet, ...others } = rest;
@@ -55,16 +69,7 @@ export function protocolSettings(file: string, given: Given, canColor: boolean):
   return {
     file,
     bounds: Object.fromEntries(found) as ProtocolBounds,
-    options: {
-      symmetry: !noSymmetry,
-      reduce: !noReduce,
-      exact,
-      ...(threads === undefined ? {} : { threads }),
-      ...(spill === undefined ? {} : { spill }),
-      ...(maxStates === undefined ? {} : { maxStates }),
-      ...(maxSeconds === undefined ? {} : { maxSeconds }),
-      ...(maxMemory === undefined ? {} : { maxMemoryBytes: maxMemory * GIBIBYTE }),
-    },
+    options: { ...searchOptions(given), reduce: !noReduce },
     json,
     quiet,
     canColor,

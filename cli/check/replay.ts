@@ -1,11 +1,11 @@
-/** `quorate replay FILE`: runs a trace again and shows what happens, or where it differs. */
+/** `quorate replay FILE`: replays a trace, and shows its chart or the first mismatch. */
 
-import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import { customScope } from "../../model-checker/raft/model/scopes/custom.ts";
 import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";
+import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
 import {
   type NotReplayed,
   notCovered,
@@ -20,13 +20,13 @@ import {
   type TraceAction,
   type TraceSyntaxError,
 } from "../../model-checker/raft/trace/trace.ts";
+import { counted } from "../../text/format.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { switchFlag, textFlag } from "../common/flags.ts";
+import { outputFlags, positional, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
 import { type Paint, paint, printLines, screen } from "../common/terminal.ts";
-import { readGiven, writeGiven } from "../common/user-files.ts";
-import { counterexampleLines, pictureOf } from "./counterexample.ts";
+import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { conformanceOf, exploreLine } from "./run-check.ts";
 import { kernelFor } from "./seeded-bugs.ts";
 
@@ -42,15 +42,15 @@ interface Input {
   readonly svg?: string | undefined;
 }
 
-/** The trace in `file`. Actions without a head happen to the cluster of `check --from`. */
+/** A bare list of actions runs on the cluster of `check --from`. */
 function readTrace(file: string): Trace {
-  const text = readGiven(file);
-  const demand = <T extends object>(found: T | TraceSyntaxError): T => {
+  const text = readUserFile(file);
+  const orThrow = <T extends object>(found: T | TraceSyntaxError): T => {
     if ("fault" in found) throw new UsageError(`${file}:${found.line}: ${found.fault}`);
     return found;
   };
-  const actions = isTrace(text) ? [] : demand(parseSchedule(text));
-  return actions.length === 0 ? demand(parseTrace(text)) : traceWith(actions);
+  const actions = isTrace(text) ? [] : orThrow(parseSchedule(text));
+  return actions.length === 0 ? orThrow(parseTrace(text)) : traceWith(actions);
 }
 
 function traceWith(actions: readonly TraceAction[]): Trace {
@@ -100,7 +100,7 @@ function sentenceOf(
   return `${paint("Violated", "red")}: ${violation}, by ${count}`;
 }
 
-function faultText(file: string, trace: Trace, { line, why, possible }: NotReplayed): string {
+function mismatchText(file: string, trace: Trace, { line, why, possible }: NotReplayed): string {
   const instead = possible.map((action) => `\n  ${action}`).join("");
   const choices = possible.length === 0 ? "" : `\npossible here, within the bounds:${instead}`;
   const isOfRealKernel = trace.property === null || trace.bug !== undefined;
@@ -117,8 +117,9 @@ async function run({ file, json, quiet, verbose, svg }: Input, canColor: boolean
   );
   if (json) printLines([jsonOf(trace, outcome)]);
   else for (const it of notCovered(trace, outcome.steps)) process.stderr.write(`${it}\n`);
-  if (!outcome.ok) throw new UsageError(faultText(file, trace, outcome));
-  if (svg !== undefined) writeGiven(svg, pictureOf(outcome));
+  if (!outcome.ok) throw new UsageError(mismatchText(file, trace, outcome));
+  if (svg !== undefined)
+    writeUserFile(svg, pictureOf(outcome.steps, outcome.violation, outcome.explanation));
   process.exitCode = outcome.violation === null ? EXIT.ok : EXIT.violated;
   if (json) return;
   const verdict = sentenceOf(outcome, trace, paint(canColor));
@@ -133,21 +134,17 @@ async function run({ file, json, quiet, verbose, svg }: Input, canColor: boolean
   ]);
 }
 
-/** The subcommand. A trace that does not replay exactly is a `UsageError`. */
+/** A trace that does not replay exactly is a `UsageError`. */
 export const command = Command.make(
   "replay",
   {
-    file: Argument.String("file").pipe(
-      Argument.withMetavar("FILE"),
-      Argument.withDescription("A trace, as check --trace saves it, or a list of actions"),
-    ),
-    json: switchFlag("json", "Print one JSON object"),
-    quiet: switchFlag("quiet", "Print the verdict only"),
+    file: positional("file", "A trace, as check --trace saves it, or a list of actions"),
+    ...outputFlags,
     svg: textFlag("svg", "FILE", "Draw what happens as a picture"),
-    verbose: switchFlag("verbose", "List everything that each step changed, and the bounds"),
+    verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),
   },
   (input) => work((canColor) => run(input, canColor)),
 ).pipe(
-  Command.withDescription("Run a saved trace again and show what happens"),
+  Command.withDescription("Replay a saved trace, and draw it as a sequence chart"),
   Command.withExamples([{ command: "quorate replay violation.trace" }]),
 );

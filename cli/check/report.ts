@@ -1,30 +1,28 @@
-/** The outcome of a check in words: the verdict first, in one sentence, with its bounds. */
+/** The report of a check: the verdict in one sentence, its bounds, then details. */
 
 import { BEYOND_A_THROW } from "../../model-checker/raft/check/property-results.ts";
 import type { CheckResult, CheckStopReason } from "../../model-checker/raft/check/result.ts";
 import { isExercisable } from "../../model-checker/raft/conformance/contract.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
-import { counted, wrapped } from "../../model-checker/raft/trace/render/format.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
 import { FAIR_PROGRESS } from "../../spec/index.ts";
+import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped, memory, rounded, statesText } from "../common/progress.ts";
+import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 
-/** How a verdict begins where not everything was visited. */
-export const STOPPED: Readonly<Record<CheckStopReason, string>> = {
-  states: "Stopped at the limit of states (--max-states)",
+/** As `STOPPED`, with the limits that only `quorate check` has. */
+export const CHECK_STOPPED: Readonly<Record<CheckStopReason, string>> = {
+  ...STOPPED,
   recovery:
     "Stopped at the limit of states of recovery (--max-states: 40 million, with --fair 5 million)",
-  seconds: "Stopped at the limit of time (--max-seconds)",
-  memory: "Stopped at the limit of memory (--max-memory)",
-  interrupted: "Interrupted",
+  memory: `${STOPPED.memory} (--max-memory)`,
 };
 
-/** The exit code that a result deserves. */
 export function exitCodeOf(result: CheckResult): number {
   if (result.verdict === "violated") return EXIT.violated;
   if (result.verdict === "limit") return EXIT.limit;
@@ -41,7 +39,7 @@ export function verdictSentence(result: CheckResult, hasBug = false): string {
     return `Violated: ${trace?.property ?? violated?.name}, by ${length}`;
   }
   if (verdict === "limit") {
-    const why = STOPPED[stoppedBy ?? "interrupted"];
+    const why = CHECK_STOPPED[stoppedBy ?? "interrupted"];
     return `${why}: ${every} holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = `${every} holds in all ${grouped(distinct)} reachable states`;
@@ -56,10 +54,9 @@ export function verdictSentence(result: CheckResult, hasBug = false): string {
   return hasBug ? `Not caught: ${holds}, in spite of the bug` : `Verified: ${holds}`;
 }
 
-/** How to write a report. */
 export interface ReportStyle {
   readonly paint: Paint;
-  /** Whether the kernel was given a bug, so that good news is none. */
+  /** The kernel has a seeded bug, so a pass means that it was not caught. */
   readonly hasBug?: boolean;
   /** List every property with its rule, and all figures. */
   readonly verbose: boolean;
@@ -68,16 +65,10 @@ export interface ReportStyle {
 
 /** The verdict with its bounds. */
 export function reportLines(result: CheckResult, style: ReportStyle): readonly string[] {
-  const colour = { [EXIT.ok]: "green", [EXIT.violated]: "red" } as const;
   const sentence = verdictSentence(result, style.hasBug);
-  const colon = sentence.indexOf(":");
   const code = style.hasBug && exitCodeOf(result) === EXIT.ok ? EXIT.limit : exitCodeOf(result);
-  const head = style.paint(
-    sentence.slice(0, colon),
-    colour[code as keyof typeof colour] ?? "yellow",
-  );
   return [
-    `${head}${sentence.slice(colon)}, within these bounds:`,
+    `${paintVerdict(sentence, code, style.paint)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
     ...reachLines(result, style),
@@ -109,7 +100,7 @@ function percent(share: number): string {
   return share < 0.01 ? "<1%" : `${Math.round(100 * share)}%`;
 }
 
-/** What was checked, in a few words; all figures and properties if they are asked for. */
+/** A summary of the checks. With `verbose`, all figures and properties. */
 export function detailLines(result: CheckResult, style: ReportStyle): readonly string[] {
   if (style.verbose) {
     const properties = [...alwaysLines(result, style), ...sometimesLines(result, style)];
@@ -120,8 +111,10 @@ export function detailLines(result: CheckResult, style: ReportStyle): readonly s
   const checked = [
     counted(always, "property", "properties"),
     ...(steps === null ? [] : ["every step against tla/Raft.tla"]),
-    ...(recovery === null ? [] : ["the way back to work from every state"]),
-    ...(properties.some(({ name }) => name === FAIR_PROGRESS) ? ["every fair run to there"] : []),
+    ...(recovery === null ? [] : ["possible progress from every state"]),
+    ...(properties.some(({ name }) => name === FAIR_PROGRESS)
+      ? ["progress in every fair run"]
+      : []),
   ];
   const list = checked.join(", ").replace(/, ([^,]+)$/, " and $1");
   return [`Checked ${list}, in ${duration(seconds)}. For all figures: --verbose`];
@@ -135,10 +128,10 @@ function prefixLines({ prefix }: CheckResult): readonly string[] {
 function figureLines(result: CheckResult): readonly string[] {
   const { distinct, generated, seconds, kernelCalls, expectedCollisions } = result;
   const rate = seconds > 0 ? rounded(distinct / seconds) : "-";
-  const symmetry = result.symmetry ? "up to the names of servers" : "symmetry off";
+  const symmetry = result.symmetry ? "with symmetry reduction" : "symmetry off";
   const states = result.isReduced ? `${symmetry}; reduced: --no-reduce visits all` : symmetry;
   const collisions = result.exact
-    ? "none: states are known by themselves (--exact)"
+    ? "none: whole states are stored (--exact)"
     : `${expectedCollisions.toPrecision(2)} (--exact has none)`;
   const figures: readonly (readonly [string, string])[] = [
     ["distinct states", `${grouped(distinct)} (${states})`],
@@ -154,7 +147,7 @@ function figureLines(result: CheckResult): readonly string[] {
   return tableLines(figures, { words: 2, isIndented: true });
 }
 
-/** How the transitions fared against the specification; what no run reaches is told apart. */
+/** The conformance figures, with the actions that these bounds cannot enable. */
 function conformance({ conformance: figures, bounds }: CheckResult): string {
   if (figures === null) return "not checked (--conform)";
   const { transitions: checked, conforming, stutters, actionsExercised } = figures;
@@ -167,13 +160,13 @@ function conformance({ conformance: figures, bounds }: CheckResult): string {
   );
 }
 
-/** Of how many states Progress was demanded, and how much of that was no demand at all. */
+/** In how many states Progress was checked, and how many of them were quiescent. */
 function progress({ progress: figures, distinct }: CheckResult): string {
   if (figures === null) return "not checked (--progress)";
   const { demanded, atRest, visited } = figures;
   return (
-    `demanded of ${grouped(distinct)} states, ${grouped(demanded)} with nothing in flight; ` +
-    `${grouped(atRest)} are at rest, for the others ${grouped(visited - atRest)} were visited`
+    `checked in ${grouped(distinct)} states, ${grouped(demanded)} with nothing in flight; ` +
+    `${grouped(atRest)} are quiescent, for the others ${grouped(visited - atRest)} were visited`
   );
 }
 

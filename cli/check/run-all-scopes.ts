@@ -1,12 +1,12 @@
-/** All scopes, several at once: one table, one exit code. */
+/** `quorate check --all`: checks scopes in parallel, with one table and one exit code. */
 
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { jsonText } from "../common/json.ts";
 import { duration, grouped } from "../common/progress.ts";
+import { colourOf, type OutputSettings, printReport } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
-import { type Paint, paint, printLines } from "../common/terminal.ts";
+import type { Paint } from "../common/terminal.ts";
 import { withProgress } from "../common/with-progress.ts";
 import { exitCodeOf } from "./report.ts";
 import type { Checker } from "./run-check.ts";
@@ -17,17 +17,12 @@ export interface Task {
   readonly options: CheckOptions;
 }
 
-/** What to check and how to show it. */
-export interface AllSettings {
+export interface AllSettings extends OutputSettings {
   readonly tasks: readonly Task[];
   /** How many to check at the same time. */
-  readonly atOnce: number;
-  readonly json: boolean;
-  readonly quiet: boolean;
-  readonly canColor: boolean;
+  readonly concurrency: number;
 }
 
-/** A scope that was checked, as far as that went. */
 interface Outcome {
   readonly scope: string;
   readonly result: CheckResult;
@@ -41,7 +36,7 @@ const SEVERITY: readonly number[] = [EXIT.ok, EXIT.limit, EXIT.violated];
  * signal ends the checks in progress, and what was done until then is printed.
  */
 export async function runAllScopes(check: Checker, settings: AllSettings): Promise<void> {
-  const { tasks, atOnce, json, quiet, canColor } = settings;
+  const { tasks, concurrency, quiet } = settings;
   const started = performance.now();
   const results = new Map<Task, CheckResult>();
   const signalCode = await withProgress(quiet, async ({ signal, exitCode, show }) => {
@@ -59,7 +54,7 @@ export async function runAllScopes(check: Checker, settings: AllSettings): Promi
       running.delete(scope);
       return checkNext();
     };
-    await Promise.all(Array.from({ length: atOnce }, checkNext));
+    await Promise.all(Array.from({ length: concurrency }, checkNext));
     return exitCode();
   });
   const outcomes = tasks.flatMap((task): Outcome[] => {
@@ -70,14 +65,11 @@ export async function runAllScopes(check: Checker, settings: AllSettings): Promi
   process.exitCode = signalCode ?? SEVERITY[worst] ?? EXIT.ok;
   const left = tasks.filter((task) => !results.has(task)).map(({ scope }) => scope);
   const summary = summaryOf(outcomes, left, (performance.now() - started) / 1000);
-  if (json) printLines([jsonOf(outcomes)]);
-  else if (quiet) printLines([summary]);
-  else printLines(humanLines(outcomes, summary, paint(canColor)));
-}
-
-function jsonOf(outcomes: readonly Outcome[]): string {
-  const scopes = outcomes.map(({ scope, result }) => ({ scope, ...result }));
-  return jsonText({ scopes });
+  printReport(settings, {
+    data: () => ({ scopes: outcomes.map(({ scope, result }) => ({ scope, ...result })) }),
+    verdict: summary,
+    lines: (paint) => humanLines(outcomes, summary, paint),
+  });
 }
 
 /** The verdict on a scope in a word or two. */
@@ -128,20 +120,18 @@ function humanLines(
   paint: Paint,
 ): readonly string[] {
   const [head, ...lines] = tableLines([HEADER, ...outcomes.map(cellsOf)], { words: WORDS });
-  const colours = { [EXIT.ok]: "green", [EXIT.violated]: "red" } as const;
   const painted = outcomes.map(({ result }, row) => {
-    const colour = colours[exitCodeOf(result) as keyof typeof colours] ?? "yellow";
+    const colour = colourOf(exitCodeOf(result));
     const verdict = verdictOf(result);
     return (lines[row] as string).replace(verdict, paint(verdict, colour));
   });
-  const stories = outcomes.flatMap(({ scope, result: { trace, selection } }) => {
+  const hints = outcomes.flatMap(({ scope, result: { trace, selection } }) => {
     const flag = selection === "all" ? "" : ` --properties ${selection}`;
-    return trace === null ? [] : [`To see the way to it: npx quorate check ${scope}${flag}`];
+    return trace === null ? [] : [`To see the counterexample: npx quorate check ${scope}${flag}`];
   });
-  return [head as string, ...painted, "", summary, ...stories];
+  return [head as string, ...painted, "", summary, ...hints];
 }
 
-/** All of it in a sentence. */
 function summaryOf(outcomes: readonly Outcome[], left: readonly string[], seconds: number): string {
   const good = outcomes.filter(({ result }) => exitCodeOf(result) === EXIT.ok);
   const bad = outcomes.filter((outcome) => !good.includes(outcome));

@@ -2,7 +2,7 @@
 import { checkCanary } from "../../model-checker/raft/bugs/canary.ts";
 import type { CheckResult } from "../../model-checker/raft/check/result.ts";
 import { scopeNamed } from "../../model-checker/raft/model/scopes.ts";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { jsonText } from "../common/json.ts";
 import { tableLines } from "../common/table.ts";

@@ -1,10 +1,12 @@
-/** One check from start to exit code: progress, interruption, the trace file, the report. */
+/** Runs one check of Raft: progress, the checkpoint, the trace file, the report, the exit code. */
 
 import { linkTo } from "../../explorer/model/link.ts";
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { CONFORMANCE, type Conformance } from "../../model-checker/raft/conformance/contract.ts";
 import type { Explanation } from "../../model-checker/raft/trace/explain.ts";
+import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";
+import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
 import { type Replayed, replay } from "../../model-checker/raft/trace/replay.ts";
 import { shrink } from "../../model-checker/raft/trace/shrink.ts";
 import {
@@ -13,63 +15,63 @@ import {
   type Trace,
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
-import { jsonText } from "../common/json.ts";
 import { progressLine } from "../common/progress.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
-import { paint, printLines, screen } from "../common/terminal.ts";
-import { demandWritable, writeGiven } from "../common/user-files.ts";
+import { paint, screen } from "../common/terminal.ts";
+import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
 import type { CheckpointFile } from "./checkpoint-file.ts";
-import { counterexampleLines, pictureOf } from "./counterexample.ts";
 import { detailLines, exitCodeOf, reportLines, verdictSentence } from "./report.ts";
 import { bugLines } from "./seeded-bugs.ts";
 
-/** How to show a check. */
-export interface Settings {
+export interface Settings extends OutputSettings {
   readonly options: CheckOptions;
-  /** The known bug that the kernel in `options` has, or null. */
+  /** The seeded bug that the kernel in `options` has, or null. */
   readonly bug: Bug | null;
-  readonly json: boolean;
-  readonly quiet: boolean;
   readonly verbose: boolean;
   /** Where to save a counterexample, or null. */
   readonly traceFile: string | null;
   /** Where to draw it, or null. */
   readonly svgFile: string | null;
-  readonly canColor: boolean;
-  /** Where the search is kept if it stops early, or null. */
-  readonly searchFile: CheckpointFile | null;
+  readonly checkpointFile: CheckpointFile | null;
 }
 
-/** Anything that answers like `check`. */
+/** `check`, or a stand-in such as a worker. */
 export type Checker = (options: CheckOptions) => Promise<CheckResult>;
 
 /**
- * Runs `check` and prints what it finds. Sets the exit code.
- * @throws UsageError where the trace or the picture cannot be written.
- * @throws Error where a counterexample does not replay: engine and world disagree.
+ * Runs `check` and prints the report. Sets the exit code.
+ * @throws UsageError if the trace or the picture cannot be written.
+ * @throws Error if a counterexample does not replay: engine and reference model disagree.
  */
 export async function runCheck(check: Checker, settings: Settings): Promise<void> {
-  const { json, quiet, traceFile, svgFile } = settings;
-  for (const file of [traceFile, svgFile]) if (file !== null) demandWritable(file);
-  const { searchFile } = settings;
+  const { quiet, traceFile, svgFile, checkpointFile } = settings;
+  for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
   const { result, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
     show("starting");
     const onProgress: CheckOptions["onProgress"] = (progress) => show(progressLine(progress));
-    if (searchFile !== null) searchFile.onWrite = () => show("keeping the search for later");
-    const keeping = searchFile === null ? {} : { checkpoint: searchFile };
-    const result = await check({ ...settings.options, ...keeping, signal, onProgress });
+    if (checkpointFile !== null) checkpointFile.onWrite = () => show("writing the checkpoint");
+    const checkpoint = checkpointFile === null ? {} : { checkpoint: checkpointFile };
+    const result = await check({ ...settings.options, ...checkpoint, signal, onProgress });
     return { result, signalCode: result.stoppedBy === "interrupted" ? exitCode() : null };
   });
   process.exitCode = signalCode ?? exitCodeOf(result);
-  const hint = searchFile?.finish(result) ?? null;
-  const told = result.trace === null ? null : await tell(result.trace, settings);
-  if (told !== null && svgFile !== null) writeGiven(svgFile, pictureOf(told.replayed));
-  const shown = { ...result, trace: told?.trace ?? null };
-  if (json) printLines([jsonText({ bug: settings.bug?.name ?? null, ...shown })]);
-  else if (quiet) printLines([verdictSentence(shown, settings.bug !== null)]);
-  else
-    printLines([...humanLines(shown, told?.replayed ?? null, settings), ...(hint ? [hint] : [])]);
+  const hint = checkpointFile?.finish(result) ?? null;
+  const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
+  if (shrunk !== null && svgFile !== null) {
+    const { steps, violation, explanation } = shrunk.replayed;
+    writeUserFile(svgFile, pictureOf(steps, violation, explanation));
+  }
+  const shown = { ...result, trace: shrunk?.trace ?? null };
+  printReport(settings, {
+    data: () => ({ bug: settings.bug?.name ?? null, ...shown }),
+    verdict: verdictSentence(shown, settings.bug !== null),
+    lines: () => [
+      ...humanLines(shown, shrunk?.replayed ?? null, settings),
+      ...(hint ? [hint] : []),
+    ],
+  });
 }
 
 /** Only a violation of the specification needs the specification to replay. */
@@ -82,20 +84,19 @@ export async function conformanceOf({
   return loadConformance(bounds);
 }
 
-/** A counterexample without the steps that it does not need, run again. */
-interface Told {
+interface Shrunk {
   readonly trace: Counterexample & { readonly explanation: Explanation };
   readonly replayed: Replayed;
 }
 
 /**
- * Shortens and replays a counterexample, and saves it with what each action led to.
- * @throws Error where it does not replay: engine and world disagree.
+ * Shrinks and replays a counterexample, and saves it with the digest of each state.
+ * @throws Error if it does not replay: engine and reference model disagree.
  */
-async function tell(
+async function shrinkAndSave(
   counterexample: Counterexample,
   { options: { kernel }, bug, traceFile }: Settings,
-): Promise<Told> {
+): Promise<Shrunk> {
   const conformance = await conformanceOf(counterexample);
   const short = shrink(counterexample, kernel, conformance);
   const replayed = replay(traceOf(short), kernel, conformance);
@@ -105,7 +106,7 @@ async function tell(
   }
   const digests = replayed.steps.map(({ digest }) => digest);
   const saved = bug === null ? short : { ...short, bug: bug.name };
-  if (traceFile !== null) writeGiven(traceFile, formatTrace(traceOf(saved, digests)));
+  if (traceFile !== null) writeUserFile(traceFile, formatTrace(traceOf(saved, digests)));
   const { explanation } = replayed;
   if (explanation === null) throw new Error("a counterexample violates something");
   return { trace: { ...short, explanation }, replayed };
@@ -116,9 +117,9 @@ function humanLines(
   replayed: Replayed | null,
   { bug, canColor, verbose, traceFile }: Settings,
 ): readonly string[] {
-  const room = screen(canColor);
+  const terminal = screen(canColor);
   const about = bug === null ? [] : bugLines(bug);
-  const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: room };
+  const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: terminal };
   const report = [...about, ...reportLines(result, style)];
   const details = ["", ...detailLines(result, style)];
   if (replayed === null) return [...report, ...details];
@@ -128,8 +129,8 @@ function humanLines(
     traceFile === null
       ? "To save this counterexample and replay it, add --trace FILE."
       : `reproduce: npx quorate replay ${quoted(traceFile)}`;
-  const story = counterexampleLines(replayed, room, verbose);
-  return [...report, "", ...story, ...details, end, exploreLine(traceFile ?? link)];
+  const chart = counterexampleLines(replayed, terminal, verbose);
+  return [...report, "", ...chart, ...details, end, exploreLine(traceFile ?? link)];
 }
 
 /** How to see a run in the browser: by its file, or by its address. */

@@ -1,59 +1,56 @@
-/** One check of somebody's own protocol, from its file to the exit code. */
+/** Runs the check of a user's protocol, from its file to the exit code. */
 
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { losesMessages } from "../../model-checker/protocol/reference-model.ts";
 import type { ProtocolResult } from "../../model-checker/protocol-check/check-protocol.ts";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { jsonText } from "../common/json.ts";
 import { duration, statesText } from "../common/progress.ts";
-import { type Paint, paint, printLines } from "../common/terminal.ts";
+import { type OutputSettings, paintVerdict, printReport } from "../common/report.ts";
 import { withProgress } from "../common/with-progress.ts";
-import type { ProtocolRequest } from "./protocol-thread.ts";
-import { checkOnThread } from "./protocol-threads.ts";
-import { STOPPED } from "./report.ts";
+import { checkWithWatchdog } from "./protocol-watchdog.ts";
+import type { ProtocolRequest } from "./protocol-worker.ts";
+import { CHECK_STOPPED } from "./report.ts";
 
 type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
 
-/** What to check and how to show it. */
-export interface ProtocolSettings {
+export interface ProtocolSettings extends OutputSettings {
   readonly file: string;
-  /** What the command line says of them; the file says the rest. */
+  /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: ProtocolRequest["options"];
-  readonly json: boolean;
-  readonly quiet: boolean;
-  readonly canColor: boolean;
 }
 
 /**
- * Checks the `protocol` that a file exports within its `bounds`, and prints what was found. Sets
+ * Checks the `protocol` that a file exports within its `bounds`, and prints the report. Sets
  * the exit code.
- * @throws UsageError where the file cannot be loaded, exports none, or is at fault.
+ * @throws UsageError if the file cannot be loaded, exports none, or its protocol is invalid.
  */
 export async function runProtocolCheck(settings: ProtocolSettings): Promise<void> {
-  const { file, json, quiet, canColor, options } = settings;
-  const { bounds, result, story, isAlike, signalCode } = await withProgress(
+  const { file, quiet, options } = settings;
+  const { bounds, result, counterexample, hasSymmetry, signalCode } = await withProgress(
     quiet,
     async ({ signal, exitCode, show }) => {
-      const quest = { file, bounds: settings.bounds, options };
-      const finding = await checkOnThread(quest, { signal, show });
-      const isStopped = finding.result.stoppedBy === "interrupted";
-      return { ...finding, signalCode: isStopped ? exitCode() : null };
+      const request = { file, bounds: settings.bounds, options };
+      const outcome = await checkWithWatchdog(request, { signal, show });
+      const isStopped = outcome.result.stoppedBy === "interrupted";
+      return { ...outcome, signalCode: isStopped ? exitCode() : null };
     },
   );
   process.exitCode = signalCode ?? exitCodeOf(result);
-  if (json) printLines([jsonText({ file, bounds, ...result })]);
-  else if (quiet) printLines([sentenceOf(result)]);
-  else {
-    printLines([
-      ...headLines(result, bounds, paint(canColor)),
-      ...(story.length === 0 ? [] : ["", ...story.map((line) => `  ${line}`)]),
+  const verdict = sentenceOf(result);
+  printReport(settings, {
+    data: () => ({ file, bounds, ...result }),
+    verdict,
+    lines: (paint) => [
+      `${paintVerdict(verdict, exitCodeOf(result), paint)}, within these bounds:`,
+      `  ${boundsText(bounds)}`,
+      ...(counterexample.length === 0 ? [] : ["", ...counterexample.map((line) => `  ${line}`)]),
       ...(result.notes.length === 0 ? [] : ["", ...result.notes.map((note) => `${note}.`)]),
       "",
-      figuresOf(result, isAlike && options.symmetry !== false),
-    ]);
-  }
+      figuresOf(result, hasSymmetry && options.symmetry !== false),
+    ],
+  });
 }
 
 function exitCodeOf({ verdict, unreached, gaps }: AnyResult): number {
@@ -69,7 +66,8 @@ function sentenceOf(result: AnyResult): string {
     return `Violated: ${violation.property}, by ${counted(violation.steps.length, "step")}`;
   }
   if (verdict === "limit") {
-    const why = stoppedBy === "unbounded" ? "Incomplete" : STOPPED[stoppedBy ?? "interrupted"];
+    const why =
+      stoppedBy === "unbounded" ? "Incomplete" : CHECK_STOPPED[stoppedBy ?? "interrupted"];
     return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
   }
   const holds = "every property holds in every reachable state";
@@ -89,17 +87,6 @@ function figuresOf(
   const visited = `Visited ${states}, in ${duration(seconds)}.`;
   if (violation !== null || how.length === 0) return visited;
   return `${visited} To leave out none: ${how.join(" ")}`;
-}
-
-function headLines(result: AnyResult, bounds: ProtocolBounds, paint: Paint): readonly string[] {
-  const sentence = sentenceOf(result);
-  const colon = sentence.indexOf(":");
-  const code = exitCodeOf(result);
-  const colour = code === EXIT.ok ? "green" : code === EXIT.limit ? "yellow" : "red";
-  return [
-    `${paint(sentence.slice(0, colon), colour)}${sentence.slice(colon)}, within these bounds:`,
-    `  ${boundsText(bounds)}`,
-  ];
 }
 
 function networkText(bounds: ProtocolBounds): string {

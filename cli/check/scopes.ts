@@ -3,7 +3,7 @@ import * as Command from "effect/cli/Command";
 import * as Effect from "effect/Effect";
 import { scopes } from "../../model-checker/raft/model/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
-import { wrapped } from "../../model-checker/raft/trace/render/format.ts";
+import { wrapped } from "../../text/format.ts";
 import { switchFlag } from "../common/flags.ts";
 import { jsonText } from "../common/json.ts";
 import { printLines, screen } from "../common/terminal.ts";
@@ -22,7 +22,6 @@ function scopesLines(): readonly string[] {
 
 const parameters = { json: switchFlag("json", "Print them as one JSON array") };
 
-/** The subcommand. */
 export const command = Command.make("scopes", parameters, ({ json }) =>
   Effect.sync(() => printLines(json ? [jsonText(scopes)] : scopesLines())),
 ).pipe(Command.withDescription("List the named scopes with their bounds, witnesses and canaries"));

@@ -1,4 +1,4 @@
-/** Known bugs on the command line: their list, and the kernel that has one of them. */
+/** Seeded bugs on the command line: their list, and the kernel that has one of them. */
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import { bugGroups, bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { kernelSources, kernelWith, switchableKernel } from "../../model-checker/raft/bugs/load.ts";
@@ -9,10 +9,7 @@ import { jsonText } from "../common/json.ts";
 import { tableLines } from "../common/table.ts";
 import { printLines } from "../common/terminal.ts";
 
-/**
- * The bug of that name.
- * @throws UsageError that names those most like it.
- */
+/** @throws UsageError that suggests similar names. */
 export function bugGiven(name: string): Bug {
   try {
     return bugNamed(name);
@@ -51,7 +48,7 @@ export function printBugs(isJson: boolean): void {
   printLines([...lines, "To see one break the kernel: npx quorate check --bug NAME"]);
 }
 
-/** What is said of a bug before the outcome. */
+/** The lines about a bug that precede the report. */
 export function bugLines({ name, about, source }: Bug): readonly string[] {
   const known = source === undefined ? "" : ` Known from ${source}.`;
   return [`The kernel has the bug ${name}: ${about}.${known}`, ""];

@@ -35,7 +35,7 @@ export class ServedModules {
     this.url = `/modules/${encodeURIComponent(basename(file))}`;
   }
 
-  /** @throws UsageError where a browser cannot run the file. */
+  /** @throws UsageError if a browser cannot run the file. */
   static async of(file: string): Promise<ServedModules> {
     const modules = new ServedModules(file);
     await modules.textAt(modules.url);

@@ -1,5 +1,5 @@
 /**
- * Loads a user's file as their project means it: with enums, imports without an ending, and the
+ * Loads a user's file as their project would: with enums, imports without an extension, and the
  * `paths` of the nearest tsconfig.json. Node alone only strips types.
  */
 import { existsSync } from "node:fs";
@@ -33,7 +33,7 @@ function hasTsx(): boolean {
 }
 
 /** What `file` exports. It changes how this thread loads modules from now on. */
-export async function importUsersFile(file: string): Promise<Readonly<Record<string, unknown>>> {
+export async function importUserModule(file: string): Promise<Readonly<Record<string, unknown>>> {
   if (hasTsx()) {
     // tsx would look in the working directory. Its hook for CommonJS takes no option for this.
     const tsconfig = tsconfigOf(file);

@@ -1,19 +1,16 @@
 /** `quorate backup FILE`: the keys of a cluster in one file. */
-import * as Flag from "effect/cli/Flag";
-import * as Option from "effect/Option";
 import { backupOfStored, snapshotOfBackup } from "../../service/backup.ts";
-import { StorageError } from "../../shell/driver/services.ts";
 import { readStored, saveBackup } from "../../shell/storage/index.ts";
-import { UsageError } from "../common/exit-codes.ts";
-import { textFlag } from "../common/flags.ts";
-import { clientCommand, word } from "./client-command.ts";
+import { positional, textFlag } from "../common/flags.ts";
+import { asUsageError } from "../common/storage-error.ts";
+import { clientCommand } from "./client-command.ts";
 
 const parameters = {
-  file: word("file", "The new file"),
-  dataDir: Flag.String("data-dir").pipe(
-    Flag.withMetavar("DIR"),
-    Flag.withDescription("Read this directory of a stopped server, instead of a running cluster"),
-    Flag.optional,
+  file: positional("file", "The new file"),
+  dataDir: textFlag(
+    "data-dir",
+    "DIR",
+    "Read this directory of a stopped server, instead of a running cluster",
   ),
   cluster: textFlag("cluster", "NAME", "Deprecated: the name to record if the server gives none"),
 };
@@ -22,7 +19,6 @@ const INCOMPLETE =
   "this server may never have received the latest writes: if other directories are left, use the " +
   "one whose log ends latest (quorate inspect DIR)";
 
-/** The subcommand. */
 export const command = clientCommand(
   "backup",
   "Write all keys to a file, from which quorate restore starts a new cluster\n\n" +
@@ -30,8 +26,7 @@ export const command = clientCommand(
   parameters,
   async ({ client }, { file, dataDir, cluster: fallback }) => {
     try {
-      const directory = Option.getOrNull(dataDir);
-      const stored = directory === null ? null : await readStored(directory);
+      const stored = dataDir === undefined ? null : await readStored(dataDir);
       const text = stored === null ? await client.backup() : backupOfStored(stored);
       const { cluster: reported, snapshot, data } = snapshotOfBackup(text);
       const cluster = reported || (fallback ?? "");
@@ -51,7 +46,7 @@ export const command = clientCommand(
         ...(stored === null ? {} : { note: INCOMPLETE }),
       };
     } catch (error) {
-      throw error instanceof StorageError ? new UsageError(error.message) : error;
+      return asUsageError(error);
     }
   },
 );

@@ -1,12 +1,12 @@
 /** `quorate cas KEY VALUE --expected OLD`: writes a key if it is as expected. */
 import type { Expectation } from "../../service/client/index.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { switchFlag, textFlag } from "../common/flags.ts";
-import { clientCommand, word } from "./client-command.ts";
+import { positional, switchFlag, textFlag } from "../common/flags.ts";
+import { clientCommand } from "./client-command.ts";
 
 const parameters = {
-  key: word("key", "The key"),
-  value: word("value", "The new value"),
+  key: positional("key", "The key"),
+  value: positional("value", "The new value"),
   expected: textFlag("expected", "VALUE", "Only if this is the present value"),
   revision: textFlag("revision", "N", "Only if this is its revision"),
   absent: switchFlag("absent", "Only if the key is absent"),
@@ -26,7 +26,6 @@ function expectation(
   return { expectedRevision: Number(revision) };
 }
 
-/** The subcommand. */
 export const command = clientCommand(
   "cas",
   "Compare and set: write a key only if it is as expected; exit code 4 if it is not",

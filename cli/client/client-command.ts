@@ -1,6 +1,5 @@
 /** The common part of the subcommands that talk to a running cluster. */
 
-import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import {
   type ClientOptions,
@@ -16,7 +15,7 @@ import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { LOCAL_PORT, LOCAL_SERVERS, localUrls } from "../common/local-cluster.ts";
 import { paint, printLines } from "../common/terminal.ts";
-import { readGiven } from "../common/user-files.ts";
+import { readUserFile } from "../common/user-files.ts";
 
 const clientFlags = {
   endpoints: textFlag(
@@ -37,7 +36,7 @@ const clientFlags = {
 type ClientInput = Command.Command.Config.Infer<typeof clientFlags>;
 
 /** The result of a command, for people and for programs. */
-export interface Said {
+export interface Output {
   readonly text: string;
   readonly json: unknown;
   /** The exit code; 0 unless given. */
@@ -46,7 +45,6 @@ export interface Said {
   readonly note?: string;
 }
 
-/** What a command may use. */
 export interface ClientContext {
   readonly client: PromiseClient;
   /** The servers that were given. */
@@ -54,14 +52,6 @@ export interface ClientContext {
   /** Makes a client of a single server, which is asked once. */
   readonly clientOf: (url: string) => PromiseClient;
   readonly emphasise: ReturnType<typeof paint>;
-}
-
-/** A positional argument. */
-export function word(name: string, about: string): Argument.Argument<string> {
-  return Argument.String(name).pipe(
-    Argument.withMetavar(name.toUpperCase()),
-    Argument.withDescription(about),
-  );
 }
 
 /** The endpoints that were given; null if none were. */
@@ -72,7 +62,7 @@ function endpointsOf(input: ClientInput): string | null {
 function optionsOf(input: ClientInput): ClientOptions {
   const endpoints = endpointsOf(input);
   const { tokenFile: file } = input;
-  const token = file === undefined ? process.env["QUORATE_TOKEN"] : readGiven(file).trim();
+  const token = file === undefined ? process.env["QUORATE_TOKEN"] : readUserFile(file).trim();
   if (token !== undefined && /[^\t -~\x80-\xff]/.test(token)) {
     const what = "expected one line, of characters that an HTTP header can hold";
     throw new UsageError(`${file ?? "QUORATE_TOKEN"}: ${what}`);
@@ -91,18 +81,18 @@ function optionsOf(input: ClientInput): ClientOptions {
 
 /** Reads an authority's certificate. Node would accept any file, and then trust nobody. */
 function authorityIn(file: string, namedBy: string): string {
-  const ca = readGiven(file, namedBy);
-  const fault = validateAuthority(ca);
-  if (fault !== null) throw new UsageError(`${namedBy}: ${file}: ${fault}`);
+  const ca = readUserFile(file, namedBy);
+  const error = validateAuthority(ca);
+  if (error !== null) throw new UsageError(`${namedBy}: ${file}: ${error}`);
   return ca;
 }
 
 /** Runs a command. The exit code tells a definite failure from an unknown outcome. */
-async function conduct(
+async function runWithClient(
   input: ClientInput,
   canColor: boolean,
   name: string,
-  run: (context: ClientContext) => Promise<Said>,
+  run: (context: ClientContext) => Promise<Output>,
 ): Promise<void> {
   const options = optionsOf(input);
   const clients: PromiseClient[] = [];
@@ -128,7 +118,7 @@ async function conduct(
       process.stderr.write(`quorate ${name}: ${printableMessage(note)}\n`);
     process.exitCode = code ?? EXIT.ok;
   } catch (error) {
-    process.exitCode = answerTo(error, name, input);
+    process.exitCode = reportFailure(error, name, input);
   } finally {
     await Promise.all(clients.map((client) => client.close()));
   }
@@ -140,7 +130,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   unauthorized: "give the token with --token-file, or in QUORATE_TOKEN",
 };
 
-function answerTo(error: unknown, name: string, input: ClientInput): number {
+function reportFailure(error: unknown, name: string, input: ClientInput): number {
   const isDefinite = error instanceof Failed;
   if (error instanceof RangeError) throw new UsageError(error.message);
   if (!isDefinite && !(error instanceof Unknown)) throw error;
@@ -148,7 +138,7 @@ function answerTo(error: unknown, name: string, input: ClientInput): number {
   const { message } = error;
   if (input.json)
     process.stdout.write(`${JSON.stringify({ error: { code, message } }, null, 2)}\n`);
-  const what = isDefinite ? `${message} (${code})` : `nobody knows whether it happened: ${message}`;
+  const what = isDefinite ? `${message} (${code})` : `the outcome is unknown: ${message}`;
   process.stderr.write(`quorate ${name}: ${printableMessage(what)}\n`);
   if (code === "deadline" && endpointsOf(input) === null) {
     process.stderr.write(
@@ -165,7 +155,7 @@ export function clientCommand<const C extends Command.Command.Config>(
   name: string,
   about: string,
   parameters: C,
-  run: (context: ClientContext, input: Command.Command.Config.Infer<C>) => Promise<Said>,
+  run: (context: ClientContext, input: Command.Command.Config.Infer<C>) => Promise<Output>,
 ): Command.Command.Any {
   return Command.make(name, { client: clientFlags, input: parameters }, (all) =>
     work((canColor) => {
@@ -173,7 +163,7 @@ export function clientCommand<const C extends Command.Command.Config>(
         client: ClientInput;
         input: Command.Command.Config.Infer<C>;
       };
-      return conduct(client, canColor, name, (context) => run(context, input));
+      return runWithClient(client, canColor, name, (context) => run(context, input));
     }),
   ).pipe(Command.withDescription(about));
 }

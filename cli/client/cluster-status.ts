@@ -1,6 +1,6 @@
 /**
- * What all servers of a cluster say, merged. A single server may know little: it was restarted
- * alone, was removed, or has not joined yet. So every server that anybody names is asked.
+ * The merged status of all servers. A single server may know little: it was restarted alone, was
+ * removed, or has not joined yet. So every server that any answer names is asked.
  */
 import { Failed, type PromiseClient, Unknown } from "../../service/client/index.ts";
 import type { ClientContext } from "./client-command.ts";
@@ -8,21 +8,21 @@ import type { ClientContext } from "./client-command.ts";
 type Status = Awaited<ReturnType<PromiseClient["status"]>>;
 type Members = Awaited<ReturnType<PromiseClient["members"]["list"]>>;
 
-/** A server, and what it says. */
-export interface Surveyed {
+/** A server and its status. */
+export interface ServerStatus {
   readonly id: string;
   /** Null if it is not known. */
   readonly url: string | null;
-  /** Null if it gives none. */
+  /** Null if the request failed. */
   readonly status: Status | null;
-  /** Why it gives none. */
+  /** Why the request failed. The name is a key of `--json`. */
   readonly fault?: { readonly code: string; readonly message: string };
 }
 
-/** The cluster, as those know it who know it best. */
-export interface Survey {
+/** The cluster, according to its best-informed servers. */
+export interface ClusterStatus {
   /** The members, then others that answer. */
-  readonly servers: readonly Surveyed[];
+  readonly servers: readonly ServerStatus[];
   /** The status of the leader; null if it gives none, or if there is none. */
   readonly leader: Status | null;
   /** The name of the leader; null if no server knows one. */
@@ -32,14 +32,14 @@ export interface Survey {
 
 interface Answer {
   readonly url: string;
-  readonly said: { readonly status: Status; readonly members: Members } | null;
-  readonly fault?: Surveyed["fault"];
+  readonly view: { readonly status: Status; readonly members: Members } | null;
+  readonly fault?: ServerStatus["fault"];
 }
 
 /** Asks all servers. Fails if none answers until the deadline. */
-export async function survey(context: ClientContext): Promise<Survey> {
+export async function clusterStatus(context: ClientContext): Promise<ClusterStatus> {
   const found = await askAll(context);
-  if (found.some(({ said }) => said !== null)) return merged(found);
+  if (found.some(({ view }) => view !== null)) return merged(found);
   // They may be starting. If not, this says what is wrong.
   await context.client.status();
   return merged(await askAll(context));
@@ -53,7 +53,7 @@ async function askAll({ endpoints, clientOf }: ClientContext): Promise<readonly 
     answers.set(url, null);
     const answer = await ask(url, clientOf(url));
     answers.set(url, answer);
-    const others = (answer.said?.members.addresses ?? []).map(({ client }) => originOf(client));
+    const others = (answer.view?.members.addresses ?? []).map(({ client }) => originOf(client));
     // A token never goes from https to http.
     const safe = others.filter((it) => !url.startsWith("https:") || it.startsWith("https:"));
     await Promise.all(safe.map(visit));
@@ -67,18 +67,18 @@ const originOf = (url: string): string => URL.parse(url)?.origin ?? url;
 async function ask(url: string, client: PromiseClient): Promise<Answer> {
   try {
     const [status, members] = await Promise.all([client.status(), client.members.list()]);
-    return { url, said: { status, members } };
+    return { url, view: { status, members } };
   } catch (error) {
     if (!(error instanceof Failed || error instanceof Unknown)) throw error;
     const code = error instanceof Failed ? error.code : "no-answer";
-    return { url, said: null, fault: { code, message: error.message } };
+    return { url, view: null, fault: { code, message: error.message } };
   }
 }
 
-type Said = NonNullable<Answer["said"]>;
+type ServerView = NonNullable<Answer["view"]>;
 
-/** The better informed first: who hears a leader, then who has the latest log. */
-function byKnowledge({ status: a }: Said, { status: b }: Said): number {
+/** Best-informed first: servers that hear a leader, then those with the longest log. */
+function byFreshness({ status: a }: ServerView, { status: b }: ServerView): number {
   const isLed = (it: Status): number => Number(it.leader !== null);
   const isIn = (it: Status): number => Number(it.removedAt === null);
   const leads = (it: Status): number => Number(it.role === "leader");
@@ -91,29 +91,29 @@ function byKnowledge({ status: a }: Said, { status: b }: Said): number {
   );
 }
 
-function merged(answers: readonly Answer[]): Survey {
-  const known = answers.flatMap(({ said }) => said ?? []).toSorted(byKnowledge);
-  const { status: best, members } = known[0] as Said;
+function merged(answers: readonly Answer[]): ClusterStatus {
+  const known = answers.flatMap(({ view }) => view ?? []).toSorted(byFreshness);
+  const { status: best, members } = known[0] as ServerView;
   const addresses = new Map(
     known.toReversed().flatMap((it) => it.members.addresses.map((at) => [at.id, at] as const)),
   );
   const { voters, outgoingVoters, learners } = members;
   const ids = [...new Set([...voters, ...outgoingVoters, ...learners])];
   const others = known.map(({ status }) => status.id).filter((id) => !ids.includes(id));
-  const servers = [...ids, ...new Set(others)].map((id): Surveyed => {
-    const answer = answers.find(({ said }) => said?.status.id === id);
-    if (answer?.said) return { id, url: answer.url, status: answer.said.status };
+  const servers = [...ids, ...new Set(others)].map((id): ServerStatus => {
+    const answer = answers.find(({ view }) => view?.status.id === id);
+    if (answer?.view) return { id, url: answer.url, status: answer.view.status };
     const url = addresses.get(id)?.client ?? null;
     const fault = url === null ? undefined : answers.find((it) => it.url === originOf(url))?.fault;
     return { id, url, status: null, ...(fault && { fault }) };
   });
   // Another cluster may use the same names. One server at two addresses counts once.
-  for (const { url, said } of answers) {
+  for (const { url, view } of answers) {
     const isListed = servers.some(
       ({ status }) =>
-        status?.id === said?.status.id && status?.clusterId === said?.status.clusterId,
+        status?.id === view?.status.id && status?.clusterId === view?.status.clusterId,
     );
-    if (said && !isListed) servers.push({ id: said.status.id, url, status: said.status });
+    if (view && !isListed) servers.push({ id: view.status.id, url, status: view.status });
   }
   const leaderId = best.leader?.id ?? null;
   const leader = servers.find(({ id, status }) => id === leaderId && status?.role === "leader");

@@ -1,10 +1,11 @@
 /** `quorate get KEY`: the value of a key. */
 import * as Flag from "effect/cli/Flag";
 import { EXIT } from "../common/exit-codes.ts";
-import { clientCommand, word } from "./client-command.ts";
+import { positional } from "../common/flags.ts";
+import { clientCommand } from "./client-command.ts";
 
 const parameters = {
-  key: word("key", "The key"),
+  key: positional("key", "The key"),
   consistency: Flag.Literals("consistency", ["linearizable", "lease", "stale"]).pipe(
     Flag.withMetavar("KIND"),
     Flag.withDescription("linearizable (default), lease (trusts clocks) or stale (may be old)"),
@@ -12,7 +13,6 @@ const parameters = {
   ),
 };
 
-/** The subcommand. */
 export const command = clientCommand(
   "get",
   "Print the value of a key; exit code 1 if it is absent",

@@ -1,15 +1,14 @@
 /** `quorate list [PREFIX]`: keys in order, with their values. */
 import * as Argument from "effect/cli/Argument";
 import * as Option from "effect/Option";
-import { limitFlag } from "../common/flags.ts";
-import { clientCommand, word } from "./client-command.ts";
+import { limitFlag, positional } from "../common/flags.ts";
+import { clientCommand } from "./client-command.ts";
 
 const parameters = {
-  prefix: Argument.optional(word("prefix", "Only keys that begin with this (default: all)")),
+  prefix: Argument.optional(positional("prefix", "Only keys that begin with this (default: all)")),
   limit: limitFlag("limit", "N", "Print N keys at most (default: all)"),
 };
 
-/** The subcommand. */
 export const command = clientCommand(
   "list",
   "Print keys in order, with their values",

@@ -2,10 +2,11 @@
 import * as Argument from "effect/cli/Argument";
 import * as Flag from "effect/cli/Flag";
 import { UsageError } from "../common/exit-codes.ts";
+import { positional } from "../common/flags.ts";
 import { type Member, parseMember } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
-import { type ClientContext, clientCommand, type Said } from "./client-command.ts";
-import { survey } from "./cluster-status.ts";
+import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
+import { clusterStatus } from "./cluster-status.ts";
 
 const ABOUT = `Print the members, or change them
 
@@ -19,7 +20,7 @@ const ABOUT = `Print the members, or change them
 Nothing can undo a change whose majority never answers. So the leader refuses a change if
 servers that must agree have not answered lately, and names them.`;
 
-/** What follows each action. */
+/** The arguments of each action. */
 const EXPECTED: ReadonlyMap<string, string> = new Map([
   ["list", ""],
   ["add", "ID=HOST:PORT@URL"],
@@ -29,13 +30,11 @@ const EXPECTED: ReadonlyMap<string, string> = new Map([
 ]);
 
 const parameters = {
-  words: Argument.String("action").pipe(
-    Argument.withMetavar("ACTION"),
-    Argument.withDescription("list, add, promote, remove or replace, with its arguments"),
+  words: positional("action", "list, add, promote, remove or replace, with its arguments").pipe(
     Argument.variadic({ min: 0 }),
   ),
   force: Flag.Boolean("force").pipe(
-    Flag.withDescription("change the members although servers that must agree are silent"),
+    Flag.withDescription("Change the members although servers that must agree are silent"),
     Flag.withDefault(false),
   ),
 };
@@ -47,8 +46,8 @@ function memberOf(text: string): Member {
   return member;
 }
 
-async function list(context: ClientContext): Promise<Said> {
-  const { members } = await survey(context);
+async function list(context: ClientContext): Promise<Output> {
+  const { members } = await clusterStatus(context);
   const { voters, outgoingVoters, learners, addresses } = members;
   const roleOf = (id: string): string => {
     if (voters.includes(id)) return outgoingVoters.includes(id) ? "voter (joint)" : "voter";
@@ -103,7 +102,6 @@ async function change(
   }
 }
 
-/** The subcommand. */
 export const command = clientCommand("members", ABOUT, parameters, async (context, given) => {
   const { words, force } = given;
   const [action = "list"] = words;

@@ -1,9 +1,12 @@
 /** `quorate put KEY VALUE`: writes a key. */
-import { clientCommand, word } from "./client-command.ts";
+import { positional } from "../common/flags.ts";
+import { clientCommand } from "./client-command.ts";
 
-const parameters = { key: word("key", "The key"), value: word("value", "The new value") };
+const parameters = {
+  key: positional("key", "The key"),
+  value: positional("value", "The new value"),
+};
 
-/** The subcommand. */
 export const command = clientCommand(
   "put",
   "Write a key, and print its revision",

@@ -1,7 +1,6 @@
 /** `quorate snapshot`: a server stores a snapshot and shortens its log. */
 import { clientCommand } from "./client-command.ts";
 
-/** The subcommand. */
 export const command = clientCommand(
   "snapshot",
   "Store a snapshot on a server now, and shorten its log",

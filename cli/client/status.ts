@@ -5,8 +5,8 @@ import { removalText } from "../../shell/driver/server.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { tableLines } from "../common/table.ts";
-import { type ClientContext, clientCommand, type Said } from "./client-command.ts";
-import { type Survey, type Surveyed, survey } from "./cluster-status.ts";
+import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
+import { type ClusterStatus, clusterStatus, type ServerStatus } from "./cluster-status.ts";
 
 const HEAD = [
   "server",
@@ -22,14 +22,17 @@ const HEAD = [
   "clients at",
 ];
 
-/** What a server is called that gives no status, by why. */
+/** The role column of a server without a status, by error code. */
 const SILENT: Readonly<Record<string, string>> = {
   untrusted: "not trusted",
   unauthorized: "refuses the token",
   forbidden: "refuses the token",
 };
 
-function cellsOf({ id, url, status, fault }: Surveyed, found: Survey): readonly string[] {
+function cellsOf(
+  { id, url, status, fault }: ServerStatus,
+  found: ClusterStatus,
+): readonly string[] {
   const { voters, outgoingVoters, learners } = found.members;
   const isVoter = voters.includes(id) || outgoingVoters.includes(id);
   const votes = isVoter ? "yes" : learners.includes(id) ? "learner" : "no";
@@ -56,8 +59,11 @@ function cellsOf({ id, url, status, fault }: Surveyed, found: Survey): readonly 
   ];
 }
 
-/** What to know of a server, and to do. */
-function remarkOn({ id, status, fault }: Surveyed, { members }: Survey): readonly string[] {
+/** Warnings about a server, with advice. */
+function warningsOf(
+  { id, status, fault }: ServerStatus,
+  { members }: ClusterStatus,
+): readonly string[] {
   if (status === null) return fault === undefined ? [] : [`${id}: ${fault.message}`];
   const { voters, outgoingVoters, learners } = members;
   if (status.removedAt !== null) {
@@ -69,13 +75,13 @@ function remarkOn({ id, status, fault }: Surveyed, { members }: Survey): readonl
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }
 
-function expiryOf({ id, status }: Surveyed): readonly string[] {
+function expiryOf({ id, status }: ServerStatus): readonly string[] {
   const at = status?.certificateExpires;
   const warning = expiryWarning(at === undefined ? null : Date.parse(at), Date.now());
   return warning === null ? [] : [`${id} ${warning}`];
 }
 
-function leadershipOf({ leader, leaderId, servers }: Survey): readonly string[] {
+function leadershipOf({ leader, leaderId, servers }: ClusterStatus): readonly string[] {
   if (leader !== null) return [];
   if (leaderId !== null) return [`${leaderId} leads, say the others, but gives no status`];
   const missing = servers.filter(({ status }) => status === null).map(({ id }) => id);
@@ -84,7 +90,7 @@ function leadershipOf({ leader, leaderId, servers }: Survey): readonly string[] 
 }
 
 /** Where servers contradict each other, so that clients may see two histories. */
-function disagreementsOf({ servers }: Survey): readonly string[] {
+function disagreementsOf({ servers }: ClusterStatus): readonly string[] {
   const statuses = servers.flatMap(({ status }) => status ?? []);
   const clusters = Map.groupBy(statuses, ({ clusterId }) => clusterId);
   clusters.delete(undefined);
@@ -97,8 +103,8 @@ function disagreementsOf({ servers }: Survey): readonly string[] {
   ];
 }
 
-async function statusOf(context: ClientContext): Promise<Said> {
-  const found = await survey(context);
+async function statusOf(context: ClientContext): Promise<Output> {
+  const found = await clusterStatus(context);
   const { servers, leader, leaderId } = found;
   const [head = "", ...lines] = tableLines([HEAD, ...servers.map((it) => cellsOf(it, found))]);
   const painted = lines.map((line, at) => {
@@ -106,21 +112,20 @@ async function statusOf(context: ClientContext): Promise<Said> {
     if (status === null) return context.emphasise(line, "red");
     return status?.role === "leader" ? context.emphasise(line, "green") : line;
   });
-  const remarks = servers.flatMap((it) => [...remarkOn(it, found), ...expiryOf(it)]);
+  const warnings = servers.flatMap((it) => [...warningsOf(it, found), ...expiryOf(it)]);
   const disagreements = disagreementsOf(found);
   const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
-  const isWell = leader !== null && takePart && disagreements.length === 0;
+  const isHealthy = leader !== null && takePart && disagreements.length === 0;
   return {
-    text: [head, ...painted, ...remarks, ...leadershipOf(found), ...disagreements].join("\n"),
+    text: [head, ...painted, ...warnings, ...leadershipOf(found), ...disagreements].join("\n"),
     json: { leader: leaderId, servers, disagreements },
-    code: isWell ? EXIT.ok : EXIT.violated,
+    code: isHealthy ? EXIT.ok : EXIT.violated,
   };
 }
 
-/** The subcommand. */
 export const command = clientCommand(
   "status",
-  "Print the status of each server; exit code 1 if one is unwell, they disagree, or none leads",
+  "Print the status of each server; exit code 1 if one is unhealthy, they disagree, or none leads",
   {},
   statusOf,
 );

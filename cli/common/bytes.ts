@@ -6,7 +6,7 @@ const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 export function bytesText(bytes: number): string {
   let value = bytes;
   let unit = 0;
-  // What would be rounded to four digits is one of the next unit.
+  // A value that would round to four digits takes the next unit.
   for (; value >= 999.5 && unit < UNITS.length - 1; unit++) value /= 1024;
   const digits = unit === 0 || value >= 9.95 ? 0 : 1;
   return `${value.toFixed(digits)} ${UNITS[unit]}`;

@@ -1,4 +1,4 @@
-/** What the command answers to its caller. */
+/** The exit codes of the command. */
 export const EXIT = {
   ok: 0,
   violated: 1,
@@ -14,8 +14,8 @@ export const EXIT = {
 /** What exit codes mean, by code. */
 type Meanings = Readonly<Record<number, string>>;
 
-/** Of whatever is called. */
-const ANY: Meanings = { 2: "bad usage or input", 70: "a fault in quorate itself" };
+/** Of every subcommand. */
+const ANY: Meanings = { 2: "bad usage or input", 70: "an internal error of quorate" };
 const INTERRUPTED: Meanings = {
   130: "interrupted (143: terminated), after printing what was covered so far",
 };
@@ -23,20 +23,20 @@ const SERVING: Meanings = {
   0: "a signal ended it",
   4: "a server could not start, or stopped by itself, and said why",
 };
-const ASKING: Meanings = {
-  0: "it was done",
-  4: "it did not happen, and will not",
-  5: "it may have happened, or not: nobody knows",
+const CLIENT: Meanings = {
+  0: "the request succeeded",
+  4: "the request definitely failed",
+  5: "the outcome is unknown: it may have happened",
 };
 const LIMIT = "stopped at a limit before everything was visited";
 
-/** What a subcommand ends with, beside what any does. */
-const ENDS: Readonly<Record<string, Meanings>> = {
+/** The further codes of each subcommand. */
+const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   cluster: SERVING,
   serve: { ...SERVING, 1: "an address to listen on is not there yet: start it again" },
   check: {
     ...INTERRUPTED,
-    0: "everything within the bounds was visited and all that is demanded holds",
+    0: "every state within the bounds was visited, and every property holds",
     1: 'a property is violated, or a "sometimes" property was not reached',
     3: LIMIT,
   },
@@ -50,7 +50,7 @@ const ENDS: Readonly<Record<string, Meanings>> = {
   simulate: {
     ...INTERRUPTED,
     0: "nothing was found",
-    1: "a run failed, or was not the same in another process",
+    1: "a run failed, or was not deterministic",
   },
   linearizability: {
     ...INTERRUPTED,
@@ -58,55 +58,55 @@ const ENDS: Readonly<Record<string, Meanings>> = {
     1: "the history is not linearizable",
     3: "stopped at a limit before it was decided",
   },
-  put: ASKING,
-  get: { ...ASKING, 0: "the key is there", 1: "the key is absent" },
-  delete: ASKING,
-  cas: ASKING,
-  list: ASKING,
+  put: CLIENT,
+  get: { ...CLIENT, 0: "the key is there", 1: "the key is absent" },
+  delete: CLIENT,
+  cas: CLIENT,
+  list: CLIENT,
   status: {
-    ...ASKING,
+    ...CLIENT,
     0: "all servers answer, and one leads",
     1: "a server does not answer, or none leads",
   },
-  members: ASKING,
-  transfer: ASKING,
-  snapshot: ASKING,
-  backup: ASKING,
+  members: CLIENT,
+  transfer: CLIENT,
+  snapshot: CLIENT,
+  backup: CLIENT,
   restore: { 0: "the directory was made" },
   certs: { 0: "all certificates are there" },
   inspect: { 0: "the storage is good", 1: "the storage is damaged" },
   audit: {
     ...INTERRUPTED,
     0: "the journals, and the history if given, are verified",
-    1: "a journal was changed, or shows what must not happen; the history is not linearizable",
+    1: "a journal was changed, or shows a violation; the history is not linearizable",
     3: "the history was not decided within limits, or steps of an older kernel were not replayed",
   },
   tla: {
     ...INTERRUPTED,
-    0: "check: all that is demanded holds in all states, or on all walks; prove: it is proved",
+    0: "check: every property holds in all states, or on all walks; prove: it is proved",
     1:
       'check: a violation, a deadlock, an unreached witness or "Incomplete"; ' +
-      "prove: a step breaks the invariant",
+      "prove: the invariant is not inductive",
     3: "check: stopped at a limit; prove: some condition is neither proved nor refuted",
   },
 };
 
 /** Of all subcommands together. */
 const ALL: Meanings = {
-  0: "what was asked for was done; what was checked holds",
-  1: "what was checked does not hold; get: the key is absent; status: not all is well",
+  0: "success; every checked property holds",
+  1: "a property is violated; get: the key is absent; status: the cluster is unhealthy",
   2: "bad usage or input, or a trace that does not replay exactly",
   3: "stopped at a limit before everything was visited or decided",
-  4: "a server could not start, or stopped by itself; what was asked of a cluster did not happen",
-  5: "what was asked of a cluster may have happened, or not: nobody knows",
-  70: "a fault in quorate itself",
+  4: "a server could not start, or stopped by itself; a request definitely failed",
+  5: "the outcome of a request is unknown: it may have happened",
+  70: "an internal error of quorate",
   130: "interrupted (143: terminated), after printing what was covered so far",
 };
 
 /** The exit codes of a subcommand, or of all, for the end of its help. */
 export function exitCodesHelp(subcommand: string | undefined): string {
-  const own = subcommand === undefined ? ALL : ENDS[subcommand];
-  // In the order of the codes, as such keys always are.
+  const own = subcommand === undefined ? ALL : BY_SUBCOMMAND[subcommand];
+  // Integer keys are enumerated in ascending order.
   const rows = Object.entries({ ...ANY, ...own });
   return ["EXIT CODES", ...rows.map(([code, text]) => `  ${code.padEnd(5)}${text}`)].join("\n");
 }

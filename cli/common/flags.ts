@@ -1,4 +1,5 @@
-/** A flag for each bound, and flags for numbers that must make sense. */
+/** Flags and arguments that several subcommands use. */
+import * as Argument from "effect/cli/Argument";
 import * as CliError from "effect/cli/CliError";
 import * as Flag from "effect/cli/Flag";
 import * as Effect from "effect/Effect";
@@ -19,13 +20,13 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   log: "No log longer than this",
   stored: "Entries of term 1 that every member has stored at first",
   proposals: "Client proposals in all",
-  sessions: "Clients propose commands of sessions, and try again",
+  sessions: "Clients use sessions, and retry",
   messages: "Messages in flight at once",
   crashes: "Crashes in all",
   snapshots: "Snapshots taken in all",
-  changes: "Changes of members asked for, in order: VOTERS+LEARNERS with commas, then ;",
-  transfers: "Leadership transfers asked for in all",
-  reads: "Reads asked for in all",
+  changes: "Membership changes, in order: VOTERS+LEARNERS with commas, then ;",
+  transfers: "Leadership transfers in all",
+  reads: "Reads (ReadIndex) in all",
   campaigns: "Campaigns on request in all",
   disconnections: "Broken connections that a leader is told of, in all",
   duplications: "Messages delivered twice, in all",
@@ -33,11 +34,11 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   heartbeats: "Leaders send heartbeats",
   network: "fifo: each link delivers in the order of sending",
   storage: "asynchronous: a crash loses what is not yet written",
-  preVote: "Ask before raising the term (thesis 9.6)",
-  checkQuorum: "A leader without a quorum steps down (thesis 6.2)",
+  preVote: "PreVote: ask before raising the term (thesis 9.6)",
+  checkQuorum: "CheckQuorum: a leader without a quorum steps down (thesis 6.2)",
   leaseReads: "Leaders answer reads under a lease (thesis 6.4.1)",
-  clocks: "bounded: a promise outlives the lease that rests on it; free: it may not",
-  uncommitted: "characters of commands that a leader holds uncommitted",
+  clocks: "bounded drift: a follower's promise outlives the leader's lease; free: it may not",
+  uncommitted: "Characters of commands that a leader holds uncommitted",
   chars: "Characters of commands in one AppendEntries, and in flight to one follower",
   pending: "Reads of one server that may be pending",
   window: "AppendEntries in flight to one follower",
@@ -88,52 +89,65 @@ export function withFlags(
   return { ...bounds, ...Object.fromEntries(given) };
 }
 
-/** A flag for a limit: a number above 0, of `unit`. */
-export function limitFlag(
-  name: string,
-  unit: string,
-  about: string,
-): Flag.Flag<number | undefined> {
-  return Flag.String(name).pipe(
-    Flag.mapEffect((text) => {
-      const isNumber = /^\d+(\.\d+)?(e\d+)?$/.test(text) && Number(text) > 0;
-      if (!isNumber) return Effect.fail(invalid(name, text, "a number above 0"));
-      return Effect.succeed(Number(text));
-    }),
-    Flag.withMetavar(unit),
-    Flag.withDescription(about),
-    Flag.optional,
-    Flag.map(Option.getOrUndefined),
-  );
-}
-
-/** A flag for how many of something: 1 or more. */
-export function countFlag(name: string, about: string): Flag.Flag<number | undefined> {
-  return Flag.String(name).pipe(
-    Flag.mapEffect((text) => {
-      const isCount = /^[1-9]\d{0,3}$/.test(text);
-      if (!isCount) return Effect.fail(invalid(name, text, "a whole number from 1 to 9999"));
-      return Effect.succeed(Number(text));
-    }),
-    Flag.withMetavar("N"),
-    Flag.withDescription(about),
-    Flag.optional,
-    Flag.map(Option.getOrUndefined),
-  );
-}
-
-/** A flag for a text that may be left out. */
-export function textFlag(
-  name: string,
+/** An optional flag with a value. */
+export function optional<T>(
+  flag: Flag.Flag<T>,
   metavar: string,
   about: string,
-): Flag.Flag<string | undefined> {
-  return Flag.String(name).pipe(
+): Flag.Flag<T | undefined> {
+  return flag.pipe(
     Flag.withMetavar(metavar),
     Flag.withDescription(about),
     Flag.optional,
     Flag.map(Option.getOrUndefined),
   );
+}
+
+export function textFlag(
+  name: string,
+  metavar: string,
+  about: string,
+): Flag.Flag<string | undefined> {
+  return optional(Flag.String(name), metavar, about);
+}
+
+function positive(name: string, pattern: RegExp, expected: string): Flag.Flag<number> {
+  return Flag.mapEffect(Flag.String(name), (text) =>
+    pattern.test(text) && Number(text) > 0
+      ? Effect.succeed(Number(text))
+      : Effect.fail(invalid(name, text, expected)),
+  );
+}
+
+export function limitFlag(
+  name: string,
+  unit: string,
+  about: string,
+): Flag.Flag<number | undefined> {
+  return optional(positive(name, /^\d+(\.\d+)?(e\d+)?$/, "a number above 0"), unit, about);
+}
+
+export function countFlag(name: string, about: string): Flag.Flag<number | undefined> {
+  return optional(positive(name, /^[1-9]\d{0,3}$/, "a whole number from 1 to 9999"), "N", about);
+}
+
+/** The flags of `OutputSettings`. */
+export const outputFlags = {
+  json: switchFlag("json", "Print the outcome as one JSON object"),
+  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+};
+
+export function positional(
+  name: string,
+  about: string,
+  metavar = name.toUpperCase(),
+): Argument.Argument<string> {
+  return Argument.String(name).pipe(Argument.withMetavar(metavar), Argument.withDescription(about));
+}
+
+/** Leaves out the flags that were not given. */
+export function definedOnly<T extends object>(values: T): { [K in keyof T]?: T[K] & {} } {
+  return Object.fromEntries(Object.entries(values).filter(([, it]) => it !== undefined)) as never;
 }
 
 /** A flag without a value: off unless given. */

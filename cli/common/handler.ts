@@ -1,8 +1,8 @@
-/** From the flags of a subcommand to its work. */
+/** Adapts an async function to the handler of a subcommand. */
 import { TerminalCapabilities } from "effect/cli/TerminalCapabilities";
 import * as Effect from "effect/Effect";
 
-/** `run`, which is told whether colours can be shown, as an effect that fails as it rejects. */
+/** `run` as an effect that fails if it rejects. */
 export function work(run: (canColor: boolean) => Promise<void>): Effect.Effect<void, unknown> {
   return Effect.gen(function* () {
     const { canColor } = yield* TerminalCapabilities;

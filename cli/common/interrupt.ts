@@ -1,7 +1,6 @@
-/** Ctrl-C: the first asks for an end, the second ends at once. */
+/** Ctrl-C: the first asks for a graceful stop, the second ends the process. */
 import { EXIT } from "./exit-codes.ts";
 
-/** A request to stop that a signal makes. */
 export interface Interruption {
   readonly signal: AbortSignal;
   /** The exit code of the signal that came, or null. */
@@ -10,7 +9,7 @@ export interface Interruption {
   readonly dispose: () => void;
 }
 
-/** Launchers (npx, tsx) pass on a Ctrl-C that the terminal has sent already: one, not two. */
+/** Launchers (npx, tsx) forward a Ctrl-C that the terminal has sent already. It counts once. */
 const ECHO_MILLISECONDS = 500;
 
 /** Listens for SIGINT and SIGTERM until one has come: then they have their usual effect again. */

@@ -1,4 +1,4 @@
-/** Results as JSON, which knows no infinity: what is unlimited says so, as it does in traces. */
+/** JSON has no infinity, so an unlimited value is written `unlimited`, as in traces. */
 import { boundText } from "../../model-checker/raft/trace/trace.ts";
 
 /** The text of `value`, indented. */

@@ -1,4 +1,4 @@
-/** A server with its places as one word: ID=HOST:PORT@URL. */
+/** A server with its addresses as one argument: ID=HOST:PORT@URL. */
 import { type Address, validateAddress } from "../../service/machines/cluster.ts";
 
 /** A server, and where peers and clients reach it. */
@@ -6,7 +6,7 @@ export interface Member extends Address {
   readonly id: string;
 }
 
-/** The member that `text` is, or what is wrong with it. */
+/** Returns the member, or an error message. */
 export function parseMember(text: string): Member | string {
   const parts = /^([^=]*)=([^@]*)@(.*)$/.exec(text);
   if (parts === null) return "expected ID=HOST:PORT@URL";

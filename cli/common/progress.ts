@@ -1,4 +1,4 @@
-/** Figures for people, and the line that shows how far a check has come. */
+/** Formats of numbers, and the progress line of a check. */
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 
 /** A count with separators: 51,234,567. */
@@ -38,7 +38,6 @@ export function duration(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${two(Math.floor((whole % 3600) / 60))} min`;
 }
 
-/** How far a check has come, in one line. */
 export function progressLine(status: CheckStatus): string {
   const { distinct, depth, queue, prepared, seconds, memoryBytes } = status;
   const cost = `${memory(memoryBytes)}  ${duration(seconds)}`;

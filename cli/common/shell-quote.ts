@@ -1,4 +1,4 @@
-/** A word as a shell must be given it, for commands that a report prints. */
+/** Quotes a shell argument, for commands that a report prints. */
 export function quoted(word: string): string {
   return /^[\w./@%+:,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

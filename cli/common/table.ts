@@ -1,13 +1,12 @@
-/** Tables of text: two spaces between columns as wide as what they hold. */
+/** Text tables, with two spaces between columns. */
 
-/** How a table is set. */
 export interface TableLayout {
   /**
-   * So many columns hold words, set to the left; the others hold figures, set to the right. By
-   * default every cell is by itself: a number is a figure.
+   * The number of left-aligned columns; the rest are right-aligned. By default each cell decides:
+   * numbers are right-aligned.
    */
   readonly words?: number;
-  /** What a column is at least: lines that are set one at a time stand below each other by it. */
+  /** Minimum widths, to align tables that are printed separately. */
   readonly widths?: readonly number[];
   readonly isIndented?: boolean;
 }

@@ -1,4 +1,4 @@
-/** What the terminal can show, and how the command lives with it. */
+/** Terminal capabilities, colours, and safe printing. */
 
 import type { Screen, Tone } from "../../model-checker/raft/trace/render/sequence.ts";
 import { printable } from "../../text/printable.ts";
@@ -6,7 +6,7 @@ import { printable } from "../../text/printable.ts";
 const PLAIN_WIDTH = 80;
 const WIDEST = 120;
 
-/** The room for text on standard output, whether its locale goes beyond ASCII, and its colours. */
+/** The width of standard output, its Unicode support, and its colours. */
 export function screen(
   canColor: boolean,
   env = process.env,
@@ -68,7 +68,7 @@ export function printLines(lines: readonly string[]): void {
   process.stdout.write(`${pieces.map((it, at) => (at % 2 ? it : printable(it))).join("")}\n`);
 }
 
-/** Whoever reads our output may stop (`| head`): then the answer given so far is the answer. */
+/** A reader may close the pipe (`| head`). That is no error. */
 export function endQuietlyOnClosedPipe(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {

@@ -5,18 +5,18 @@ import { dirname } from "node:path";
 import { readText } from "../../text/read.ts";
 import { UsageError } from "./exit-codes.ts";
 
-/** The text of a file. @throws UsageError where it cannot be read, after what named the file. */
-export function readGiven(file: string, namedBy?: string, maxBytes?: number): string {
+/** @throws UsageError if it cannot be read. `namedBy` is the flag that named the file. */
+export function readUserFile(file: string, namedBy?: string, maxBytes?: number): string {
   try {
     return readText(file, maxBytes);
   } catch (error) {
-    const fault = `cannot read ${file}: ${(error as Error).message}`;
-    throw new UsageError(namedBy === undefined ? fault : `${namedBy}: ${fault}`);
+    const message = `cannot read ${file}: ${(error as Error).message}`;
+    throw new UsageError(namedBy === undefined ? message : `${namedBy}: ${message}`);
   }
 }
 
-/** Finds out before long work, not after it. @throws UsageError where `file` cannot be written. */
-export function demandWritable(file: string): void {
+/** Fails before long work, and not after it. @throws UsageError if `file` is not writable. */
+export function assertWritable(file: string): void {
   try {
     accessSync(existsSync(file) ? file : dirname(file), constants.W_OK);
   } catch (error) {
@@ -24,8 +24,8 @@ export function demandWritable(file: string): void {
   }
 }
 
-/** Writes a file. @throws UsageError where that fails. */
-export function writeGiven(file: string, text: string): void {
-  demandWritable(file);
+/** Writes a file. @throws UsageError if that fails. */
+export function writeUserFile(file: string, text: string): void {
+  assertWritable(file);
   writeFileSync(file, text);
 }

@@ -1,4 +1,4 @@
-/** A long run with somebody before it: a signal ends it, and a line shows how far it has come. */
+/** Long-running work with a progress line, and with SIGINT and SIGTERM as an abort signal. */
 import { type Interruption, onInterruption } from "./interrupt.ts";
 import { canRewrite, rewrite } from "./terminal.ts";
 
@@ -6,11 +6,10 @@ import { canRewrite, rewrite } from "./terminal.ts";
 const FIRST_WAIT = 5;
 const LONGEST_WAIT = 60;
 
-/** What such a run is given. */
 export interface ProgressHandle extends Pick<Interruption, "signal" | "exitCode"> {
   /**
-   * Says on standard error how far the run is. A terminal shows the latest line; anything else gets
-   * a line now and then, which starts with three dots.
+   * Shows progress on standard error. A terminal gets one line that is rewritten. Anything else
+   * gets occasional lines that start with three dots.
    */
   readonly show: (line: string) => void;
 }
@@ -18,11 +17,11 @@ export interface ProgressHandle extends Pick<Interruption, "signal" | "exitCode"
 /** Does `work`, then clears the line. With `quiet` nothing is shown. */
 export async function withProgress<T>(
   quiet: boolean,
-  work: (attendance: ProgressHandle) => Promise<T>,
+  work: (progress: ProgressHandle) => Promise<T>,
 ): Promise<T> {
   const { signal, exitCode, dispose } = onInterruption();
   const isRewritten = !quiet && canRewrite();
-  const show = quiet ? () => {} : isRewritten ? rewrite : nowAndThen();
+  const show = quiet ? () => {} : isRewritten ? rewrite : withBackoff();
   try {
     return await work({ signal, exitCode, show });
   } finally {
@@ -31,8 +30,8 @@ export async function withProgress<T>(
   }
 }
 
-/** Writes the first line at once, and later ones after ever longer waits. */
-function nowAndThen(): (line: string) => void {
+/** Writes the first line at once, and later ones with exponential backoff. */
+function withBackoff(): (line: string) => void {
   let [next, wait] = [0, FIRST_WAIT];
   return (line) => {
     const now = performance.now() / 1000;

@@ -1,20 +1,16 @@
 /** `quorate linearizability FILE --model NAME`: decides whether a history is linearizable. */
-import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { historyFormats, namedModels } from "../../linearizability/index.ts";
-import { limitFlag, switchFlag } from "../common/flags.ts";
+import { limitFlag, outputFlags, positional, switchFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { runLinearizability } from "./run-linearizability.ts";
 
 const parameters = {
-  file: Argument.String("file").pipe(
-    Argument.withMetavar("FILE"),
-    Argument.withDescription("The history; - reads standard input"),
-  ),
+  file: positional("file", "The history; - reads standard input"),
   model: Flag.Literals("model", [...namedModels.keys()]).pipe(
     Flag.withMetavar("NAME"),
-    Flag.withDescription("What the operations are on"),
+    Flag.withDescription("The sequential model of the object"),
   ),
   format: Flag.Literals("format", [...historyFormats, "auto"]).pipe(
     Flag.withMetavar("FORMAT"),
@@ -23,8 +19,7 @@ const parameters = {
   ),
   independent: switchFlag("independent", "Values are [key value], as of jepsen.independent"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
-  json: switchFlag("json", "Print the outcome as one JSON object"),
-  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  ...outputFlags,
 };
 
 const models = [...namedModels].map(([name, { about }]) => `  ${name}: ${about}`).join("\n");
@@ -47,7 +42,6 @@ jepsen: jepsen.log or history.txt; lines that are no events are skipped.
 porcupine: EDN, also of Jepsen and Knossos: maps with the fields of json as keywords.
   {:process 0, :type :ok, :f :get, :key "x", :value "1"}`;
 
-/** The subcommand. */
 export const command = Command.make("linearizability", parameters, (input) =>
   work((canColor) => runLinearizability({ ...input, canColor })),
 ).pipe(

@@ -1,4 +1,4 @@
-/** What a check of a history found, in words, as a table of operations, and as data. */
+/** The report of a linearizability check: as text with a table of operations, and as JSON. */
 
 import type {
   Data,
@@ -8,9 +8,11 @@ import type {
   Operation,
   ReadOperation,
 } from "../../linearizability/index.ts";
-import { counted, wrapped } from "../../model-checker/raft/trace/render/format.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
+import { counted, wrapped } from "../../text/format.ts";
+import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
+import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 
@@ -18,7 +20,7 @@ export type Outcome = LinearizabilityResult<unknown, unknown, Data>;
 type Violated = Failure<unknown, unknown, Data>;
 type AnyOperation = Operation<unknown, Data>;
 
-/** A history, and what the check made of it. */
+/** A history, and the outcome of its check. */
 export interface LinearizabilityRun {
   readonly named: NamedModel<unknown, unknown>;
   readonly operations: readonly ReadOperation<unknown>[];
@@ -28,7 +30,6 @@ export interface LinearizabilityRun {
   readonly isInterrupted: boolean;
 }
 
-/** Rows of a table that is no longer small. */
 const MOST_ROWS = 40;
 /** Longer values are shown by their ends. */
 const MOST_OF_A_VALUE = 48;
@@ -45,7 +46,7 @@ function lineAt(time: number | null | undefined): number | null {
 }
 
 function objectName(partition: string | undefined): string {
-  return partition === undefined ? "the history" : `key ${shortened(JSON.stringify(partition))}`;
+  return partition === undefined ? "the history" : `key ${abbreviated(JSON.stringify(partition))}`;
 }
 
 /** The verdict in one sentence. */
@@ -67,25 +68,20 @@ export function sentenceOf(run: LinearizabilityRun): string {
     case "unknown": {
       const { reason, decided, partitions } = outcome;
       const undecided = `${grouped(partitions - decided)} of ${objects(run)} undecided`;
-      const why = run.isInterrupted ? "Interrupted" : STOPPED[reason];
+      const why = run.isInterrupted ? "Interrupted" : LIMITS[reason];
       return `${why}: no violation found, ${undecided}, ${model}`;
     }
   }
 }
 
-const STOPPED = {
-  stopped: "Stopped at the limit of time (--max-seconds)",
-  steps: "Stopped at the limit of steps",
-  memory: "Stopped at the limit of memory",
-} as const;
+const LIMITS = { ...STOPPED, stopped: STOPPED.seconds, steps: "Stopped at the limit of steps" };
 
-/** How to write a report. */
 export interface LinearizabilityStyle {
   readonly paint: Paint;
   readonly screen: Screen;
 }
 
-const COLOURS = { linearizable: "green", violated: "red", unknown: "yellow" } as const;
+export const EXIT_CODES = { linearizable: EXIT.ok, violated: EXIT.violated, unknown: EXIT.limit };
 
 /** The whole outcome, with the failing part of the history. */
 export function linearizabilityLines(
@@ -93,9 +89,7 @@ export function linearizabilityLines(
   { paint, screen }: LinearizabilityStyle,
 ): readonly string[] {
   const { outcome, operations, seconds } = run;
-  const sentence = sentenceOf(run);
-  const colon = sentence.indexOf(":");
-  const head = paint(sentence.slice(0, colon), COLOURS[outcome.verdict]) + sentence.slice(colon);
+  const head = paintVerdict(sentenceOf(run), EXIT_CODES[outcome.verdict], paint);
   const open = operations.filter(({ response }) => response === null).length;
   const figures = [
     `  ${grouped(operations.length)} operations, ${grouped(open)} of them without a known outcome`,
@@ -111,24 +105,23 @@ function failureLines(
   screen: Screen,
 ): readonly string[] {
   const { core, unexplained, longest, isMinimal } = failure;
-  const state = (it: unknown): string => shortened(named.showState(it));
-  const said = [pastOf(failure, state)];
-  if (!isMinimal) said.push("Fewer operations may do: the search for less was cut short.");
+  const state = (it: unknown): string => abbreviated(named.showState(it));
+  const notes = [contextOf(failure, state)];
+  if (!isMinimal) notes.push("Fewer operations may do: the search for less was cut short.");
   if (longest !== null) {
     const order = `An order of ${counted(longest.order.length, "operation")}`;
     const end = `every response before line ${lineAt(unexplained.response?.at)}`;
-    said.push(`${order} explains ${end}; it ends in the state ${state(longest.state)}.`);
+    notes.push(`${order} explains ${end}; it ends in the state ${state(longest.state)}.`);
   }
-  const told = said.filter((sentence) => sentence !== "");
   return [
     ...coreLines(core, unexplained, screen),
     "",
-    ...told.flatMap((sentence) => wrapped(sentence, 2, screen.width)),
+    ...notes.filter(Boolean).flatMap((sentence) => wrapped(sentence, 2, screen.width)),
   ];
 }
 
-/** What the core may suppose of the other operations; nothing where there are none. */
-function pastOf(
+/** The assumptions about operations outside the core. Empty if there are none. */
+function contextOf(
   { core, prefix, unexplained, window }: Violated,
   state: (it: unknown) => string,
 ): string {
@@ -151,18 +144,18 @@ function pastOf(
   );
 }
 
-function shortened(text: string): string {
+function abbreviated(text: string): string {
   const { length } = text;
   if (length <= MOST_OF_A_VALUE) return text;
   const end = MOST_OF_A_VALUE / 2 - 2;
   return `${text.slice(0, end)} ... ${text.slice(length - end)}`;
 }
 
-/** What was asked and answered: `cas [3,0] -> false`. */
+/** Invocation and response: `cas [3,0] -> false`. */
 function operationText(operation: AnyOperation): string {
   const { invoke, ok } = callOf(operation);
   const value = invoke.value ?? null;
-  const asked = value === null ? invoke.f : `${invoke.f} ${shortened(JSON.stringify(value))}`;
+  const asked = value === null ? invoke.f : `${invoke.f} ${abbreviated(JSON.stringify(value))}`;
   if (operation.response === null) return `${asked} -> ?`;
   const answered = ok?.value ?? null;
   const isEcho = JSON.stringify(answered) === JSON.stringify(value);
@@ -170,10 +163,10 @@ function operationText(operation: AnyOperation): string {
   if (answered === null && invoke.f !== "read" && invoke.f !== "get" && invoke.f !== "dequeue") {
     return asked;
   }
-  return `${asked} -> ${shortened(JSON.stringify(answered))}`;
+  return `${asked} -> ${abbreviated(JSON.stringify(answered))}`;
 }
 
-/** All operations of a run were read from calls; those that were cut keep theirs. */
+/** Every operation was read from a call, and keeps it when it is truncated. */
 function callOf(operation: AnyOperation): ReadOperation<unknown>["call"] {
   return (operation as ReadOperation<unknown>).call;
 }
@@ -187,7 +180,7 @@ function coreLines(
   const bars = barsOf(shown, screen.unicode);
   const rows = shown.map((operation, at) => [
     operation === unexplained ? (screen.unicode ? "✗" : "x") : " ",
-    shortened(JSON.stringify(operation.process).slice(1, -1)),
+    abbreviated(JSON.stringify(operation.process).slice(1, -1)),
     `${lineAt(operation.invoked)}-${lineAt(operation.response?.at) ?? ""}`,
     operationText(operation),
     bars[at] ?? "",

@@ -1,4 +1,4 @@
-/** One history from its file to the exit code: reading, progress, interruption, the report. */
+/** Runs `quorate linearizability`, from the history's file to the exit code. */
 
 import {
   type HistoryFormat,
@@ -10,11 +10,13 @@ import {
   parseHistory,
 } from "../../linearizability/index.ts";
 import { MAX_BYTES, readStream, readText } from "../../text/read.ts";
-import { EXIT, UsageError } from "../common/exit-codes.ts";
+import { UsageError } from "../common/exit-codes.ts";
 import { duration, grouped, rounded } from "../common/progress.ts";
-import { paint, printLines, screen } from "../common/terminal.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
+import { screen } from "../common/terminal.ts";
 import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import {
+  EXIT_CODES,
   jsonOf,
   type LinearizabilityRun,
   linearizabilityLines,
@@ -22,8 +24,7 @@ import {
   sentenceOf,
 } from "./report.ts";
 
-/** What to check and how to show it. */
-export interface LinearizabilitySettings {
+export interface LinearizabilitySettings extends OutputSettings {
   /** A path, or - for standard input. */
   readonly file: string;
   readonly model: string;
@@ -31,43 +32,45 @@ export interface LinearizabilitySettings {
   /** Whether values are `[key value]` pairs. */
   readonly independent: boolean;
   readonly maxSeconds: number | undefined;
-  readonly json: boolean;
-  readonly quiet: boolean;
-  readonly canColor: boolean;
 }
 
-const EXIT_CODES: Readonly<Record<Outcome["verdict"], number>> = {
-  linearizable: EXIT.ok,
-  violated: EXIT.violated,
-  unknown: EXIT.limit,
-};
-
-/** Milliseconds between two looks at signals, and two lines of progress. */
+/** Milliseconds between two yields to the event loop, which lets signal handlers run. */
 const PAUSE = 100;
 
 /**
- * Checks a history and prints what was found. Sets the exit code.
- * @throws UsageError for a file that cannot be read, and for what is wrong in it.
+ * Checks a history and prints the report. Sets the exit code.
+ * @throws UsageError if the file cannot be read or parsed.
  */
 export async function runLinearizability(settings: LinearizabilitySettings): Promise<void> {
-  const { file, format, json, quiet, canColor } = settings;
-  const named = namedModels.get(settings.model);
-  if (named === undefined) throw new UsageError(`there is no model ${settings.model}`);
+  const { file, quiet, canColor } = settings;
   const name = file === "-" ? "standard input" : file;
-  const parsed = parseHistory(await contentOf(file), format);
-  const calls = settings.independent && !isHistoryError(parsed) ? independentCalls(parsed) : parsed;
-  const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
-  if (isHistoryError(operations))
-    throw new UsageError(`${name}:${operations.line}: ${operations.fault}`);
-  const { outcome, seconds, signalCode } = await withProgress(quiet, (attendance) =>
-    decided(named.model, operations, settings.maxSeconds ?? Infinity, attendance),
+  const { named, operations } = parseOperations(await contentOf(file), name, settings);
+  const { outcome, seconds, signalCode } = await withProgress(quiet, (progress) =>
+    checkInSlices(named.model, operations, settings.maxSeconds ?? Infinity, progress),
   );
   process.exitCode = signalCode ?? EXIT_CODES[outcome.verdict];
   const isInterrupted = signalCode !== null;
   const run: LinearizabilityRun = { named, operations, outcome, seconds, isInterrupted };
-  if (json) printLines([JSON.stringify(jsonOf(run), null, 2)]);
-  else if (quiet) printLines([sentenceOf(run)]);
-  else printLines(linearizabilityLines(run, { paint: paint(canColor), screen: screen(canColor) }));
+  printReport(settings, {
+    data: () => jsonOf(run),
+    verdict: sentenceOf(run),
+    lines: (paint) => linearizabilityLines(run, { paint, screen: screen(canColor) }),
+  });
+}
+
+/** @throws UsageError for an unknown model, or with the line of an error in the file `name`. */
+export function parseOperations(
+  text: string,
+  name: string,
+  { model, format, independent }: Pick<LinearizabilitySettings, "model" | "format" | "independent">,
+): Pick<LinearizabilityRun, "named" | "operations"> {
+  const named = namedModels.get(model);
+  if (named === undefined) throw new UsageError(`there is no model ${model}`);
+  const parsed = parseHistory(text, format);
+  const calls = independent && !isHistoryError(parsed) ? independentCalls(parsed) : parsed;
+  const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
+  if (!isHistoryError(operations)) return { named, operations };
+  throw new UsageError(`${name}:${operations.line}: ${operations.fault}`);
 }
 
 async function contentOf(file: string): Promise<string> {
@@ -85,7 +88,7 @@ interface Timed {
   readonly signalCode: number | null;
 }
 
-async function decided(
+async function checkInSlices(
   model: LinearizabilityRun["named"]["model"],
   operations: LinearizabilityRun["operations"],
   maxSeconds: number,
@@ -119,7 +122,7 @@ function progressOf(
   { steps, partitions, decided, isExplaining }: Progress,
   seconds: number,
 ): string {
-  const stage = isExplaining ? "violated: looking for the smallest part" : "";
+  const stage = isExplaining ? "violated: shrinking the history" : "";
   const objects = `${grouped(decided)} of ${grouped(partitions)} objects decided`;
   return [stage || objects, `${rounded(steps)} steps`, duration(seconds)].join("  ");
 }

@@ -12,11 +12,10 @@ export interface Certified {
   readonly key: string;
 }
 
-/** What a certificate says. */
 export interface CertificateOptions {
   /** URIs, host names and IP addresses that it stands for. */
   readonly names: readonly string[];
-  /** For so many days from now; 365. */
+  /** Days of validity; 365 by default. */
   readonly days?: number;
 }
 
@@ -38,15 +37,15 @@ async function load(): Promise<(typeof X509)["default"]> {
 
 const makeKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
 
-/** No standard allows more. */
+/** X.509 limits a common name to 64 characters. */
 const nameOf = (text: string): X509.JsonName => [{ CN: [text.slice(0, 64)] }];
 
 const pemOf = (key: webcrypto.CryptoKey): string =>
   String(KeyObject.from(key).export({ type: "pkcs8", format: "pem" }));
 
-/** What all certificates have: a number, and their time. Clocks may differ by an hour. */
+/** The serial number and the validity, which allows an hour of clock skew. */
 const common = (days: number) => ({
-  // 0 in front: it is a positive number.
+  // The leading 0 keeps the number positive.
   serialNumber: `0${randomBytes(16).toString("hex").slice(1)}`,
   notBefore: new Date(Date.now() + Math.min(days, 0) * DAY_MS - DAY_MS / 24),
   notAfter: new Date(Date.now() + days * DAY_MS),

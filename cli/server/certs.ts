@@ -3,26 +3,25 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Command from "effect/cli/Command";
-import * as Effect from "effect/Effect";
 import { makeDirectory } from "../../shell/storage/files.ts";
 import { validateIdentity, validatePem } from "../../shell/transport/certificates.ts";
 import { identityUri } from "../../shell/transport/index.ts";
-import { word } from "../client/client-command.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
-import { readGiven } from "../common/user-files.ts";
+import { limitFlag, positional, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { readUserFile } from "../common/user-files.ts";
 import {
   AUTHORITY_DAYS,
   type Certified,
   makeAuthority,
   openAuthority,
 } from "./certificate-authority.ts";
-import { flagValues, PLACE_SETTINGS, readCluster, settingFlags } from "./serve-settings.ts";
+import { flagValues, IDENTITY_SETTINGS, readCluster, settingFlags } from "./serve-settings.ts";
 
-const SETTINGS = PLACE_SETTINGS.filter(({ name }) => ["cluster", "members"].includes(name));
+const SETTINGS = IDENTITY_SETTINGS.filter(({ name }) => ["cluster", "members"].includes(name));
 
 const parameters = {
-  directory: word("dir", "Where the files go"),
+  directory: positional("dir", "Where the files go"),
   settings: settingFlags(SETTINGS),
   hosts: textFlag(
     "hosts",
@@ -43,13 +42,13 @@ class Pair {
     this.files = [join(directory, `${name}.pem`), join(directory, `${name}.key`)];
   }
 
-  /** What is there; null if nothing is. @throws UsageError if it is not a pair. */
+  /** Null if neither file exists. @throws UsageError if they do not match. */
   read(): Certified | null {
     if (!this.files.some((file) => existsSync(file))) return null;
-    const [cert = "", key = ""] = this.files.map((file) => readGiven(file));
-    const fault = validatePem({ cert, key });
-    if (fault === null) return { cert, key };
-    throw new UsageError(`${this.files[fault.part === "cert" ? 0 : 1]}: ${fault.what}`);
+    const [cert = "", key = ""] = this.files.map((file) => readUserFile(file));
+    const error = validatePem({ cert, key });
+    if (error === null) return { cert, key };
+    throw new UsageError(`${this.files[error.part === "cert" ? 0 : 1]}: ${error.what}`);
   }
 
   write({ cert, key }: Certified): void {
@@ -58,7 +57,7 @@ class Pair {
   }
 }
 
-/** Makes what is missing; gives the files that are new. */
+/** Makes the missing certificates, and returns the new files. */
 async function make({ directory, settings, hosts, days }: Input): Promise<readonly string[]> {
   const { cluster, members } = readCluster(flagValues(settings), process.env);
   if (members.has("ca"))
@@ -82,10 +81,10 @@ async function make({ directory, settings, hosts, days }: Input): Promise<readon
     const pair = new Pair(directory, id);
     const present = pair.read();
     if (present !== null) {
-      const fault = validateIdentity(new X509Certificate(present.cert).subjectAltName, cluster, id);
-      if (fault === null) continue;
+      const error = validateIdentity(new X509Certificate(present.cert).subjectAltName, cluster, id);
+      if (error === null) continue;
       const advice = "each cluster needs certificates of its own: give a new directory";
-      throw new UsageError(`${pair.files[0]}: ${fault}; ${advice}`);
+      throw new UsageError(`${pair.files[0]}: ${error}; ${advice}`);
     }
     const host = new URL(client).hostname.replace(/^\[|\]$/g, "");
     const names = [identityUri(cluster, id), ...new Set([host, "localhost", ...more])];
@@ -96,21 +95,17 @@ async function make({ directory, settings, hosts, days }: Input): Promise<readon
 
 const ADVICE = "Keep ca.key away from the servers: whoever has it can pose as any of them.";
 
-/** The subcommand. */
 export const command = Command.make("certs", parameters, (input) =>
-  Effect.tryPromise({
-    try: async () => {
-      const made = await make(input);
-      const text =
-        made.length === 0
-          ? `${input.directory} has all certificates already: delete one to renew it`
-          : [...made, "", ADVICE].join("\n");
-      process.stdout.write(`${input.json ? JSON.stringify({ made }) : text}\n`);
-    },
-    catch: (error) => {
+  work(async () => {
+    const made = await make(input).catch((error: unknown) => {
       const isOfSystem = error instanceof Error && "syscall" in error;
-      return isOfSystem ? new UsageError(`${input.directory}: ${error.message}`) : error;
-    },
+      throw isOfSystem ? new UsageError(`${input.directory}: ${error.message}`) : error;
+    });
+    const text =
+      made.length === 0
+        ? `${input.directory} has all certificates already: delete one to renew it`
+        : [...made, "", ADVICE].join("\n");
+    process.stdout.write(`${input.json ? JSON.stringify({ made }) : text}\n`);
   }),
 ).pipe(
   Command.withDescription(

@@ -1,11 +1,10 @@
-/** The processes of a local cluster: started, watched, started again, stopped. */
+/** Supervises the server processes of a local cluster. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { EXIT } from "../common/exit-codes.ts";
 import { localUrls } from "../common/local-cluster.ts";
 
-/** What a local cluster consists of. */
 export interface ClusterProcessesOptions {
   readonly servers: number;
   /** The first server's port for clients; the others follow. */
@@ -20,7 +19,7 @@ export interface ClusterProcessesOptions {
 
 /** A server that died is started again after so long, in milliseconds. */
 const RESTART_MS = 500;
-/** One that does not go when asked is killed after so long. */
+/** The time from SIGTERM to SIGKILL. */
 const GRACE_MS = 10_000;
 
 interface Member {
@@ -51,7 +50,7 @@ export class ClusterProcesses {
     }));
   }
 
-  /** Runs it until `stopped`; gives whether it ended because of that. */
+  /** Runs until `stopped` resolves. False if the cluster failed before that. */
   async run(stopped: Promise<void>): Promise<boolean> {
     for (const member of this.#members) this.#start(member);
     const isGood = await Promise.race([
@@ -69,7 +68,7 @@ export class ClusterProcesses {
       .join(",");
   }
 
-  #say(event: string, member: Member | null, text: string): void {
+  #print(event: string, member: Member | null, text: string): void {
     const id = member?.id ?? null;
     const pid = member?.child?.pid ?? null;
     const line = this.#options.json ? JSON.stringify({ event, id, pid, text }) : text;
@@ -94,35 +93,35 @@ export class ClusterProcesses {
     });
     member.child = child;
     member.wasReady = false;
-    this.#say("started", member, `${id} is process ${child.pid}`);
+    this.#print("started", member, `${id} is process ${child.pid}`);
     for (const stream of [child.stdout, child.stderr]) {
       if (stream === null) continue;
-      createInterface({ input: stream }).on("line", (line) => this.#say("output", member, line));
+      createInterface({ input: stream }).on("line", (line) => this.#print("output", member, line));
     }
     child.on("message", () => this.#ready(member));
-    child.on("error", (error) => this.#say("failed", member, `${id}: ${error.message}`));
+    child.on("error", (error) => this.#print("failed", member, `${id}: ${error.message}`));
     child.on("close", (code, signal) => this.#closed(member, code, signal));
   }
 
   #ready(member: Member): void {
     member.wasReady = true;
-    if (this.#options.json) this.#say("serving", member, `${member.id} serves`);
+    if (this.#options.json) this.#print("serving", member, `${member.id} serves`);
     if (this.#isAnnounced || !this.#members.every((it) => it.wasReady)) return;
     this.#isAnnounced = true;
     const urls = this.#members.map(({ url }) => url).join(",");
-    this.#say("ready", null, `all serve: ${urls}; data in ${this.#options.directory}`);
+    this.#print("ready", null, `all serve: ${urls}; data in ${this.#options.directory}`);
   }
 
   #closed(member: Member, code: number | null, signal: NodeJS.Signals | null): void {
     member.child = null;
     if (this.#isStopping) return;
     const how = signal === null ? `ended with exit code ${code}` : `was ended by ${signal}`;
-    // What cannot start, or must not go on, will not do better a second time.
+    // A restart would not help after a failed start or a fatal error.
     if (!member.wasReady || code === EXIT.failed || code === EXIT.usage) {
-      this.#say("broken", member, `${member.id} ${how}: the cluster is stopped`);
+      this.#print("broken", member, `${member.id} ${how}: the cluster is stopped`);
       return this.#broken.resolve();
     }
-    this.#say("restarting", member, `${member.id} ${how}, and is started again`);
+    this.#print("restarting", member, `${member.id} ${how}, and is started again`);
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
       this.#start(member);
@@ -130,7 +129,7 @@ export class ClusterProcesses {
     this.#timers.add(timer);
   }
 
-  /** One after another, so that leadership is handed on as long as there is someone to take it. */
+  /** One at a time, so that each leader can transfer leadership while a successor is left. */
   async #stop(): Promise<void> {
     this.#isStopping = true;
     for (const timer of this.#timers) clearTimeout(timer);

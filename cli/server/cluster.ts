@@ -3,15 +3,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import * as Command from "effect/cli/Command";
-import * as Effect from "effect/Effect";
 import { makeDirectory } from "../../shell/storage/files.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import { LOCAL_PORT, LOCAL_SERVERS } from "../common/local-cluster.ts";
 import { ClusterProcesses } from "./cluster-processes.ts";
 
-/** Peers are heard so far above the ports of clients. */
+/** A server's peer port is its client port plus this. */
 const PEER_OFFSET = 1000;
 const MAX_SERVERS = 9;
 
@@ -22,15 +22,15 @@ const parameters = {
     "DIR",
     "Keep the servers' data here (default: a new place, deleted at the end)",
   ),
-  journal: textFlag("journal", "DIR", "Record all that happens here, for quorate audit"),
+  journal: textFlag("journal", "DIR", "Write the servers' journals here, for quorate audit"),
   port: limitFlag("port", "PORT", `The first server's port for clients (default: ${LOCAL_PORT})`),
   json: switchFlag("json", "Print what happens as JSON, an object a line"),
 };
 
 type Input = Command.Command.Config.Infer<typeof parameters>;
 
-/** @throws UsageError where there can be no such directory. */
-function made(given: string): string {
+/** @throws UsageError if there can be no such directory. */
+function makeDataDirectory(given: string): string {
   const directory = resolve(given);
   try {
     makeDirectory(directory, 0o700);
@@ -52,7 +52,8 @@ async function run(input: Input): Promise<void> {
     );
   }
   const { dataDir: given } = input;
-  const directory = given === undefined ? mkdtempSync(join(tmpdir(), "quorate-")) : made(given);
+  const directory =
+    given === undefined ? mkdtempSync(join(tmpdir(), "quorate-")) : makeDataDirectory(given);
   const interruption = onInterruption();
   const cluster = new ClusterProcesses({
     servers,
@@ -74,10 +75,7 @@ async function run(input: Input): Promise<void> {
   }
 }
 
-/** The subcommand. */
-export const command = Command.make("cluster", parameters, (input) =>
-  Effect.tryPromise({ try: () => run(input), catch: (error) => error }),
-).pipe(
+export const command = Command.make("cluster", parameters, (input) => work(() => run(input))).pipe(
   Command.withDescription(
     "Run a cluster of servers on this machine, each a process of its own\n\n" +
       "Servers speak plain TCP on loopback. One that dies is started again. Ctrl-C ends all.",

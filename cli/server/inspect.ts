@@ -1,16 +1,15 @@
 /** `quorate inspect DIR`: checks the data directory of a stopped server. */
 import * as Command from "effect/cli/Command";
-import * as Effect from "effect/Effect";
-import { StorageError } from "../../shell/driver/services.ts";
 import { type Inspection, inspectStorage } from "../../shell/storage/index.ts";
-import { word } from "../client/client-command.ts";
-import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { switchFlag } from "../common/flags.ts";
+import { EXIT } from "../common/exit-codes.ts";
+import { positional, switchFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
+import { asUsageError } from "../common/storage-error.ts";
 import { printLines } from "../common/terminal.ts";
 
 const parameters = {
-  directory: word("dir", "The server's data directory"),
+  directory: positional("dir", "The server's data directory"),
   json: switchFlag("json", "Print the result as JSON"),
 };
 
@@ -27,20 +26,16 @@ function linesOf(it: Inspection): readonly string[] {
       ({ path, bytes, fault }) => `  ${path}: ${bytes} bytes, ${fault ?? "good"}`,
     ),
     `  ${it.writes} writes; ${it.records} records checked`,
-    ...it.faults.map((fault) => `  FAULT ${fault}`),
+    ...it.faults.map((fault) => `  ERROR ${fault}`),
     it.faults.length === 0 ? "good" : "this server cannot start",
   ];
 }
 
-/** The subcommand. */
 export const command = Command.make("inspect", parameters, ({ directory, json }) =>
-  Effect.tryPromise({
-    try: async () => {
-      const inspection = await inspectStorage(directory);
-      printLines(json ? [jsonText(inspection)] : linesOf(inspection));
-      if (inspection.faults.length > 0) process.exitCode = EXIT.violated;
-    },
-    catch: (error) => (error instanceof StorageError ? new UsageError(error.message) : error),
+  work(async () => {
+    const inspection = await inspectStorage(directory).catch(asUsageError);
+    printLines(json ? [jsonText(inspection)] : linesOf(inspection));
+    if (inspection.faults.length > 0) process.exitCode = EXIT.violated;
   }),
 ).pipe(
   Command.withDescription(

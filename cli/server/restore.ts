@@ -1,37 +1,29 @@
 /** `quorate restore FILE`: the directory of a server of a new cluster, from a backup. */
 import * as Command from "effect/cli/Command";
-import * as Effect from "effect/Effect";
 import { restoreServiceBackup } from "../../service/backup.ts";
-import { StorageError } from "../../shell/driver/services.ts";
-import { word } from "../client/client-command.ts";
-import { UsageError } from "../common/exit-codes.ts";
-import { switchFlag } from "../common/flags.ts";
-import { flagValues, PLACE_SETTINGS, readPlace, settingFlags } from "./serve-settings.ts";
+import { positional, switchFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { asUsageError } from "../common/storage-error.ts";
+import { flagValues, IDENTITY_SETTINGS, readIdentity, settingFlags } from "./serve-settings.ts";
 
 const parameters = {
-  file: word("file", "The backup"),
-  settings: settingFlags(PLACE_SETTINGS),
+  file: positional("file", "The backup"),
+  settings: settingFlags(IDENTITY_SETTINGS),
   json: switchFlag("json", "Print the result as JSON"),
 };
 
-/** The subcommand. */
 export const command = Command.make("restore", parameters, ({ file, settings, json }) =>
-  Effect.tryPromise({
-    try: async () => {
-      const { id, cluster, dataDir, members } = readPlace(flagValues(settings), process.env);
-      const snapshot = await restoreServiceBackup(file, {
-        directory: dataDir,
-        cluster,
-        server: id,
-        founding: { voters: [...members.keys()], outgoingVoters: [], learners: [] },
-      });
-      const text = `${dataDir}: server ${id} of cluster ${cluster} can start from ${file}`;
-      const { lastIndex } = snapshot;
-      process.stdout.write(
-        `${json ? JSON.stringify({ id, cluster, dataDir, lastIndex }) : text}\n`,
-      );
-    },
-    catch: (error) => (error instanceof StorageError ? new UsageError(error.message) : error),
+  work(async () => {
+    const { id, cluster, dataDir, members } = readIdentity(flagValues(settings), process.env);
+    const snapshot = await restoreServiceBackup(file, {
+      directory: dataDir,
+      cluster,
+      server: id,
+      founding: { voters: [...members.keys()], outgoingVoters: [], learners: [] },
+    }).catch(asUsageError);
+    const text = `${dataDir}: server ${id} of cluster ${cluster} can start from ${file}`;
+    const { lastIndex } = snapshot;
+    process.stdout.write(`${json ? JSON.stringify({ id, cluster, dataDir, lastIndex }) : text}\n`);
   }),
 ).pipe(
   Command.withDescription(

@@ -18,14 +18,14 @@ import { onHangUp } from "./sighup.ts";
  */
 export async function runServer(settings: ServeSettings, logger: Logger): Promise<void> {
   const { options } = settings;
-  const tell = logFunctionOf(options.id, logger);
+  const log = logFunctionOf(options.id, logger);
   const interruption = onInterruption();
   let service: Service | null = null;
   const hasFiles = options.peerTls !== null || options.api.tls || options.api.tokens?.length;
   // Without certificates and tokens there is nothing to read again, and SIGHUP ends the server.
   const hangUp = !hasFiles
     ? null
-    : onHangUp(() => service !== null && reread(settings, service, tell));
+    : onHangUp(() => service !== null && reloadCredentials(settings, service, log));
   const ending = Promise.withResolvers<string>();
   interruption.signal.addEventListener("abort", () => ending.resolve("it received a signal"));
   // A server that `quorate cluster` started ends with it.
@@ -37,7 +37,7 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   if (Exit.isFailure(started)) {
     await Effect.runPromise(Scope.close(scope, Exit.void));
     const reason = reasonOf(started);
-    tell("error", "failed", `cannot serve: ${reason}`, { reason });
+    log("error", "failed", `cannot serve: ${reason}`, { reason });
     // While a machine starts, its addresses may not be there yet.
     process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN/.test(reason) ? EXIT.violated : EXIT.failed;
     return done(interruption, hangUp);
@@ -47,7 +47,7 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   const { host, port } = options.peerListen;
   const peer = isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
   const { url } = api;
-  tell("info", "serving", `serves clients at ${url} and listens for peers at ${peer}`, {
+  log("info", "serving", `serves clients at ${url} and listens for peers at ${peer}`, {
     url,
     peer,
   });
@@ -58,25 +58,25 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   if (typeof end === "string") {
     const successor = successorOf(await Effect.runPromise(service.server.status));
     const next = successor === null ? "" : `; ${successor} should lead next`;
-    tell("info", "stopping", `is stopping: ${end}${next}`, { reason: end, successor });
-  } else tell("error", "failed", `has stopped: ${end.message}`, { reason: end.message });
+    log("info", "stopping", `is stopping: ${end}${next}`, { reason: end, successor });
+  } else log("error", "failed", `has stopped: ${end.message}`, { reason: end.message });
   await Effect.runPromise(Scope.close(scope, Exit.void));
-  if (typeof end === "string") tell("info", "stopped", "has stopped");
+  if (typeof end === "string") log("info", "stopped", "has stopped");
   else process.exitCode = EXIT.failed;
   done(interruption, hangUp);
 }
 
 /** Reads certificates and tokens again. If one cannot be used, all old ones stay. */
-function reread(settings: ServeSettings, service: Service, tell: LogFunction): void {
+function reloadCredentials(settings: ServeSettings, service: Service, log: LogFunction): void {
   try {
     const tokens = settings.tokens();
     Effect.runSync(service.replaceCertificates(settings.certificates()));
     if (tokens.length > 0) service.replaceTokens(tokens);
-    tell("info", "certificates", "has read its certificates and tokens again");
+    log("info", "certificates", "has read its certificates and tokens again");
   } catch (error) {
     const reason = (error as Error).message;
     const text = `keeps its old certificates and tokens: ${reason}`;
-    tell("error", "certificates-refused", text, { reason });
+    log("error", "certificates-refused", text, { reason });
   }
 }
 

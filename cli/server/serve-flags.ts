@@ -1,4 +1,4 @@
-/** What can be set for `quorate serve`. */
+/** The settings of `quorate serve`. */
 import { defaultTiming } from "../../shell/driver/timers.ts";
 import { LOG_FORMATS } from "./log.ts";
 
@@ -20,12 +20,12 @@ export const SETTINGS: readonly Setting[] = [
     name: "members",
     metavar: "LIST",
     about:
-      "The founding servers: ID=HOST:PORT@URL,... with HOST:PORT for peers and URL for clients",
+      "The bootstrap members: ID=HOST:PORT@URL,... with HOST:PORT for peers and URL for clients",
   },
   {
     name: "join",
     metavar: null,
-    about: "Found no cluster: with an empty data directory, wait to be added",
+    about: "Do not bootstrap: with an empty data directory, wait to be added",
   },
   {
     name: "peer-listen",
@@ -46,7 +46,7 @@ export const SETTINGS: readonly Setting[] = [
     about: "Use plain TCP between servers, on loopback addresses only",
   },
   { name: "client-cert", metavar: "FILE", about: "The certificate for clients, to serve HTTPS" },
-  { name: "client-key", metavar: "FILE", about: "Its key" },
+  { name: "client-key", metavar: "FILE", about: "The key of --client-cert" },
   {
     name: "tokens",
     metavar: "FILE",

@@ -16,17 +16,17 @@ import { isLoopback, parseAddress, type TlsOptions } from "../../shell/transport
 import { UsageError } from "../common/exit-codes.ts";
 import { switchFlag } from "../common/flags.ts";
 import { parseMember } from "../common/member-text.ts";
-import { readGiven } from "../common/user-files.ts";
+import { readUserFile } from "../common/user-files.ts";
 import { LOG_FORMATS, type LogFormat } from "./log.ts";
 import { SETTINGS, type Setting } from "./serve-flags.ts";
 
 const CLUSTER = "quorate";
 /** Milliseconds. Below it, a busy machine is enough for an election; above it, nobody waits. */
 const [SHORTEST_TIMEOUT, LONGEST_TIMEOUT] = [50, 60_000];
-const PLACES: readonly string[] = ["id", "cluster", "data-dir", "members"];
+const IDENTITY: readonly string[] = ["id", "cluster", "data-dir", "members"];
 /** The settings that name the server and its cluster. */
-export const PLACE_SETTINGS: readonly Setting[] = SETTINGS.filter(({ name }) => {
-  return PLACES.includes(name);
+export const IDENTITY_SETTINGS: readonly Setting[] = SETTINGS.filter(({ name }) => {
+  return IDENTITY.includes(name);
 });
 
 type SettingFlags = Readonly<Record<string, Flag.Flag<Option.Option<string | boolean>>>>;
@@ -90,15 +90,15 @@ export function readServe(
   return { options: settings.options(), logFormat: settings.logFormat(), certificates, tokens };
 }
 
-/** The settings of a founder. @throws UsageError naming the first that is wrong. */
-export function readPlace(
+/** The settings of a bootstrap member. @throws UsageError naming the first that is wrong. */
+export function readIdentity(
   flags: FlagValues,
   env: Readonly<Record<string, string | undefined>>,
 ): Pick<ServiceOptions, "id" | "cluster" | "dataDir" | "members"> {
-  return settingsFrom(flags, env, null).founder();
+  return settingsFrom(flags, env, null).bootstrapMember();
 }
 
-/** The settings that all servers of a cluster share. @throws UsageError naming the first fault. */
+/** The settings that all servers of a cluster share. @throws UsageError naming the first error. */
 export function readCluster(
   flags: FlagValues,
   env: Readonly<Record<string, string | undefined>>,
@@ -125,7 +125,7 @@ function settingsFrom(
 }
 
 function readFields(file: string): Readonly<Record<string, unknown>> {
-  const fields = parseJson(file, readGiven(file, "--config"));
+  const fields = parseJson(file, readUserFile(file, "--config"));
   if (typeof fields !== "object" || fields === null || Array.isArray(fields)) {
     throw new UsageError(`${file}: expected an object`);
   }
@@ -154,19 +154,19 @@ class Settings {
     return { cluster: this.#optional("cluster") ?? CLUSTER, members: this.#members() };
   }
 
-  place(): Pick<ServiceOptions, "id" | "cluster" | "dataDir" | "members"> {
+  identity(): Pick<ServiceOptions, "id" | "cluster" | "dataDir" | "members"> {
     return { id: this.#text("id"), dataDir: this.#text("data-dir"), ...this.cluster() };
   }
 
-  founder(): ReturnType<Settings["place"]> {
-    const place = this.place();
-    if (place.members.has(place.id)) return place;
-    throw new UsageError(`members: ${place.id} is not among them`);
+  bootstrapMember(): ReturnType<Settings["identity"]> {
+    const identity = this.identity();
+    if (identity.members.has(identity.id)) return identity;
+    throw new UsageError(`members: ${identity.id} is not among them`);
   }
 
   options(): ServiceOptions {
-    const place = this.place();
-    const { id, members } = place;
+    const identity = this.identity();
+    const { id, members } = identity;
     const join = this.#switch("join");
     const own = members.get(id);
     if (!join && own === undefined) {
@@ -192,7 +192,7 @@ class Settings {
       );
     }
     return {
-      ...place,
+      ...identity,
       join,
       peerListen,
       peerTls,
@@ -295,20 +295,20 @@ class Settings {
     const text = this.#text("members");
     const from = this.#given("members")?.from ?? "members";
     const members = new Map<ServerId, Address>();
-    const places = new Set<string>();
+    const peerAddresses = new Set<string>();
     for (const part of text.split(",")) {
-      const fail = (fault: string): never => {
-        throw new UsageError(`${from}: ${JSON.stringify(part)}: ${fault}`);
+      const fail = (problem: string): never => {
+        throw new UsageError(`${from}: ${JSON.stringify(part)}: ${problem}`);
       };
       const member = parseMember(part.trim());
       if (typeof member === "string") return fail(member);
       const { id, peer, client } = member;
       if (members.has(id)) fail(`${id} comes twice`);
       // Clients may reach all servers at one address, such as that of a load balancer.
-      if (places.has(peer) || peer === new URL(client).host) {
+      if (peerAddresses.has(peer) || peer === new URL(client).host) {
         fail(`${peer} comes twice: servers need a port of their own`);
       }
-      places.add(peer);
+      peerAddresses.add(peer);
       members.set(id, { peer, client });
     }
     return members;
@@ -317,42 +317,42 @@ class Settings {
   /** The contents of files, of which all or none must be given. */
   #files(...names: readonly string[]): readonly string[] | null {
     if (names.every((name) => this.#optional(name) === null)) return null;
-    return names.map((name) => readGiven(this.#text(name), this.#given(name)?.from ?? name));
+    return names.map((name) => readUserFile(this.#text(name), this.#given(name)?.from ?? name));
   }
 
   #peerTls(): TlsOptions | null {
     const files = this.#files("peer-ca", "peer-cert", "peer-key");
     if (files === null) return null;
     const [ca = "", cert = "", key = ""] = files;
-    const fitting = this.#fitting("peer", { ca, cert, key });
+    const valid = this.#validated("peer", { ca, cert, key });
     const { subjectAltName } = new X509Certificate(cert);
     const { cluster } = this.cluster();
-    const fault = validateIdentity(subjectAltName, cluster, this.#text("id"));
-    if (fault === null) return fitting;
+    const problem = validateIdentity(subjectAltName, cluster, this.#text("id"));
+    if (problem === null) return valid;
     const where = `${this.#given("peer-cert")?.from}: ${this.#optional("peer-cert")}`;
-    throw new UsageError(`${where}: ${fault}; make one with quorate certs --cluster ${cluster}`);
+    throw new UsageError(`${where}: ${problem}; make one with quorate certs --cluster ${cluster}`);
   }
 
   #clientTls(): ServiceCertificates["client"] {
     const files = this.#files("client-cert", "client-key");
     if (files === null) return null;
     const [cert = "", key = ""] = files;
-    return this.#fitting("client", { cert, key });
+    return this.#validated("client", { cert, key });
   }
 
   /** Checks certificates, which come from the settings `WHOSE-cert` and so on. */
-  #fitting<P extends Parameters<typeof validateReplacement>[0]>(whose: string, pem: P): P {
-    const fault = validateReplacement(pem, Date.now());
-    if (fault === null) return pem;
-    const name = `${whose}-${fault.part}`;
+  #validated<P extends Parameters<typeof validateReplacement>[0]>(whose: string, pem: P): P {
+    const problem = validateReplacement(pem, Date.now());
+    if (problem === null) return pem;
+    const name = `${whose}-${problem.part}`;
     const where = `${this.#given(name)?.from}: ${this.#optional(name)}`;
-    throw new UsageError(`${where}: ${fault.what}`);
+    throw new UsageError(`${where}: ${problem.what}`);
   }
 
   tokens(): readonly Token[] {
     const file = this.#optional("tokens");
     if (file === null) return [];
-    const tokens = parseJson(file, readGiven(file, "--tokens"));
+    const tokens = parseJson(file, readUserFile(file, "--tokens"));
     if (!Array.isArray(tokens) || tokens.length === 0) {
       throw new UsageError(`${file}: expected a list of tokens`);
     }

@@ -1,9 +1,7 @@
 /** `quorate serve`: one server of the replicated key-value service. */
 import * as Command from "effect/cli/Command";
-import * as Flag from "effect/cli/Flag";
-import * as Effect from "effect/Effect";
-import * as Option from "effect/Option";
-import { switchFlag } from "../common/flags.ts";
+import { switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
 import { eventLogger, lineLogger } from "./log.ts";
 import { runServer } from "./run-server.ts";
 import { SETTINGS } from "./serve-flags.ts";
@@ -11,24 +9,15 @@ import { flagValues, readServe, settingFlags } from "./serve-settings.ts";
 
 const parameters = {
   settings: settingFlags(SETTINGS),
-  config: Flag.String("config").pipe(
-    Flag.withMetavar("FILE"),
-    Flag.withDescription("Settings as JSON, for example dataDir for --data-dir"),
-    Flag.optional,
-  ),
+  config: textFlag("config", "FILE", "Settings as JSON, for example dataDir for --data-dir"),
   json: switchFlag("json", "Deprecated, use --log-format json: print life-cycle events to stdout"),
 };
 
-/** The subcommand. */
 export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
-  Effect.tryPromise({
-    try: async () => {
-      const file = Option.getOrNull(config);
-      const read = readServe(flagValues(settings), process.env, file);
-      const logger = lineLogger(read.logFormat);
-      await runServer(read, json ? eventLogger(logger) : logger);
-    },
-    catch: (error) => error,
+  work(async () => {
+    const read = readServe(flagValues(settings), process.env, config ?? null);
+    const logger = lineLogger(read.logFormat);
+    await runServer(read, json ? eventLogger(logger) : logger);
   }),
 ).pipe(
   Command.withDescription(

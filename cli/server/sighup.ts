@@ -1,14 +1,13 @@
 /** SIGHUP, by which a daemon is told to read its files again. */
 
-/** What listens. */
 export interface HangUp {
-  /** `work` can be done from now on: it is done at once if a signal came before. */
+  /** Enables `work`, and runs it at once if a signal came before. */
   readonly begin: () => void;
   /** Stops listening: then the signal ends the process, as it does others. */
   readonly dispose: () => void;
 }
 
-/** Does `work` at every SIGHUP. One that comes before it can be done is not lost. */
+/** Runs `work` at every SIGHUP. A signal before `begin` is deferred. */
 export function onHangUp(work: () => void): HangUp {
   let hasBegun = false;
   let isDue = false;

@@ -1,40 +1,36 @@
-/** A simulation from start to exit code: workers, progress, interruption, the report. */
+/** Runs `quorate simulate`, from the seed to the exit code. */
 import { availableParallelism } from "node:os";
 import type { Counts } from "../../simulator/index.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { jsonText } from "../common/json.ts";
 import { duration, grouped } from "../common/progress.ts";
+import type { OutputSettings } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import { paint, printLines } from "../common/terminal.ts";
 import { withProgress } from "../common/with-progress.ts";
+import { type Found, simulateInParallel } from "./parallel-simulation.ts";
 import { type Block, RUNS_IN_BLOCK } from "./simulate-block.ts";
-import { type Found, runPool } from "./simulate-pool.ts";
 
-/** What to simulate and how to show it. */
-export interface SimulateSettings {
+export interface SimulateSettings extends OutputSettings {
   readonly minutes: number;
   readonly seed: number;
   readonly bug: string | null;
-  readonly json: boolean;
-  readonly quiet: boolean;
-  readonly canColor: boolean;
 }
 
-/** What was run until now. */
 interface Total {
   runs: number;
   milliseconds: number;
   readonly counts: Record<string, number>;
 }
 
-/** Runs blocks for so many minutes, and prints what was found. Sets the exit code. */
+/** Runs blocks for `minutes`, and prints the report. Sets the exit code. */
 export async function runSimulation(settings: SimulateSettings): Promise<void> {
   const { minutes, seed, bug, quiet } = settings;
   const started = performance.now();
   const elapsed = (): number => (performance.now() - started) / 1000;
   const total: Total = { runs: 0, milliseconds: 0, counts: {} };
   const { found, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
-    const found = await runPool({
+    const found = await simulateInParallel({
       // Two at least, for each block is run in two processes.
       workers: Math.max(2, availableParallelism()),
       seed,

@@ -1,4 +1,4 @@
-/** What `quorate simulate` runs: blocks of random runs of the key-value machine. */
+/** The workload of `quorate simulate`: blocks of random runs of the key-value machine. */
 
 import { type Model, unknown } from "../../linearizability/index.ts";
 import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
@@ -61,7 +61,7 @@ function isInOrder({ revision, items }: KeyValueState, before: KeyValueState): b
   return isUnique && isKnown && revision >= before.revision && revision <= before.revision + 1;
 }
 
-/** One key, told in another way than the machine does it: its value, or null. */
+/** The linearizability model of one key, independent of the machine: its value, or null. */
 const oneKey: Model<string | null, string, KeyValueResponse> = {
   name: "a map of texts",
   initial: null,

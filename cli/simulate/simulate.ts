@@ -1,26 +1,26 @@
-/** `quorate simulate`: random runs of clusters of real servers, in virtual time. */
+/** `quorate simulate`: deterministic simulation of clusters, with fault injection. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { printLines } from "../common/terminal.ts";
+import { answerRequests } from "../common/workers.ts";
 import { runSimulation } from "./run-simulation.ts";
 import { bugsOf, runBlock } from "./simulate-block.ts";
 
 const parameters = {
-  minutes: limitFlag("minutes", "N", "Go on for so long (default: 1)"),
+  minutes: limitFlag("minutes", "N", "Run for this many minutes (default: 1)"),
   seed: limitFlag("seed", "S", "Begin with this seed (default: another one each time)"),
-  bug: textFlag("bug", "NAME", "Put a known bug into the kernel: see quorate check --bug"),
+  bug: textFlag("bug", "NAME", "Put a seeded bug into the kernel: see quorate check --bug"),
   replay: textFlag("replay", "TOKEN", "Run only the run that a failure printed"),
-  json: switchFlag("json", "Print the outcome as one JSON object"),
-  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  ...outputFlags,
   worker: switchFlag("worker", "Run the blocks that another process sends").pipe(Flag.withHidden),
 };
 
 type Input = Command.Command.Config.Infer<typeof parameters>;
 
-const ABOUT = `Attack clusters of real servers in virtual time, at random
+const ABOUT = `Deterministic simulation testing: clusters in virtual time, with random faults
 
 Each run has clients that retry, and servers that crash, lose writes, have slow disks and wrong
 clocks, leave and join, while messages are lost, late, repeated or cut off. The kernel, the driver
@@ -36,13 +36,7 @@ async function run(input: Input, canColor: boolean): Promise<void> {
   const bugs = await bugsOf(bug).catch((error: Error) => {
     throw new UsageError(`--bug: ${error.message}`);
   });
-  if (input.worker) {
-    process.on("message", ({ seed }: { readonly seed: number }) => {
-      process.send?.(runBlock(seed, bugs));
-    });
-    // Without the other process there is nothing to do.
-    return new Promise((resolve) => process.once("disconnect", resolve));
-  }
+  if (input.worker) return answerRequests(async (first: number) => runBlock(first, bugs));
   if (replay === undefined) {
     return runSimulation({ minutes, seed, bug, json, quiet, canColor });
   }
@@ -65,7 +59,6 @@ function replayed(
   }
 }
 
-/** The subcommand. */
 export const command = Command.make("simulate", parameters, (input) =>
   work((canColor) => run(input, canColor)),
 ).pipe(

@@ -15,7 +15,7 @@ export function laidOut(value: Value): string {
   return layOut(value, { width: WIDTH, trailer: 0, indent: "" });
 }
 
-/** The columns there are, those to keep free on the last line, and what later lines begin with. */
+/** The available columns, those to keep free on the last line, and the indent of later lines. */
 interface Room {
   readonly width: number;
   readonly trailer: number;

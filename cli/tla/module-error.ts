@@ -1,13 +1,13 @@
-/** A fault of a TLA+ module, with the text that it is in. */
+/** An error in a TLA+ module, with an excerpt of its source. */
 import { readText } from "../../text/read.ts";
 import type { Span, TlaError } from "../../tla-checker/syntax/tree.ts";
 
 /** The message with its place, and the lines there. */
-export function faultLines(error: TlaError): readonly string[] {
+export function errorLines(error: TlaError): readonly string[] {
   return [...error.message.split("\n"), ...excerpt(error.at)];
 }
 
-/** The line of a fault with carets under the place, as far as it is on that line. */
+/** The source line, with carets under the span. */
 function excerpt(at: Span | null): readonly string[] {
   if (at === null) return [];
   let line: string | undefined;

@@ -1,7 +1,7 @@
-/** The outcome of a proof, in words, as data, and a counterexample in TLC's layout. */
+/** The report of a proof, as text and as JSON. A counterexample has TLC's layout. */
 
 import { existsSync } from "node:fs";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counted } from "../../text/format.ts";
 import { readText } from "../../text/read.ts";
 import type { Statement } from "../../tla-checker/proof/conditions.ts";
 import type { Assigned, Counterexample } from "../../tla-checker/proof/counterexample.ts";
@@ -10,13 +10,14 @@ import { type Outcome, type Proof, proofVerdict } from "../../tla-checker/proof/
 import { type Premise, vacuityOf } from "../../tla-checker/proof/vacuity.ts";
 import type { Span } from "../../tla-checker/syntax/tree.ts";
 import { show } from "../../tla-checker/values/index.ts";
+import { EXIT } from "../common/exit-codes.ts";
 import { duration } from "../common/progress.ts";
+import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 import { laidOut } from "./format-value.ts";
-import { place, STOPPED } from "./report.ts";
+import { place } from "./report.ts";
 
-/** A finished proof with what it was of. */
 export interface ProofRun {
   readonly file: string;
   readonly module: string;
@@ -26,6 +27,8 @@ export interface ProofRun {
   readonly crossCheck: (CrossCheck & { readonly config: string }) | null;
   readonly seconds: number;
 }
+
+export const EXIT_CODES = { proved: EXIT.ok, refuted: EXIT.violated, unknown: EXIT.limit } as const;
 
 /** The verdict of the proof, unless the model checker contradicts it. */
 export function verdictOf({ proof, crossCheck }: ProofRun): Outcome["verdict"] {
@@ -48,7 +51,7 @@ export function proofSentence(run: ProofRun): string {
   const vacuity = vacuityOf(premises);
   if (vacuity !== null) return `Vacuous: ${vacuity}`;
   const refuted = outcomes.find(({ verdict }) => verdict === "refuted");
-  if (refuted !== undefined) return `Not proved: ${harmOf(refuted)}`;
+  if (refuted !== undefined) return `Not proved: ${failureText(refuted)}`;
   const proved = outcomes.filter(({ verdict }) => verdict === "proved").length;
   const why = stoppedBy === null ? "Unknown" : STOPPED[stoppedBy];
   return `${why}: ${proved} of ${counted(count, "condition")} proved, and no counterexample found`;
@@ -79,7 +82,7 @@ function checkLines({ proof: { premises }, crossCheck }: ProofRun): readonly str
   return rows.length === 0 ? [] : ["", ...rows.map((row) => `  ${row.join(": ")}`)];
 }
 
-function harmOf({ kind, action, goal }: Outcome): string {
+function failureText({ kind, action, goal }: Outcome): string {
   if (kind === "definedness")
     return `${goal.replace(/has a value$/, "may have no value")} (${action})`;
   if (kind === "init") return `${goal} does not hold at first`;
@@ -123,13 +126,10 @@ function dataOf({ goal }: Outcome, { constants, before, after, step }: Counterex
 /** The whole outcome in lines. */
 export function proofLines(run: ProofRun, paint: Paint, verbose: boolean): readonly string[] {
   const { file, module, proof, seconds } = run;
-  const colour = { proved: "green", refuted: "red", unknown: "yellow" } as const;
-  const sentence = proofSentence(run);
-  const colon = sentence.indexOf(":");
   const failed = proof.outcomes.filter(({ verdict }) => verdict !== "proved");
   const shown = failed.filter(({ counterexample }) => counterexample !== null);
   return [
-    `${paint(sentence.slice(0, colon), colour[verdictOf(run)])}${sentence.slice(colon)}`,
+    paintVerdict(proofSentence(run), EXIT_CODES[verdictOf(run)], paint),
     `  module ${module} (${file}), ${proof.solver}, ${duration(seconds)}`,
     "",
     ...tableOf(proof, verbose),
@@ -161,7 +161,7 @@ function tableOf({ outcomes }: Proof, verbose: boolean): readonly string[] {
   return tableLines([["action", "proved", "of"], ...rows], { words: 1, isIndented: true });
 }
 
-/** Everything that the proof takes for granted, in words. */
+/** The assumptions of the proof, in words. */
 function assumptionsOf({ proof, statement }: ProofRun): readonly string[] {
   const { solver, assumptions } = proof;
   const trusted = proof.count === 0 ? "the solver" : solver.split(" ")[0];
@@ -210,7 +210,7 @@ function counterexampleLines(outcome: Outcome): readonly string[] {
           "invariant is too weak: add a conjunct that excludes it.",
         ];
   return [
-    `${harmOf(outcome)}:`,
+    `${failureText(outcome)}:`,
     ...advice,
     ...(constants.length === 0 ? [] : ["", "Constants", ...state(constants)]),
     "",

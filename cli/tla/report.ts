@@ -1,8 +1,7 @@
-/** The outcome of checking a TLA+ module, in words, as data, and traces in TLC's layout. */
+/** The report of a TLA+ check, as text and as JSON. Traces have TLC's layout. */
 import { basename } from "node:path";
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
-import type { StopReason } from "../../model-checker/search/verdict.ts";
 import { expectedCollisions } from "../../tables/visited.ts";
+import { counted } from "../../text/format.ts";
 import type { TlaResult, TlaViolation } from "../../tla-checker/exploration/explore.ts";
 import type { LeftOut, TlaModel } from "../../tla-checker/exploration/model.ts";
 import { gapsOf } from "../../tla-checker/exploration/premises.ts";
@@ -10,13 +9,14 @@ import type { SimulationResult } from "../../tla-checker/exploration/simulate.ts
 import type { TraceStep } from "../../tla-checker/exploration/trail.ts";
 import type { Span } from "../../tla-checker/syntax/tree.ts";
 import { RecordValue, show, type Value } from "../../tla-checker/values/index.ts";
+import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped, memory, rounded } from "../common/progress.ts";
+import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 import { laidOut } from "./format-value.ts";
-import { faultLines } from "./module-error.ts";
+import { errorLines } from "./module-error.ts";
 
-/** A finished check with what it was of. */
 export interface TlaRun<Result = TlaResult> {
   readonly file: string;
   readonly config: string;
@@ -28,11 +28,12 @@ export interface TlaRun<Result = TlaResult> {
 
 type AnyRun = TlaRun<TlaResult | SimulationResult>;
 
-export const STOPPED: Readonly<Record<StopReason, string>> = {
-  states: "Stopped at the limit of states (--max-states)",
-  seconds: "Stopped at the limit of time (--max-seconds)",
-  memory: "Stopped at the limit of memory",
-  interrupted: "Interrupted",
+export const EXIT_CODES: Readonly<Record<AnyRun["result"]["verdict"], number>> = {
+  simulated: EXIT.ok,
+  exhausted: EXIT.ok,
+  violated: EXIT.violated,
+  limit: EXIT.limit,
+  error: EXIT.usage,
 };
 
 /** The verdict in one sentence. */
@@ -67,29 +68,29 @@ function leftOutText({ name, what }: LeftOut): string {
   return `${name} (${what.join(", ")})`;
 }
 
-/** One thing that a configuration asks for. */
-interface Asked {
+/** An assumption, invariant, property or postcondition of the configuration. */
+interface Requirement {
   readonly name: string;
   readonly kind: keyof typeof PLURALS;
   /** `holds in part`: its liveness was left out. */
   readonly result: "holds" | "holds in part" | "violated" | "not checked";
 }
 
-/** Everything that is asked for; `holds` means as far as the check went. */
-function askedOf({ model, result: { verdict, violation } }: AnyRun): readonly Asked[] {
+/** `holds` means as far as the check went. */
+function requirementsOf({ model, result: { verdict, violation } }: AnyRun): readonly Requirement[] {
   const { initialGoals, stepGoals, lastingGoals, leftOut } = model;
   const names = (goals: readonly { readonly name: string }[]) => goals.map(({ name }) => name);
   const invariants = names(model.invariants);
   const properties = names([...initialGoals, ...stepGoals, ...lastingGoals]);
   const checked = new Set([...invariants, ...properties]);
   const unchecked = names(leftOut).filter((name) => !checked.has(name));
-  const resultOf = (kind: Asked["kind"], name: string): Asked["result"] => {
+  const resultOf = (kind: Requirement["kind"], name: string): Requirement["result"] => {
     if (violation?.kind === kind && violation.name === name) return "violated";
     if (kind === "postcondition" && verdict !== "exhausted") return "not checked";
     if (kind === "assumption" || !names(leftOut).includes(name)) return "holds";
     return checked.has(name) ? "holds in part" : "not checked";
   };
-  const groups: readonly (readonly [Asked["kind"], readonly string[]])[] = [
+  const groups: readonly (readonly [Requirement["kind"], readonly string[]])[] = [
     ["assumption", names(model.assumptions)],
     ["invariant", invariants],
     ["property", [...properties, ...unchecked]],
@@ -128,7 +129,7 @@ export function findingsOf(run: AnyRun): object {
   const { violation, witnesses } = run.result;
   return {
     witnesses,
-    properties: askedOf(run),
+    properties: requirementsOf(run),
     leftOut: model.leftOut.map(leftOutText),
     violation: violation === null ? null : violationData(violation),
     trace: violation === null ? null : traceData(violation, model),
@@ -175,25 +176,16 @@ export function reportLines(
   verbose: boolean,
 ): readonly string[] {
   const { file, config, model, result } = run;
-  const colour = {
-    exhausted: "green",
-    simulated: "green",
-    violated: "red",
-    limit: "yellow",
-    error: "red",
-  } as const;
-  const colon = sentence.indexOf(":");
-  const word = sentence.slice(0, colon);
-  const head = paint(word, word === "Incomplete" ? "red" : colour[result.verdict]);
+  const code = sentence.startsWith("Incomplete:") ? EXIT.violated : EXIT_CODES[result.verdict];
   const { violation } = result;
-  const asked = [...askedLines(run, verbose), ...witnessLines(run)];
+  const requirements = [...requirementLines(run, verbose), ...witnessLines(run)];
   return [
-    `${head}${sentence.slice(colon)}`,
+    paintVerdict(sentence, code, paint),
     `  module ${model.module} (${file}), configuration ${config}`,
-    ...(violation?.error ? ["", ...faultLines(violation.error)] : []),
+    ...(violation?.error ? ["", ...errorLines(violation.error)] : []),
     "",
     ...figures,
-    ...(asked.length > 0 ? ["", ...asked] : []),
+    ...(requirements.length > 0 ? ["", ...requirements] : []),
     ...model.leftOut.map((part) => `  left out (--without-liveness): ${leftOutText(part)}`),
     ...(verbose ? ["", ...actions] : []),
     ...(violation === null || violation.trace.length === 0
@@ -202,7 +194,7 @@ export function reportLines(
   ];
 }
 
-/** What bounds a verdict, and what it takes on trust. */
+/** The constraints and reductions that a verdict depends on. */
 function premiseLines({ model, result }: TlaRun): readonly string[] {
   const { constraints = [], reductions = [] } = model;
   if (result.verdict !== "exhausted") return [];
@@ -233,11 +225,11 @@ const PLURALS = {
   postcondition: "postconditions",
 } as const;
 
-function askedLines(run: AnyRun, verbose: boolean): readonly string[] {
+function requirementLines(run: AnyRun, verbose: boolean): readonly string[] {
   const soFar = run.result.verdict === "exhausted" ? "" : " as far as the check went";
-  const asked = askedOf(run);
-  return (Object.keys(PLURALS) as Asked["kind"][]).flatMap((kind) => {
-    const all = asked.filter((one) => one.kind === kind);
+  const requirements = requirementsOf(run);
+  return (Object.keys(PLURALS) as Requirement["kind"][]).flatMap((kind) => {
+    const all = requirements.filter((one) => one.kind === kind);
     if (all.length === 0) return [];
     const violated = all.filter(({ result }) => result === "violated");
     const held = all.filter(({ result }) => result === "holds").length;

@@ -1,4 +1,4 @@
-/** One proof from files to exit code: progress, interruption, hints, the report. */
+/** Runs `quorate tla prove`, from the files to the exit code. */
 
 import { existsSync, writeFileSync } from "node:fs";
 import { readText } from "../../text/read.ts";
@@ -8,38 +8,39 @@ import { type Hints, proofVerdict, prove, STEPS } from "../../tla-checker/proof/
 import { openSolver, SolverMissing, type SolverName } from "../../tla-checker/proof/solver.ts";
 import { statementOf } from "../../tla-checker/proof/statement.ts";
 import { linkOpen } from "../../tla-checker/scopes/link.ts";
-import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { paint, printLines } from "../common/terminal.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
 import { withProgress } from "../common/with-progress.ts";
-import { type ProofRun, proofData, proofLines, proofSentence, verdictOf } from "./proof-report.ts";
+import {
+  EXIT_CODES,
+  type ProofRun,
+  proofData,
+  proofLines,
+  proofSentence,
+  verdictOf,
+} from "./proof-report.ts";
 import { moduleFile, usageErrorOf } from "./run-tla-check.ts";
 
-/** What to prove and how to show it. */
-export interface ProofSettings {
+export interface ProofSettings extends OutputSettings {
   readonly module: string;
   readonly invariants: readonly string[];
   readonly init: string | undefined;
   readonly next: string | undefined;
   readonly libraries: readonly string[];
   readonly solver: SolverName;
-  /** What the solver may spend on a condition; null for the default. */
+  /** The solver's resource limit for a verification condition; null for the default. */
   readonly steps: number | null;
   readonly maxSeconds: number | undefined;
   readonly saveHints: boolean;
-  readonly json: boolean;
-  readonly quiet: boolean;
   readonly verbose: boolean;
-  readonly canColor: boolean;
 }
 
-const EXIT_CODES = { proved: EXIT.ok, refuted: EXIT.violated, unknown: EXIT.limit } as const;
-
 /**
- * Proves an invariant and prints what was found. Sets the exit code.
+ * Proves an invariant and prints the report. Sets the exit code.
  * @throws UsageError for a module that is wrong or outside the subset, and a missing solver.
  */
 export async function runProof(settings: ProofSettings): Promise<void> {
-  const { json, quiet, verbose, canColor, maxSeconds = Number.POSITIVE_INFINITY } = settings;
+  const { quiet, verbose, maxSeconds = Number.POSITIVE_INFINITY } = settings;
   const file = moduleFile(settings.module);
   const hintsFile = file.replace(/(\.tla)?$/, ".hints.json");
   try {
@@ -91,9 +92,11 @@ export async function runProof(settings: ProofSettings): Promise<void> {
     };
     if (settings.saveHints) writeFileSync(hintsFile, `${JSON.stringify(proof.hints, null, 2)}\n`);
     process.exitCode = signalCode ?? EXIT_CODES[verdictOf(run)];
-    if (json) printLines([JSON.stringify(proofData(run), null, 2)]);
-    else if (quiet) printLines([proofSentence(run)]);
-    else printLines(proofLines(run, paint(canColor), verbose));
+    printReport(settings, {
+      data: () => proofData(run),
+      verdict: proofSentence(run),
+      lines: (paint) => proofLines(run, paint, verbose),
+    });
   } catch (error) {
     if (error instanceof SolverMissing) throw new UsageError(error.message);
     throw usageErrorOf(error) ?? error;
@@ -105,6 +108,6 @@ function readHints(file: string): Hints {
   try {
     return JSON.parse(readText(file)) as Hints;
   } catch (error) {
-    throw new UsageError(`${file} is no JSON (${(error as Error).message}): mend or delete it`);
+    throw new UsageError(`${file} is no JSON (${(error as Error).message}): fix or delete it`);
   }
 }

@@ -1,4 +1,4 @@
-/** One check of a TLA+ module from files to exit code: progress, interruption, the report. */
+/** Runs `quorate tla check`, from the files to the exit code. */
 
 import { existsSync, statSync } from "node:fs";
 import { printable } from "../../text/printable.ts";
@@ -20,12 +20,12 @@ import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { EvaluationError } from "../../tla-checker/values/index.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { progressLine } from "../common/progress.ts";
+import { type OutputSettings, printReport, type Report } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
-import { paint, printLines } from "../common/terminal.ts";
 import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import { loadWithin } from "./load-model.ts";
-import { faultLines } from "./module-error.ts";
-import { jsonOf, sentenceOf, type TlaRun, tlaLines } from "./report.ts";
+import { errorLines } from "./module-error.ts";
+import { EXIT_CODES, jsonOf, sentenceOf, type TlaRun, tlaLines } from "./report.ts";
 import {
   simulationJson,
   simulationLines,
@@ -33,8 +33,7 @@ import {
   simulationSentence,
 } from "./simulation-report.ts";
 
-/** What to check and how to show it. */
-export interface TlaSettings {
+export interface TlaSettings extends OutputSettings {
   readonly module: string;
   /** The configuration file, or null for the one that has the module's name. */
   readonly config: string | null;
@@ -44,31 +43,19 @@ export interface TlaSettings {
   readonly limits: Pick<ExploreOptions, "maxStates" | "maxSeconds">;
   /** The random walks to take; null for an exhaustive search. */
   readonly simulation: Pick<SimulateOptions, "seed" | "walks" | "depth"> | null;
-  readonly json: boolean;
-  readonly quiet: boolean;
   readonly verbose: boolean;
-  readonly canColor: boolean;
 }
 
 type Loaded = Omit<TlaRun, "result">;
 
-interface Report {
+interface Outcome extends Report {
   readonly result: TlaResult | SimulationResult;
   readonly isIncomplete?: boolean;
-  readonly lines: readonly string[];
 }
 
-const EXIT_CODES: Readonly<Record<Report["result"]["verdict"], number>> = {
-  simulated: EXIT.ok,
-  exhausted: EXIT.ok,
-  violated: EXIT.violated,
-  limit: EXIT.limit,
-  error: EXIT.usage,
-};
-
 /**
- * Checks a module and prints what was found. Sets the exit code.
- * @throws UsageError for files that cannot be read or are wrong, and for what has no value.
+ * Checks a module and prints the report. Sets the exit code.
+ * @throws UsageError for files that cannot be read or are wrong, and for an evaluation error.
  */
 export async function runTlaCheck(settings: TlaSettings): Promise<void> {
   const { json, quiet } = settings;
@@ -85,19 +72,19 @@ export async function runTlaCheck(settings: TlaSettings): Promise<void> {
     const loaded = await loadWithin(settings.limits, module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
     const check = settings.simulation === null ? runSearch : runSimulation;
-    const { result, isIncomplete, lines, signalCode } = await withProgress(
+    const { result, isIncomplete, signalCode, ...report } = await withProgress(
       quiet,
-      async (attendance) => {
-        const report = await check({ file: module, config, model }, settings, attendance);
+      async (progress) => {
+        const report = await check({ file: module, config, model }, settings, progress);
         const isInterrupted = report.result.stoppedBy === "interrupted";
-        return { ...report, signalCode: isInterrupted ? attendance.exitCode() : null };
+        return { ...report, signalCode: isInterrupted ? progress.exitCode() : null };
       },
     );
     const error = result.violation?.error ?? null;
-    // Without a behaviour to show, it is like any other fault of the module.
+    // Without a trace to show, it is like any other error in the module.
     if (!json && result.verdict === "error" && result.violation?.trace.length === 0) throw error;
     process.exitCode = signalCode ?? (isIncomplete ? EXIT.violated : EXIT_CODES[result.verdict]);
-    printLines(lines);
+    printReport(settings, report);
   } catch (error) {
     throw usageErrorOf(error) ?? error;
   }
@@ -107,28 +94,32 @@ async function runSearch(
   loaded: Loaded,
   settings: TlaSettings,
   { signal, show }: ProgressHandle,
-): Promise<Report> {
-  const { limits, json, quiet, verbose, canColor } = settings;
+): Promise<Outcome> {
+  const { limits, verbose } = settings;
   const onProgress: ExploreOptions["onProgress"] = (progress) =>
     show(progressLine({ ...progress, memoryBytes: process.memoryUsage.rss() }));
   const options = { ...limits, signal, onProgress, breakOnSigint: true };
   const reduced = await explore(loaded.model, options);
-  // The module has printed what it has to say.
+  // The second search would repeat the module's output.
   setPrintSink(() => {});
   const result = await withReductionsTested(loaded.model, reduced, options);
   const isHidden = result.violation !== reduced.violation;
   const run = { ...loaded, result, isHidden };
-  const about = { result, isIncomplete: gapsOf(loaded.model, result).length > 0 };
-  if (json) return { ...about, lines: [JSON.stringify(jsonOf(run), null, 2)] };
-  return { ...about, lines: quiet ? [sentenceOf(run)] : tlaLines(run, paint(canColor), verbose) };
+  return {
+    result,
+    isIncomplete: gapsOf(loaded.model, result).length > 0,
+    data: () => jsonOf(run),
+    verdict: sentenceOf(run),
+    lines: (paint) => tlaLines(run, paint, verbose),
+  };
 }
 
 async function runSimulation(
   loaded: Loaded,
   settings: TlaSettings,
   { signal, show }: ProgressHandle,
-): Promise<Report> {
-  const { simulation, limits, json, quiet, verbose, canColor } = settings;
+): Promise<Outcome> {
+  const { simulation, limits, verbose } = settings;
   const onProgress: SimulateOptions["onProgress"] = (progress) =>
     show(simulationProgressLine(progress));
   const result = await simulate(loaded.model, {
@@ -147,9 +138,12 @@ async function runSimulation(
     `--simulate --seed ${seed} --walks ${walks} --depth ${depth}`,
   ].join(" ");
   const run = { ...loaded, result, reproduce };
-  if (json) return { result, lines: [JSON.stringify(simulationJson(run), null, 2)] };
-  if (quiet) return { result, lines: [simulationSentence(run)] };
-  return { result, lines: simulationLines(run, paint(canColor), verbose) };
+  return {
+    result,
+    data: () => simulationJson(run),
+    verdict: simulationSentence(run),
+    lines: (paint) => simulationLines(run, paint, verbose),
+  };
 }
 
 /** The module's file: the ending may be left out. */
@@ -159,10 +153,10 @@ export function moduleFile(named: string): string {
   return found;
 }
 
-/** What is wrong with the input, or null where the fault is not there. */
+/** `error` as a UsageError, or null if it is no error of the input. */
 export function usageErrorOf(error: unknown): UsageError | null {
   if (error instanceof TlaError) {
-    return new UsageError(faultLines(error).join("\n"));
+    return new UsageError(errorLines(error).join("\n"));
   }
   if (error instanceof EvaluationError) return new UsageError(error.message);
   if (error instanceof RangeError && /call stack/.test(error.message)) {

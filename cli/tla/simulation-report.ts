@@ -1,17 +1,18 @@
 /** The outcome of random walks through a TLA+ module, in words and as data. */
-import { counted } from "../../model-checker/raft/trace/render/format.ts";
+import { counted } from "../../text/format.ts";
 import type {
   SimulationProgress,
   SimulationResult,
 } from "../../tla-checker/exploration/simulate.ts";
 import { duration, grouped } from "../common/progress.ts";
+import { STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { findingsOf, reportLines, STOPPED, type TlaRun, violationSentence } from "./report.ts";
+import { findingsOf, reportLines, type TlaRun, violationSentence } from "./report.ts";
 
 /** A finished simulation. */
 export interface SimulationRun extends TlaRun<SimulationResult> {
-  /** The command that repeats the walk at fault, or else all walks. */
+  /** The command that repeats the failing walk, or else all walks. */
   readonly reproduce: string;
 }
 

@@ -1,5 +1,4 @@
-/** `quorate tla`: explores a TLA+ module as its configuration asks, or proves its invariant. */
-import * as Argument from "effect/cli/Argument";
+/** `quorate tla`: model-checks a TLA+ module, or proves its inductive invariant. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import {
@@ -8,16 +7,20 @@ import {
   validateSimulateOptions,
 } from "../../tla-checker/exploration/simulate.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import {
+  definedOnly,
+  limitFlag,
+  outputFlags,
+  positional,
+  switchFlag,
+  textFlag,
+} from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { runProof } from "./run-proof.ts";
 import { runTlaCheck, type TlaSettings } from "./run-tla-check.ts";
 
 const parameters = {
-  module: Argument.String("file").pipe(
-    Argument.withMetavar("FILE"),
-    Argument.withDescription("The module, FILE.tla"),
-  ),
+  module: positional("file", "The module, FILE.tla"),
   config: textFlag("config", "FILE", "The configuration, in TLC's format: FILE.cfg unless given"),
   libraries: Flag.String("library").pipe(
     Flag.withMetavar("DIR"),
@@ -26,17 +29,16 @@ const parameters = {
   ),
   withoutLiveness: switchFlag(
     "without-liveness",
-    "Leave out what properties say of the future; else such a property is refused",
+    "Check only the safety part of properties; else a liveness property is refused",
   ),
-  noDeadlock: switchFlag("no-deadlock", "Let behaviours end: a state may have no successor"),
+  noDeadlock: switchFlag("no-deadlock", "Do not check for deadlock"),
   simulate: switchFlag("simulate", "Take random walks, and do not visit every state"),
   walks: limitFlag("walks", "N", `With --simulate: how many walks (default: ${DEFAULT_WALKS})`),
   depth: limitFlag("depth", "N", `With --simulate: states in a walk (default: ${DEFAULT_DEPTH})`),
   seed: textFlag("seed", "S", "With --simulate: the seed of the first walk (default: random)"),
   maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
-  json: switchFlag("json", "Print the outcome as one JSON object"),
-  quiet: switchFlag("quiet", "Print the verdict only, and no progress"),
+  ...outputFlags,
   verbose: switchFlag("verbose", "List how often each action was taken, and every property"),
 };
 
@@ -63,10 +65,7 @@ function simulationFor(input: Input): TlaSettings["simulation"] {
 
 function settingsFor(input: Input, canColor: boolean): TlaSettings {
   const { config = null, maxStates, maxSeconds, ...rest } = input;
-  const limits = {
-    ...(maxStates === undefined ? {} : { maxStates }),
-    ...(maxSeconds === undefined ? {} : { maxSeconds }),
-  };
+  const limits = definedOnly({ maxStates, maxSeconds });
   return { ...rest, config, limits, simulation: simulationFor(input), canColor };
 }
 
@@ -74,9 +73,9 @@ const check = Command.make("check", parameters, (input) =>
   work((canColor) => runTlaCheck(settingsFor(input, canColor))),
 ).pipe(
   Command.withDescription(
-    "Visit every state of a TLA+ module, as its configuration bounds it, and check what it asks. " +
+    "Model-check a TLA+ module, with a configuration in TLC's format. " +
       "Generated and distinct states and the depth are counted as TLC counts them: the depth is " +
-      "the number of states, the first included, on the longest of the shortest ways to any state.",
+      "the number of states, the first included, on the longest shortest path to any state.",
   ),
   Command.withExamples([
     { command: "quorate tla check Raft.tla", description: "As Raft.cfg says" },
@@ -95,21 +94,23 @@ const proveParameters = {
   module: parameters.module,
   invariants: Flag.String("invariant").pipe(
     Flag.withMetavar("NAME"),
-    Flag.withDescription("What must hold in every reachable state: Inv unless given (repeatable)"),
+    Flag.withDescription("The inductive invariant: Inv unless given (repeatable)"),
     Flag.atLeast(0),
   ),
   init: textFlag("init", "NAME", "The initial predicate: that of Spec, or Init, unless given"),
   next: textFlag("next", "NAME", "The next-state relation: that of Spec, or Next, unless given"),
   libraries: parameters.libraries,
   solver: Flag.Literals("solver", ["package", "z3", "cvc5"]).pipe(
-    Flag.withDescription("The npm package z3-solver, or a program that is installed"),
+    Flag.withDescription("The SMT solver: the npm package z3-solver, or an installed program"),
     Flag.withDefault("package" as const),
   ),
-  steps: limitFlag("steps", "N", "What the solver may spend on a condition, in steps of its own"),
+  steps: limitFlag("steps", "N", "The solver's resource limit for each verification condition"),
   maxSeconds: parameters.maxSeconds,
-  saveHints: switchFlag("save-hints", "Write down what each condition needs: later runs are fast"),
-  json: parameters.json,
-  quiet: parameters.quiet,
+  saveHints: switchFlag(
+    "save-hints",
+    "Save the hypotheses that each condition needs, for faster runs",
+  ),
+  ...outputFlags,
   verbose: switchFlag("verbose", "List every condition, and show every counterexample"),
 };
 
@@ -117,10 +118,9 @@ const prove = Command.make("prove", proveParameters, ({ steps, ...input }) =>
   work((canColor) => runProof({ ...input, steps: steps ?? null, canColor })),
 ).pipe(
   Command.withDescription(
-    "Prove that an invariant of a TLA+ module holds in every reachable state, for any values of " +
-      "its constants: it holds at first, and every action keeps it. If an action does not, you " +
-      "see a step that breaks it. Some part of it, such as TypeOK, must say what values each " +
-      "variable has.",
+    "Prove an inductive invariant of a TLA+ module with an SMT solver, for any values of its " +
+      "constants: Init => Inv and Inv /\\ Next => Inv'. If an action does not preserve it, you " +
+      "see a counterexample to induction. A conjunct like TypeOK must give each variable a type.",
   ),
   Command.withExamples([
     { command: "quorate tla prove Mutex.tla", description: "That TypeOK and Inv always hold" },
@@ -131,8 +131,9 @@ const prove = Command.make("prove", proveParameters, ({ steps, ...input }) =>
   ]),
 );
 
-/** The subcommand, with its own. */
 export const command = Command.make("tla").pipe(
-  Command.withDescription("Check a TLA+ specification, with TLC's semantics, or prove it"),
+  Command.withDescription(
+    "Model-check a TLA+ specification with TLC's semantics, or prove an invariant",
+  ),
   Command.withSubcommands([check, prove]),
 );

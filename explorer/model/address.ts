@@ -1,42 +1,39 @@
 /**
- * A run as the end of the page's address: `figure-8-overwritten!figure-8@30` is a story with a bug
- * in the kernel at step 30, `5!vote-twice~t1.d12v` what a visitor did to five servers. After a part
- * of a story, `+12~t3` says that the visitor's own steps follow its step 12. `=3f2a` is the digest
- * of what was seen then. After `&` stands what an audit said of a moment.
+ * An address is a run encoded as a URL fragment. `figure-8-overwritten!figure-8@30` is a story with
+ * a seeded bug, at step 30. `5!vote-twice~t1.d12v` is a user's steps on five servers. `+12~t3`
+ * branches off a story after its step 12. `=3f2a` is the digest of the state that was shown. An
+ * audit's claim follows `&`.
  */
 import { digestOfWorld } from "../../model-checker/raft/trace/trace.ts";
-import { claimed, claimIn } from "./claim.ts";
+import { claimIn, withClaim } from "./claim.ts";
 import { clusterNamed } from "./cluster.ts";
+import type { Cursor } from "./history.ts";
 import { claimText } from "./link.ts";
-import { begin, type Moment, type Run, runLines } from "./run.ts";
-import { lengthen, read, shorten } from "./short.ts";
+import { type Frame, initialRun, type Run, runLines } from "./run.ts";
+import { decodeAction, decodeText, encodeAction } from "./url-encoding.ts";
 
 const DIGEST_LENGTH = 4;
 
-/** Where a visitor stands in a run. */
-export interface Visit {
-  readonly run: Run;
-  readonly at: number;
-  /** Why this is not what the address was made of; null: it is. */
+export interface ParsedAddress extends Cursor<Run> {
+  /** Why the run differs from the one that was shared, or null. */
   readonly outdated: string | null;
 }
 
-function digestAt({ moments }: Run, at: number): string {
-  return digestOfWorld((moments[at] as Moment).outcome.world).slice(0, DIGEST_LENGTH);
+function digestAt({ frames }: Run, at: number): string {
+  return digestOfWorld((frames[at] as Frame).outcome.world).slice(0, DIGEST_LENGTH);
 }
 
-export function addressOf({ run, at }: Pick<Visit, "run" | "at">): string {
-  const { start, bug, moments, ownFrom } = run;
-  const own = moments.slice(ownFrom).map(({ text }) => shorten(text));
-  const prefix = own.length > 0 && clusterNamed(start) === null ? `+${ownFrom - 1}` : "";
+export function addressOf({ run, at }: Cursor<Run>): string {
+  const { start, bug, frames, userFrom } = run;
+  const own = frames.slice(userFrom).map(({ text }) => encodeAction(text));
+  const prefix = own.length > 0 && clusterNamed(start) === null ? `+${userFrom - 1}` : "";
   const steps = own.length > 0 ? `~${own.join(".")}` : "";
   const place = `@${at}${at === 0 ? "" : `=${digestAt(run, at)}`}`;
-  const told = claimIn(run);
-  const end = told === null ? "" : claimText(told.at, told.claim);
+  const audited = claimIn(run);
+  const end = audited === null ? "" : claimText(audited.at, audited.claim);
   return `${start}${bug === null ? "" : `!${bug}`}${place}${prefix}${steps}${end}`;
 }
 
-/** The parts of an address, each with the sign that it begins with. */
 const ADDRESS = new RegExp(
   [
     /^([a-z0-9-]+)(?:!([\w-]+))?/,
@@ -48,20 +45,18 @@ const ADDRESS = new RegExp(
     .join(""),
 );
 
-/**
- * The run that an address tells of.
- * @throws RangeError where the address is none, or names a story or a bug that does not exist.
- */
-export function visitOf(address: string): Visit {
+/** @throws RangeError if the address is malformed, or names an unknown story or bug. */
+export function parseAddress(address: string): ParsedAddress {
   const parts = ADDRESS.exec(address);
   if (parts === null) throw new RangeError(`“${address}” is no address of this page`);
-  const [, start = "", bug = null, place, digest, prefix, steps, claimAt, told = ""] = parts;
-  const fresh = begin(start, bug);
-  const happened = steps === undefined ? fresh : withOwn(fresh, Number(prefix ?? 0) + 1, steps);
-  const [rule = "", ...what] = read(told).split(": ");
+  const [, start = "", bug = null, place, digest, prefix, steps, claimAt, audited = ""] = parts;
+  const fresh = initialRun(start, bug);
+  const happened =
+    steps === undefined ? fresh : withUserSteps(fresh, Number(prefix ?? 0) + 1, steps);
+  const [rule = "", ...what] = decodeText(audited).split(": ");
   const claim = { rule, what: what.join(": ") };
-  const run = claimAt === undefined ? happened : claimed(happened, Number(claimAt), claim);
-  const last = run.moments.length - 1;
+  const run = claimAt === undefined ? happened : withClaim(happened, Number(claimAt), claim);
+  const last = run.frames.length - 1;
   const wanted = Number(place ?? (steps === undefined ? run.opening : last));
   const at = Math.min(last, wanted);
   const isSame = wanted === at && (digest === undefined || digest === digestAt(run, at));
@@ -69,7 +64,7 @@ export function visitOf(address: string): Visit {
   return { run, at, outdated: steps === undefined && isSame ? null : why };
 }
 
-function withOwn(run: Run, ownFrom: number, steps: string): Run {
-  const lines = steps.split(".").map((short) => ({ command: lengthen(short), note: null }));
-  return { ...run, ...runLines(run.moments.slice(0, ownFrom), lines), ownFrom };
+function withUserSteps(run: Run, userFrom: number, steps: string): Run {
+  const lines = steps.split(".").map((short) => ({ command: decodeAction(short), note: null }));
+  return { ...run, ...runLines(run.frames.slice(0, userFrom), lines), userFrom };
 }

@@ -1,22 +1,22 @@
 /**
- * Lets time pass. A story goes on as written, and stops where a property breaks. After its end,
- * timers run down and messages arrive by themselves, as the kernel's `reset-timer` effects say. The
- * visitor does the damage.
+ * Playback. A story plays as written, and pauses at a violation. After its end, timers expire and
+ * messages arrive by themselves, as the kernel's `reset-timer` effects direct. Only the user
+ * injects faults.
  */
 import { signal } from "@preact/signals";
 import type { Action } from "../../model-checker/raft/model/world.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
-import { core, type Moment, newlyBroken } from "./run.ts";
+import { coreProperties, type Frame, newlyBroken } from "./run.ts";
 import {
   act,
   at,
-  firstBreach,
+  firstViolationAt,
   forks,
+  frame,
   go,
-  isFirstSight,
-  moment,
+  isIntro,
+  narration,
   run,
-  telling,
   world,
 } from "./store.ts";
 
@@ -26,7 +26,7 @@ const PACE = {
   /** For each letter that there is to read. */
   letter: 22,
   election: [6000, 12000],
-  /** Timers have run for so long when play begins: nobody waits long for the first one. */
+  /** A head start for the timers, so that the first election comes soon. */
   early: 4500,
   heartbeat: 2800,
   latency: [450, 1100],
@@ -45,7 +45,7 @@ const heartbeats = new Map<string, number>();
 const arrivals = new Map<string, number>();
 let nextStep = 0;
 let seen = -1;
-/** `forks` when play began: who leaves a story decides what comes next, and time stands still. */
+/** `forks` when playback began. Playback pauses when the user branches off. */
 let forked = 0;
 
 const between = ([least, most]: readonly [number, number]): number =>
@@ -70,23 +70,23 @@ export function play(): void {
   requestAnimationFrame(tick);
 }
 
-/** How long a moment stays: as long as what is new to read needs. */
+/** How long a frame stays on screen: the time to read its new text. */
 function readingTime(): number {
-  const { note, rule, news } = moment.value;
-  const { moments, opening } = run.value;
+  const { note, rule, summary } = frame.value;
+  const { frames, opening } = run.value;
   const isNew = note !== null || at.value === opening;
-  // A rule is read once. The first sight is short, and its bug says more than the rules.
-  const earlier = moments.slice(opening + 1, at.value);
-  const isKnown = isFirstSight.value || earlier.some((it) => it.rule === rule);
-  const rest = [...news, isKnown ? "" : rule?.says].join(" ");
-  return PACE.story + PACE.letter * ((isNew ? telling.value.length : 0) + rest.length);
+  // A rule counts once. The intro is kept short, so there rules do not count.
+  const earlier = frames.slice(opening + 1, at.value);
+  const isKnown = isIntro.value || earlier.some((it) => it.rule === rule);
+  const rest = [...summary, isKnown ? "" : rule?.says].join(" ");
+  return PACE.story + PACE.letter * ((isNew ? narration.value.length : 0) + rest.length);
 }
 
 function tick(now: number): void {
   if (forks.value !== forked) isPlaying.value = false;
   if (!isPlaying.value) return;
   const before = at.value;
-  const last = run.value.moments.length - 1;
+  const last = run.value.frames.length - 1;
   if (before < last) {
     if (now >= nextStep) {
       go(before + 1);
@@ -98,24 +98,24 @@ function tick(now: number): void {
     if (due !== null) act(due);
   }
   const isEnd = before < last && at.value === last;
-  if (isEnd || (at.value > before && breaksAnew(at.value))) isPlaying.value = false;
+  if (isEnd || (at.value > before && hasNewViolation(at.value))) isPlaying.value = false;
   requestAnimationFrame(tick);
 }
 
-/** Whether something breaks here first: anything at all, or a safety property of the thesis. */
-function breaksAnew(position: number): boolean {
-  if (firstBreach.value === position) return true;
-  const { moments } = run.value;
-  return newlyBroken(moments[position] as Moment, moments[position - 1]).some(({ name }) =>
-    core.some((it) => it.name === name),
+/** Whether this frame has the first violation, or a new one of a core safety property. */
+function hasNewViolation(position: number): boolean {
+  if (firstViolationAt.value === position) return true;
+  const { frames } = run.value;
+  return newlyBroken(frames[position] as Frame, frames[position - 1]).some(({ name }) =>
+    coreProperties.some((it) => it.name === name),
   );
 }
 
-/** Takes note of what the last step started, stopped and sent. */
+/** Schedules the timers and messages of the last step. */
 function observe(now: number): void {
   if (seen === at.value) return;
   seen = at.value;
-  for (const { config, effects } of moment.value.outcome.steps) {
+  for (const { config, effects } of frame.value.outcome.steps) {
     for (const effect of effects) {
       if (effect.kind !== "reset-timer") continue;
       if (effect.timer === "election") startTimer(config.id, now);
@@ -130,13 +130,13 @@ function observe(now: number): void {
     if (!isLeader) heartbeats.delete(process.id);
     else if (!heartbeats.has(process.id)) heartbeats.set(process.id, now + PACE.heartbeat);
   }
-  for (const { message } of moment.value.flights) {
+  for (const { message } of frame.value.flights) {
     if (!arrivals.has(textOf(message))) arrivals.set(textOf(message), now + between(PACE.latency));
   }
 }
 
 function nextDue(now: number): Action | null {
-  for (const { message } of moment.value.flights) {
+  for (const { message } of frame.value.flights) {
     if ((arrivals.get(textOf(message)) ?? now) > now) continue;
     arrivals.delete(textOf(message));
     const receiver = world.value.processes.find(({ id }) => id === message.to);

@@ -1,4 +1,4 @@
-/** What visitors can try first: a known bug, and how to make it do harm. */
+/** Challenges: a seeded bug, and hints on how to provoke a violation with it. */
 import { scriptBounds } from "../../model-checker/raft/trace/script.ts";
 import { clusterNamed } from "./cluster.ts";
 import type { Run } from "./run.ts";
@@ -10,7 +10,7 @@ export interface Challenge {
   readonly how: string;
   /** The property that is broken once the goal is reached. */
   readonly breaks: string;
-  /** What the visitor has reached. */
+  /** Shown on success. */
   readonly done: string;
 }
 
@@ -26,18 +26,17 @@ export const challenges: readonly Challenge[] = [
   },
   {
     bug: "vote-for-outdated-log",
-    goal: "Lose what a client stored",
+    goal: "Lose a committed entry",
     how:
       "These servers vote for a candidate that lacks entries. Make n1 the leader, and let it " +
       "store something on n2 only. Then let n3 time out until n2 votes for it.",
     breaks: "Leader Completeness",
-    done: "The new leader lacks an entry that was stored for good.",
+    done: "The new leader lacks a committed entry.",
   },
 ];
 
-/** What the visitor of such a run may try, or undefined. */
 export function challengeIn({ start, bug }: Run): Challenge | undefined {
-  // Only the cluster of a search has a window. Its run does not follow the advice of a dare.
+  // Only a search result has a window, and its run does not follow a challenge's hints.
   const isOwn = clusterNamed(start)?.window === scriptBounds.window;
-  return isOwn ? challenges.find((dare) => dare.bug === bug) : undefined;
+  return isOwn ? challenges.find((challenge) => challenge.bug === bug) : undefined;
 }

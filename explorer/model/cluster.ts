@@ -1,6 +1,6 @@
 /**
- * What a cluster is, in a few characters: `3` is three servers as in the paper, `5pc` five with
- * PreVote and CheckQuorum. Addresses name clusters so, and the command line writes them too.
+ * Short names of clusters, for addresses: `3` is three servers as in the paper, `5pc` five with
+ * PreVote and CheckQuorum.
  */
 
 import { type Bounds, validateBounds } from "../../model-checker/raft/model/bounds.ts";
@@ -10,8 +10,7 @@ import { scriptBounds } from "../../model-checker/raft/trace/script.ts";
 /** More changes of the members than anybody asks for. */
 const CHANGES = 999;
 
-/** The same cluster, to which anything may happen. */
-export function freed(bounds: Bounds): Bounds {
+export function unbounded(bounds: Bounds): Bounds {
   return unlimited(bounds, CHANGES);
 }
 
@@ -36,7 +35,6 @@ const NUMBERS = {
   r: "pending",
 } as const satisfies Readonly<Record<string, keyof Bounds>>;
 
-/** What visitors can switch on. */
 export type Switch = keyof typeof SWITCHES;
 
 export function isOn(bounds: Bounds, letter: Switch): boolean {
@@ -44,7 +42,7 @@ export function isOn(bounds: Bounds, letter: Switch): boolean {
   return bounds[name] === value;
 }
 
-/** The same cluster with this one thing turned round. */
+/** `bounds` with one switch toggled. */
 export function switched(bounds: Bounds, letter: Switch): Bounds {
   const [name] = Object.keys(SWITCHES[letter]) as [keyof Bounds];
   return isOn(bounds, letter)
@@ -61,7 +59,7 @@ export function clusterName(bounds: Bounds): string {
   return [bounds.servers, ...switches, ...numbers].join("");
 }
 
-/** The cluster of that name, to which anything may happen; null: it is none. */
+/** The unbounded cluster of that name, or null. */
 export function clusterNamed(name: string): Bounds | null {
   const [, servers = "", options = ""] = /^([1-9])((?:[a-z]\d*)*)$/.exec(name) ?? [];
   if (servers === "") return null;
@@ -72,5 +70,5 @@ export function clusterNamed(name: string): Bounds | null {
       bounds = { ...bounds, [NUMBERS[letter as keyof typeof NUMBERS]]: Number(value) };
     } else return null;
   }
-  return validateBounds(bounds) === null ? freed(bounds) : null;
+  return validateBounds(bounds) === null ? unbounded(bounds) : null;
 }

@@ -1,14 +1,11 @@
-/** The kernel as it is, or with a known bug in it. A bug is loaded when it is first chosen. */
+/** The real kernel, or one with a seeded bug, which is loaded on first use. */
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { entries, modules, patches } from "../content.ts";
 import { spliced } from "./splice.ts";
 
 const loaded = new Map<string, Kernel>();
 
-/**
- * The kernel with the bug of that name; null: as it is.
- * @throws RangeError where there is no such bug.
- */
+/** @throws RangeError for an unknown bug. */
 export function kernelWith(bug: string | null): Kernel {
   if (bug === null) return realKernel;
   const known = loaded.get(bug);

@@ -1,7 +1,7 @@
 /**
- * `tla/Raft.tla` for the page, which has no parser: the trees that a parser made, as short text.
- * The names of a node's parts are written once for all nodes that have the same. The page has the
- * text, too, so places are counted in its tokens, and a name that stands there is left out.
+ * A compact encoding of the syntax trees of `tla/Raft.tla`, since the page has no parser. Nodes
+ * with the same keys share one list of them. The page also has the source text, so positions count
+ * tokens, and a name that equals its token is omitted.
  */
 import type { Specification } from "../../model-checker/raft/conformance/specification.ts";
 
@@ -78,7 +78,7 @@ export function packed({ modules, text }: Specification): Packed {
   return { trees: JSON.stringify({ nodes, shapes, distances, offsets } satisfies Trees), text };
 }
 
-/** What `packed` was given. */
+/** The inverse of `packed`. */
 export function unpacked({ trees, text }: Packed): Specification {
   const { nodes, shapes, distances, offsets }: Trees = JSON.parse(trees);
   const tokens = tokensOf(text);

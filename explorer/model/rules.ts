@@ -1,4 +1,4 @@
-/** Which rule of Raft a step follows, in a sentence, and where it is written down. */
+/** The rule of Raft that each step follows, with its source. */
 import type { Message, RequestVoteRequest } from "../../kernel/index.ts";
 import type { Action, World, WorldStep } from "../../model-checker/raft/model/world.ts";
 
@@ -18,7 +18,7 @@ function rule(says: string, thesis: string, tla: string | null, handler: string 
 
 const ofMessages: Readonly<Record<Message["kind"], Rule>> = {
   "pre-vote-request": rule(
-    "Before it raises its term, a server asks whether it could win. To say yes promises nothing.",
+    "PreVote: before it raises its term, a server asks whether it could win. A yes binds nobody.",
     "§9.6",
     "HandlePreVoteRequest",
     "handlePreVoteRequest",
@@ -66,19 +66,19 @@ const ofMessages: Readonly<Record<Message["kind"], Rule>> = {
     "handleHeartbeatRequest",
   ),
   "heartbeat-response": rule(
-    "The answers tell the leader that it still leads, and who lags behind.",
+    "Heartbeat responses confirm the leader, and show which followers lag.",
     "§3.5, §6.4",
     "HandleHeartbeatResponse",
     "handleHeartbeatResponse",
   ),
   "read-index-request": rule(
-    "The leader asks a majority whether it still leads before a read is answered.",
+    "ReadIndex: a majority must confirm the leader before a read is answered.",
     "§6.4",
     "HandleReadIndexRequest",
     "handleReadIndexRequest",
   ),
   "read-index-response": rule(
-    "The follower answers once it has all that was committed when the leader took the read.",
+    "The follower answers once it has applied its log up to the read index.",
     "§6.4",
     "HandleReadIndexResponse",
     "handleReadIndexResponse",
@@ -135,7 +135,7 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
     "onLeaseTimeout",
   ),
   flush: rule(
-    "What a server promises waits until its disk has it.",
+    "A vote or an acknowledgement is sent only after the fsync that it depends on.",
     "§3.8, §10.2.1",
     "Persisted",
     "onPersisted",
@@ -159,13 +159,13 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
     "onRead",
   ),
   configure: rule(
-    "Two majorities decide during a change: one of the old members and one of the new.",
+    "Joint consensus: decisions need a majority of the old members and one of the new.",
     "§4.3",
     "ProposeConfiguration",
     "onProposeConfiguration",
   ),
   transfer: rule(
-    "The leader brings the other up to date, and then tells it to campaign.",
+    "Leadership transfer: the leader brings the target up to date, then sends TimeoutNow.",
     "§3.10",
     "TransferLeadership",
     "onTransferLeadership",
@@ -183,13 +183,13 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
     "onSnapshotSent",
   ),
   "snapshot-failed": rule(
-    "The leader finds out what the follower has, and sends again.",
+    "The leader probes the follower's log, and sends again.",
     "§5.3",
     null,
     "onSnapshotFailed",
   ),
   disconnect: rule(
-    "What was on its way may be lost: the leader finds out what the follower has.",
+    "Messages in flight may be lost, so the leader probes the follower's log.",
     "§3.5",
     null,
     "onPeerUnreachable",
@@ -208,13 +208,18 @@ const ofServers: Readonly<Record<Exclude<Action["kind"], "deliver" | "duplicate"
   ),
   drop: rule("Raft is safe whatever the network loses. It only waits longer.", "§2.1", null, null),
   partition: rule("Only a side with a majority can commit anything.", "§3.4", null, null),
-  heal: rule("Who was cut off learns of the newer term and follows.", "§3.3", null, null),
+  heal: rule(
+    "A server that was isolated learns of the newer term and follows.",
+    "§3.3",
+    null,
+    null,
+  ),
 };
 
 /** What an election timeout does to a leader, and to a server that uses PreVote. */
 const otherTimeouts = {
   leader: rule(
-    "A leader that hears no majority within an election timeout steps down.",
+    "CheckQuorum: a leader that hears no majority within an election timeout steps down.",
     "§6.2",
     "CheckQuorum",
     "checkQuorum",

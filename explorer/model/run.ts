@@ -1,6 +1,5 @@
 /**
- * A run: the moments of a cluster, one for each action. Immutable, and no moment is computed twice,
- * so going back and forth costs nothing.
+ * A run is an immutable list of frames, one for each action, so moving through it costs nothing.
  */
 import type { Message } from "../../kernel/index.ts";
 import {
@@ -21,48 +20,47 @@ import { nextDelivery } from "../../model-checker/raft/trace/script.ts";
 import type { Claim } from "../../model-checker/raft/trace/trace.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
 import { type Always, always } from "../../spec/index.ts";
-import { clusterNamed, freed } from "./cluster.ts";
+import { clusterNamed, unbounded } from "./cluster.ts";
 import { kernelWith } from "./kernels.ts";
 import { type Rule, ruleFor } from "./rules.ts";
 import { type Line, storyNamed } from "./stories.ts";
 
 /** The safety properties of the thesis (Figure 3.2). All others help to explain them. */
-export const core = always.slice(0, 5);
+export const coreProperties = always.slice(0, 5);
 
-/** A message in flight, and the moment that sent it. */
+/** A message in flight, and the frame that sent it. */
 export interface Flight {
   readonly message: Message;
   readonly sentAt: number;
 }
 
-/** A property that does not hold. */
-export interface Finding {
+export interface Violation {
   readonly name: string;
   readonly rule: string;
-  /** Why, with the values that break it. */
   readonly why: Explanation;
-  /** Somebody else said so: the kernel here breaks nothing. */
+  /** Set if an audit reported the violation. The kernel here violates nothing. */
   readonly claim?: Claim;
 }
 
-export interface Moment {
+/** A state of the cluster, and the action that led to it. */
+export interface Frame {
   /** null: the start. */
   readonly action: Action | null;
   /** The action in the schedule syntax. */
   readonly text: string;
-  /** What the story tells before it. */
+  /** The story's narration for this step. */
   readonly note: string | null;
   readonly outcome: WorldStep;
   /** The rule that it follows; null: the start. */
   readonly rule: Rule | null;
   readonly flights: readonly Flight[];
-  /** Of the message that the action is about: the moment that sent it. */
+  /** For a message action: the frame in which the message was sent. */
   readonly sentAt: number;
   /** What the server did, the most important first. */
-  readonly news: readonly string[];
-  /** All that changed, a line for each server. */
+  readonly summary: readonly string[];
+  /** The state diff. */
   readonly changes: readonly string[];
-  readonly broken: readonly Finding[];
+  readonly broken: readonly Violation[];
 }
 
 export interface Run {
@@ -70,53 +68,53 @@ export interface Run {
   readonly start: string;
   /** The name of the bug in the kernel; null: the kernel as it is. */
   readonly bug: string | null;
-  readonly moments: readonly Moment[];
-  /** From here on the visitor decided what happened. */
-  readonly ownFrom: number;
-  /** Where the telling begins: what comes before it led there. */
+  readonly frames: readonly Frame[];
+  /** The first frame that the user chose. */
+  readonly userFrom: number;
+  /** The frame at which the story opens. Earlier frames are its setup. */
   readonly opening: number;
   /** Why the rest of the story, or of a shared address, cannot happen. */
   readonly stopped: string | null;
 }
 
 /**
- * A story, or a cluster to which nothing happened yet.
- * @throws RangeError where there is no such story or bug.
+ * A story, or a cluster in its initial state.
+ * @throws RangeError for an unknown story or bug.
  */
-export function begin(start: string, bug: string | null): Run {
+export function initialRun(start: string, bug: string | null): Run {
   const kernel = kernelWith(bug);
   const story = storyNamed(start);
   if (story !== null) {
     const began = story.startWith(kernel);
-    const world = { ...began, bounds: freed(began.bounds) };
+    const world = { ...began, bounds: unbounded(began.bounds) };
     const before = runLines(
       [startOf(world)],
       story.lines.filter(({ isSetup }) => isSetup),
     );
     const rest = story.lines.filter(({ isSetup }) => !isSetup);
-    const { moments, stopped } = runLines(before.moments, rest);
-    const opening = before.moments.length - 1;
-    return { start, bug, moments, ownFrom: moments.length, opening, stopped };
+    const { frames, stopped } = runLines(before.frames, rest);
+    const opening = before.frames.length - 1;
+    return { start, bug, frames, userFrom: frames.length, opening, stopped };
   }
   const bounds = clusterNamed(start);
   if (bounds === null) throw new RangeError(`there is no story "${start}"`);
   const world = initialWorld(bounds, kernel);
-  return { start, bug, moments: [startOf(world)], ownFrom: 1, opening: 0, stopped: null };
+  return { start, bug, frames: [startOf(world)], userFrom: 1, opening: 0, stopped: null };
 }
 
-function startOf(world: World): Moment {
+function startOf(world: World): Frame {
   const [outcome, text] = [environmentStep(world), "start"];
-  const nothing = { note: null, flights: [], sentAt: 0, news: [], changes: [], broken: [] };
+  const nothing = { note: null, flights: [], sentAt: 0, summary: [], changes: [], broken: [] };
   return { ...nothing, rule: null, action: null, text, outcome };
 }
 
-/** The moment after `moments` in which `action` has happened. */
+/** The frame after `frames` in which `action` has happened. */
 export function after(
-  moments: readonly Moment[],
+  frames: readonly Frame[],
   action: Action,
   note: string | null = null,
-): Moment | { readonly refused: string } {
-  const last = moments.at(-1) as Moment;
+): Frame | { readonly refused: string } {
+  const last = frames.at(-1) as Frame;
   const before = last.outcome.world;
   const outcome = perform(before, action);
   if ("refused" in outcome) return outcome;
@@ -131,27 +129,26 @@ export function after(
     rule: ruleFor(action, before, outcome),
     flights: outcome.world.network.messages.map((message) => ({
       message,
-      sentAt: known.get(textOf(message)) ?? moments.length,
+      sentAt: known.get(textOf(message)) ?? frames.length,
     })),
     sentAt,
-    news: summarizeStep(before, outcome).news,
+    summary: summarizeStep(before, outcome).phrases,
     changes: changesOf(before, action, outcome),
-    broken: findingsIn(moments, outcome),
+    broken: violationsIn(frames, outcome),
   };
 }
 
-/** Properties in the order in which to tell of them: what went wrong just now explains the rest. */
+/** The order of display: core properties, then step rules, which explain the rest. */
 const ranked = [...always].sort((a, b) => rankOf(a) - rankOf(b));
 
 function rankOf(property: Always): number {
-  return core.includes(property) ? 0 : property.over === "step" ? 1 : 2;
+  return coreProperties.includes(property) ? 0 : property.over === "step" ? 1 : 2;
 }
 
-/** All that `outcome`, which follows `moments`, violates. */
-function findingsIn(moments: readonly Moment[], outcome: WorldStep): readonly Finding[] {
+function violationsIn(frames: readonly Frame[], outcome: WorldStep): readonly Violation[] {
   const first = firstViolation(outcome);
   if (first === null) return [];
-  const steps = [...moments.slice(1).map((it) => it.outcome), outcome];
+  const steps = [...frames.slice(1).map((it) => it.outcome), outcome];
   const names = ranked
     .map(({ name }) => name)
     .filter((name) => {
@@ -163,23 +160,23 @@ function findingsIn(moments: readonly Moment[], outcome: WorldStep): readonly Fi
   });
 }
 
-/** What breaks in `moment` and did not right before it. */
-export function newlyBroken(moment: Moment, before: Moment | undefined): readonly Finding[] {
+/** The violations of `frame` that the frame before did not have. */
+export function newlyBroken(frame: Frame, before: Frame | undefined): readonly Violation[] {
   const known = (before?.broken ?? []).map(({ name }) => name);
-  return moment.broken.filter(({ name }) => !known.includes(name));
+  return frame.broken.filter(({ name }) => !known.includes(name));
 }
 
 /** Runs the lines of a script, as far as they can happen. */
 export function runLines(
-  start: readonly Moment[],
+  start: readonly Frame[],
   lines: readonly Line[],
-): Pick<Run, "moments" | "stopped"> {
-  const moments = [...start];
-  const world = (): World => (moments.at(-1) as Moment).outcome.world;
+): Pick<Run, "frames" | "stopped"> {
+  const frames = [...start];
+  const world = (): World => (frames.at(-1) as Frame).outcome.world;
   const add = (action: Action, note: string | null): void => {
-    const next = after(moments, action, note);
+    const next = after(frames, action, note);
     // Some scripts show that something is refused: then nothing happens.
-    if (!("refused" in next)) moments.push(next);
+    if (!("refused" in next)) frames.push(next);
   };
   for (const { command, note } of lines) {
     const [verb, ...names] = command.trim().split(/\s+/);
@@ -193,8 +190,8 @@ export function runLines(
     }
     const action = parseAction(world(), command);
     if ("fault" in action)
-      return { moments, stopped: `“${command}” cannot happen: ${action.fault}` };
+      return { frames, stopped: `“${command}” cannot happen: ${action.fault}` };
     add(action, note);
   }
-  return { moments, stopped: null };
+  return { frames, stopped: null };
 }

@@ -1,25 +1,23 @@
-/** "Check from here", as the page sees it: starts a worker, hears how far it is, and stops it. */
+/** The page's side of a search: starts the worker, shows its progress, and plays its result. */
 import { signal } from "@preact/signals";
 import { addressOf } from "./address.ts";
 import { isPlaying, play } from "./autopilot.ts";
-import { begin, type Moment, runLines } from "./run.ts";
-import type { Reach, Report, SearchRequest } from "./search.ts";
+import { type Frame, initialRun, runLines } from "./run.ts";
+import type { Report, SearchBounds, SearchRequest } from "./search.ts";
 import { at, run, show } from "./store.ts";
-import { startWorker } from "./worker.ts";
+import { startSearchWorker } from "./worker.ts";
 
-const MAX_SECONDS = 60;
+export type SearchStatus = Report | { readonly kind: "stopped" };
 
-export type Said = Report | { readonly kind: "stopped" };
-
-/** What the last search says, the moment that it is about, and how far it looks. */
+/** The status of the last search, the frame where it started, and its bounds. */
 export const report = signal<{
-  readonly said: Said;
-  readonly asked: Moment;
-  /** What the search says is shown as long as the run has this moment. */
-  readonly last: Moment;
-  readonly within: Reach | null;
+  readonly status: SearchStatus;
+  readonly origin: Frame;
+  /** The status is shown as long as the run has this frame. */
+  readonly last: Frame;
+  readonly within: SearchBounds | null;
 } | null>(null);
-export const reach = signal<Reach>({
+export const searchBounds = signal<SearchBounds>({
   terms: 1,
   proposals: 0,
   reads: 1,
@@ -30,47 +28,42 @@ export const reach = signal<Reach>({
 let worker: Worker | null = null;
 
 /**
- * Searches what can follow the moment that is shown. A violation becomes the rest of the run. If
- * `within` is null, it searches from the beginning for what the bug of this run breaks.
+ * Searches from the current frame. A counterexample becomes the rest of the run. If `within` is
+ * null, it searches the seeded bug's own scope from the initial state.
  */
-export function startSearch(within: Reach | null): void {
+export function startSearch(within: SearchBounds | null): void {
   stopSearch();
   const [from, position] = [run.value, at.value];
-  const quest: SearchRequest = {
+  const request: SearchRequest = {
     address: addressOf({ run: from, at: position }),
-    reach: within,
-    maxSeconds: MAX_SECONDS,
+    searchBounds: within,
   };
-  const tell = (said: Said, asked = from.moments[position] as Moment, last = asked): void => {
-    report.value = { said, asked, last, within };
+  const setStatus = (
+    status: SearchStatus,
+    origin = from.frames[position] as Frame,
+    last = origin,
+  ): void => {
+    report.value = { status, origin, last, within };
   };
-  tell({ kind: "progress", distinct: 0, seconds: 0 });
-  worker = startWorker();
-  worker.onerror = ({ message }) => {
-    stopSearch();
-    tell({ kind: "failed", why: message || "the browser allows this page no worker" });
-  };
-  worker.onmessage = ({ data }: MessageEvent<Report>) => {
-    if (data.kind !== "progress") stopSearch();
-    if (data.kind !== "found") return tell(data);
+  setStatus({ kind: "progress", distinct: 0, seconds: 0 });
+  worker = startSearchWorker<Report>(request, (data) => {
+    if (data.kind !== "found") return setStatus(data);
     const isHere = data.cluster === undefined;
-    const known = isHere ? from : begin(data.cluster, from.bug);
+    const known = isHere ? from : initialRun(data.cluster, from.bug);
     const start = isHere ? position : 0;
     const lines = data.lines.map((command) => ({ command, note: null }));
-    const rest = runLines(known.moments.slice(0, start + 1), lines);
-    // A step may break several properties: what is said here is what the page tells of.
-    const property = rest.moments.at(-1)?.broken[0]?.name ?? data.property;
-    tell({ ...data, property }, known.moments[start], rest.moments.at(-1));
-    const ownFrom = Math.min(known.ownFrom, start + 1);
-    show({ run: { ...known, ...rest, ownFrom }, at: start });
+    const rest = runLines(known.frames.slice(0, start + 1), lines);
+    // A step may violate several properties. Name the one that the page shows.
+    const property = rest.frames.at(-1)?.broken[0]?.name ?? data.property;
+    setStatus({ ...data, property }, known.frames[start], rest.frames.at(-1));
+    const userFrom = Math.min(known.userFrom, start + 1);
+    show({ run: { ...known, ...rest, userFrom }, at: start });
     if (!isPlaying.value) play();
-  };
-  worker.postMessage(quest);
+  });
 }
 
 export function stopSearch(): void {
-  if (worker === null || report.value === null) return;
-  worker.terminate();
-  worker = null;
-  report.value = { ...report.value, said: { kind: "stopped" } };
+  if (report.value?.status.kind !== "progress") return;
+  worker?.terminate();
+  report.value = { ...report.value, status: { kind: "stopped" } };
 }

@@ -1,4 +1,4 @@
-/** Checks steps against `tla/Raft.tla`, which the page carries. */
+/** The conformance check, on the embedded copy of `tla/Raft.tla`. */
 import type { Conformance } from "../../model-checker/raft/conformance/contract.ts";
 import {
   conformanceWithin,
@@ -10,7 +10,7 @@ import { unpacked } from "./packed.ts";
 
 let known: Specification | null = null;
 
-/** As that of `model-checker/raft/conformance/conformance.ts`, which reads files. */
+/** Replaces the function in `conformance/conformance.ts`, which reads files. */
 export async function loadConformance(bounds: Bounds): Promise<Conformance> {
   known ??= unpacked(specification);
   return conformanceWithin(known, bounds);

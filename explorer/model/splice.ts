@@ -1,4 +1,4 @@
-/** A text told by another: what a bug changes in a module takes a few bytes. */
+/** Delta encoding of text, so that a bug's patch of a module takes a few bytes. */
 
 /** The changed text, part by part. A part is new text, or a range of the old one. */
 export interface Splice {
@@ -9,7 +9,6 @@ export interface Splice {
 /** Fewer characters than these are not worth a range. */
 const SHORTEST = 40;
 
-/** What turns `before` into `after`. */
 export function spliceOf(path: string, before: string, after: string): Splice {
   const parts: Splice["parts"][number][] = [];
   let text = "";
@@ -27,7 +26,6 @@ export function spliceOf(path: string, before: string, after: string): Splice {
   return { path, parts: [...parts, text].filter((part) => part !== "") };
 }
 
-/** The text with the change in it. */
 export function spliced(before: string, { parts }: Splice): string {
   return parts.map((part) => (typeof part === "string" ? part : before.slice(...part))).join("");
 }

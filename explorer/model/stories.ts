@@ -1,6 +1,6 @@
 /**
- * The stories: the interaction scripts of `test/scripts`, in the order in which they teach. Their
- * comments tell the story. What they expect was checked by the tests.
+ * Stories are the interaction scripts of `test/scripts`, in teaching order. A script's comments are
+ * its narration.
  */
 
 import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
@@ -10,9 +10,9 @@ import { scripts } from "../content.ts";
 
 export interface Line {
   readonly command: string;
-  /** What is told before it happens. */
+  /** The narration before this step. */
   readonly note: string | null;
-  /** It only leads to where the story begins. */
+  /** A step of the setup, before the story opens. */
   readonly isSetup?: boolean;
 }
 
@@ -21,17 +21,17 @@ export interface Story {
   readonly id: string;
   /** Its first sentence. */
   readonly title: string;
-  /** What is told before anything happens. */
+  /** The introduction. */
   readonly about: string;
   readonly lines: readonly Line[];
   /** Lines of the script that store logs before anything happens. */
   readonly logs: readonly string[];
-  /** The bug that shows what would happen without the rule that the story is about; or null. */
+  /** The seeded bug that removes the rule that the story is about, or null. */
   readonly lesson: string | null;
   readonly startWith: (kernel: Kernel) => World;
 }
 
-/** Scripts of a kind, by their names. The first are told for those who do not know Raft. */
+/** Script names by chapter. The first chapter assumes no knowledge of Raft. */
 const CHAPTERS: Readonly<Record<string, readonly string[]>> = {
   "Raft in fourteen stories": [
     "first-election",
@@ -73,7 +73,7 @@ const CHAPTERS: Readonly<Record<string, readonly string[]>> = {
     "snapshot-of-a-known-prefix",
     "snapshot-overtaken",
   ],
-  "More changes of members": [
+  "More membership changes": [
     "learner",
     "membership-learner",
     "membership-commits-twice",
@@ -84,7 +84,7 @@ const CHAPTERS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** A bug that shows what a story is good for: with it, the same steps break something. */
+/** With this bug, the story's steps end in a violation. */
 const LESSONS: Readonly<Record<string, string>> = {
   "split-vote": "vote-twice",
   "read-at-follower": "follower-reads-alone",
@@ -137,25 +137,25 @@ function readStory(id: string): Story {
   };
 }
 
-/** The actions of a script, each with what is told before it. */
+/** The actions of a script, each with its narration. */
 export function readLines(text: string): readonly Line[] {
   const lines: Line[] = [];
-  let told = "";
+  let comments = "";
   for (const paragraph of text.split("\n\n")) {
-    // Below the rule stands what the script expects.
+    // The expected output follows the dashes.
     const [input = ""] = `${paragraph}\n`.split("\n----\n");
     for (const line of input.split("\n")) {
       if (!isBlock(paragraph) || !isAction(line)) {
-        told += `${line}\n`;
+        comments += `${line}\n`;
         continue;
       }
-      const note = proseOf(told).join("\n");
+      const note = proseOf(comments).join("\n");
       const command = line.replace(/^quietly /, "");
       const isSetup = command !== line && lines.every((it) => it.isSetup);
       lines.push({ command, note: note === "" ? null : note, isSetup });
-      told = "";
+      comments = "";
     }
-    told += "\n";
+    comments += "\n";
   }
   return lines;
 }

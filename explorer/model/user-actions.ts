@@ -1,4 +1,4 @@
-/** All that a visitor can do to a server: what it is called, its key, and why it is in vain now. */
+/** The actions that a user can take on a server, with their labels and keys. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { Process } from "../../model-checker/raft/model/process.ts";
 import {
@@ -19,7 +19,7 @@ export interface UserAction {
   readonly action: Action;
 }
 
-/** What clients, clocks and disks do to one server, in the order of the menu. */
+/** Actions on one server, in the order of the menu. */
 const PLAIN: Readonly<
   Partial<Record<ServerAction["kind"], readonly [label: string, key: string | null]>>
 > = {
@@ -36,9 +36,9 @@ const PLAIN: Readonly<
   restart: ["restart", "c"],
 };
 
-/** What names another server as well. */
+/** Actions that name a peer. */
 const WITH_PEER: Readonly<Partial<Record<ServerAction["kind"], string>>> = {
-  transfer: "hand over to",
+  transfer: "transfer leadership to",
   disconnect: "lose the connection to",
   "snapshot-sent": "report the snapshot sent to",
   "snapshot-failed": "report the snapshot failed to",
@@ -60,7 +60,7 @@ function plainAction(world: World, kind: ServerAction["kind"], server: ServerId)
   return { kind: kind as (typeof PLAIN_ACTIONS)[number], server };
 }
 
-/** What may be asked of the server by itself, possible now or not. */
+/** The actions without a peer, enabled or not. */
 export function userActionsFor(world: World, id: ServerId): readonly UserAction[] {
   const isDown = processOf(world, id)?.kind === "down";
   return Object.entries(PLAIN).flatMap(([name, [label, key]]) => {
@@ -72,7 +72,7 @@ export function userActionsFor(world: World, id: ServerId): readonly UserAction[
   });
 }
 
-/** What is possible now between this server and another. */
+/** The enabled actions that name a peer. */
 export function peerActions(world: World, id: ServerId): readonly UserAction[] {
   return enabledActions(world).flatMap((action) => {
     if (!("peer" in action) || action.server !== id) return [];
@@ -81,7 +81,7 @@ export function peerActions(world: World, id: ServerId): readonly UserAction[] {
   });
 }
 
-/** The two or three things that are most often done to a server. */
+/** The actions that get a button of their own. */
 export function primaryActions(world: World, id: ServerId): readonly UserAction[] {
   const process = processOf(world, id);
   const kinds =
@@ -93,23 +93,23 @@ export function primaryActions(world: World, id: ServerId): readonly UserAction[
   return userActionsFor(world, id).filter(({ kind }) => kinds.includes(kind));
 }
 
-/** Why nothing would come of it now; null: something would. */
+/** Why the action would be refused or ignored, or null. */
 export function disabledReason(world: World, action: Action): string | null {
   const outcome = perform(world, action);
   if ("refused" in outcome) return outcome.refused;
-  const { news, isIgnored } = summarizeStep(world, outcome);
-  return isIgnored ? (news[0] ?? "").replace("ignores it: ", "") : null;
+  const { phrases, isIgnored } = summarizeStep(world, outcome);
+  return isIgnored ? (phrases[0] ?? "").replace("ignores it: ", "") : null;
 }
 
-/** The servers on the smaller side of a cut. */
-export function cutOff({ network }: World): readonly ServerId[] {
+/** The servers outside the largest side of a partition. */
+export function isolatedServers({ network }: World): readonly ServerId[] {
   const largest = network.partition?.toSorted((a, b) => b.length - a.length)[0];
   return network.partition?.filter((group) => group !== largest).flat() ?? [];
 }
 
-/** Moves a server to the other side of the cut; nobody there: the network is whole. */
-export function cutting(world: World, id: ServerId): Action {
-  const off = cutOff(world);
+/** Moves a server across the partition, which heals if one side is then empty. */
+export function toggleIsolation(world: World, id: ServerId): Action {
+  const off = isolatedServers(world);
   const next = off.includes(id) ? off.filter((it) => it !== id) : [...off, id];
   const rest = world.configs.map((it) => it.id).filter((it) => !next.includes(it));
   return next.length === 0 || rest.length === 0

@@ -1,57 +1,56 @@
-/** A protocol as tables: each process with its state, and all that can happen to it now. */
+/** The protocol page: each process as a table of its state, with its enabled actions. */
 
 import { describeAction, textOf } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
-import { Home } from "../view/home.tsx";
+import { HeaderTools } from "../view/header-tools.tsx";
 import { isForPage, timeKeys } from "../view/keys.ts";
-import { Look } from "../view/look.tsx";
-import { Share } from "../view/share.tsx";
-import { Steps } from "../view/steps.tsx";
+import { PlaybackControls } from "../view/playback-controls.tsx";
 import { howItWorks, protocolGroups, protocolNamed } from "./catalog.ts";
-import { addressOf, type Option } from "./game.ts";
 import { OWN } from "./own.ts";
+import type { Option } from "./run.ts";
 import {
+  addressNow,
   at,
   checkAll,
   choose,
-  game,
+  frame,
   go,
   isPlaying,
-  moment,
+  last,
   options,
   play,
-  remark,
   report,
+  run,
   stopCheck,
 } from "./store.ts";
 
-/** More lies than this are folded. */
+/** A longer list of Byzantine messages is folded. */
 const FEW = 4;
 
-const KEYS = timeKeys(go, () => ({ at: at.value, last: game.value.moments.length - 1 }), play);
+const KEYS = timeKeys({ go, at, last }, play);
 
 export function listen(): void {
   addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || !isForPage(event)) return;
-    const deed = KEYS[event.key];
-    if (deed === undefined) return;
+    const handler = KEYS[event.key];
+    if (handler === undefined) return;
     event.preventDefault();
-    deed();
+    handler();
   });
 }
 
-/** The protocol's name in the list that every page has. */
-export function GuestOptions() {
+/** The protocols, as options of a `select`. */
+export function ProtocolOptions() {
   const own = protocolNamed(OWN);
   return (
     <>
       {own !== undefined && <option value={OWN}>{own.title}</option>}
-      {protocolGroups.map(({ title, guests }) => (
+      {protocolGroups.map(({ title, protocols }) => (
         <optgroup key={title} label={title}>
-          {Object.entries(guests).map(([name, guest]) => (
+          {Object.entries(protocols).map(([name, entry]) => (
             <option key={name} value={name}>
-              {guest.title}
+              {entry.title}
             </option>
           ))}
         </optgroup>
@@ -61,11 +60,9 @@ export function GuestOptions() {
 }
 
 function ProtocolHeader() {
-  const { name } = game.value;
+  const { name } = run.value;
   return (
     <header>
-      <h1>quorate</h1>
-      <Home words="Documentation" />
       <label>
         <span>Protocol</span>
         <select
@@ -75,24 +72,18 @@ function ProtocolHeader() {
           }}
         >
           <option value="3">Raft</option>
-          <GuestOptions />
+          <ProtocolOptions />
         </select>
       </label>
-      {name !== OWN && <Share end={() => addressOf(game.value, at.value)} />}
-      <Look />
-      {remark.value !== null && (
-        <p class="remark" role="alert">
-          {remark.value}
-        </p>
-      )}
+      <HeaderTools address={name === OWN ? null : addressNow} />
     </header>
   );
 }
 
 export function ProtocolApp() {
-  const { name, guest, moments } = game.value;
-  const names = Object.keys(guest.protocol.processes);
-  const { violated, state } = moment.value.visit;
+  const { name, entry, frames } = run.value;
+  const names = Object.keys(entry.protocol.processes);
+  const { violated, state } = frame.value.visit;
   return (
     <div
       class={`page protocol ${violated === null ? "" : "is-broken"}`}
@@ -107,34 +98,34 @@ export function ProtocolApp() {
         </div>
         {state.history !== null && (
           <section class="history">
-            <h2>What all have seen</h2>
-            <Fields value={state.history} before={moments[at.value - 1]?.visit.state.history} />
+            <h2>History variable</h2>
+            <Fields value={state.history} before={frames[at.value - 1]?.visit.state.history} />
           </section>
         )}
-        <Story />
+        <StepList />
       </main>
-      <div class="words">
-        <aside class="telling" aria-live="polite">
+      <div class="sidebar">
+        <aside class="narration" aria-live="polite">
           {violated !== null && (
-            <section class="breach" role="alert">
-              <h2>Broken: {violated}</h2>
+            <section class="violation" role="alert">
+              <h2>Violated: {violated}</h2>
               <p>The last step led to a state in which this does not hold.</p>
             </section>
           )}
           <section class="story is-opening">
-            <p>{guest.about}</p>
+            <p>{entry.about}</p>
             <p>{howItWorks(name)}</p>
           </section>
           <Check />
         </aside>
-        <aside class="facts">
-          <Rules />
+        <aside class="checks">
+          <Properties />
         </aside>
       </div>
-      <div class="hands">
-        <Steps
+      <div class="controls">
+        <PlaybackControls
           at={at.value}
-          last={moments.length - 1}
+          last={frames.length - 1}
           go={go}
           isPlaying={isPlaying.value}
           play={play}
@@ -148,12 +139,11 @@ function isOf(name: string, action: ProtocolAction<unknown, unknown>): boolean {
   return "to" in action ? action.to === name : action.name === name;
 }
 
-/** One process: what it knows, and what can happen to it. */
 function Process({ name }: { name: string }) {
-  const { guest, moments } = game.value;
-  const process = moment.value.visit.state.processes[name];
-  const isLiar = guest.bounds.liars?.includes(name) === true;
-  const { action } = moment.value;
+  const { entry, frames } = run.value;
+  const process = frame.value.visit.state.processes[name];
+  const isByzantine = entry.bounds.liars?.includes(name) === true;
+  const { action } = frame.value;
   const own = options.value.filter((option) => isOf(name, option.action));
   const lies = own.filter(({ action, isIdle }) => action.kind === "lie" && !isIdle);
   const idle = own.filter(({ isIdle }) => isIdle);
@@ -161,15 +151,15 @@ function Process({ name }: { name: string }) {
   return (
     <article class={action !== null && isOf(name, action) ? "is-touched" : ""} aria-label={name}>
       <h2>{name}</h2>
-      {isLiar ? (
-        <p>It lies: it may tell everybody anything that it can sign.</p>
+      {isByzantine ? (
+        <p>Byzantine: it may send any message that it can sign.</p>
       ) : (
-        <Fields value={process} before={moments[at.value - 1]?.visit.state.processes[name]} />
+        <Fields value={process} before={frames[at.value - 1]?.visit.state.processes[name]} />
       )}
       <Choices options={rest} />
       <Folded
         options={lies}
-        words={["lie it may be told", "lies it may be told"]}
+        words={["Byzantine message", "Byzantine messages"]}
         isOpen={lies.length <= FEW}
       />
       <Folded
@@ -215,7 +205,7 @@ function Choices({ options }: { options: readonly Option[] }) {
   );
 }
 
-/** An action where its process is clear. */
+/** An action, without the name of its process. */
 function wordsFor(action: ProtocolAction<unknown, unknown>): string {
   switch (action.kind) {
     case "input":
@@ -229,7 +219,7 @@ function wordsFor(action: ProtocolAction<unknown, unknown>): string {
     case "lose":
       return `lose ${textOf(action.message)} of ${action.from}`;
     case "lie":
-      return `${action.from} lies: ${textOf(action.message)}`;
+      return `${action.from} (Byzantine): ${textOf(action.message)}`;
   }
 }
 
@@ -262,55 +252,57 @@ function Check() {
   return (
     <section class="search">
       <button type="button" class="next" onClick={isRunning ? stopCheck : checkAll}>
-        {isRunning ? "Stop" : "Check every order of events"}
+        {isRunning ? "Stop" : "Check every interleaving"}
       </button>
-      <p role="status">{said()}</p>
+      <p role="status">{statusText()}</p>
     </section>
   );
 }
 
-function said(): string {
-  const said = report.value;
+function statusText(): string {
+  const status = report.value;
   const grouped = (count: number): string => count.toLocaleString("en");
-  switch (said?.kind) {
+  switch (status?.kind) {
     case undefined:
       return "";
     case "progress":
-      return `${grouped(said.distinct)} states in ${Math.round(said.seconds)} s: nothing yet`;
+      return `${grouped(status.distinct)} states in ${Math.round(status.seconds)} s: nothing yet`;
     case "found":
-      return `Found: ${said.actions.length} steps break "${said.property}". No run is shorter.`;
+      return `The shortest run: ${status.actions.length} steps violate "${status.property}".`;
     case "failed":
-      return `The check failed: ${said.why}.`;
+      return `The check failed: ${status.why}.`;
     case "none": {
-      if (!said.isAll) return `Nothing breaks in ${grouped(said.distinct)} states. There are more.`;
-      const but = said.but.map((lack) => ` But ${lack}.`).join("");
-      return `Every rule holds in all ${grouped(said.distinct)} states. ${limits()}${but}`;
+      if (!status.isAll)
+        return `No violation in ${grouped(status.distinct)} states. There are more.`;
+      const caveats = status.caveats.map((lack) => ` But ${lack}.`).join("");
+      const verdict = `Every property holds in all ${grouped(status.distinct)} states.`;
+      return `${verdict} ${limits()}${caveats}`;
     }
   }
 }
 
-/** What the check leaves out: nothing is shown beyond it. */
+/** The bounds of the check. */
 function limits(): string {
-  const { bounds } = game.value.guest;
+  const { bounds } = run.value.entry;
   const { crashes = 0, duplications = 0, messages, inputs = {}, liars = [] } = bounds;
   const room = messages === undefined ? {} : { "messages in flight": messages };
   const merged = bounds.mergeEqual === true ? " Equal messages in flight count as one." : "";
   const most = Object.entries({ crashes, "repeated messages": duplications, ...room, ...inputs })
     .map(([name, count]) => `${name} ${count}`)
     .join(", ");
-  return `At most: ${most}.${merged}${liars.length > 0 ? ` Only ${liars.join(", ")} lies.` : ""}`;
+  return `At most: ${most}.${merged}${liars.length > 0 ? ` Byzantine: ${liars.join(", ")}.` : ""}`;
 }
 
-/** What must always be true, and what must happen somewhere. */
-function Rules() {
-  const { protocol } = game.value.guest;
-  const seen = game.value.moments.slice(0, at.value + 1).flatMap(({ visit }) => visit.reached);
+/** The `always` and `sometimes` properties. */
+function Properties() {
+  const { protocol } = run.value.entry;
+  const seen = run.value.frames.slice(0, at.value + 1).flatMap(({ visit }) => visit.reached);
   return (
     <section>
-      <h2>Rules</h2>
+      <h2>Properties</h2>
       <ul class="properties">
         {Object.keys(protocol.always).map((name) => (
-          <li key={name} class={moment.value.visit.violated === name ? "is-broken" : ""}>
+          <li key={name} class={frame.value.visit.violated === name ? "is-broken" : ""}>
             {name}
           </li>
         ))}
@@ -329,13 +321,13 @@ function Rules() {
   );
 }
 
-/** All steps, those to come too. */
-function Story() {
-  const { moments } = game.value;
-  if (moments.length === 1) return null;
+/** All steps of the run, including later ones. */
+function StepList() {
+  const { frames } = run.value;
+  if (frames.length === 1) return null;
   return (
     <ol class="steps" aria-label="Steps">
-      {moments.slice(1).map(({ action }, i) => (
+      {frames.slice(1).map(({ action }, i) => (
         <li key={i} class={i + 1 > at.value ? "is-future" : ""}>
           <button
             type="button"

@@ -1,4 +1,4 @@
-/** Protocols other than Raft that the page can play: the examples, and one of the visitor's own. */
+/** The protocols other than Raft: the examples, and the user's own. */
 import {
   protocol as multiPaxos,
   bounds as multiPaxosBounds,
@@ -13,7 +13,6 @@ import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts"
 import type { Protocol, ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { OWN } from "./own.ts";
 
-/** A protocol with its bounds, and what to say of it. */
 export interface ProtocolEntry {
   readonly title: string;
   readonly about: string;
@@ -24,12 +23,12 @@ export interface ProtocolEntry {
 /** Examples under one heading, by the names that addresses have for them. */
 export interface ProtocolGroup {
   readonly title: string;
-  /** How the protocol works, for those who do not know it. */
+  /** A short introduction to the protocol. */
   readonly how: string;
-  readonly guests: Readonly<Record<string, ProtocolEntry>>;
+  readonly protocols: Readonly<Record<string, ProtocolEntry>>;
 }
 
-function guest<P, M, I, F, H, V>(
+function entry<P, M, I, F, H, V>(
   title: string,
   about: string,
   protocol: Protocol<P, M, I, F, H, V>,
@@ -39,7 +38,7 @@ function guest<P, M, I, F, H, V>(
 }
 
 /** Without `restart` a process begins anew after a crash. */
-function forgetful<T extends { readonly restart?: unknown }>({ restart: _, ...rest }: T) {
+function withoutDurableState<T extends { readonly restart?: unknown }>({ restart: _, ...rest }: T) {
   return rest;
 }
 
@@ -47,18 +46,18 @@ export const protocolGroups: readonly ProtocolGroup[] = [
   {
     title: "Two-phase commit",
     how: `Participants tell the manager when they are prepared. Once all are, it tells everybody to
-commit. Before that it may tell everybody to abort. Who is prepared must wait for its word.`,
-    guests: {
-      "two-phase-commit": guest(
+commit. Before that it may tell everybody to abort. A prepared participant must wait.`,
+    protocols: {
+      "two-phase-commit": entry(
         "Two-phase commit",
         "A manager asks three participants whether they are prepared, and commits if all are.",
         twoPhaseCommit,
         { ...twoPhaseCommitBounds, crashes: 1 },
       ),
-      "two-phase-commit-forgets": guest(
+      "two-phase-commit-forgets": entry(
         "Two-phase commit that forgets a promise",
         "A participant says that it is prepared, but does not write this down. What can happen?",
-        forgetful(twoPhaseCommit),
+        withoutDurableState(twoPhaseCommit),
         { ...twoPhaseCommitBounds, crashes: 1 },
       ),
     },
@@ -68,20 +67,20 @@ commit. Before that it may tell everybody to abort. Who is prepared must wait fo
     how: `A proposer first asks all acceptors for a promise to ignore older ballots. A majority of
 promises also tells it what may be chosen already, and that it must propose again. What a majority
 accepts is chosen, for ever.`,
-    guests: {
-      paxos: guest(
+    protocols: {
+      paxos: entry(
         "Paxos",
         "One proposer wants x, the other wants y. Can both win?",
         paxos,
         paxosBounds,
       ),
-      "paxos-forgets": guest(
+      "paxos-forgets": entry(
         "Paxos that forgets a promise",
         "An acceptor forgets in a crash what it promised and accepted. Can both proposers win now?",
-        forgetful(paxos),
+        withoutDurableState(paxos),
         { ...paxosBounds, crashes: 1 },
       ),
-      "multi-paxos": guest(
+      "multi-paxos": entry(
         "Multi-Paxos",
         "The second leader must finish what the first one began.",
         multiPaxos,
@@ -90,24 +89,24 @@ accepts is chosen, for ever.`,
     },
   },
   {
-    title: "PBFT: one replica lies",
+    title: "PBFT: one Byzantine replica",
     how: `The primary, r0, tells the others of a request: pre-prepare. Each tells all others what it
-heard: prepare. Who hears the same from enough of them says so: commit. Who hears enough commits
+heard: prepare. A replica with a quorum of equal prepares sends commit. With a quorum of commits it
 executes the request. After a timeout r1 is the primary, in view 1.`,
-    guests: {
-      pbft: guest(
+    protocols: {
+      pbft: entry(
         "PBFT with four replicas",
-        "r0 lies: it may tell each of the others something else. Can it make them disagree?",
+        "r0 is Byzantine, and may equivocate. Can it make them disagree?",
         pbft(4),
         pbftBounds,
       ),
-      "pbft-with-three": guest(
+      "pbft-with-three": entry(
         "PBFT with three replicas: too few",
-        "r0 lies: it may tell each of the others something else. Make them disagree.",
+        "r0 is Byzantine, and may equivocate. Make them disagree.",
         pbft(3),
         pbftBounds,
       ),
-      "pbft-without-commits": guest(
+      "pbft-without-commits": entry(
         "PBFT that does not wait for commits",
         "Replicas execute a request as soon as it is prepared. A new view can forget it.",
         pbft(4, { skipsCommits: true }),
@@ -117,21 +116,20 @@ executes the request. After a timeout r1 is the primary, in view 1.`,
   },
 ];
 
-const all = new Map(protocolGroups.flatMap(({ guests }) => Object.entries(guests)));
+const all = new Map(protocolGroups.flatMap(({ protocols }) => Object.entries(protocols)));
 
 /** The protocol of that name, or undefined. */
 export function protocolNamed(name: string): ProtocolEntry | undefined {
   return all.get(name);
 }
 
-/** How the protocol of that name works; undefined: nobody says. */
 export function howItWorks(name: string): string | undefined {
-  return protocolGroups.find(({ guests }) => name in guests)?.how;
+  return protocolGroups.find(({ protocols }) => name in protocols)?.how;
 }
 
 /** Adds the protocol in a file that the command serves at `url`. */
 export async function loadOwn(url: string): Promise<void> {
   const { protocol, bounds = {} } = await import(url);
   const title = url.slice(url.lastIndexOf("/") + 1);
-  all.set(OWN, guest(title, "Your protocol. What can go wrong?", protocol, bounds));
+  all.set(OWN, entry(title, "Your protocol. What can go wrong?", protocol, bounds));
 }

@@ -1,2 +1,2 @@
-/** What addresses call the visitor's own protocol. */
+/** The name of the user's own protocol in addresses. */
 export const OWN = "own";

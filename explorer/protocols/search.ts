@@ -1,54 +1,42 @@
-/** Checks every order of events of a protocol. This runs in a worker. */
+/** Model-checks a protocol. This runs in a worker. */
 import { checkProtocol } from "../../model-checker/protocol-check/check-protocol.ts";
+import { type Unfinished, withinLimits } from "../model/search-limits.ts";
 import { loadOwn } from "./catalog.ts";
-import { type Action, begin } from "./game.ts";
+import { type Action, initialRun } from "./run.ts";
 
-/** What to check, and where the visitor's own protocol is. */
+/** The protocol's name, and the URL of the user's own. */
 export interface ProtocolSearchRequest {
   readonly name: string;
   readonly own: string | undefined;
 }
 
-/** What a check tells of itself. */
 export type ProtocolReport =
-  | { readonly kind: "progress"; readonly distinct: number; readonly seconds: number }
+  | Unfinished
   | { readonly kind: "found"; readonly property: string; readonly actions: readonly Action[] }
   | {
       readonly kind: "none";
       readonly distinct: number;
       readonly isAll: boolean;
-      /** Why the check may say less than it seems. */
-      readonly but: readonly string[];
-    }
-  | { readonly kind: "failed"; readonly why: string };
+      /** Caveats, such as unreached `sometimes` properties. */
+      readonly caveats: readonly string[];
+    };
 
-/** A browser gives a page no more memory than some millions of states need. */
-const MAX_STATES = 8_000_000;
-const MAX_SECONDS = 60;
-
-/** Checks the protocol, and says what it finds. Never rejects. */
-export async function searchProtocol(
+export function searchProtocol(
   { name, own }: ProtocolSearchRequest,
-  tell: (report: ProtocolReport) => void,
+  send: (report: ProtocolReport) => void,
 ): Promise<void> {
-  try {
+  return withinLimits<ProtocolReport>(send, async (limits) => {
     if (own !== undefined) await loadOwn(own);
-    const game = begin(name);
-    if (game === undefined) throw new RangeError(`there is no protocol ${name}`);
-    const { protocol, bounds } = game.guest;
-    const result = await checkProtocol(protocol, bounds, {
-      maxStates: MAX_STATES,
-      maxSeconds: MAX_SECONDS,
-      onProgress: ({ distinct, seconds }) => tell({ kind: "progress", distinct, seconds }),
-    });
+    const run = initialRun(name);
+    if (run === undefined) throw new RangeError(`there is no protocol ${name}`);
+    const { protocol, bounds } = run.entry;
+    const result = await checkProtocol(protocol, bounds, limits);
     const { violation, distinct, verdict, unreached, gaps } = result;
     if (violation === null) {
-      const but = [...gaps, ...unreached.map((name) => `this never happened: ${name}`)];
-      return tell({ kind: "none", distinct, isAll: verdict === "exhausted", but });
+      const caveats = [...gaps, ...unreached.map((name) => `this never happened: ${name}`)];
+      return { kind: "none", distinct, isAll: verdict === "exhausted", caveats };
     }
     const actions = violation.steps.map(({ action }) => action);
-    tell({ kind: "found", property: violation.property, actions });
-  } catch (error) {
-    tell({ kind: "failed", why: error instanceof Error ? error.message : String(error) });
-  }
+    return { kind: "found", property: violation.property, actions };
+  });
 }

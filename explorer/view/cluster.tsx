@@ -1,13 +1,13 @@
-/** What the visitor's own cluster is made of. */
+/** The settings of the user's cluster. */
 import { clusterName, clusterNamed, isOn, type Switch, switched } from "../model/cluster.ts";
 import { run, runWith } from "../model/store.ts";
 
 const SIZES = [3, 4, 5, 6, 7];
 const OPTIONS: readonly (readonly [Switch, string, string])[] = [
   ["p", "PreVote", "A server asks whether it could win before it raises its term"],
-  ["c", "CheckQuorum", "A leader without a majority steps down; who hears a leader does not vote"],
+  ["c", "CheckQuorum", "A leader without a majority steps down; leader stickiness"],
   ["l", "Leases", "With CheckQuorum, a leader answers reads by its clock alone"],
-  ["t", "Clocks differ", "No promise outlasts a lease any more"],
+  ["t", "Clocks differ", "Unbounded clock drift: a lease may outlast a follower's promise"],
   ["d", "Slow disks", "A write completes when you say so; a crash loses what was not written"],
 ];
 

@@ -1,5 +1,6 @@
 /** One colour for each term, everywhere: servers, messages, entries, the time line. */
 import type { Process } from "../../model-checker/raft/model/process.ts";
+import { statusOf } from "../../model-checker/raft/trace/server-status.ts";
 
 const COLOURS = 8;
 
@@ -10,8 +11,6 @@ export function inTerm(term: number): string {
 
 /** How a server is drawn everywhere: by its role, in the colour of its term. */
 export function styleOf(process: Process): { role: string; term: number; style: string } {
-  const isUp = process.kind === "up";
-  const term = isUp ? process.state.currentTerm : process.durable.currentTerm;
-  const role = isUp ? process.state.role.kind : "down";
+  const { role, term } = statusOf(process);
   return { role, term, style: inTerm(term) };
 }

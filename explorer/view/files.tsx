@@ -1,15 +1,16 @@
 /** Opens runs from files, and saves the one that is shown. */
-import { pictureOf, runOf, scriptTextOf, traceTextOf, whyNoTrace } from "../model/files.ts";
-import { at, remark, run, show } from "../model/store.ts";
+import { runOf, scriptTextOf, svgTextOf, traceTextOf, whyNoTrace } from "../model/files.ts";
+import { notice } from "../model/history.ts";
+import { at, run, show } from "../model/store.ts";
 
 async function read(file: File | undefined): Promise<void> {
   if (file === undefined) return;
   try {
     const opened = runOf(await file.text());
-    show({ run: opened, at: opened.moments.length - 1 });
-    remark.value = opened.stopped === null ? null : `${file.name} stops early: ${opened.stopped}.`;
+    show({ run: opened, at: opened.frames.length - 1 });
+    notice.value = opened.stopped === null ? null : `${file.name} stops early: ${opened.stopped}.`;
   } catch (error) {
-    remark.value = `${file.name} cannot be opened: ${(error as Error).message}.`;
+    notice.value = `${file.name} cannot be opened: ${(error as Error).message}.`;
   }
 }
 
@@ -21,9 +22,9 @@ function save(name: string, text: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-const WAYS = [
+const FORMATS = [
   [".trace", "a trace, for quorate replay", traceTextOf],
-  [".svg", "a picture", pictureOf],
+  [".svg", "a picture", svgTextOf],
   [".txt", "a script, for a test", scriptTextOf],
 ] as const;
 
@@ -34,9 +35,9 @@ export function onDrop(event: DragEvent): void {
 }
 
 export function Files() {
-  const fault = whyNoTrace(run.value);
+  const noTrace = whyNoTrace(run.value);
   return (
-    <details class="files">
+    <details class="dropdown files">
       <summary>File</summary>
       <ul>
         <li>
@@ -52,8 +53,8 @@ export function Files() {
             />
           </label>
         </li>
-        {WAYS.map(([end, label, textOf]) => {
-          const why = end === ".trace" ? fault : null;
+        {FORMATS.map(([end, label, textOf]) => {
+          const why = end === ".trace" ? noTrace : null;
           return (
             <li key={end}>
               <button

@@ -1,15 +1,13 @@
-/** What is shown, and which bug the kernel has. */
-import { bugGroups } from "../../model-checker/raft/bugs/index.ts";
+/** The header: the choice of story and seeded bug, and the tools. */
 import { isPlaying } from "../model/autopilot.ts";
 import { clusterNamed } from "../model/cluster.ts";
-import { addressNow, isFirstSight, open, remark, run, runWith } from "../model/store.ts";
+import { addressNow, isIntro, open, run } from "../model/store.ts";
 import { chapters } from "../model/stories.ts";
-import { GuestOptions } from "../protocols/app.tsx";
+import { ProtocolOptions } from "../protocols/app.tsx";
 import { isProtocol } from "../protocols/show.tsx";
+import { BugPicker } from "./bug-picker.tsx";
 import { Files } from "./files.tsx";
-import { Home } from "./home.tsx";
-import { Look } from "./look.tsx";
-import { Share } from "./share.tsx";
+import { HeaderTools } from "./header-tools.tsx";
 
 const OWN = ["3", "5"];
 
@@ -18,8 +16,6 @@ export function Header() {
   const own = clusterNamed(start) === null || OWN.includes(start) ? OWN : [...OWN, start];
   return (
     <header>
-      <h1>quorate</h1>
-      <Home words="Documentation" />
       <label>
         <span>Story</span>
         <select
@@ -28,8 +24,8 @@ export function Header() {
           onChange={({ currentTarget: { value } }) => {
             isPlaying.value = false;
             if (isProtocol(value)) location.hash = value;
-            // The bug of the first sight is no choice of the visitor. Others stay.
-            else open(value, isFirstSight.value ? null : bug);
+            // Keep a bug that the user chose, but not the intro's.
+            else open(value, isIntro.value ? null : bug);
           }}
         >
           <optgroup label="Your own">
@@ -48,36 +44,12 @@ export function Header() {
               ))}
             </optgroup>
           ))}
-          <GuestOptions />
+          <ProtocolOptions />
         </select>
       </label>
-      <label class={bug === null ? "" : "is-bug"}>
-        <span>Bug</span>
-        <select
-          aria-label="Bug"
-          value={bug ?? ""}
-          onChange={(event) => runWith({ bug: event.currentTarget.value || null })}
-        >
-          <option value="">none</option>
-          {bugGroups.map(({ title, bugs }) => (
-            <optgroup key={title} label={title}>
-              {bugs.map(({ name, about }) => (
-                <option key={name} value={name}>
-                  {about}
-                </option>
-              ))}
-            </optgroup>
-          ))}
-        </select>
-      </label>
+      <BugPicker />
       <Files />
-      <Share end={addressNow} />
-      <Look />
-      {remark.value !== null && (
-        <p class="remark" role="alert">
-          {remark.value}
-        </p>
-      )}
+      <HeaderTools address={addressNow} />
     </header>
   );
 }

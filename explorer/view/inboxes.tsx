@@ -2,20 +2,20 @@
 
 import { signal } from "@preact/signals";
 import type { Process } from "../../model-checker/raft/model/process.ts";
+import { describeMessage } from "../../model-checker/raft/trace/render/vocabulary.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
-import { brief, full } from "../model/format.ts";
 import type { Flight } from "../model/run.ts";
-import { act, moment, pointed, world } from "../model/store.ts";
+import { act, frame, hovered, world } from "../model/store.ts";
 import { inTerm, styleOf } from "./colour.ts";
 
-const WAYS = [
+const MODES = [
   ["deliver", "deliver", "It arrives"],
-  ["drop", "lose", "It never arrives"],
+  ["drop", "drop", "It never arrives"],
   ["duplicate", "copy", "It arrives, and stays in flight"],
 ] as const;
-const way = signal<(typeof WAYS)[number][0]>("deliver");
+const mode = signal<(typeof MODES)[number][0]>("deliver");
 
-/** Of a term that its receiver has left behind. */
+/** Whether the message has a lower term than its receiver. */
 export function isOld({ message }: Flight, to: Process | undefined): boolean {
   return to?.kind === "up" && message.term < to.state.currentTerm;
 }
@@ -24,19 +24,19 @@ export function isOld({ message }: Flight, to: Process | undefined): boolean {
 const unfolded = signal<string | null>(null);
 
 export function Inboxes() {
-  const { flights } = moment.value;
+  const { flights } = frame.value;
   return (
     <section class="inboxes" aria-label="Messages in flight">
-      <div class={`ways ${flights.length === 0 ? "is-idle" : ""}`}>
+      <div class={`modes ${flights.length === 0 ? "is-idle" : ""}`}>
         <span>press to</span>
-        {WAYS.map(([kind, word, title]) => (
+        {MODES.map(([kind, word, title]) => (
           <button
             type="button"
             key={kind}
             title={title}
-            aria-pressed={way.value === kind}
+            aria-pressed={mode.value === kind}
             onClick={() => {
-              way.value = kind;
+              mode.value = kind;
             }}
           >
             {word}
@@ -54,7 +54,7 @@ export function Inboxes() {
 
 function Inbox({ process, column }: { process: Process; column: number }) {
   const { role, style } = styleOf(process);
-  const mine = moment.value.flights.filter(({ message }) => message.to === process.id);
+  const mine = frame.value.flights.filter(({ message }) => message.to === process.id);
   const idle = mine.filter((flight) => process.kind === "down" || isOld(flight, process));
   const isFolded = idle.length > 1 && unfolded.value !== process.id;
   const shown = isFolded ? mine.filter((it) => !idle.includes(it)) : mine;
@@ -80,8 +80,7 @@ function Inbox({ process, column }: { process: Process; column: number }) {
   );
 }
 
-/** What a message's title says of its state. */
-const REMARKS = {
+const TITLE_SUFFIX = {
   "is-idle": " (its receiver is down)",
   "is-old": " (from an old term)",
   "is-new": "",
@@ -90,8 +89,9 @@ const REMARKS = {
 function Chip({ flight, to, column }: { flight: Flight; to: Process; column: number }) {
   const { message } = flight;
   const key = textOf(message);
+  const { label, sentence } = describeMessage(message);
   const point = (value: string | null) => () => {
-    pointed.value = value;
+    hovered.value = value;
   };
   const origin = world.value.processes.findIndex(({ id }) => id === message.from);
   const state = to.kind === "down" ? "is-idle" : isOld(flight, to) ? "is-old" : "is-new";
@@ -100,18 +100,18 @@ function Chip({ flight, to, column }: { flight: Flight; to: Process; column: num
       <button
         type="button"
         class={`chip ${state}`}
-        aria-label={full(message)}
-        title={full(message) + REMARKS[state]}
+        aria-label={sentence}
+        title={sentence + TITLE_SUFFIX[state]}
         onClick={() => {
-          pointed.value = null;
-          act({ kind: way.value, message });
+          hovered.value = null;
+          act({ kind: mode.value, message });
         }}
         onMouseEnter={point(key)}
         onMouseLeave={point(null)}
         onFocus={point(key)}
         onBlur={point(null)}
       >
-        <small>{message.from}</small> {brief(message)}
+        <small>{message.from}</small> {label}
       </button>
     </li>
   );

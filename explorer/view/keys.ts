@@ -1,16 +1,17 @@
-/** The keys that every page has, and which key presses are meant for the page. */
+/** Keyboard handling that both pages share. */
 
-/** What each key does to time. */
+import type { History } from "../model/history.ts";
+
+/** The keys that move through a run. */
 export function timeKeys(
-  go: (position: number) => void,
-  times: () => { readonly at: number; readonly last: number },
+  { go, at, last }: Pick<History<never>, "go" | "at" | "last">,
   play: () => void,
 ): Readonly<Record<string, () => void>> {
   return {
-    ArrowLeft: () => go(times().at - 1),
-    ArrowRight: () => go(times().at + 1),
+    ArrowLeft: () => go(at.value - 1),
+    ArrowRight: () => go(at.value + 1),
     Home: () => go(0),
-    End: () => go(times().last),
+    End: () => go(last.value),
     " ": play,
   };
 }

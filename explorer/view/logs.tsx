@@ -2,24 +2,14 @@
  * The logs side by side. The colour of an entry is its term; it is solid once its server knows that
  * it is committed.
  */
-import { baseIndex } from "../../kernel/index.ts";
 import type { Process } from "../../model-checker/raft/model/process.ts";
-import { entriesOf } from "../../spec/index.ts";
-import { entryName } from "../model/format.ts";
-import { breach, world } from "../model/store.ts";
+import { entryName } from "../../model-checker/raft/trace/render/vocabulary.ts";
+import { logOf } from "../../model-checker/raft/trace/server-status.ts";
+import { violation, world } from "../model/store.ts";
 import { inTerm } from "./colour.ts";
 
-/** Rows: at least, at most, and from how many on they are low. */
+/** The least and most rows. With more than `low`, rows are compact. */
 const ROWS = { least: 3, most: 12, low: 5 };
-
-function logOf(process: Process) {
-  if (process.kind === "down") {
-    const { entries, snapshot } = process.durable;
-    return { entries, base: snapshot.lastIndex, commit: snapshot.lastIndex };
-  }
-  const { log, commitIndex } = process.state;
-  return { entries: entriesOf(log), base: baseIndex(log), commit: commitIndex };
-}
 
 export function Logs() {
   const { processes } = world.value;
@@ -54,22 +44,22 @@ export function Logs() {
 }
 
 function Entry({ index, process }: { index: number; process: Process }) {
-  const { entries, base, commit } = logOf(process);
+  const { entries, base, commitIndex } = logOf(process);
   if (index <= base) return <li class="is-packed">{index === base ? "snapshot" : ""}</li>;
   const entry = entries[index - base - 1];
   if (entry === undefined) return <li class="none" />;
-  const { value: found } = breach;
+  const { value: found } = violation;
   const isMarked = found?.why.indexes.includes(index) && found.why.servers.includes(process.id);
   const classes = [
     entry.payload.kind,
-    index <= commit ? "is-committed" : "",
+    index <= commitIndex ? "is-committed" : "",
     isMarked ? "is-marked" : "",
   ];
   return (
     <li
       class={classes.join(" ")}
       style={inTerm(entry.term)}
-      title={index <= commit ? "Committed, as far as this server knows" : "Not committed yet"}
+      title={index <= commitIndex ? "Committed, as far as this server knows" : "Not committed yet"}
     >
       <b>{entryName(entry)}</b> <small>{entry.term}</small>
     </li>

@@ -1,14 +1,14 @@
-/** All that can be done to one server. What is in vain now says why. */
+/** The menu of a server's actions. A disabled one shows the reason. */
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ServerId } from "../../kernel/index.ts";
 import { configurationOf } from "../../kernel/index.ts";
 import { act, choose, world } from "../model/store.ts";
 import {
-  cutOff,
-  cutting,
   disabledReason,
+  isolatedServers,
   peerActions,
+  toggleIsolation,
   type UserAction,
   userActionsFor,
 } from "../model/user-actions.ts";
@@ -36,12 +36,12 @@ export function Menu() {
   const column = world.value.configs.findIndex((config) => config.id === id);
   if (id === null || column === -1) return null;
   const others = peerActions(world.value, id);
-  const isOff = cutOff(world.value).includes(id);
+  const isOff = isolatedServers(world.value).includes(id);
   const cut: UserAction = {
     kind: "partition",
     label: isOff ? "reconnect" : "cut off from the others",
     key: "x",
-    action: cutting(world.value, id),
+    action: toggleIsolation(world.value, id),
   };
   return (
     <div
@@ -52,8 +52,8 @@ export function Menu() {
       style={`--column:${column}`}
     >
       <ul>
-        {[...userActionsFor(world.value, id), cut, ...others].map((deed) => (
-          <Item key={deed.label} deed={deed} />
+        {[...userActionsFor(world.value, id), cut, ...others].map((item) => (
+          <Item key={item.label} item={item} />
         ))}
       </ul>
       <Members id={id} />
@@ -61,30 +61,30 @@ export function Menu() {
   );
 }
 
-function Item({ deed: { label, key, action } }: { deed: UserAction }) {
-  const vanity = disabledReason(world.value, action);
+function Item({ item: { label, key, action } }: { item: UserAction }) {
+  const reason = disabledReason(world.value, action);
   return (
     <li>
       <button
         type="button"
-        aria-disabled={vanity !== null}
+        aria-disabled={reason !== null}
         onClick={() => {
-          if (vanity !== null) return;
+          if (reason !== null) return;
           closeMenu();
           act(action);
         }}
       >
         {label}
-        {vanity === null ? key !== null && <kbd>{key}</kbd> : <small>{vanity}</small>}
+        {reason === null ? key !== null && <kbd>{key}</kbd> : <small>{reason}</small>}
       </button>
     </li>
   );
 }
 
-/** The voters that the visitor wants; null: those that there are. */
+/** The voters that the user has ticked; null for the current ones. */
 const target = signal<readonly ServerId[] | null>(null);
 
-/** A change of the members: who shall vote from now on. */
+/** A membership change. */
 function Members({ id }: { id: ServerId }) {
   const process = world.value.processes.find((it) => it.id === id);
   if (process?.kind !== "up" || process.state.role.kind !== "leader") return null;

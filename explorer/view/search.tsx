@@ -1,10 +1,16 @@
-/** "Check from here": how far to look, how far it is, and what was found. */
+/** The search panel: bounds, progress and result. */
 
-import type { Reach } from "../model/search.ts";
-import { reach, report, type Said, startSearch, stopSearch } from "../model/search-client.ts";
-import { firstBreach, run } from "../model/store.ts";
+import type { SearchBounds } from "../model/search.ts";
+import {
+  report,
+  type SearchStatus,
+  searchBounds,
+  startSearch,
+  stopSearch,
+} from "../model/search-client.ts";
+import { firstViolationAt, run } from "../model/store.ts";
 
-const LIMITS: readonly (readonly [keyof Reach, string])[] = [
+const LIMITS: readonly (readonly [keyof SearchBounds, string])[] = [
   ["terms", "new terms"],
   ["proposals", "commands"],
   ["reads", "reads"],
@@ -14,35 +20,38 @@ const LIMITS: readonly (readonly [keyof Reach, string])[] = [
 const MOST = 9;
 
 export function Search() {
-  const isRunning = report.value?.said.kind === "progress";
-  const said = saidOf();
-  const isBroken = firstBreach.value !== null;
-  if (isBroken && said === "") return null;
+  const isRunning = report.value?.status.kind === "progress";
+  const status = statusText();
+  const isBroken = firstViolationAt.value !== null;
+  if (isBroken && status === "") return null;
   return (
     <section class="search">
-      <h2>Can anything go wrong from here?</h2>
+      <h2>Model-check from here</h2>
       {!isBroken && (
-        <button type="button" onClick={isRunning ? stopSearch : () => startSearch(reach.value)}>
+        <button
+          type="button"
+          onClick={isRunning ? stopSearch : () => startSearch(searchBounds.value)}
+        >
           {isRunning ? "Stop" : "Check everything that can follow"}
         </button>
       )}
-      <p role="status">{said}</p>
+      <p role="status">{status}</p>
       <details hidden={isBroken}>
-        <summary>How far to look</summary>
+        <summary>Bounds</summary>
         {LIMITS.map(([name, label]) => (
           <label key={name}>
             <input
               type="number"
               min="0"
               max={MOST}
-              value={reach.value[name]}
+              value={searchBounds.value[name]}
               onChange={({ currentTarget }) => {
                 const value = Math.max(
                   0,
                   Math.min(MOST, Math.round(currentTarget.valueAsNumber || 0)),
                 );
                 currentTarget.value = String(value);
-                reach.value = { ...reach.value, [name]: value };
+                searchBounds.value = { ...searchBounds.value, [name]: value };
               }}
             />
             {label}
@@ -55,37 +64,36 @@ export function Search() {
 
 const grouped = (count: number): string => count.toLocaleString("en");
 
-function saidOf(): string {
+function statusText(): string {
   if (report.value === null) return "";
-  const { said, asked, last, within } = report.value;
-  const step = run.value.moments.indexOf(asked);
-  if (!run.value.moments.includes(last)) return "";
+  const { status, origin, last, within } = report.value;
+  const step = run.value.frames.indexOf(origin);
+  if (!run.value.frames.includes(last)) return "";
   return within === null
-    ? `What the bug breaks: ${sentenceOf(said, "")}`
-    : `From step ${step}: ${sentenceOf(said, limitsOf(within))}`;
+    ? `What the bug breaks: ${sentenceOf(status, "")}`
+    : `From step ${step}: ${sentenceOf(status, limitsOf(within))}`;
 }
 
-/** What a search leaves out: nothing is shown beyond it. */
-function limitsOf(within: Reach): string {
+function limitsOf(within: SearchBounds): string {
   const most = LIMITS.map(([name, label]) => `${label} ${within[name]}`).join(", ");
-  return `At most: ${most}. Without snapshots and changes of members.`;
+  return `At most: ${most}. Without snapshots and membership changes.`;
 }
 
-function sentenceOf(said: Said, limits: string): string {
-  switch (said.kind) {
+function sentenceOf(status: SearchStatus, limits: string): string {
+  switch (status.kind) {
     case "progress":
-      return `${grouped(said.distinct)} states in ${Math.round(said.seconds)} s: nothing yet`;
+      return `${grouped(status.distinct)} states in ${Math.round(status.seconds)} s: nothing yet`;
     case "none":
-      return said.isAll
-        ? `every property holds in all ${grouped(said.distinct)} states that can follow. ${limits}`
-        : `nothing breaks in ${grouped(said.distinct)} states. There are more than fit.`;
+      return status.isAll
+        ? `every property holds in all ${grouped(status.distinct)} reachable states. ${limits}`
+        : `no violation in ${grouped(status.distinct)} states. There are more than fit.`;
     case "found":
-      return said.again === undefined
-        ? `${said.lines.length} more steps break “${said.property}”.`
-        : `nothing is decided, and the last ${said.again} steps can repeat for ever.`;
+      return status.cycleLength === undefined
+        ? `${status.lines.length} more steps violate “${status.property}”.`
+        : `a livelock: the last ${status.cycleLength} steps can repeat for ever.`;
     case "stopped":
       return "stopped. Nothing was found so far.";
     case "failed":
-      return `the search failed: ${said.why}.`;
+      return `the search failed: ${status.why}.`;
   }
 }

@@ -1,28 +1,37 @@
 import { configurationOf, isMember } from "../../kernel/index.ts";
 import type { Process } from "../../model-checker/raft/model/process.ts";
 import { isPlaying, timers } from "../model/autopilot.ts";
-import { act, choose, chosen, moment, refusal, world } from "../model/store.ts";
-import { cutOff, cutting, primaryActions, type UserAction } from "../model/user-actions.ts";
+import { act, choose, chosen, frame, refusal, world } from "../model/store.ts";
+import {
+  isolatedServers,
+  primaryActions,
+  toggleIsolation,
+  type UserAction,
+} from "../model/user-actions.ts";
 import { styleOf } from "./colour.ts";
 import { Icon } from "./icon.tsx";
 import { Menu, openMenu, toggleMenu } from "./menu.tsx";
 
-/** What can be done to the chosen server, large enough for a thumb. */
-export function Sheet() {
+/** On a phone: the chosen server's actions, as large buttons. */
+export function ActionBar() {
   const process = world.value.processes.find(({ id }) => id === chosen.value);
   if (process === undefined) return null;
   const { id } = process;
-  const isOff = cutOff(world.value).includes(id);
+  const isOff = isolatedServers(world.value).includes(id);
   return (
-    <section class="sheet" aria-label={id}>
+    <section class="action-bar" aria-label={id}>
       <b>{id}</b>
-      <Deeds deeds={primaryActions(world.value, id)} id={id} />
+      <ActionButtons actions={primaryActions(world.value, id)} id={id} />
       {process.kind === "up" && (
         <button type="button" onClick={() => act({ kind: "crash", server: id })}>
           crash
         </button>
       )}
-      <button type="button" aria-pressed={isOff} onClick={() => act(cutting(world.value, id))}>
+      <button
+        type="button"
+        aria-pressed={isOff}
+        onClick={() => act(toggleIsolation(world.value, id))}
+      >
         {isOff ? "join" : "cut off"}
       </button>
     </section>
@@ -48,12 +57,12 @@ export function Servers() {
 function Server({ process }: { process: Process }) {
   const { id } = process;
   const { role, style } = styleOf(process);
-  const isOff = cutOff(world.value).includes(id);
+  const isOff = isolatedServers(world.value).includes(id);
   const classes = [
     "server",
     role,
     isOff ? "is-off" : "",
-    moment.value.outcome.server === id ? "is-touched" : "",
+    frame.value.outcome.server === id ? "is-touched" : "",
     chosen.value === id ? "is-chosen" : "",
   ];
   return (
@@ -74,7 +83,7 @@ function Server({ process }: { process: Process }) {
         aria-pressed={isOff}
         aria-label={isOff ? `Reconnect ${id}` : `Cut ${id} off`}
         title={isOff ? `Reconnect ${id}` : `Cut ${id} off from the others`}
-        onClick={() => act(cutting(world.value, id))}
+        onClick={() => act(toggleIsolation(world.value, id))}
       >
         <Icon name={isOff ? "cut" : "link"} />
       </button>
@@ -91,18 +100,18 @@ function Server({ process }: { process: Process }) {
       )}
       <p class="role">{roleText(process)}</p>
       <p class="vote">{voteText(process)}</p>
-      <div class="deeds">
-        <Deeds deeds={primaryActions(world.value, id)} id={id} />
+      <div class="actions">
+        <ActionButtons actions={primaryActions(world.value, id)} id={id} />
       </div>
     </article>
   );
 }
 
-/** The first deeds as buttons, and one that shows all others. */
-function Deeds({ deeds, id }: { deeds: readonly UserAction[]; id: string }) {
+/** The primary actions, and a button that opens the menu. */
+function ActionButtons({ actions, id }: { actions: readonly UserAction[]; id: string }) {
   return (
     <>
-      {deeds.map(({ kind, label, action }) => (
+      {actions.map(({ kind, label, action }) => (
         <button type="button" key={kind} aria-label={`${id}: ${label}`} onClick={() => act(action)}>
           {label}
         </button>

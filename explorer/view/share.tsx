@@ -1,24 +1,23 @@
-/** Copies what shows others the same: a link, or the command that opens the page. */
+/** Copies a link to the current frame, or the command that opens it. */
 import { signal } from "@preact/signals";
-import { homeOf } from "./home.tsx";
 import { Icon } from "./icon.tsx";
 
 const COPIED_FOR = 1500;
 const copied = signal(false);
 
-/** The command's own page has no address for others. The page of the site has its neighbours. */
+/** Others cannot reach a page that `quorate explore` serves. Only the site has an install line. */
 function isLocal(): boolean {
-  const isOnSite = homeOf().startsWith(".");
+  const isOnSite = document.querySelector(".install") !== null;
   return !isOnSite && ["", "localhost", "127.0.0.1"].includes(location.hostname);
 }
 
-async function share(end: string): Promise<void> {
+async function share(address: string): Promise<void> {
   const [page = ""] = location.href.split("#");
-  const text = isLocal() ? `npx quorate explore '${end}'` : `${page}#${end}`;
+  const text = isLocal() ? `npx quorate explore '${address}'` : `${page}#${address}`;
   try {
     await navigator.clipboard.writeText(text);
   } catch {
-    // The browser allows no copying here: then the visitor does it.
+    // Without clipboard access, the user copies the text.
     prompt("Copy this. Others will see the same:", text);
     return;
   }
@@ -28,7 +27,7 @@ async function share(end: string): Promise<void> {
   }, COPIED_FOR);
 }
 
-export function Share({ end }: { end: () => string }) {
+export function Share({ address }: { address: () => string }) {
   const label = `Copy ${isLocal() ? "command" : "link"}`;
   return (
     <button
@@ -36,7 +35,7 @@ export function Share({ end }: { end: () => string }) {
       class="share"
       aria-label={label}
       title="Others will see the same"
-      onClick={() => share(end())}
+      onClick={() => share(address())}
     >
       <Icon name="share" /> <span>{copied.value ? "Copied" : label}</span>
     </button>

@@ -3,13 +3,13 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { auditPage, escaped } from "../../cli/audit/html-report.ts";
-import { addressOf, visitOf } from "../../explorer/model/address.ts";
+import { addressOf, parseAddress } from "../../explorer/model/address.ts";
 import { runOf } from "../../explorer/model/files.ts";
 import type { AuditReport } from "../../model-checker/raft/audit/report.ts";
 import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
 import {
-  busyLife,
+  busyWorkload,
   contentsOf,
   inDirectory,
   journaledCluster,
@@ -20,7 +20,7 @@ import { quorate } from "./run.ts";
 function withJournals(use: (directory: string) => Promise<void>): Promise<void> {
   return inDirectory(async (directory) => {
     const { cluster, seal } = journaledCluster(directory, { servers: 3, seed: 5 });
-    busyLife(cluster, 60);
+    busyWorkload(cluster, 60);
     seal();
     await use(directory);
   });
@@ -85,12 +85,12 @@ describe("quorate audit", () => {
       expect(code).toBe(1);
     }));
 
-  it("saves what led to a fault, and the explorer tells it", () =>
+  it("saves the trace of a violation, and the explorer shows it", () =>
     inDirectory(async (directory) => {
       // These servers have a bug, so the kernel does not come to what they recorded.
       const code = await kernelWith(bugNamed("new-leader-appends-nothing"));
       const { cluster, seal } = journaledCluster(directory, { servers: 3, seed: 5, code });
-      busyLife(cluster, 200);
+      busyWorkload(cluster, 200);
       seal();
       const file = join(directory, "fault.trace");
 
@@ -101,12 +101,12 @@ describe("quorate audit", () => {
       const replayed = await quorate(["replay", file, "--quiet"]);
       expect(replayed.stdout).toContain("An audit found then: Reproducible Step: the kernel");
       const run = runOf(readFileSync(file, "utf8"));
-      const end = run.moments.length - 1;
+      const end = run.frames.length - 1;
       expect(run.stopped).toBeNull();
-      expect(run.moments.at(-1)?.broken.map(({ name }) => name)).toEqual(["Reproducible Step"]);
-      expect(run.moments.at(-1)?.news.join()).toContain("leads term");
-      const shared = visitOf(addressOf({ run, at: end }));
-      expect(shared.run.moments.at(-1)?.broken).toEqual(run.moments.at(-1)?.broken);
+      expect(run.frames.at(-1)?.broken.map(({ name }) => name)).toEqual(["Reproducible Step"]);
+      expect(run.frames.at(-1)?.summary.join()).toContain("leads term");
+      const shared = parseAddress(addressOf({ run, at: end }));
+      expect(shared.run.frames.at(-1)?.broken).toEqual(run.frames.at(-1)?.broken);
     }));
 
   it("decides the history of the clients, too", () =>
@@ -136,7 +136,7 @@ describe("quorate audit", () => {
     });
   });
 
-  it("takes nothing of a journal for markup", () => {
+  it("escapes a journal's text in HTML", () => {
     expect(escaped('<b a="&">')).toBe("&lt;b a=&quot;&amp;&quot;&gt;");
     const fault = { rule: "R", what: "<script>", place: null, event: "<script>" };
     const counts = { steps: 1, conforming: 0, invariants: 0, elections: 0, votes: 0 };

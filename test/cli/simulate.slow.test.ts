@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { quorate, quorateApart } from "./run.ts";
 
-it("a kernel with a known bug fails, and the printed command shows the same run", async () => {
+it("a kernel with a seeded bug fails, and the printed command shows the same run", async () => {
   const bug = ["--bug", "log-not-written"];
   const { code, stdout } = await quorateApart([
     "simulate",

@@ -41,6 +41,20 @@ describe("help and version", () => {
     expect(texts.get("get")).toContain("1    the key is absent");
   });
 
+  it("groups the subcommands by task", async () => {
+    const { stdout } = await quorate(["--help"]);
+    const groups = [...stdout.matchAll(/^ (\w.*):\n {2}(\w+)/gm)].map((it) =>
+      it.slice(1).join(": "),
+    );
+    expect(groups).toEqual([
+      "Check: check",
+      "Test: simulate",
+      "Run a server: cluster",
+      "Talk to a cluster: put",
+      "Audit: audit",
+    ]);
+  });
+
   it("prints the version of the package", async () => {
     const ran = await quorate(["--version"]);
     expect(ran).toEqual({

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { passages, scripts } from "../../explorer/content.ts";
-import { addressOf, visitOf } from "../../explorer/model/address.ts";
+import { excerpts, scripts } from "../../explorer/content.ts";
+import { addressOf, parseAddress } from "../../explorer/model/address.ts";
 import { challenges } from "../../explorer/model/challenges.ts";
 import { clusterName, clusterNamed } from "../../explorer/model/cluster.ts";
 import { runOf, scriptTextOf, traceTextOf } from "../../explorer/model/files.ts";
@@ -12,9 +12,9 @@ import { kernelWith } from "../../explorer/model/kernels.ts";
 import { linkTo } from "../../explorer/model/link.ts";
 import { packed, unpacked } from "../../explorer/model/packed.ts";
 import { rules } from "../../explorer/model/rules.ts";
-import { after, begin, type Run, runLines } from "../../explorer/model/run.ts";
-import { lengthen, shorten } from "../../explorer/model/short.ts";
+import { after, initialRun, type Run, runLines } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
+import { decodeAction, encodeAction } from "../../explorer/model/url-encoding.ts";
 import { bugs } from "../../model-checker/raft/bugs/index.ts";
 import { readSpecification } from "../../model-checker/raft/conformance/conformance.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
@@ -28,20 +28,20 @@ const names = chapters.flatMap(({ stories }) => stories.map(({ id }) => id));
 
 /** Lets something possible happen for each number, which picks it. */
 function played(run: Run, picks: readonly number[]): Run {
-  const moments = [...run.moments];
+  const frames = [...run.frames];
   for (const pick of picks) {
-    const possible = enabledActions((moments.at(-1) as Run["moments"][0]).outcome.world);
+    const possible = enabledActions((frames.at(-1) as Run["frames"][0]).outcome.world);
     // Nobody has said yet who shall be a member.
     const actions = possible.filter((it) => it.kind !== "configure" || it.target !== "");
     const action = actions[pick % actions.length];
-    const next = action === undefined ? { refused: "" } : after(moments, action);
-    if (!("refused" in next)) moments.push(next);
+    const next = action === undefined ? { refused: "" } : after(frames, action);
+    if (!("refused" in next)) frames.push(next);
   }
-  return { ...run, moments };
+  return { ...run, frames };
 }
 
-function textsOf({ moments }: Run): readonly string[] {
-  return moments.map(({ text }) => text);
+function textsOf({ frames }: Run): readonly string[] {
+  return frames.map(({ text }) => text);
 }
 
 describe("the stories", () => {
@@ -50,11 +50,11 @@ describe("the stories", () => {
   });
 
   it.each(names)("%s happens to its end, and breaks nothing", (name) => {
-    const { moments, stopped } = begin(name, null);
+    const { frames, stopped } = initialRun(name, null);
 
     expect(stopped).toBeNull();
-    expect(moments.length).toBeGreaterThan(2);
-    expect(moments.flatMap(({ broken }) => broken)).toEqual([]);
+    expect(frames.length).toBeGreaterThan(2);
+    expect(frames.flatMap(({ broken }) => broken)).toEqual([]);
   });
 });
 
@@ -62,8 +62,8 @@ const lessons = chapters.flatMap(({ stories }) => stories).filter(({ lesson }) =
 
 describe("a bug", () => {
   it.each(lessons.map(({ id, lesson }) => [id, lesson]))("in %s breaks it: %s", (id, lesson) => {
-    const { moments } = begin(id ?? "", lesson);
-    expect(moments.flatMap(({ broken }) => broken).length).toBeGreaterThan(0);
+    const { frames } = initialRun(id ?? "", lesson);
+    expect(frames.flatMap(({ broken }) => broken).length).toBeGreaterThan(0);
   });
 
   it("of every name can be loaded", () => {
@@ -71,22 +71,22 @@ describe("a bug", () => {
   });
 
   it("makes a follower answer a stale read", () => {
-    const { moments } = begin("read-at-follower", "follower-reads-alone");
+    const { frames } = initialRun("read-at-follower", "follower-reads-alone");
 
-    const [finding] = moments.at(-1)?.broken ?? [];
+    const [finding] = frames.at(-1)?.broken ?? [];
 
     expect(finding?.name).toBe("Reads Are Linearizable");
     expect(finding?.why.sentence).toContain("n3 answers read r1");
   });
 
   it("makes a leader commit too early, as in Figure 8", () => {
-    const { moments } = begin("figure-8-overwritten", "figure-8");
-    const names = moments.flatMap(({ broken }) => broken.map(({ name }) => name));
+    const { frames } = initialRun("figure-8-overwritten", "figure-8");
+    const names = frames.flatMap(({ broken }) => broken.map(({ name }) => name));
     expect(names).toContain("Leader Completeness");
   });
 });
 
-describe("what a visitor is asked to try", () => {
+describe("a challenge", () => {
   const ways: Readonly<Record<string, string>> = {
     // The oldest message first: then candidates vote for each other, too.
     "vote-twice": "t1.t2.d12v.d13v.d21v.d12w.d23v.d32w.d21w",
@@ -94,9 +94,9 @@ describe("what a visitor is asked to try", () => {
   };
 
   it.each(challenges)("can be reached: $goal", ({ bug, breaks }) => {
-    const { run, outdated } = visitOf(`3!${bug}~${ways[bug]}`);
+    const { run, outdated } = parseAddress(`3!${bug}~${ways[bug]}`);
     expect(outdated).toBeNull();
-    expect(run.moments.at(-1)?.broken.map(({ name }) => name)).toContain(breaks);
+    expect(run.frames.at(-1)?.broken.map(({ name }) => name)).toContain(breaks);
   });
 });
 
@@ -116,7 +116,7 @@ describe("a refused vote", () => {
     ["t1.d12v.d21w.d12a.t3.t3.d32v2", "the log of n2 is ahead of n3's"],
     ["t1.t2.t2.d12v", "n2 is in term 2"],
   ])("after %s says why: %s", (steps, why) => {
-    expect(visitOf(`3~${steps}`).run.moments.at(-1)?.rule?.says).toContain(why);
+    expect(parseAddress(`3~${steps}`).run.frames.at(-1)?.rule?.says).toContain(why);
   });
 });
 
@@ -132,21 +132,21 @@ describe("a cluster", () => {
     fc.assert(
       fc.property(letters, (command) => {
         const text = `propose n1 ${command}`;
-        expect(shorten(text)).toMatch(/^[\w*,+|#-]+$/);
-        expect(lengthen(shorten(text))).toBe(text);
+        expect(encodeAction(text)).toMatch(/^[\w*,+|#-]+$/);
+        expect(decodeAction(encodeAction(text))).toBe(text);
       }),
     );
   });
 });
 
 describe("a run saved as a file", () => {
-  const run = begin("3", "vote-twice");
+  const run = initialRun("3", "vote-twice");
   const steps = ["timeout n1", "timeout n2", "deliver n1 n3 request-vote"];
   const lines = [...steps, "deliver n2 n3 request-vote"].map((command) => ({
     command,
     note: null,
   }));
-  const broken: Run = { ...run, ...runLines(run.moments, lines) };
+  const broken: Run = { ...run, ...runLines(run.frames, lines) };
 
   it("replays on the command line, with its violation", () => {
     const trace = parseTrace(traceTextOf(broken, 4));
@@ -156,8 +156,8 @@ describe("a run saved as a file", () => {
   });
 
   it("replays after a change of members, with the digests of all states", () => {
-    const story = begin("membership-commits-twice", null);
-    const trace = parseTrace(traceTextOf(story, story.moments.length - 1));
+    const story = initialRun("membership-commits-twice", null);
+    const trace = parseTrace(traceTextOf(story, story.frames.length - 1));
     if ("fault" in trace) throw new Error(trace.fault);
     expect(trace.actions.every(({ digest }) => digest !== null)).toBe(true);
     expect(replay(trace)).toMatchObject({ ok: true, violation: null });
@@ -166,12 +166,12 @@ describe("a run saved as a file", () => {
   it("is the same run when it is opened again", () => {
     const again = runOf(traceTextOf(broken, 4));
     expect(textsOf(again)).toEqual(textsOf(broken));
-    expect(again.moments.at(-1)?.broken).toEqual(broken.moments.at(-1)?.broken);
+    expect(again.frames.at(-1)?.broken).toEqual(broken.frames.at(-1)?.broken);
   });
 
   it.each(["first-election", "figure-8-committed", "snapshot-joins"])("%s is a script", (name) => {
-    const story = begin(name, null);
-    const text = scriptTextOf(story, story.moments.length - 1);
+    const story = initialRun(name, null);
+    const text = scriptTextOf(story, story.frames.length - 1);
     expect(runScript(text)).toBe(text);
   });
 
@@ -183,7 +183,7 @@ describe("a run saved as a file", () => {
 describe("an address", () => {
   it("is what the command line makes of a counterexample", () => {
     const schedule = ["timeout n1", "deliver n1 n2 pre-vote#1"];
-    const { run } = visitOf(linkTo({ bounds: defaultBounds, bug: "vote-twice", schedule }));
+    const { run } = parseAddress(linkTo({ bounds: defaultBounds, bug: "vote-twice", schedule }));
     expect(textsOf(run)).toEqual(["start", ...schedule]);
     expect(run).toMatchObject({ start: "3pcw1b2", bug: "vote-twice" });
   });
@@ -192,10 +192,10 @@ describe("an address", () => {
     const picks = fc.array(fc.nat(), { maxLength: 25 });
     fc.assert(
       fc.property(fc.constantFrom("3", "5"), picks, (start, picks) => {
-        const run = played(begin(start, null), picks);
-        const at = picks.length % run.moments.length;
+        const run = played(initialRun(start, null), picks);
+        const at = picks.length % run.frames.length;
 
-        const visit = visitOf(addressOf({ run, at }));
+        const visit = parseAddress(addressOf({ run, at }));
 
         expect(textsOf(visit.run)).toEqual(textsOf(run));
         expect(visit.at).toBe(at);
@@ -205,19 +205,19 @@ describe("an address", () => {
     );
   });
 
-  it("brings back what a visitor did after a part of a story", () => {
-    const story = begin("first-election", "vote-twice");
-    const part = { ...story, moments: story.moments.slice(0, 4), ownFrom: 4 };
+  it("brings back what a user did after a part of a story", () => {
+    const story = initialRun("first-election", "vote-twice");
+    const part = { ...story, frames: story.frames.slice(0, 4), userFrom: 4 };
     const run = played(part, [1, 2, 3]);
 
-    const visit = visitOf(addressOf({ run, at: 5 }));
+    const visit = parseAddress(addressOf({ run, at: 5 }));
 
     expect(textsOf(visit.run)).toEqual(textsOf(run));
-    expect(visit.run).toMatchObject({ bug: "vote-twice", ownFrom: 4 });
+    expect(visit.run).toMatchObject({ bug: "vote-twice", userFrom: 4 });
   });
 
   it("says so when its steps can no longer happen", () => {
-    const { run, outdated } = visitOf("3~t1.d23v.t2");
+    const { run, outdated } = parseAddress("3~t1.d23v.t2");
     expect(outdated).toContain("deliver n2 n3 request-vote#1");
     expect(textsOf(run)).toEqual(["start", "timeout n1"]);
   });
@@ -226,16 +226,16 @@ describe("an address", () => {
     "of nothing fails: %j",
     (text) => {
       const isBroken = text.includes("%");
-      if (isBroken) expect(visitOf(text).run.stopped).not.toBeNull();
-      else expect(() => visitOf(text)).toThrow(RangeError);
+      if (isBroken) expect(parseAddress(text).run.stopped).not.toBeNull();
+      else expect(() => parseAddress(text)).toThrow(RangeError);
     },
   );
 });
 
 it("every rule names an action of the specification, and the kernel's file that says so too", () => {
   for (const { handler, tla } of rules) {
-    if (tla !== null) expect(passages[tla]?.file).toBe("tla/Raft.tla");
-    const file = handler === null ? undefined : passages[handler]?.file;
+    if (tla !== null) expect(excerpts[tla]?.file).toBe("tla/Raft.tla");
+    const file = handler === null ? undefined : excerpts[handler]?.file;
     if (tla === null || file === undefined) continue;
     const [head] = readFileSync(join(ROOT, file), "utf8").split("*/");
     // A crash happens to the host: no file of the kernel does it.

@@ -22,8 +22,8 @@ it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", as
   const page = await browser.newPage();
   page.setDefaultTimeout(PATIENCE);
   await page.goto(/http:\S+/.exec(String(line))?.[0] ?? "");
-  await page.getByRole("button", { name: "Check every order of events" }).click();
-  expect(await page.getByText(/Every rule|failed/).textContent()).toMatch(
-    /^Every rule holds in all 3/,
+  await page.getByRole("button", { name: "Check every interleaving" }).click();
+  expect(await page.getByText(/Every property|failed/).textContent()).toMatch(
+    /^Every property holds in all 3/,
   );
 });

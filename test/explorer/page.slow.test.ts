@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPage } from "../../explorer/build.ts";
-import { begin } from "../../explorer/model/run.ts";
+import { initialRun } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
@@ -19,7 +19,7 @@ const MOST_BYTES = 300_000;
 describe.skipIf(!hasChromium)("the page of the explorer", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-explorer-"));
   const address = pathToFileURL(join(folder, "index.html")).href;
-  const faults: string[] = [];
+  const errors: string[] = [];
   let browser: Browser;
   let html = "";
 
@@ -31,22 +31,28 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   afterAll(async () => {
     await browser?.close();
     rmSync(folder, { recursive: true });
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
   });
 
-  /** A page of its own, as another visitor would see it. */
-  async function visit(end: string): Promise<Page> {
+  /** A page of its own, as another user would see it. */
+  async function visit(end: string, url = address): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
     context.setDefaultTimeout(PATIENCE);
     const page = await context.newPage();
-    page.on("pageerror", (error) => faults.push(error.message));
-    page.on("console", (line) => line.type() === "error" && faults.push(line.text()));
-    await page.goto(address + end);
+    page.on("pageerror", (error) => errors.push(error.message));
+    page.on("console", (line) => line.type() === "error" && errors.push(line.text()));
+    await page.goto(url + end);
     return page;
   }
 
   async function click(page: Page, name: string): Promise<void> {
     await page.getByRole("button", { name, exact: true }).first().click();
+  }
+
+  async function chooseBug(page: Page, name: string): Promise<void> {
+    await page.getByText("Seeded bug:").click();
+    await page.getByLabel("Search bugs").fill(name);
+    await page.locator(".bugs").getByText(name, { exact: true }).click();
   }
 
   it("is small enough for a slow network", () => {
@@ -64,10 +70,10 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     await page.getByRole("button", { name: "Play" }).waitFor();
 
     expect(await alert.count()).toBe(0);
-    expect(await page.getByLabel("Bug", { exact: true }).inputValue()).toBe("");
+    expect(await page.locator(".bugs summary").textContent()).toBe("Seeded bug: none");
   });
 
-  it("finds a bug that a visitor provokes, and a link shows it to others", async () => {
+  it("finds a bug that a user provokes, and a link shows it to others", async () => {
     const page = await visit("");
     await click(page, "Make two leaders in one term");
     for (const name of [
@@ -80,20 +86,20 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     ]) {
       await click(page, name);
     }
-    const told = await page.getByRole("alert").textContent();
-    expect(told).toContain("Two servers lead the same term.");
+    const alertText = await page.getByRole("alert").textContent();
+    expect(alertText).toContain("Two servers lead the same term.");
     await page.waitForURL(/vote-twice@6/);
 
     const other = await visit(new URL(page.url()).hash);
 
-    expect(await other.getByRole("alert").textContent()).toBe(told);
+    expect(await other.getByRole("alert").textContent()).toBe(alertText);
   });
 
-  it("keeps the bug that a visitor chose, and takes back what he did last", async () => {
+  it("keeps the bug that a user chose, and undoes the last step", async () => {
     const page = await visit("#first-election");
-    await page.getByLabel("Bug", { exact: true }).selectOption("vote-twice");
+    await chooseBug(page, "vote-twice");
     await page.getByLabel("Story", { exact: true }).selectOption("3");
-    expect(await page.getByLabel("Bug", { exact: true }).inputValue()).toBe("vote-twice");
+    expect(await page.locator(".bugs summary").textContent()).toBe("Seeded bug: vote-twice");
 
     await page.locator("h1").click();
     await page.keyboard.press("t");
@@ -123,8 +129,8 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     const alert = page.getByRole("alert");
     await alert.waitFor();
 
-    const [property = ""] = ((await alert.textContent()) ?? "").split(": broken");
-    await page.getByText(`3 more steps break “${property}”`).waitFor();
+    const property = (await alert.locator("h2").textContent())?.replace("Violated: ", "");
+    await page.getByText(`3 more steps violate “${property}”`).waitFor();
   });
 
   it.each([
@@ -132,14 +138,14 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     ["campaign-keeps-leader-contact", "Kernel Invariants"],
   ])("shows what the bug %s breaks", async (bug, property) => {
     const page = await visit("#3");
-    await page.getByLabel("Bug", { exact: true }).selectOption(bug);
+    await chooseBug(page, bug);
     await click(page, "Show me what it breaks");
     expect(await page.getByRole("alert").textContent()).toContain(property);
   });
 
-  it("gives no advice beside a run that it plays itself, and then lets the visitor try", async () => {
+  it("gives no advice beside a run that it plays itself, and then lets the user try", async () => {
     const page = await visit("#first-election");
-    await page.getByLabel("Bug", { exact: true }).selectOption("vote-twice");
+    await chooseBug(page, "vote-twice");
     await click(page, "Show me what it breaks");
     expect(await page.getByRole("alert").textContent()).not.toContain("your goal");
     await click(page, "Make two leaders in one term");
@@ -149,7 +155,9 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   it("says that nothing can go wrong where the kernel has no bug", async () => {
     const page = await visit("#3");
     await click(page, "Check everything that can follow");
-    await page.getByText(/every property holds in all [\d,]+ states.*new terms 1/).waitFor();
+    await page
+      .getByText(/every property holds in all [\d,]+ reachable states.*new terms 1/)
+      .waitFor();
   });
 
   it("shows every story to its end, and nothing breaks", async () => {
@@ -190,14 +198,14 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     expect(await page.locator(".logs").textContent()).toContain("{n1 n2}");
 
     await page.keyboard.press("m");
-    await click(page, "hand over to n2");
+    await click(page, "transfer leadership to n2");
     await settle();
     expect(await role.getAttribute("aria-label")).toContain("term 2");
   });
 
   it("opens a trace that was saved, and saves it as it was", async () => {
     const page = await visit("#3");
-    const { bounds } = begin("3", null).moments[0]?.outcome.world ?? { bounds: defaultBounds };
+    const { bounds } = initialRun("3", null).frames[0]?.outcome.world ?? { bounds: defaultBounds };
     const schedule = ["timeout n1", "deliver n1 n2 request-vote#1"];
     const text = formatTrace(traceOf({ property: null, bounds, schedule }));
     const file = { name: "run.trace", mimeType: "text/plain", buffer: Buffer.from(text) };
@@ -225,7 +233,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   it("plays other protocols, and finds how three replicas disagree", async () => {
     const page = await visit("#3");
     await page.getByLabel("Story", { exact: true }).selectOption("pbft-with-three");
-    await click(page, "Check every order of events");
+    await click(page, "Check every interleaving");
 
     const alert = page.getByRole("alert");
     await alert.getByText("no two replicas execute different requests").waitFor();
@@ -236,9 +244,41 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     expect(await other.getByRole("alert").textContent()).toBe(await alert.textContent());
   });
 
+  it("explains a violation by its own step, also when later steps are shown", async () => {
+    const page = await visit("#read-at-follower!follower-reads-alone+10~h1");
+    expect(await page.getByRole("alert").textContent()).toContain("n3 answers read r1");
+  });
+
+  it("offers ten bugs, and finds the others by a search", async () => {
+    const page = await visit("#3");
+    const names = page.locator(".bugs button b");
+    await page.getByText("Seeded bug:").click();
+    expect(await names.count()).toBe(1 + 10);
+
+    await page.getByLabel("Search bugs").fill("Pre-Vote hashicorp");
+    await names.getByText("pre-vote-counts-as-leader-contact").waitFor();
+    await page.getByLabel("Search bugs").fill("no such thing at all?");
+    await page.getByText("No bug matches.").waitFor();
+    await page.keyboard.press("Escape");
+    expect(await page.getByLabel("Search bugs").isVisible()).toBe(false);
+  });
+
+  it("links nowhere by itself, and on the site first says what quorate is", async () => {
+    expect(await (await visit("#3")).locator("a").count()).toBe(0);
+    writeFileSync(join(folder, "site.html"), await buildPage("./overview.html"));
+
+    const page = await visit("#3", pathToFileURL(join(folder, "site.html")).href);
+
+    expect(await page.locator("body").textContent()).toMatch(
+      /^\s*quorate is a formally specified Raft kernel.*npm ci && npx quorate check.*Story/s,
+    );
+    expect(await page.getByRole("link").getAttribute("href")).toBe("./overview.html");
+  });
+
   it("fits on a phone", async () => {
     const page = await visit("#5");
     await page.setViewportSize({ width: 390, height: 844 });
+    await page.getByText("Seeded bug:").click();
     const width = await page.evaluate("document.documentElement.scrollWidth");
     expect(width).toBe(390);
   });

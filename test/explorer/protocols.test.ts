@@ -1,11 +1,17 @@
-/** Protocols other than Raft in the explorer: their steps, addresses, and modules of the visitor. */
+/** Protocols other than Raft in the explorer: their steps, addresses, and modules of the user. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { ServedModules } from "../../cli/check/served-modules.ts";
-import { addressOf, begin, type Game, gameAt, replayed } from "../../explorer/protocols/game.ts";
+import {
+  addressOf,
+  initialRun,
+  type ProtocolRun,
+  parseProtocolAddress,
+  replayed,
+} from "../../explorer/protocols/run.ts";
 import { type ProtocolReport, searchProtocol } from "../../explorer/protocols/search.ts";
 
 async function lastReport(name: string): Promise<ProtocolReport> {
@@ -19,25 +25,28 @@ describe("a protocol in the explorer", () => {
     ["two-phase-commit-forgets", "all decide alike"],
     ["paxos-forgets", "only one value is chosen"],
     ["pbft-with-three", "no two replicas execute different requests"],
-  ])("plays how %s breaks its rule, and its address does the same", async (name, property) => {
-    const found = await lastReport(name);
-    const actions = found.kind === "found" ? found.actions : [];
-    const game = replayed(begin(name) as Game, actions);
-    expect(game.moments.at(-1)?.visit.violated).toBe(property);
+  ])(
+    "plays how %s violates its property, and its address does the same",
+    async (name, property) => {
+      const found = await lastReport(name);
+      const actions = found.kind === "found" ? found.actions : [];
+      const run = replayed(initialRun(name) as ProtocolRun, actions);
+      expect(run.frames.at(-1)?.visit.violated).toBe(property);
 
-    const again = gameAt(addressOf(game, 2));
+      const again = parseProtocolAddress(addressOf({ run, at: 2 }));
 
-    expect(again?.at).toBe(2);
-    expect(again?.game.moments.map(({ action }) => action)).toEqual([null, ...actions]);
-  });
+      expect(again?.at).toBe(2);
+      expect(again?.run.frames.map(({ action }) => action)).toEqual([null, ...actions]);
+    },
+  );
 
-  it("says that all is well where nothing is wrong", async () => {
+  it("finds no violation in a correct protocol", async () => {
     expect(await lastReport("two-phase-commit")).toMatchObject({ kind: "none", isAll: true });
   });
 
   it("refuses an address with a step that cannot happen", () => {
-    expect(() => gameAt("paxos~0.zz")).toThrow("step 2 cannot happen");
-    expect(gameAt("no-such-protocol")).toBeNull();
+    expect(() => parseProtocolAddress("paxos~0.zz")).toThrow("step 2 cannot happen");
+    expect(parseProtocolAddress("no-such-protocol")).toBeNull();
   });
 });
 

@@ -32,7 +32,7 @@ import {
 } from "../../model-checker/raft/model/world.ts";
 import { explain } from "../../model-checker/raft/trace/explain.ts";
 import { changesOf } from "../../model-checker/raft/trace/render/changes.ts";
-import { entryText, messageText } from "../../model-checker/raft/trace/render/format.ts";
+import { entryText, messageText } from "../../model-checker/raft/trace/render/vocabulary.ts";
 import { formatAction, parseAction } from "../../model-checker/raft/trace/schedule.ts";
 import { nextDelivery, worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import { entriesOf } from "../../spec/index.ts";

@@ -1,13 +1,13 @@
 /**
- * The audit of a cluster by its servers' journals: each is replayed through the kernel, each step
- * checked against `tla/Raft.tla`, and what the servers did together against Raft's safety
- * properties. Memory grows with the logs and a few bytes a message, not with the journals.
+ * Trace validation of a cluster's journals. The kernel replays each journal, each step is checked
+ * against `tla/Raft.tla`, and the servers together are checked against Raft's safety properties.
+ * Memory grows with the logs and by a few bytes a message, not with the journals.
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { loadConformanceOf } from "../conformance/conformance.ts";
 import type { Conformance } from "../conformance/contract.ts";
 import { ClusterFacts } from "./cluster-facts.ts";
-import { type Share, StepCheck, type StepCheckOptions, type StepTally } from "./conform.ts";
+import { type Shard, StepCheck, type StepCheckOptions, type StepCounts } from "./conform.ts";
 import { EventLoopYield, type YieldOptions } from "./event-loop-yield.ts";
 import { type JournalFile, journalFiles } from "./files.ts";
 import { reportLogDivergence } from "./log-divergence.ts";
@@ -18,7 +18,7 @@ import {
   AuditFailure,
   type AuditReport,
   type AuditViolation,
-  type Missing,
+  type JournalGaps,
   type ServerReport,
 } from "./report.ts";
 
@@ -30,102 +30,98 @@ export interface AuditOptions extends YieldOptions {
   readonly wholeLogs?: boolean;
 }
 
-interface Progress {
+interface AuditState {
   readonly facts: ClusterFacts;
   readonly steps: StepCheck | null;
   readonly replays: Map<string, ServerReplay>;
-  readonly turns: EventLoopYield;
+  readonly yielder: EventLoopYield;
 }
 
-/** What one of several threads found. Plain data, to be sent to the one that reports. */
+/** The result of one shard. Plain data, so that a worker can send it. */
 export interface AuditPart extends Omit<AuditReport, "counts" | "actionsExercised"> {
   readonly counts: Omit<AuditCounts, "conforming" | "invariants">;
   /** null if no step was compared. */
-  readonly tally: StepTally | null;
+  readonly tally: StepCounts | null;
 }
 
 /**
- * Audits the journals in `directories`; stops at the first fault, which the report names.
- * @throws AuditInputError where there is nothing to audit; TlaError where the specification's
- * text is not as it should be.
+ * Audits the journals in `directories`, up to the first violation.
+ * @throws AuditInputError if there is nothing to audit; TlaError for an error in the specification.
  */
 export async function audit(options: AuditOptions): Promise<AuditReport> {
   return reportOf([await auditPart(options, { index: 0, of: 1 })]);
 }
 
-/**
- * Audits all that `audit` does, but compares only a share of the steps with the specification: that
- * takes most of the time. Threads that have one share each do the whole audit together.
- */
-export async function auditPart(options: AuditOptions, share: Share): Promise<AuditPart> {
+/** As `audit`, but checks conformance, which takes most of the time, for one shard of the steps. */
+export async function auditPart(options: AuditOptions, shard: Shard): Promise<AuditPart> {
   const servers = journalFiles(options.directories);
-  const turns = new EventLoopYield(options);
-  const surveyed = await surveyOf(servers, turns);
-  const progress: Progress = {
+  const yielder = new EventLoopYield(options);
+  const scanned = await runPrescan(servers, yielder);
+  const state: AuditState = {
     facts: new ClusterFacts(servers.keys()),
     steps:
       options.conformance === false
         ? null
-        : await stepCheck(surveyed, { ...options, share }, turns),
+        : await stepCheck(scanned, { ...options, shard }, yielder),
     replays: new Map(),
-    turns,
+    yielder,
   };
   let fault: AuditViolation | null = null;
   try {
-    await run(servers, surveyed.cluster, progress);
-    if (!turns.isStopped) progress.facts.finish(missingOf(progress));
+    await run(servers, scanned.cluster, state);
+    if (!yielder.isStopped) state.facts.finish(missingOf(state));
   } catch (error) {
     if (!(error instanceof AuditFailure)) throw error;
-    fault = await inFull(error, surveyed.cluster, servers, progress);
+    fault = await withDivergence(error, scanned.cluster, servers, state);
   }
-  return partOf(servers, surveyed, progress, fault, options);
+  return partOf(servers, scanned, state, fault, options);
 }
 
-/** The fault of `failure`. If logs disagree, it says what each server has. */
-async function inFull(
-  { fault, disputed }: AuditFailure,
+/** The violation of `failure`. If logs diverge, it lists each server's entry. */
+async function withDivergence(
+  { fault, divergentEntry }: AuditFailure,
   cluster: string,
   servers: ReadonlyMap<string, readonly JournalFile[]>,
-  { turns }: Progress,
+  { yielder }: AuditState,
 ): Promise<AuditViolation> {
-  if (disputed === null) return fault;
-  const looking = reportLogDivergence(fault, disputed, cluster, servers);
-  let look = looking.next();
-  while (look.done !== true) {
-    if (turns.isOver && !(await turns.next(look.value))) return fault;
-    look = looking.next();
+  if (divergentEntry === null) return fault;
+  const scan = reportLogDivergence(fault, divergentEntry, cluster, servers);
+  let next = scan.next();
+  while (next.done !== true) {
+    if (yielder.isOver && !(await yielder.next(next.value))) return fault;
+    next = scan.next();
   }
-  return look.value;
+  return next.value;
 }
 
-function missingOf({ replays }: Progress): ReadonlyMap<string, Missing> {
+function missingOf({ replays }: AuditState): ReadonlyMap<string, JournalGaps> {
   return new Map([...replays].map(([server, { missing }]) => [server, missing]));
 }
 
-async function surveyOf(
+async function runPrescan(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
-  turns: EventLoopYield,
+  yielder: EventLoopYield,
 ): Promise<Prescan> {
   const reading = prescan(servers);
   let read = reading.next();
   while (read.done !== true) {
-    if (turns.isOver) await turns.next(0);
-    read = reading.next(turns.isStopped);
+    if (yielder.isOver) await yielder.next(0);
+    read = reading.next(yielder.isStopped);
   }
   return read.value;
 }
 
 async function stepCheck(
-  { members, founding, configs }: Prescan,
+  { members, bootstrap, configs }: Prescan,
   options: StepCheckOptions,
-  turns: EventLoopYield,
+  yielder: EventLoopYield,
 ): Promise<StepCheck> {
   const known = new Map<string, Conformance>();
   for (const config of configs) {
     const key = StepCheck.settingsOf(config);
     if (known.has(key)) continue;
-    if (!(await turns.next(0))) break;
-    known.set(key, await loadConformanceOf(members, founding, config));
+    if (!(await yielder.next(0))) break;
+    known.set(key, await loadConformanceOf(members, bootstrap, config));
   }
   return new StepCheck(known, members, options);
 }
@@ -133,7 +129,7 @@ async function stepCheck(
 async function run(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
   cluster: string,
-  { facts, steps, replays, turns }: Progress,
+  { facts, steps, replays, yielder }: AuditState,
 ): Promise<void> {
   const observer: Observer = {
     started: (place, config, host, isFirst) => {
@@ -148,11 +144,11 @@ async function run(
   };
   let before = 0;
   for (const [server, files] of servers) {
-    if (turns.isStopped) return;
+    if (yielder.isStopped) return;
     const replay = new ServerReplay(server, cluster, observer);
     replays.set(server, replay);
     for (const done of replay.replay(files)) {
-      if (turns.isOver && !(await turns.next(before + done))) return;
+      if (yielder.isOver && !(await yielder.next(before + done))) return;
     }
     before += replay.report(files).steps;
   }
@@ -160,8 +156,8 @@ async function run(
 
 function partOf(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
-  surveyed: Prescan,
-  { facts, steps, replays, turns }: Progress,
+  scanned: Prescan,
+  { facts, steps, replays, yielder }: AuditState,
   fault: AuditViolation | null,
   { wholeLogs = false }: AuditOptions,
 ): AuditPart {
@@ -169,8 +165,8 @@ function partOf(
   const divergences = [...replays.values()].flatMap((it) => it.divergences);
   const finished = divergences.length > 0 ? "incomplete" : "verified";
   return {
-    verdict: fault !== null ? "violated" : turns.isStopped ? "interrupted" : finished,
-    cluster: surveyed.cluster,
+    verdict: fault !== null ? "violated" : yielder.isStopped ? "interrupted" : finished,
+    cluster: scanned.cluster,
     servers: reports,
     counts: {
       steps: reports.reduce((sum, it) => sum + it.steps, 0),
@@ -186,24 +182,24 @@ function partOf(
     notCovered: [
       ...divergences.map(leftOut),
       ...gaps(reports, replays, facts),
-      ...strangersIn(surveyed, servers, facts),
+      ...missingJournals(scanned, servers, facts),
       ...(steps === null ? [NOT_COMPARED] : wholeLogs ? [] : [COMPARED_IN_PART]),
-      ...ALWAYS_OPEN,
+      ...NEVER_COVERED,
     ],
     fault,
   };
 }
 
-/** The report of all threads: that of the one with the first fault, with what all have compared. */
+/** Merges the shards: the report with the earliest violation, and the summed counts. */
 export function reportOf(parts: readonly AuditPart[]): AuditReport {
-  const faulty = parts.filter(({ fault }) => fault !== null);
-  const [first] = (faulty.length > 0 ? faulty : parts).toSorted(
+  const violating = parts.filter(({ fault }) => fault !== null);
+  const [first] = (violating.length > 0 ? violating : parts).toSorted(
     (a, b) => a.counts.steps - b.counts.steps,
   );
   if (first === undefined) throw new RangeError("an audit has at least one part");
   const { tally: _, ...report } = first;
   const tallies = parts.flatMap(({ tally }) => tally ?? []);
-  const sum = (key: "conforming" | "invariants" | "skipped" | "uncountable"): number =>
+  const sum = (key: "conforming" | "invariants" | "skipped" | "overflowing"): number =>
     tallies.reduce((total, tally) => total + tally[key], 0);
   const actions = tallies.flatMap(({ actionsExercised }) => actionsExercised);
   return {
@@ -212,7 +208,7 @@ export function reportOf(parts: readonly AuditPart[]): AuditReport {
     actionsExercised: [...new Set(actions)].sort(),
     notCovered: [
       ...notCompared(sum("skipped"), "messages from servers that never were members"),
-      ...notCompared(sum("uncountable"), "steps with an index or a term above 2147483647"),
+      ...notCompared(sum("overflowing"), "steps with an index or a term above 2147483647"),
       ...report.notCovered,
     ],
   };
@@ -227,8 +223,8 @@ const COMPARED_IN_PART =
   "Each step was compared with tla/Raft.tla on the part of the log that it can touch. " +
   "Earlier entries, which are committed, stand as a snapshot (--whole-logs compares all).";
 
-/** What no journal can show. */
-const ALWAYS_OPEN = [
+/** Limits of every audit. */
+const NEVER_COVERED = [
   "Hashes without a key show changes, not a forger who wrote all of them anew: compare the heads " +
     "with copies kept elsewhere.",
   "What state machines and clients made of the entries is not in the journals.",
@@ -265,18 +261,19 @@ function gaps(
 
 const TRUSTED = "What it had stored by then is taken as it is.";
 
-/** What is not given before the run `first`. */
 function missingRuns(first: number): string {
   if (first === 1) return "it ran before its journal began.";
   return first === 2 ? "run 1 is missing." : `runs 1 to ${first - 1} are missing.`;
 }
 
-function strangersIn(
+function missingJournals(
   { members }: Prescan,
   servers: ReadonlyMap<string, unknown>,
-  { strangers }: ClusterFacts,
+  { withoutJournal }: ClusterFacts,
 ): readonly string[] {
-  const absent = [...new Set([...members, ...strangers])].filter((id) => !servers.has(id)).sort();
+  const absent = [...new Set([...members, ...withoutJournal])]
+    .filter((id) => !servers.has(id))
+    .sort();
   if (absent.length === 0) return [];
   const who = absent.join(", ");
   return [`No journal of ${who}: what it did, and whether it sent what came from it.`];

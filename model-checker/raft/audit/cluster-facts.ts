@@ -1,6 +1,6 @@
 /**
- * What only the journals of several servers tell together: one leader a term, one vote a term of
- * each server over all its runs, logs that agree, and no message that its sender never sent.
+ * Properties across servers: one leader a term, one vote a term for each server over all its runs,
+ * Log Matching, and no message that its sender never sent.
  */
 import {
   type Event,
@@ -16,12 +16,12 @@ import type { Host } from "./host.ts";
 import { KeySet, keyOf } from "./key-set.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Observer, Transition } from "./replay.ts";
-import { fail, type Missing, type Place } from "./report.ts";
+import { fail, type JournalGaps, type JournalPosition } from "./report.ts";
 
 /** A message that came before its sender's journal was read. */
 interface Awaited {
   readonly key: number;
-  readonly place: Place;
+  readonly place: JournalPosition;
   readonly message: Message;
 }
 
@@ -32,12 +32,12 @@ const AHEAD: readonly Message["kind"][] = [
   "read-index-request",
 ];
 
-function mayBeFrom({ upTo, from }: Missing, { kind, term }: Message): boolean {
+function mayBeFrom({ upTo, from }: JournalGaps, { kind, term }: Message): boolean {
   if (upTo !== null && (term <= upTo || AHEAD.includes(kind))) return true;
   return from !== null && term >= from;
 }
 
-/** A text for every message; the same where only the order of its fields is another. */
+/** A canonical text, independent of the order of fields. */
 function textOf(message: Message): string {
   if (message.kind !== "append-entries-request") return encode(message);
   const { entries, ...envelope } = message;
@@ -47,13 +47,19 @@ function textOf(message: Message): string {
 
 export class ClusterFacts implements Observer {
   readonly logs: LogFacts;
-  /** Whom the servers name that have no journal here. */
-  readonly strangers = new Set<ServerId>();
+  /** Senders that have no journal here. */
+  readonly withoutJournal = new Set<ServerId>();
   /** How many messages of a server may be from a time that its journal does not have. */
   readonly unproven = new Map<ServerId, number>();
   readonly #servers: ReadonlySet<ServerId>;
-  readonly #leaders = new Map<number, { readonly leader: ServerId; readonly place: Place }>();
-  readonly #votes = new Map<string, { readonly candidate: ServerId; readonly place: Place }>();
+  readonly #leaders = new Map<
+    number,
+    { readonly leader: ServerId; readonly place: JournalPosition }
+  >();
+  readonly #votes = new Map<
+    string,
+    { readonly candidate: ServerId; readonly place: JournalPosition }
+  >();
   readonly #sent = new KeySet();
   #awaited: Awaited[] = [];
   elections = 0;
@@ -61,16 +67,16 @@ export class ClusterFacts implements Observer {
   restarts = 0;
   received = 0;
 
-  /** Of the journals of `servers`, to be told one after the other. */
+  /** The journals of `servers` are observed one after the other. */
   constructor(servers: Iterable<ServerId>, logs = new LogFacts()) {
     this.#servers = new Set(servers);
     this.logs = logs;
   }
 
-  started(place: Place, _config: unknown, { disk }: Host, isFirst: boolean): void {
+  started(place: JournalPosition, _config: unknown, { disk }: Host, isFirst: boolean): void {
     const { snapshot, log } = disk;
     this.logs.snapshot(snapshot, place);
-    // Later runs start with what this one, or a later one, was seen to write.
+    // Later runs start with entries whose writes were observed already.
     if (isFirst) this.logs.hold(entriesOf(log), snapshot.lastTerm, place);
     else this.restarts++;
   }
@@ -88,7 +94,7 @@ export class ClusterFacts implements Observer {
   }
 
   /** Without a kernel, a received message still shows a vote, a leader, or a part of its log. */
-  skipped(event: Event, place: Place): void {
+  skipped(event: Event, place: JournalPosition): void {
     if (event.kind !== "message" || validateMessage(event.message) !== null) return;
     const { message } = event;
     this.#receive(message, place);
@@ -99,8 +105,8 @@ export class ClusterFacts implements Observer {
     this.logs.hold(message.entries, message.prevLogTerm, place);
   }
 
-  /** What takes all journals: to be called once, after them, with what these do not have. */
-  finish(missing: ReadonlyMap<ServerId, Missing> = new Map()): void {
+  /** The checks that need all journals. Call it once, after them. */
+  finish(missing: ReadonlyMap<ServerId, JournalGaps> = new Map()): void {
     for (const { key, place, message } of this.#awaited) {
       if (this.#sent.has(key)) continue;
       const { from } = message;
@@ -115,8 +121,8 @@ export class ClusterFacts implements Observer {
     this.logs.finish();
   }
 
-  /** A vote counts once it has left: what is lost in a crash before was never given (§3.8). */
-  #voted(message: Message, place: Place): void {
+  /** A vote counts once it is sent: one that a crash lost before was never given (§3.8). */
+  #voted(message: Message, place: JournalPosition): void {
     const isGiven = message.kind === "request-vote-response" && message.voteGranted;
     if (!isGiven && message.kind !== "request-vote-request") return;
     const candidate = isGiven ? message.to : message.from;
@@ -131,9 +137,9 @@ export class ClusterFacts implements Observer {
     }
   }
 
-  #receive(message: Message, place: Place): void {
+  #receive(message: Message, place: JournalPosition): void {
     if (!this.#servers.has(message.from)) {
-      this.strangers.add(message.from);
+      this.withoutJournal.add(message.from);
       return;
     }
     this.received++;
@@ -173,7 +179,7 @@ export class ClusterFacts implements Observer {
     if (lastIndex(log) > 0) this.logs.elected(currentTerm, log, place);
   }
 
-  #led(term: number, leader: ServerId, place: Place): void {
+  #led(term: number, leader: ServerId, place: JournalPosition): void {
     const other = this.#leaders.get(term);
     if (other === undefined) this.#leaders.set(term, { leader, place });
     else if (other.leader !== leader) {

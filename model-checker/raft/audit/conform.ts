@@ -1,4 +1,4 @@
-/** Each step is one of `tla/Raft.tla`, and satisfies what must hold of every step and server. */
+/** Checks each step for conformance with `tla/Raft.tla`, and against step and server invariants. */
 
 import { baseIndex, type KernelConfig, recover } from "../../../kernel/index.ts";
 import {
@@ -20,18 +20,18 @@ import type { Up } from "../model/process.ts";
 import type { ServerStep } from "../model/step-process.ts";
 import { durableOf, type Host } from "./host.ts";
 import type { Observer, Transition } from "./replay.ts";
-import { fail, type Place } from "./report.ts";
+import { fail, type JournalPosition } from "./report.ts";
 import { View, windowOf } from "./view.ts";
 
 type Over<Kind> = Extract<Always, { readonly over: Kind }>;
 const ofSteps = always.filter((it): it is Over<"step"> => it.over === "step");
 const ofServers = always.filter((it): it is Over<"server"> => it.over === "server");
 
-/** A window stays while a later one would hide so few entries more: moving it costs time. */
+/** Moving the window is slow, so it stays until it lags by more than this. */
 const MAX_EXTRA_ENTRIES = 8;
 
-/** The part of all steps that one of several threads checks: `index` of `of`, from 0. */
-export interface Share {
+/** The steps that one worker checks: shard `index` of `of`, from 0. */
+export interface Shard {
   readonly index: number;
   readonly of: number;
 }
@@ -40,20 +40,20 @@ export interface StepCheckOptions {
   /** Check each step on whole servers, and not on the part that it can touch. */
   readonly wholeLogs?: boolean;
   /** By default all steps. */
-  readonly share?: Share;
+  readonly shard?: Shard;
 }
 
-/** How many steps in a row are one thread's: neighbours have much in common. */
+/** Consecutive steps of one shard. Neighbours share cached work. */
 const BLOCK = 256;
 
-/** What was checked of the steps of a share, and what was not. Plain data. */
-export interface StepTally {
+/** The counts of one shard. Plain data. */
+export interface StepCounts {
   readonly conforming: number;
   readonly invariants: number;
   /** Messages from servers that are no members: the specification does not know them. */
   readonly skipped: number;
   /** Steps with a number that is too large for TLA+. */
-  readonly uncountable: number;
+  readonly overflowing: number;
   readonly actionsExercised: readonly string[];
 }
 
@@ -61,58 +61,57 @@ export class StepCheck implements Observer {
   readonly #conformances: ReadonlyMap<string, Conformance>;
   readonly #members: ReadonlySet<string>;
   readonly #wholeLogs: boolean;
-  readonly #share: Share;
+  readonly #shard: Shard;
   #seen = 0;
   #config: KernelConfig | null = null;
   #conformance: Conformance | null = null;
   #view: View | null = null;
   /** null until a run starts: then its timers are taken for running. */
-  #known: HostRecord | null = null;
+  #hostRecord: HostRecord | null = null;
   #invariants = 0;
   #conforming = 0;
   #skipped = 0;
-  #uncountable = 0;
+  #overflowing = 0;
 
   /** `conformances`: by `settingsOf` of the kernels' configurations. */
   constructor(
     conformances: ReadonlyMap<string, Conformance>,
     members: Iterable<string>,
-    { wholeLogs = false, share = { index: 0, of: 1 } }: StepCheckOptions = {},
+    { wholeLogs = false, shard = { index: 0, of: 1 } }: StepCheckOptions = {},
   ) {
     this.#conformances = conformances;
     this.#members = new Set(members);
     this.#wholeLogs = wholeLogs;
-    this.#share = share;
+    this.#shard = shard;
   }
 
-  /** What the specification must know of a kernel's configuration. */
+  /** The settings that the specification depends on, as a key. */
   static settingsOf({ preVote, checkQuorum, leaseReads }: KernelConfig) {
     return JSON.stringify([preVote, checkQuorum, leaseReads]);
   }
 
-  get tally(): StepTally {
+  get tally(): StepCounts {
     const figures = [...this.#conformances.values()].map(({ figures }) => figures);
     return {
       conforming: this.#conforming,
       invariants: this.#invariants,
       skipped: this.#skipped,
-      uncountable: this.#uncountable,
+      overflowing: this.#overflowing,
       actionsExercised: figures.flatMap(({ actionsExercised }) => actionsExercised),
     };
   }
 
-  /** Whether the next step is of this share. */
-  #isNextMine(): boolean {
-    const { index, of } = this.#share;
+  #isNextInShard(): boolean {
+    const { index, of } = this.#shard;
     return Math.floor(this.#seen++ / BLOCK) % of === index;
   }
 
-  started(place: Place, config: KernelConfig, host: Host): void {
+  started(place: JournalPosition, config: KernelConfig, host: Host): void {
     const { id } = config;
     this.#view = null;
     const before = { kind: "down", id, durable: durableOf(host.disk) } as const;
-    this.#known = hostAtStart(config, host.state, recover(config, before.durable).effects);
-    if (!this.#isNextMine()) return;
+    this.#hostRecord = hostAtStart(config, host.state, recover(config, before.durable).effects);
+    if (!this.#isNextInShard()) return;
     const after = new View(id, host.state, 0).of(host);
     this.#conforms({ config, event: { kind: "restart" }, before, after, sent: [] }, place);
   }
@@ -122,22 +121,22 @@ export class StepCheck implements Observer {
     const states = { before: transition.before.state, after: transition.after.state };
     const timers = neededTimers(config, states.before);
     const { commitIndex: applied } = states.before;
-    const host = this.#known ?? { ...nothingKnown, timers, applied };
+    const host = this.#hostRecord ?? { ...nothingKnown, timers, applied };
     const known = hostAfter({ config, host, event, effects, ...states });
-    this.#known = known;
-    if (!this.#isNextMine()) return;
+    this.#hostRecord = known;
+    if (!this.#isNextInShard()) return;
     if (event.kind === "message" && !this.#members.has(event.message.from)) {
       this.#skipped++;
       return;
     }
-    const { before, after } = this.#look(transition);
+    const { before, after } = this.#project(transition);
     this.#satisfies(transition, { ...before, host }, { ...after, host: known });
     // The specification calls the completion of a write a flush.
     const named = event.kind === "persisted" ? ({ kind: "flush" } as const) : event;
     this.#conforms({ config, event: named, before, after, sent }, place);
   }
 
-  #look(transition: Transition): { readonly before: Up; readonly after: Up } {
+  #project(transition: Transition): { readonly before: Up; readonly after: Up } {
     const { config, before } = transition;
     const window = this.#wholeLogs ? 0 : windowOf(transition);
     let view = this.#view;
@@ -166,16 +165,17 @@ export class StepCheck implements Observer {
     this.#invariants += ofSteps.length + ofServers.length;
   }
 
-  #conforms(step: ServerStep, place: Place): void {
-    let fault: ConformanceViolation | null;
+  #conforms(step: ServerStep, place: JournalPosition): void {
+    let violation: ConformanceViolation | null;
     try {
-      fault = this.#conformanceOf(step.config).check(step);
+      violation = this.#conformanceOf(step.config).check(step);
     } catch (error) {
       if (!isBeyondTla(step)) throw error;
-      this.#uncountable++;
+      this.#overflowing++;
       return;
     }
-    if (fault !== null) fail(CONFORMANCE, nonconformanceLines(fault).join("\n"), place, step.event);
+    if (violation !== null)
+      fail(CONFORMANCE, nonconformanceLines(violation).join("\n"), place, step.event);
     this.#conforming++;
   }
 

@@ -1,7 +1,6 @@
-/** Long work goes on in turns, and between two of them signals are heard. */
+/** Yields to the event loop periodically, so that signal handlers can run. */
 
-/** Milliseconds of a turn. */
-const TURN = 50;
+const SLICE_MS = 50;
 
 export interface YieldOptions {
   readonly onProgress?: (steps: number) => void;
@@ -10,26 +9,25 @@ export interface YieldOptions {
 
 export class EventLoopYield {
   readonly #options: YieldOptions;
-  /** The first ends at once, so that who is told to stop before it begins does so. */
+  /** The first time slice ends at once, so that an early stop takes effect before any work. */
   #ends = Number.NEGATIVE_INFINITY;
-  /** Whether it was told to stop. */
   isStopped = false;
 
   constructor(options: YieldOptions) {
     this.#options = options;
   }
 
-  /** Whether this turn has lasted long enough: asked after every small piece of work. */
+  /** Whether the time slice is used up. */
   get isOver(): boolean {
     return performance.now() >= this.#ends;
   }
 
-  /** Begins the next turn, after `steps` in all; false where it was told to stop. */
+  /** Reports `steps`, yields, and begins the next time slice. False after a stop. */
   async next(steps: number): Promise<boolean> {
     this.#options.onProgress?.(steps);
     await new Promise((resolve) => setImmediate(resolve));
     this.isStopped ||= this.#options.shouldStop?.() === true;
-    this.#ends = performance.now() + TURN;
+    this.#ends = performance.now() + SLICE_MS;
     return !this.isStopped;
   }
 }

@@ -1,4 +1,4 @@
-/** The files of journals, and their lines: read piece by piece, for they may be large. */
+/** Finds journal files, and streams their lines. */
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -47,7 +47,7 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The files in a directory and, for each server of a cluster may have its own, one below. */
+/** The files in a directory and one level below, where each server may have its own. */
 function filesIn(directory: string, isBelow = false): readonly JournalFile[] {
   try {
     return readdirSync(directory, { withFileTypes: true }).flatMap((it) => {

@@ -1,4 +1,4 @@
-/** The lines of a journal as an auditor reads them: see `docs/journal.md`. */
+/** Parses the lines of a journal and checks their hash chain: see `docs/journal.md`. */
 import { hash } from "node:crypto";
 import {
   baseIndex,
@@ -12,7 +12,7 @@ import {
   type State,
 } from "../../../kernel/index.ts";
 import type { RawLine } from "./files.ts";
-import { AuditInputError, fail, type Place } from "./report.ts";
+import { AuditInputError, fail, type JournalPosition } from "./report.ts";
 import { validateEvent, validateSeal, validateStart } from "./shape.ts";
 import { effectOfVersion1 } from "./version-1.ts";
 
@@ -47,7 +47,7 @@ export interface Header {
   readonly start: RunStart | null;
 }
 
-/** What a line says. */
+/** A parsed line. */
 export type Record =
   | { readonly kind: "header"; readonly header: Header }
   | { readonly kind: "step"; readonly event: Event; readonly digest: string }
@@ -62,8 +62,8 @@ export function digestOf(state: State, effects: readonly Effect[], version: Vers
   const { role, currentTerm, votedFor, commitIndex, log } = state;
   const facts = [role.kind, currentTerm, votedFor, commitIndex];
   const ends = [baseIndex(log), lastIndex(log), lastTerm(log)];
-  const told = version === 1 ? effects.map(effectOfVersion1) : effects.map(withoutDetail);
-  return shortHash(JSON.stringify([told, ...facts, ...ends]));
+  const recorded = version === 1 ? effects.map(effectOfVersion1) : effects.map(withoutDetail);
+  return shortHash(JSON.stringify([recorded, ...facts, ...ends]));
 }
 
 /** The digest leaves out prose, so that a newer kernel may reword it. */
@@ -71,8 +71,8 @@ function withoutDetail(effect: Effect): unknown {
   return effect.kind === "ignored" ? { kind: effect.kind, reason: effect.reason } : effect;
 }
 
-/** Whether a line that the file's end cuts off was whole: then its line break was taken away. */
-export function isWhole({ text }: RawLine): boolean {
+/** Whether a last line without a line break is complete: then the break was removed. */
+export function isCompleteLine({ text }: RawLine): boolean {
   return text === null || /"hash":"[0-9a-f]{32}"\}/.test(text);
 }
 
@@ -82,13 +82,13 @@ export function claimedHash({ text }: RawLine): string | null {
 }
 
 /**
- * What a line says, and its hash, which must follow from `previous`.
- * @throws AuditFailure where it does not.
+ * Parses a line, whose hash must follow from `previous`.
+ * @throws AuditFailure if it does not.
  */
 export function readLine(
   line: RawLine,
   previous: string,
-  place: Place,
+  place: JournalPosition,
 ): { readonly record: Record; readonly hash: string } {
   const claimed = claimedHash(line);
   if (line.text === null || claimed === null) {
@@ -102,7 +102,7 @@ export function readLine(
   return { record: recordOf(body, place), hash: claimed };
 }
 
-function recordOf(body: string, place: Place): Record {
+function recordOf(body: string, place: JournalPosition): Record {
   let value: unknown;
   try {
     value = JSON.parse(`${body}}`);
@@ -111,13 +111,13 @@ function recordOf(body: string, place: Place): Record {
   }
   const fields = value as { readonly [name: string]: unknown };
   if ("event" in fields && typeof fields["digest"] === "string") {
-    const fault = validateEvent(fields["event"]);
-    if (fault !== null) fail("Format", `event${fault}`, place);
+    const problem = validateEvent(fields["event"]);
+    if (problem !== null) fail("Format", `event${problem}`, place);
     return { kind: "step", event: fields["event"] as Event, digest: fields["digest"] };
   }
   if ("seal" in fields) {
-    const fault = validateSeal(fields["seal"]);
-    if (fault !== null) fail("Format", `seal${fault}`, place);
+    const problem = validateSeal(fields["seal"]);
+    if (problem !== null) fail("Format", `seal${problem}`, place);
     return { kind: "seal", steps: (fields["seal"] as { steps: number }).steps };
   }
   if (fields["format"] === "quorate-journal") {
@@ -125,10 +125,10 @@ function recordOf(body: string, place: Place): Record {
       refuse(`version ${fields["version"]}: this quorate reads versions 1 to 3`, place);
     }
     const { start } = fields;
-    const fault = start === null ? null : validateStart(start);
-    if (fault !== null) fail("Format", `start${fault}`, place);
+    const problem = start === null ? null : validateStart(start);
+    if (problem !== null) fail("Format", `start${problem}`, place);
     const header = fields as unknown as Header;
-    if (start !== null) demandKnownKernel(kernelOf(header), place);
+    if (start !== null) assertKnownKernel(kernelOf(header), place);
     return { kind: "header", header };
   }
   return fail("Format", "neither a header nor a step nor a seal", place);
@@ -139,14 +139,14 @@ export function kernelOf({ version, start }: Header): number {
   return version < 3 ? version : (start?.kernel ?? 0);
 }
 
-function demandKnownKernel(kernel: number, place: Place): void {
+function assertKnownKernel(kernel: number, place: JournalPosition): void {
   if (!Number.isInteger(kernel) || kernel < 1) fail("Format", "start.kernel is no revision", place);
   if (kernel <= KERNEL_REVISION) return;
   refuse(`kernel revision ${kernel}: this quorate has revision ${KERNEL_REVISION}`, place);
 }
 
 /** The journal of a later release may be sound, so this is no violation. */
-function refuse(what: string, { file, line }: Place): never {
+function refuse(what: string, { file, line }: JournalPosition): never {
   const advice = "Use the quorate that wrote the journal, or a newer one";
   throw new AuditInputError(`${file}:${line}: ${what}. ${advice}`);
 }

@@ -1,7 +1,6 @@
 /**
- * One server as its journal shows it: the kernel's state, what is durable, and the effects that
- * wait for writes. Thesis §3.8, §10.2.1. As `process.ts` has it, with logs that share what they
- * have in common, for here they are long.
+ * One server as its journal shows it: the kernel's state, the disk, and the effects that wait for
+ * writes. Thesis §3.8, §10.2.1. Like `process.ts`, but its logs are long, so they share structure.
  */
 import {
   appendEntries,
@@ -22,7 +21,7 @@ import {
   truncateAfter,
 } from "../../../kernel/index.ts";
 
-/** What is durable. */
+/** The durable state. */
 export interface Disk {
   readonly currentTerm: number;
   readonly votedFor: string | null;
@@ -34,7 +33,7 @@ export interface Disk {
 /** A write that was asked for and is not confirmed yet. */
 export interface Write {
   readonly effect: PersistEffect;
-  /** What is durable once it is done. */
+  /** The disk after this write. */
   readonly disk: Disk;
   /** The messages that wait for it. */
   readonly held: readonly Message[];
@@ -47,14 +46,13 @@ export interface Host {
   readonly writes: readonly Write[];
 }
 
-/** What `durable` is as a disk. Throws where its entries are no log. */
+/** Throws if the entries are no valid log. */
 export function diskOf(durable: Durable): Disk {
   const { currentTerm, votedFor, snapshot, entries } = durable;
   const log = appendEntries(logAfter(snapshot.lastIndex, snapshot.lastTerm), entries);
   return { currentTerm, votedFor, snapshot, log, ...promiseOf(durable) };
 }
 
-/** What a kernel is started with from a disk. */
 export function durableOf(disk: Disk): Durable {
   const { currentTerm, votedFor, snapshot, log } = disk;
   const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));
@@ -83,13 +81,13 @@ export function isOnDisk(disk: Disk, durable: Durable): boolean {
   return entries.every((entry, i) => JSON.stringify(entry) === JSON.stringify(durable.entries[i]));
 }
 
-/** Whether a crash can have left `durable`: the first of the writes were done, or none. */
-export function mayHaveLeft({ disk, writes }: Host, durable: Durable): boolean {
+/** Whether `durable` is the disk after some prefix of the pending writes. */
+export function isPossibleAfterCrash({ disk, writes }: Host, durable: Durable): boolean {
   return [disk, ...writes.map((write) => write.disk)].some((it) => isOnDisk(it, durable));
 }
 
 /** The host after a step of its kernel, and the messages that leave now. */
-export function carriedOut(
+export function performEffects(
   { disk, writes }: Host,
   state: State,
   effects: readonly Effect[],

@@ -1,7 +1,7 @@
 /** A set of 48-bit keys, in 8 to 16 bytes each: a JavaScript set would need much more. */
 import { hash, randomUUID } from "node:crypto";
 
-/** So that nobody can make two texts of one key beforehand: of 48 bits that takes seconds. */
+/** Prevents prepared collisions, which take only seconds to find for 48 bits. */
 const SALT = randomUUID();
 
 /** 48 bits of the SHA-256 of a text and the salt of this process, as a number above 0. */
@@ -29,7 +29,7 @@ export class KeySet {
     return this.#size;
   }
 
-  /** Where the key is, or may be put: keys are hashes already. */
+  /** Linear probing. Keys are hashes already. */
   #find(key: number): number {
     const last = this.#slots.length - 1;
     let at = key % this.#slots.length;

@@ -1,6 +1,6 @@
 /**
- * Where two logs disagree about an entry, an audit looks once more: it names who has which entry,
- * and blames the server that disagrees with most others. The first look keeps no entries.
+ * The log divergence report. The first pass keeps no entries, so a second one finds which server
+ * has which entry, and blames the server that disagrees with the most others.
  */
 import type { Entry, ServerId } from "../../../kernel/index.ts";
 import { payloadText } from "../../../spec/index.ts";
@@ -8,72 +8,81 @@ import { ClusterFacts } from "./cluster-facts.ts";
 import type { JournalFile } from "./files.ts";
 import { LogFacts } from "./log-facts.ts";
 import { ServerReplay } from "./replay.ts";
-import { AuditFailure, type AuditViolation, type EntryName, type Place } from "./report.ts";
+import {
+  AuditFailure,
+  type AuditViolation,
+  type EntryName,
+  type JournalPosition,
+} from "./report.ts";
 
 /** The entry as one server stored it first. */
-interface Holding {
-  readonly place: Place;
+interface StoredEntry {
+  readonly place: JournalPosition;
   readonly text: string;
   readonly previousTerm: number;
 }
 
 /** Remembers one entry of all that a server stores. */
-class Witness extends LogFacts {
+class EntryRecorder extends LogFacts {
   readonly #entry: EntryName;
-  holding: Holding | null = null;
+  stored: StoredEntry | null = null;
 
   constructor(entry: EntryName) {
     super();
     this.#entry = entry;
   }
 
-  override hold(entries: readonly Entry[], previousTerm: number | null, place: Place): void {
+  override hold(
+    entries: readonly Entry[],
+    previousTerm: number | null,
+    place: JournalPosition,
+  ): void {
     let before = previousTerm;
     for (const entry of entries) {
       const isIt = entry.index === this.#entry.index && entry.term === this.#entry.term;
       if (isIt && before !== null) {
-        this.holding ??= { place, text: payloadText(entry), previousTerm: before };
+        this.stored ??= { place, text: payloadText(entry), previousTerm: before };
       }
       before = entry.term;
     }
   }
 }
 
-/** `fault` with what each server has at `entry`. Gives the steps so far after each line. */
+/** Adds each server's version of `entry` to a violation. Yields the step count after each line. */
 export function* reportLogDivergence(
-  fault: AuditViolation,
+  violation: AuditViolation,
   entry: EntryName,
   cluster: string,
   servers: ReadonlyMap<ServerId, readonly JournalFile[]>,
 ): Generator<number, AuditViolation> {
-  const sides = new Map<string, Holding[]>();
+  const sides = new Map<string, StoredEntry[]>();
   for (const [server, files] of servers) {
-    const witness = new Witness(entry);
-    const replay = new ServerReplay(server, cluster, new ClusterFacts([server], witness));
+    const recorder = new EntryRecorder(entry);
+    const replay = new ServerReplay(server, cluster, new ClusterFacts([server], recorder));
     try {
       for (const steps of replay.replay(files)) {
-        if (witness.holding !== null) break;
+        if (recorder.stored !== null) break;
         yield steps;
       }
     } catch (error) {
-      // Its other faults are not the first one.
+      // Only the first violation is reported.
       if (!(error instanceof AuditFailure)) throw error;
     }
-    const { holding } = witness;
-    if (holding === null) continue;
-    const key = `${holding.previousTerm} ${holding.text}`;
-    sides.set(key, [...(sides.get(key) ?? []), holding]);
+    const { stored } = recorder;
+    if (stored === null) continue;
+    const key = `${stored.previousTerm} ${stored.text}`;
+    sides.set(key, [...(sides.get(key) ?? []), stored]);
   }
   const [least, next, ...more] = [...sides.values()].sort((a, b) => a.length - b.length);
   // A server may also contradict itself.
-  if (least === undefined || next === undefined) return fault;
+  if (least === undefined || next === undefined) return violation;
   const what = `entry ${entry.index} of term ${entry.term} is not the same in all logs`;
-  const told = sidesText([least, next, ...more]);
-  const place = least.length < next.length ? (least[0]?.place ?? fault.place) : fault.place;
-  return { ...fault, what: `${what}:\n${told}`, place };
+  const versions = sidesText([least, next, ...more]);
+  const place = least.length < next.length ? (least[0]?.place ?? violation.place) : violation.place;
+  return { ...violation, what: `${what}:\n${versions}`, place };
 }
 
-function sidesText(sides: readonly (readonly Holding[])[]): string {
+function sidesText(sides: readonly (readonly StoredEntry[])[]): string {
   const texts = sides.map(([first]) => first?.text ?? "");
   const isSameText = new Set(texts).size === 1;
   const from = differenceOf(texts);

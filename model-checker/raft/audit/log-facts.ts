@@ -1,7 +1,6 @@
 /**
- * What the logs of all servers say of each index: by the term and the entry before, which entry
- * it is (Log Matching, thesis §3.5); and which was committed (State Machine Safety, §3.6.3). A few
- * numbers an index: the entries themselves are not kept.
+ * Log Matching (thesis §3.5) and State Machine Safety (§3.6.3) across all servers. It keeps a few
+ * numbers for each index, and not the entries.
  */
 import {
   type Configuration,
@@ -13,11 +12,11 @@ import {
 import { payloadText } from "../../../spec/index.ts";
 import { knownTerm } from "./host.ts";
 import { keyOf } from "./key-set.ts";
-import { AuditFailure, fail, type Place } from "./report.ts";
+import { AuditFailure, fail, type JournalPosition } from "./report.ts";
 
 const BLOCK = 1024;
 
-/** Numbers by index; 0 where none was set. Room is taken for what is set: a log may begin late. */
+/** A sparse array of numbers, 0 by default: a log may begin at a high index. */
 class Column {
   readonly #blocks = new Map<number, Float64Array>();
 
@@ -46,7 +45,7 @@ class Column {
   }
 }
 
-/** The members, in words; founders may be given in any order. */
+/** Sorted, since bootstrap members may be given in any order. */
 function membersText({ voters, outgoingVoters, learners }: Configuration): string {
   const [now, before, others] = [voters, outgoingVoters, learners].map((it) =>
     it.toSorted().join(),
@@ -56,7 +55,7 @@ function membersText({ voters, outgoingVoters, learners }: Configuration): strin
 
 /** A leader's log at its election: for each term that it has entries of, where they begin. */
 interface Election {
-  readonly place: Place;
+  readonly place: JournalPosition;
   readonly term: number;
   readonly log: Log;
 }
@@ -70,15 +69,18 @@ export class LogFacts {
   /** The earliest term in which the entry was known to be committed. */
   readonly #committedIn = new Column();
   readonly #elections: Election[] = [];
-  readonly #snapshots: { readonly snapshot: Snapshot; readonly place: Place }[] = [];
-  /** The configuration that snapshots of an index carry; of index 0 the founding one. */
-  readonly #configurations = new Map<number, { readonly text: string; readonly place: Place }>();
+  readonly #snapshots: { readonly snapshot: Snapshot; readonly place: JournalPosition }[] = [];
+  /** The configuration that snapshots of an index carry; of index 0 the bootstrap configuration. */
+  readonly #configurations = new Map<
+    number,
+    { readonly text: string; readonly place: JournalPosition }
+  >();
   entries = 0;
   committed = 0;
   checkedSnapshots = 0;
 
   /** A log holds `entries`, of which the first follows an entry of `previousTerm`. */
-  hold(entries: readonly Entry[], previousTerm: number | null, place: Place): void {
+  hold(entries: readonly Entry[], previousTerm: number | null, place: JournalPosition): void {
     let before = previousTerm;
     for (const entry of entries) {
       if (before !== null) this.#holdOne(entry, before, place);
@@ -86,7 +88,7 @@ export class LogFacts {
     }
   }
 
-  #holdOne(entry: Entry, previousTerm: number, place: Place): void {
+  #holdOne(entry: Entry, previousTerm: number, place: JournalPosition): void {
     const { index, term } = entry;
     this.entries++;
     const key = keyOf(`${previousTerm} ${payloadText(entry)}`);
@@ -100,13 +102,13 @@ export class LogFacts {
     if (other === undefined) this.#others.set(`${index} ${term}`, key);
     else if (other !== key) {
       const what = `entry ${index} of term ${term} is another one, or follows another one,`;
-      const fault = { what: `${what} than in a log that was read before`, place, event: null };
-      throw new AuditFailure({ rule: "Log Matching", ...fault }, { index, term });
+      const violation = { what: `${what} than in a log that was read before`, place, event: null };
+      throw new AuditFailure({ rule: "Log Matching", ...violation }, { index, term });
     }
   }
 
   /** A server that is in `currentTerm` knows that this is committed. */
-  commit(index: number, term: number, currentTerm: number, place: Place): void {
+  commit(index: number, term: number, currentTerm: number, place: JournalPosition): void {
     const known = this.#committedTerm.get(index);
     if (known === 0) {
       this.#committedTerm.set(index, term);
@@ -120,14 +122,14 @@ export class LogFacts {
     }
   }
 
-  elected(term: number, log: Log, place: Place): void {
+  elected(term: number, log: Log, place: JournalPosition): void {
     this.#elections.push({ term, log, place });
   }
 
-  snapshot(snapshot: Snapshot, place: Place): void {
+  snapshot(snapshot: Snapshot, place: JournalPosition): void {
     const { lastIndex: index, configuration } = snapshot;
     if (index > 0) this.#snapshots.push({ snapshot, place });
-    // Who waits to be added knows none.
+    // A server that waits to be added has no configuration.
     if (configuration.voters.length === 0) return;
     const text = membersText(configuration);
     const known = this.#configurations.get(index);
@@ -139,7 +141,7 @@ export class LogFacts {
     }
   }
 
-  /** What takes all servers' journals: to be called once, after them. */
+  /** The checks that need all journals. Call it once, after them. */
   finish(): void {
     for (const { snapshot, place } of this.#snapshots) {
       const { lastIndex: index, lastTerm } = snapshot;
@@ -163,7 +165,7 @@ export class LogFacts {
     return ends;
   }
 
-  /** Leader Completeness (§3.6.3): by Log Matching, who has the last such entry has them all. */
+  /** Leader Completeness (§3.6.3): by Log Matching, the last committed entry implies all others. */
   #isComplete({ term, log, place }: Election, ends: ReadonlyMap<number, number>): void {
     let index = 0;
     for (const [committedIn, end] of ends) if (committedIn < term) index = Math.max(index, end);

@@ -1,25 +1,24 @@
-/** A first look over all journals: what a check of steps must know before it begins. */
+/** A first pass over all journals, for the constants that the conformance check needs. */
 import { type Configuration, type KernelConfig, noConfiguration } from "../../../kernel/index.ts";
 import { type JournalFile, linesOf, type RawLine } from "./files.ts";
 import type { Header } from "./format.ts";
 import { AuditInputError } from "./report.ts";
 import { validateStart } from "./shape.ts";
 
-/** What the journals name. Nothing of it is trusted: the replay checks every line. */
+/** Unverified: the replay checks every line. */
 export interface Prescan {
   readonly cluster: string;
   /** Every server that is or was to be a member, sorted. */
   readonly members: readonly string[];
-  readonly founding: Configuration;
+  readonly bootstrap: Configuration;
   readonly configs: readonly KernelConfig[];
 }
 
 const NAMES = /"(?:voters|outgoingVoters|learners)":(\[[^\]]*\])/g;
 
 /**
- * Reads all files once. After each line it is told whether that is enough: then it gives what it
- * knows so far.
- * @throws AuditInputError where the first file has no header to say which cluster it is of.
+ * Reads all files once. Yields after each line, and returns early if it is sent `true`.
+ * @throws AuditInputError if no header names the cluster.
  */
 export function* prescan(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
@@ -39,13 +38,14 @@ export function* prescan(
   const starts = headers.flatMap(({ start }) =>
     start === null || validateStart(start) !== null ? [] : [start],
   );
-  const founders = starts.map(({ durable }) => durable.snapshot);
-  const founding =
-    founders.find((it) => it.lastIndex === 0 && it.configuration.voters.length > 0) ?? founders[0];
+  const snapshots = starts.map(({ durable }) => durable.snapshot);
+  const bootstrap =
+    snapshots.find((it) => it.lastIndex === 0 && it.configuration.voters.length > 0) ??
+    snapshots[0];
   return {
     cluster: first.cluster,
     members: [...members].sort(),
-    founding: founding?.configuration ?? noConfiguration,
+    bootstrap: bootstrap?.configuration ?? noConfiguration,
     configs: starts.map(({ config }) => config),
   };
 }

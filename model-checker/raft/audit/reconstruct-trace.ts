@@ -1,8 +1,7 @@
 /**
- * Journals as a schedule, so that the explorer shows what an audit found. Each journal says what
- * happened to one server, and nothing says which server came first. So a server goes on until it
- * gets a message that is not sent yet, and then its sender does. That order may not be the real
- * one, but no server can tell the difference.
+ * Merges journals into one schedule, so that the explorer can show a violation. Journals have no
+ * global order, so this builds a causal one: a server runs until it receives a message that is not
+ * sent yet, and then the sender runs. No server can tell this order from the real one.
  */
 import {
   type Configuration,
@@ -25,7 +24,7 @@ import type { Schedule } from "../trace/trace.ts";
 import { journalFiles, linesOf } from "./files.ts";
 import { prescan } from "./prescan.ts";
 import type { AuditViolation } from "./report.ts";
-import { eventOfToday } from "./version-1.ts";
+import { upgradeEvent } from "./version-1.ts";
 
 /** A page shows no more steps, and nobody watches them. */
 const MOST_STEPS = 3000;
@@ -34,19 +33,19 @@ const MOST_SERVERS = 9;
 /** More changes of the members than a journal of so many steps has. */
 const CHANGES = MOST_STEPS;
 
-/** Why journals cannot be retold, in a sentence. */
+/** Why no trace can be reconstructed. */
 export interface ReconstructionError {
   readonly fault: string;
 }
 
-/** What happened to one server, in order. */
-type Deed = { readonly kind: "start"; readonly durable: Durable } | Event;
+/** A line of a journal: a start, or an event. */
+type JournalEvent = { readonly kind: "start"; readonly durable: Durable } | Event;
 
-/** One server, and how much of its journal has happened. */
-interface Teller {
+/** A cursor in the journal of one server. */
+interface Cursor {
   readonly id: ServerId;
-  readonly deeds: readonly Deed[];
-  /** It stops here. */
+  readonly records: readonly JournalEvent[];
+  /** The index at which it stops. */
   readonly end: number;
   next: number;
 }
@@ -60,35 +59,35 @@ export function reconstructTrace(
   const reading = prescan(files);
   let read = reading.next();
   while (read.done !== true) read = reading.next(false);
-  const { members, founding, configs } = read.value;
+  const { members, bootstrap, configs } = read.value;
   const [config] = configs;
-  if (config === undefined || founding.voters.length === 0) {
+  if (config === undefined || bootstrap.voters.length === 0) {
     return { fault: "no journal says how the cluster began" };
   }
   if (members.length > MOST_SERVERS) return { fault: `it has more than ${MOST_SERVERS} servers` };
-  const bounds = boundsOf(members, founding, config);
-  const names = new Names(members, founding, bounds);
-  const tellers: Teller[] = [];
+  const bounds = boundsOf(members, bootstrap, config);
+  const names = new Names(members, bootstrap, bounds);
+  const cursors: Cursor[] = [];
   for (const [server, own] of files) {
-    const deeds: Deed[] = [];
+    const records: JournalEvent[] = [];
     let end = Number.POSITIVE_INFINITY;
     for (const { path } of own) {
       for (const { text, number } of linesOf(path)) {
-        const deed = deedOf(text);
-        if (deed !== null) deeds.push(names.inDeed(deed));
-        if (path === fault.place?.file && number === fault.place.line) end = deeds.length;
+        const record = parseRecord(text);
+        if (record !== null) records.push(names.inRecord(record));
+        if (path === fault.place?.file && number === fault.place.line) end = records.length;
       }
     }
-    const [first] = deeds;
+    const [first] = records;
     if (first?.kind !== "start" || !isNew(first.durable)) {
       return { fault: `the journal of ${server} does not begin with the cluster` };
     }
-    tellers.push({ id: names.of(server), deeds, end: Math.min(end, deeds.length), next: 1 });
+    cursors.push({ id: names.of(server), records, end: Math.min(end, records.length), next: 1 });
   }
-  const culprit = fault.place === null ? undefined : names.of(fault.place.server);
-  // What several servers did together may need more than what led to the last of it.
-  const isShared = culprit === undefined || always.some(({ name }) => name === fault.rule);
-  const { property, schedule } = new Retelling(bounds, tellers).upTo(culprit, isShared);
+  const violator = fault.place === null ? undefined : names.of(fault.place.server);
+  // A property of several servers may need steps that do not causally precede the last one.
+  const isShared = violator === undefined || always.some(({ name }) => name === fault.rule);
+  const { property, schedule } = new CausalMerge(bounds, cursors).upTo(violator, isShared);
   if (schedule.length > MOST_STEPS)
     return { fault: `more than ${MOST_STEPS} steps led there, even without idle time` };
   // A trace has one line for it.
@@ -121,8 +120,7 @@ function boundsOf(
   return { ...unlimited(cluster, 0), changes: [] };
 }
 
-/** What a line of a journal lets happen, or null. */
-function deedOf(text: string | null): Deed | null {
+function parseRecord(text: string | null): JournalEvent | null {
   try {
     const { event, start } = JSON.parse(text ?? "null") ?? {};
     return event ?? (start ? { kind: "start", durable: start.durable } : null);
@@ -166,8 +164,8 @@ class Names {
     return this.#servers.get(server) ?? server;
   }
 
-  inDeed(deed: Deed): Deed {
-    return JSON.parse(JSON.stringify(deed), (field, value) => {
+  inRecord(record: JournalEvent): JournalEvent {
+    return JSON.parse(JSON.stringify(record), (field, value) => {
       if (field === "command" && typeof value === "string") return this.#command(value);
       if (!NAMED.includes(field)) return value;
       return Array.isArray(value) ? value.map((id) => this.of(id)).sort() : this.of(value);
@@ -182,47 +180,46 @@ class Names {
   }
 }
 
-/** An action, and what it led to. */
-interface Told {
+interface ScheduledStep {
   readonly text: string;
   readonly world: World;
-  /** Equal where the same can follow. */
+  /** Equal for equivalent states. */
   readonly key: string;
 }
 
 /**
- * Most of a journal is heartbeats, after which all is as before. So if the cluster returns to an
- * earlier situation, what happened in between is left out.
+ * Most of a journal is heartbeats, which change nothing. So if the cluster returns to an earlier
+ * state, the cycle is cut out.
  */
-class Retelling {
-  readonly #tellers: readonly Teller[];
-  readonly #told: Told[] = [];
-  /** How many actions led to each situation. */
+class CausalMerge {
+  readonly #cursors: readonly Cursor[];
+  readonly #steps: ScheduledStep[] = [];
+  /** The length of the schedule at each state. */
   readonly #seen = new Map<string, number>();
   /** How often each message is still to arrive. */
   readonly #arrivals = new Map<string, number>();
   #world: World;
   #property: string | null = null;
-  #culprit: Teller | undefined;
-  /** Whether this is the last that the culprit does. */
+  #violator: Cursor | undefined;
+  /** Whether this is the last step of the violating server. */
   #isLast = false;
 
-  constructor(bounds: Bounds, tellers: readonly Teller[]) {
-    this.#tellers = tellers;
+  constructor(bounds: Bounds, cursors: readonly Cursor[]) {
+    this.#cursors = cursors;
     this.#world = { ...initialWorld(bounds), bounds: unlimited(bounds, CHANGES) };
-    for (const { deeds, end } of tellers) {
-      for (const deed of deeds.slice(0, end))
-        if (deed.kind === "message") this.#count(deed.message, 1);
+    for (const { records, end } of cursors) {
+      for (const record of records.slice(0, end))
+        if (record.kind === "message") this.#count(record.message, 1);
     }
   }
 
-  /** Lets all happen that led to the end of `culprit`; then the rest, if `isAll`. */
-  upTo(culprit: ServerId | undefined, isAll: boolean): Pick<Schedule, "property" | "schedule"> {
-    const first = this.#tellers.filter(({ id }) => id === culprit);
-    this.#culprit = first[0];
-    const others = isAll ? this.#tellers.filter((it) => !first.includes(it)) : [];
-    for (const it of [...first, ...others]) this.#tell(it, () => it.next >= it.end);
-    return { property: this.#property, schedule: this.#told.map(({ text }) => text) };
+  /** Runs the causal past of the violator's last step. With `isAll`, then all other steps. */
+  upTo(violator: ServerId | undefined, isAll: boolean): Pick<Schedule, "property" | "schedule"> {
+    const first = this.#cursors.filter(({ id }) => id === violator);
+    this.#violator = first[0];
+    const others = isAll ? this.#cursors.filter((it) => !first.includes(it)) : [];
+    for (const it of [...first, ...others]) this.#advance(it, () => it.next >= it.end);
+    return { property: this.#property, schedule: this.#steps.map(({ text }) => text) };
   }
 
   #count(message: Message, by: number): number {
@@ -233,24 +230,24 @@ class Retelling {
   }
 
   get #isOver(): boolean {
-    return this.#property !== null || this.#told.length > MOST_STEPS;
+    return this.#property !== null || this.#steps.length > MOST_STEPS;
   }
 
-  /** Lets a server go on until `isDone`. Others do what it waits for. */
-  #tell(teller: Teller, isDone: () => boolean): void {
-    const waiting = [{ teller, isDone }];
+  /** Advances a server until `isDone`, and first the senders that it waits for. */
+  #advance(cursor: Cursor, isDone: () => boolean): void {
+    const waiting = [{ cursor, isDone }];
     for (let at = waiting.at(-1); at !== undefined && !this.#isOver; at = waiting.at(-1)) {
-      const deed = at.isDone() ? undefined : at.teller.deeds[at.teller.next];
-      if (deed === undefined || at.teller.next >= at.teller.end) {
+      const record = at.isDone() ? undefined : at.cursor.records[at.cursor.next];
+      if (record === undefined || at.cursor.next >= at.cursor.end) {
         waiting.pop();
         continue;
       }
-      const message = deed.kind === "message" ? deed.message : null;
-      const sender = this.#tellers.find(({ id }) => id === message?.from);
-      if (message === null || this.#isInFlight(message)) this.#perform(at.teller, deed);
-      else if (sender === undefined || waiting.some((it) => it.teller === sender)) return;
+      const message = record.kind === "message" ? record.message : null;
+      const sender = this.#cursors.find(({ id }) => id === message?.from);
+      if (message === null || this.#isInFlight(message)) this.#perform(at.cursor, record);
+      else if (sender === undefined || waiting.some((it) => it.cursor === sender)) return;
       else if (sender.next >= sender.end) return;
-      else waiting.push({ teller: sender, isDone: () => this.#isInFlight(message) });
+      else waiting.push({ cursor: sender, isDone: () => this.#isInFlight(message) });
     }
   }
 
@@ -263,18 +260,18 @@ class Retelling {
     return this.#world.processes.find((it) => it.id === id) as Process;
   }
 
-  #perform(teller: Teller, deed: Deed): void {
-    teller.next++;
-    this.#isLast = teller === this.#culprit && teller.next >= teller.end;
-    const { id } = teller;
-    if (deed.kind === "start") return this.#restart(id, deed.durable);
-    if (deed.kind === "persisted") return this.#act({ kind: "flush", server: id });
-    if (deed.kind === "message") {
-      const isLast = this.#count(deed.message, -1) <= 0;
-      return this.#act({ kind: isLast ? "deliver" : "duplicate", message: deed.message });
+  #perform(cursor: Cursor, record: JournalEvent): void {
+    cursor.next++;
+    this.#isLast = cursor === this.#violator && cursor.next >= cursor.end;
+    const { id } = cursor;
+    if (record.kind === "start") return this.#restart(id, record.durable);
+    if (record.kind === "persisted") return this.#act({ kind: "flush", server: id });
+    if (record.kind === "message") {
+      const isLast = this.#count(record.message, -1) <= 0;
+      return this.#act({ kind: isLast ? "deliver" : "duplicate", message: record.message });
     }
     const process = this.#processOf(id);
-    const event = process.kind === "up" ? eventOfToday(deed, process.state) : deed;
+    const event = process.kind === "up" ? upgradeEvent(record, process.state) : record;
     if (event.kind === "snapshot-taken") {
       return this.#act({ kind: "snapshot", server: id, lastIndex: event.lastIndex });
     }
@@ -299,7 +296,7 @@ class Retelling {
 
   #act(action: Action): void {
     const outcome = perform(this.#world, action);
-    // What is refused here was ignored there, or is what the audit complains of.
+    // The real server ignored this action, or it is the violation itself.
     if ("refused" in outcome) return;
     const text = formatAction(this.#world, action);
     const { world } = outcome;
@@ -307,17 +304,17 @@ class Retelling {
     this.#property = firstViolation(outcome);
     const key = this.#keyOf(world);
     const earlier = this.#seen.get(key);
-    // The last action is what the audit complains of, even if it changes nothing.
+    // The violating action stays, even if it changes nothing.
     if (earlier === undefined || this.#property !== null || this.#isLast) {
-      this.#told.push({ text, world, key });
-      if (earlier === undefined) this.#seen.set(key, this.#told.length);
+      this.#steps.push({ text, world, key });
+      if (earlier === undefined) this.#seen.set(key, this.#steps.length);
       return;
     }
-    for (const { key } of this.#told.splice(earlier)) this.#seen.delete(key);
-    this.#world = this.#told.at(-1)?.world ?? world;
+    for (const { key } of this.#steps.splice(earlier)) this.#seen.delete(key);
+    this.#world = this.#steps.at(-1)?.world ?? world;
   }
 
-  /** What the rest of the journals can depend on. */
+  /** A digest of the state that later steps can depend on. */
   #keyOf({ processes, network, environment }: World): string {
     const awaited = network.messages.map(textOf).filter((it) => (this.#arrivals.get(it) ?? 0) > 0);
     const { leaders, committed } = environment.history;

@@ -1,6 +1,6 @@
 /**
- * Replays the journal of one server through the kernel: the chain of hashes, each start from what
- * the run before can have left, and each step's outcome. Gives every step to whoever checks more.
+ * Replays one server's journal through the kernel. It checks the hash chain, the durable state at
+ * each restart, and each step's outcome. An observer gets every step for further checks.
  */
 import {
   type Durable,
@@ -19,7 +19,7 @@ import {
   claimedHash,
   digestOf,
   type Header,
-  isWhole,
+  isCompleteLine,
   kernelOf,
   NO_HASH,
   type Record,
@@ -27,34 +27,45 @@ import {
   readLine,
   type Version,
 } from "./format.ts";
-import { carriedOut, diskOf, type Host, mayHaveLeft, type Write } from "./host.ts";
-import { AuditFailure, fail, type Missing, type Place, type ServerReport } from "./report.ts";
-import { eventOfToday } from "./version-1.ts";
+import { diskOf, type Host, isPossibleAfterCrash, performEffects, type Write } from "./host.ts";
+import {
+  AuditFailure,
+  fail,
+  type JournalGaps,
+  type JournalPosition,
+  type ServerReport,
+} from "./report.ts";
+import { upgradeEvent } from "./version-1.ts";
 
 /** One step of a kernel, with the server around it. */
 export interface Transition {
-  readonly place: Place;
+  readonly place: JournalPosition;
   readonly config: KernelConfig;
   readonly event: Event;
   readonly before: Host;
   readonly after: Host;
   readonly effects: readonly Effect[];
-  /** What left the server with it. */
+  /** The messages that were sent in this step. */
   readonly sent: readonly Message[];
 }
 
-/** Who looks at what a replay shows, in order. */
+/** Gets the events of a replay, in order. */
 export interface Observer {
   /** A run began; `isFirst` where nothing is known of what came before. */
-  readonly started: (place: Place, config: KernelConfig, host: Host, isFirst: boolean) => void;
+  readonly started: (
+    place: JournalPosition,
+    config: KernelConfig,
+    host: Host,
+    isFirst: boolean,
+  ) => void;
   readonly stepped: (transition: Transition) => void;
   /** An event of an older kernel that was not replayed. */
-  readonly skipped?: (event: Event, place: Place) => void;
+  readonly skipped?: (event: Event, place: JournalPosition) => void;
 }
 
 /** The rest of a run, from the step at which its older kernel did something else than this one. */
 export interface Divergence {
-  readonly place: Place;
+  readonly place: JournalPosition;
   readonly kernel: number;
   steps: number;
 }
@@ -78,10 +89,10 @@ export class ServerReplay {
   #crashes = 0;
   #isSealed = true;
   /** A line that was not finished: nothing may follow it in its run. */
-  #torn: Place | null = null;
+  #torn: JournalPosition | null = null;
   /** The first run that is given, and the term that was stored then. */
   #first: { readonly run: number; readonly term: number } | null = null;
-  /** Whether all that it did is given: runs from the first on, which began with nothing stored. */
+  /** Whether the journal begins with the server's first run, on an empty disk. */
   #isComplete = true;
 
   constructor(server: string, cluster: string, observer: Observer) {
@@ -106,8 +117,7 @@ export class ServerReplay {
     }
   }
 
-  /** What the server did that is not given. */
-  get missing(): Missing {
+  get missing(): JournalGaps {
     if (this.divergences.length > 0) return { upTo: null, from: 0 };
     return {
       upTo: this.#isComplete ? null : (this.#first?.term ?? 0),
@@ -137,7 +147,7 @@ export class ServerReplay {
     };
   }
 
-  #placeOf({ path, run }: JournalFile, line: number, step: number | null = null): Place {
+  #placeOf({ path, run }: JournalFile, line: number, step: number | null = null): JournalPosition {
     return { server: this.#server, run, file: path, line, step };
   }
 
@@ -173,11 +183,11 @@ export class ServerReplay {
   #take(file: JournalFile, line: RawLine): void {
     const place = this.#placeOf(file, line.number, this.#stepAt(file, line));
     if (line.isTorn) {
-      if (isWhole(line)) fail("Hash Chain", "the line break at the end was changed", place);
+      if (isCompleteLine(line)) fail("Hash Chain", "the line break at the end was changed", place);
       this.#torn = place;
       return;
     }
-    // A run of which the first line alone is left over has nothing to go on from.
+    // Earlier runs are missing, so the chain starts at the hash that this header names.
     if (line.number === 1 && file.file === 1 && !this.#isComplete && this.#runs === 0) {
       this.#hash = linkOf(line) ?? this.#hash;
     }
@@ -188,23 +198,23 @@ export class ServerReplay {
     try {
       this.#consume(record, file, place);
     } catch (error) {
-      // JSON is parsed however deep it is nested; not so what walks through it.
+      // `JSON.parse` takes any depth, but code that recurses into the value overflows the stack.
       if (error instanceof RangeError) fail("Format", `no room for this: ${error.message}`, place);
       throw error;
     }
     this.#hash = hash;
   }
 
-  #consume(record: Record, file: JournalFile, place: Place): void {
+  #consume(record: Record, file: JournalFile, place: JournalPosition): void {
     if (record.kind === "header") this.#begin(record.header, file, place);
     else if (this.#isSealed) fail("Complete Journal", "a line follows the seal", place);
     else if (record.kind === "step") {
-      const event = eventOfToday(record.event, (this.#host as Host).state);
+      const event = upgradeEvent(record.event, (this.#host as Host).state);
       this.#step(event, record.digest, place);
     } else this.#seal(record.steps, place);
   }
 
-  #begin(header: Header, file: JournalFile, place: Place): void {
+  #begin(header: Header, file: JournalFile, place: JournalPosition): void {
     if (header.cluster !== this.#cluster) {
       const what = `a journal of cluster ${header.cluster}, among those of ${this.#cluster}`;
       fail("One Cluster", what, place);
@@ -221,7 +231,7 @@ export class ServerReplay {
     else if (this.#isSealed) fail("Complete Journal", "a file follows the seal", place);
   }
 
-  #start({ previous, config, durable }: RunStart, place: Place): void {
+  #start({ previous, config, durable }: RunStart, place: JournalPosition): void {
     this.#torn = null;
     if (config.id !== this.#server) fail("Format", `the kernel is ${config.id}`, place);
     if (this.#host !== null) {
@@ -229,14 +239,14 @@ export class ServerReplay {
         const what = `the run before ended in another line than it does here: lines of it`;
         fail("Hash Chain", `${what} are missing`, place);
       }
-      if (this.#divergence === null && !mayHaveLeft(this.#host, durable)) {
-        const what = "what is durable here lies not between what the run before knew to be";
+      if (this.#divergence === null && !isPossibleAfterCrash(this.#host, durable)) {
+        const what = "the durable state is not between what the previous run knew to be";
         fail("Durable State", `${what} stored and what it had asked to be stored`, place);
       }
     }
     const isFirst = this.#host === null;
     if (isFirst) this.#first = { run: place.run, term: durable.currentTerm };
-    if (isFirst && !isNothing(durable)) this.#isComplete = false;
+    if (isFirst && !isEmpty(durable)) this.#isComplete = false;
     try {
       const { state } = recover(config, durable);
       this.#host = { state, disk: diskOf(durable), writes: [] };
@@ -250,7 +260,7 @@ export class ServerReplay {
     this.#divergence = null;
   }
 
-  #step(event: Event, digest: string, place: Place): void {
+  #step(event: Event, digest: string, place: JournalPosition): void {
     this.#runStep++;
     if (this.#divergence === null) this.#replayStep(event, digest, place);
     if (this.#divergence === null) return;
@@ -258,7 +268,7 @@ export class ServerReplay {
     this.#observer.skipped?.(event, place);
   }
 
-  #replayStep(event: Event, digest: string, place: Place): void {
+  #replayStep(event: Event, digest: string, place: JournalPosition): void {
     this.#steps++;
     const config = this.#config as KernelConfig;
     const before = this.#host as Host;
@@ -277,7 +287,7 @@ export class ServerReplay {
     const { state, effects } = outcome;
     const rest =
       done === null ? before : { ...before, disk: done.disk, writes: before.writes.slice(1) };
-    const { host, sent } = carriedOut(rest, state, effects);
+    const { host, sent } = performEffects(rest, state, effects);
     this.#host = host;
     const all = done === null ? sent : [...done.held, ...sent];
     this.#observer.stepped({ place, config, event, before, after: host, effects, sent: all });
@@ -287,7 +297,7 @@ export class ServerReplay {
     { state, effects }: ReturnType<typeof step>,
     digest: string,
     event: Event,
-    place: Place,
+    place: JournalPosition,
   ): void {
     for (const effect of effects) {
       if (effect.kind !== "ignored" || effect.reason !== "malformed") continue;
@@ -299,7 +309,7 @@ export class ServerReplay {
     }
   }
 
-  #seal(steps: number, place: Place): void {
+  #seal(steps: number, place: JournalPosition): void {
     if (steps !== this.#runStep) {
       const what = `sealed after ${steps} steps, of which ${this.#runStep} are here`;
       fail("Complete Journal", what, place);
@@ -308,12 +318,11 @@ export class ServerReplay {
   }
 }
 
-/** Whether a new server has as little. */
-function isNothing({ currentTerm, votedFor, snapshot, entries }: Durable): boolean {
+function isEmpty({ currentTerm, votedFor, snapshot, entries }: Durable): boolean {
   return currentTerm + snapshot.lastIndex + entries.length === 0 && votedFor === null;
 }
 
-/** Where a first line says that its run goes on from. */
+/** The hash of the previous run, as a header names it. */
 function linkOf(line: RawLine): string | null {
   if (claimedHash(line) === null) return null;
   try {
@@ -328,7 +337,7 @@ function linkOf(line: RawLine): string | null {
 function confirmed(
   { writes }: Host,
   event: Extract<Event, { kind: "persisted" }>,
-  place: Place,
+  place: JournalPosition,
 ): Write {
   const [write] = writes;
   const isIt =
@@ -339,7 +348,7 @@ function confirmed(
   return isIt ? write : fail("Durable State", "no such write was asked for", place, event);
 }
 
-function stepped(config: KernelConfig, state: State, event: Event, place: Place) {
+function stepped(config: KernelConfig, state: State, event: Event, place: JournalPosition) {
   try {
     return step(config, state, event);
   } catch (error) {

@@ -1,7 +1,7 @@
-/** What an audit found: a verdict, what it rests on, and what it does not cover. */
+/** The types of an audit's report. */
 
 /** A line of a journal. */
-export interface Place {
+export interface JournalPosition {
   readonly server: string;
   readonly run: number;
   readonly file: string;
@@ -10,11 +10,11 @@ export interface Place {
   readonly step: number | null;
 }
 
-/** What is wrong, where, and by which rule. */
+/** A violated rule, and its position. */
 export interface AuditViolation {
   readonly rule: string;
   readonly what: string;
-  readonly place: Place | null;
+  readonly place: JournalPosition | null;
   /** The line's event, where it has one. */
   readonly event: string | null;
 }
@@ -37,15 +37,15 @@ export interface ServerReport {
   readonly crashes: number;
 }
 
-/** What a server did that its journal does not have: it may have sent messages then. */
-export interface Missing {
+/** The periods that a journal lacks. The server may have sent messages in them. */
+export interface JournalGaps {
   /** The term that it had stored when its journal begins; null if the journal has the beginning. */
   readonly upTo: number | null;
   /** The term in which its journal ends; null if it is sealed there. */
   readonly from: number | null;
 }
 
-/** How often each thing was checked: what is 0 was not. */
+/** The number of checks of each kind. */
 export interface AuditCounts {
   readonly steps: number;
   readonly conforming: number;
@@ -60,44 +60,49 @@ export interface AuditCounts {
 }
 
 export interface AuditReport {
-  /** `incomplete`: no fault, but some steps of an older kernel could not be replayed. */
+  /** `incomplete`: no violation, but some steps of an older kernel could not be replayed. */
   readonly verdict: "verified" | "violated" | "interrupted" | "incomplete";
   readonly cluster: string;
   readonly servers: readonly ServerReport[];
   readonly counts: AuditCounts;
   readonly actionsExercised: readonly string[];
-  /** What was not looked at, or cannot be known from these journals: whole sentences. */
+  /** The limits of this audit, in whole sentences. */
   readonly notCovered: readonly string[];
   readonly fault: AuditViolation | null;
 }
 
-/** An entry of all logs. */
+/** Identifies an entry across logs. */
 export interface EntryName {
   readonly index: number;
   readonly term: number;
 }
 
-/** Thrown where a check fails, to be the audit's answer. */
+/** Carries a violation out of the replay. */
 export class AuditFailure extends Error {
   override readonly name = "AuditFailure";
   readonly fault: AuditViolation;
-  /** The entry that logs disagree about, if that is the fault. */
-  readonly disputed: EntryName | null;
+  /** The entry that logs disagree about, if that is the violation. */
+  readonly divergentEntry: EntryName | null;
 
-  constructor(fault: AuditViolation, disputed: EntryName | null = null) {
+  constructor(fault: AuditViolation, divergentEntry: EntryName | null = null) {
     super(`${fault.rule}: ${fault.what}`);
     this.fault = fault;
-    this.disputed = disputed;
+    this.divergentEntry = divergentEntry;
   }
 }
 
-/** What was given is no set of journals: the message says what and where. */
+/** The input is no set of journals. */
 export class AuditInputError extends Error {
   override readonly name = "AuditInputError";
 }
 
 /** Ends an audit: `rule` is broken at `place`. */
-export function fail(rule: string, what: string, place: Place | null, event?: unknown): never {
+export function fail(
+  rule: string,
+  what: string,
+  place: JournalPosition | null,
+  event?: unknown,
+): never {
   const text = event === undefined ? null : JSON.stringify(event);
   throw new AuditFailure({ rule, what, place, event: text });
 }

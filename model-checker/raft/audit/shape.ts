@@ -1,7 +1,6 @@
 /**
- * What the parts of a line are made of, checked before anything is asked of them: who can make all
- * hashes anew can write anything. Each check gives what is wrong first, to be read after the name
- * of the part, or null.
+ * Validates the fields of a line before they are used: a forger who recomputes the hashes can write
+ * anything. Each check returns its first error, worded to follow the field's name, or null.
  */
 import {
   type Durable,
@@ -30,8 +29,8 @@ const names = check("list of names", isTexts);
 
 /** Of a server that waits to be added, there are no voters. */
 const configuration: Check = (value) => {
-  const fault = validateConfiguration(value);
-  return fault === null || fault === "there are no voters" ? null : ` is none: ${fault}`;
+  const error = validateConfiguration(value);
+  return error === null || error === "there are no voters" ? null : ` is none: ${error}`;
 };
 
 /** A record with these fields, whatever else it has. */
@@ -40,8 +39,8 @@ const record =
   (value) => {
     if (typeof value !== "object" || value === null) return " is no record";
     for (const [name, fieldCheck] of Object.entries(fields)) {
-      const fault = fieldCheck((value as Readonly<Record<string, unknown>>)[name]);
-      if (fault !== null) return `.${name}${fault}`;
+      const error = fieldCheck((value as Readonly<Record<string, unknown>>)[name]);
+      if (error !== null) return `.${name}${error}`;
     }
     return null;
   };
@@ -51,7 +50,7 @@ const countOrNothing: Check = (value) => (value === undefined ? null : count(val
 const transfer: Checks = { peer: text, term: countOrNothing, lastIndex: countOrNothing };
 
 const EVENTS: Readonly<Record<Event["kind"], Checks>> = {
-  // What the kernel says of it: see replay.ts.
+  // The kernel validates messages: see replay.ts.
   message: {},
   "election-timeout": {},
   "heartbeat-timeout": {},
@@ -94,7 +93,7 @@ const DURABLE: Readonly<Record<keyof Durable, Check>> = {
   entries: check("list", Array.isArray),
 };
 
-/** As of a message that could have brought the entries; of which term is the kernel's to ask. */
+/** Validates them as the entries of an AppendEntries. `recover` checks their terms. */
 function validateEntries({ snapshot, entries }: Durable): string | null {
   const { lastIndex: prevLogIndex, lastTerm: prevLogTerm } = snapshot;
   const term = Number.MAX_SAFE_INTEGER;
@@ -102,20 +101,20 @@ function validateEntries({ snapshot, entries }: Durable): string | null {
   return validateMessage({ kind: "append-entries-request", from: "a", to: "b", ...carried });
 }
 
-/** What is wrong with the start of a run, which a header has. */
+/** Validates the start of a run, which a header has. */
 export function validateStart(value: unknown): string | null {
   const previous: Check = (it) => (it === null ? null : record({ run: count, hash: text })(it));
   const fields = { previous, config: record(CONFIG), durable: record(DURABLE) };
-  const fault = record(fields)(value);
-  if (fault !== null) return fault;
-  const wrong = validateEntries((value as { durable: Durable }).durable);
-  return wrong === null ? null : `.durable has no log: ${wrong}`;
+  const error = record(fields)(value);
+  if (error !== null) return error;
+  const logError = validateEntries((value as { durable: Durable }).durable);
+  return logError === null ? null : `.durable has no log: ${logError}`;
 }
 
-/** What is wrong with the seal of a run. */
+/** Validates the seal of a run. */
 export const validateSeal: Check = record({ steps: count });
 
-/** What is wrong with the event of a step. */
+/** Validates the event of a step. */
 export function validateEvent(value: unknown): string | null {
   const { kind } = (value ?? {}) as Partial<Event>;
   if (kind === undefined || !Object.hasOwn(EVENTS, kind)) return ".kind is unknown";

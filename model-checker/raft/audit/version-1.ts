@@ -1,6 +1,6 @@
 /**
  * Journals of format version 1, which revision 1 of the kernel wrote. Their digests cover
- * effects as the kernel gave them then, so this file turns an effect of today into that form.
+ * effects as the kernel gave them then, so this file turns a current effect into that form.
  */
 import type { Effect, Event, State } from "../../../kernel/index.ts";
 import { awaitedTransfers, reportOf } from "../../../spec/index.ts";
@@ -9,7 +9,7 @@ import { awaitedTransfers, reportOf } from "../../../spec/index.ts";
  * `event` as the kernel takes it now. A report once did not say which snapshot transfer had ended,
  * and a leader took it for the one that it awaited.
  */
-export function eventOfToday(event: Event, state: State): Event {
+export function upgradeEvent(event: Event, state: State): Event {
   const report = reportOf(event);
   if (report === null || report.lastIndex !== undefined) return event;
   const awaited = awaitedTransfers(state).find(({ peer }) => peer === report.peer);

@@ -1,13 +1,13 @@
 /**
- * What a step is checked on: the part of a server that the step can touch. The rest makes logs
- * long and checks slow. Two things are left out:
+ * A projection of a server onto the part that a step can touch, which keeps checks fast on long
+ * logs. It omits two things:
  *
- * - The log up to a window. The window ends where entries are not committed yet, or the step names
- *   them. The kernel and `tla/Raft.tla` treat a log that begins later alike: compaction rests on
- *   the same fact (thesis §5.1).
- * - What waits for the disk, before and after the step alike. `Persisted` in `tla/Raft.tla`
- *   completes the oldest write; `Persist` adds messages to the newest, or a write after it. So the
- *   writes between those two are left out, and the messages that the newest already holds.
+ * - The log up to a window. The window ends at the first entry that is uncommitted, or that the
+ * step names. The kernel and `tla/Raft.tla` treat a log that begins later alike: compaction rests
+ * on the same fact (thesis §5.1).
+ * - Pending writes that the step leaves alone. `Persisted` in `tla/Raft.tla` completes the oldest
+ * write, and `Persist` adds messages to the newest or a write after it. So the writes between those
+ * two are omitted, and the messages that the newest already holds.
  */
 import {
   baseIndex,
@@ -51,7 +51,7 @@ export function windowOf({ event, before, after, effects, sent }: Transition): L
     if (message.kind === "append-entries-request") limit(message.prevLogIndex);
     // A rejection names the first index of a term, which may have been committed long ago.
     if (message.kind === "append-entries-rejected") limit(message.conflictIndex - 1);
-    // A refusal says at which index the members are of whom the candidate is none.
+    // A refusal may name the index of the configuration that removed the candidate.
     if ("voteGranted" in message && !message.voteGranted) limit(membersAt);
   };
   if (event.kind === "message") name(event.message);
@@ -82,7 +82,7 @@ export class View {
           };
   }
 
-  /** The server before and after a step, without what waits for the disk all the while. */
+  /** The server before and after a step, without the pending writes that the step leaves alone. */
   ofStep({ before, after }: Transition): { readonly before: Up; readonly after: Up } {
     const between = new Set(before.writes.slice(1, -1));
     const newest = before.writes.at(-1);

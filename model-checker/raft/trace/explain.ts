@@ -1,4 +1,4 @@
-/** Why a run ends with a violation, whatever kind of rule was broken. */
+/** Explains the violation at the end of a run, for every kind of property. */
 import { always, endToEnd, FAIR_PROGRESS, PROGRESS, type Witness } from "../../../spec/index.ts";
 import {
   CONFORMANCE,
@@ -16,7 +16,7 @@ export interface Explanation extends Witness {
   readonly details: readonly string[];
 }
 
-/** Why the last step of `run`, all that happened since the founding, violates `property`. */
+/** Why the last step of `run`, which starts in the initial state, violates `property`. */
 export function explain(
   property: string,
   run: readonly WorldStep[],
@@ -24,34 +24,42 @@ export function explain(
 ): Explanation {
   const outcome = run.at(-1);
   const server = outcome?.server ?? null;
-  const told = (sentence: string, details: readonly string[] = []): Explanation => {
+  const explained = (sentence: string, details: readonly string[] = []): Explanation => {
     const servers = server === null ? [] : [server];
     return { sentence, servers, indexes: [], steps: [run.length], details };
   };
-  if (outcome === undefined) return told("Nothing has happened.");
+  if (outcome === undefined) return explained("Nothing has happened.");
   if (property === KERNEL_INVARIANTS) {
     const broken = outcome.broken ?? "no property can read its state";
-    return told(`${server} notices a contradiction, and a real server would stop here: ${broken}.`);
+    return explained(
+      `${server} notices a contradiction, and a real server would stop here: ${broken}.`,
+    );
   }
   if (property === CONFORMANCE) {
-    const fault = firstNonconformance(conformance, outcome.serverSteps);
-    return told(
+    const violation = firstNonconformance(conformance, outcome.serverSteps);
+    return explained(
       `What ${server} does here is no step of tla/Raft.tla.`,
-      fault === null ? [] : nonconformanceLines(fault),
+      violation === null ? [] : nonconformanceLines(violation),
     );
   }
   if (property === PROGRESS) {
     const details = missingLines(missingGoals(outcome.world) ?? []);
-    return told("From here the cluster cannot get back to work, even without faults.", details);
+    return explained(
+      "From here the cluster cannot get back to work, even without faults.",
+      details,
+    );
   }
   if (property === FAIR_PROGRESS) {
-    const run = lassoFrom(outcome.world);
-    const details = run === null ? [] : [FAULTS_STOP, ...lassoLines(run)];
-    return told("From here the cluster may never get back to work, even without faults.", details);
+    const lasso = lassoFrom(outcome.world);
+    const details = lasso === null ? [] : [FAULTS_STOP, ...lassoLines(lasso)];
+    return explained(
+      "From here the cluster may never get back to work, even without faults.",
+      details,
+    );
   }
   const clauses = [...new Set([...always, ...endToEnd])].filter(({ name }) => name === property);
   const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);
   return witness === undefined
-    ? told(`Nothing violates ${property} here.`)
+    ? explained(`Nothing violates ${property} here.`)
     : { ...witness, details: [] };
 }

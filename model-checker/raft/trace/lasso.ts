@@ -1,4 +1,4 @@
-/** What may go on for ever in a cluster once faults have stopped, as a run of real servers. */
+/** Turns a fair cycle of the liveness check into a lasso of actions that can be replayed. */
 import type { LivelockStep } from "../../search/fair-cycles.ts";
 import { FairProgressCheck } from "../liveness/fair-progress.ts";
 import type { Happening } from "../liveness/synchronous-cluster.ts";
@@ -20,19 +20,23 @@ export interface PlayedStep {
   readonly outcome: WorldStep;
 }
 
-/** A run that never gets back to work. */
+/** A counterexample to liveness: a stem, then a cycle that repeats for ever without progress. */
 export interface Lasso {
+  readonly stem: readonly PlayedStep[];
+  /** Empty for a deadlock. */
+  readonly cycle: readonly PlayedStep[];
+  /** @deprecated Use `stem`. */
   readonly once: readonly PlayedStep[];
-  /** Empty: nothing more happens. */
+  /** @deprecated Use `cycle`. */
   readonly forever: readonly PlayedStep[];
 }
 
-/** Such a run of these servers after their faults have stopped, or null. */
+/** A lasso that starts in `world` once faults have stopped, or null. */
 export function lassoFrom(world: World): Lasso | null {
   const { kernel, bounds, processes } = world;
   const livelock = new FairProgressCheck(kernel, bounds).livelockOf(processes);
   if (livelock === null) return null;
-  let before = calmed(world);
+  let before = afterFaults(world);
   const play = ({ action: happening }: LivelockStep<unknown, Happening | null>): PlayedStep => {
     if (happening === null) throw new Error("a livelock stays within the bounds");
     const action = actionOf(happening, before);
@@ -42,23 +46,24 @@ export function lassoFrom(world: World): Lasso | null {
     before = outcome.world;
     return step;
   };
-  return { once: livelock.before.map(play), forever: livelock.again.map(play) };
+  const [stem, cycle] = [livelock.before.map(play), livelock.again.map(play)];
+  return { stem, cycle, once: stem, forever: cycle };
 }
 
-/** The run as schedules, in a few lines. */
-export function lassoLines({ once, forever }: Lasso): readonly string[] {
+/** The stem and the cycle in the schedule syntax. */
+export function lassoLines({ stem, cycle }: Lasso): readonly string[] {
   const listed = (steps: readonly PlayedStep[]): string =>
     steps.map(({ before, action }) => formatAction(before, action)).join("; ") || "nothing";
-  return [`This happens once: ${listed(once)}.`, `Then this, for ever: ${listed(forever)}.`];
+  return [`This happens once: ${listed(stem)}.`, `Then this, for ever: ${listed(cycle)}.`];
 }
 
-/** `world` when its faults have stopped, without bounds. */
-function calmed(world: World): World {
+/** `world` after GST: all servers up, an empty network, and no bounds. */
+function afterFaults(world: World): World {
   const none = Number.POSITIVE_INFINITY;
-  const endless = { terms: none, log: none, messages: none, proposals: none, heartbeats: true };
+  const unbounded = { terms: none, log: none, messages: none, proposals: none, heartbeats: true };
   const start: World = {
     ...world,
-    bounds: { ...world.bounds, ...endless },
+    bounds: { ...world.bounds, ...unbounded },
     network: emptyNetwork(world.bounds.network),
     environment: initialEnvironment(world.bounds),
   };
@@ -68,7 +73,7 @@ function calmed(world: World): World {
   }, start);
 }
 
-/** The same in `world`, whose terms may be later ones. */
+/** The matching action in `world`, whose terms may be higher. */
 function actionOf({ server, event }: Happening, { network, configs }: World): Action {
   if (event.kind !== "message") return serverActionOf(event, configs[server]?.id ?? "");
   const { kind, from, to } = event.message;

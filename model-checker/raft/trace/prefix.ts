@@ -1,13 +1,12 @@
 /**
- * A scripted beginning: an exploration may start where a schedule ends, so that what is too deep
- * for breadth-first search is searched from close by. The schedule is performed in the plain
- * world, step by step under every property, and within no bounds but the shape of the cluster.
+ * Prefixes: a search may start where a schedule ends, to reach states that are too deep for
+ * breadth-first search. The schedule runs in the reference model, with every property checked and
+ * no bound but the cluster's shape.
  *
- * What it uses of a budget does not count: `crashes 1` means one more crash after it. Terms and
- * log lengths are absolute, since servers are in a term and have a log. A counterexample holds
- * the schedule too, and bounds that allow both parts, so it replays from the beginning.
+ * A prefix uses up no budget: `crashes 1` allows one more crash after it. Terms and log lengths are
+ * absolute. A counterexample includes the prefix, and bounds that allow both parts, so it replays
+ * from the initial state.
  */
-import { type Durable, lastIndex } from "../../../kernel/index.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
 import { type Budget, limitOf } from "../model/environment.ts";
@@ -22,6 +21,7 @@ import {
 import { withoutUnread } from "../model/step-process.ts";
 import { initialWorld, perform, type World } from "../model/world.ts";
 import { formatAction, parseAction } from "./schedule.ts";
+import { highest } from "./server-status.ts";
 import { expandStabilize } from "./stabilize.ts";
 import {
   boundLabel,
@@ -35,7 +35,7 @@ import {
   type TraceSyntaxError,
 } from "./trace.ts";
 
-/** Bounds that say what the cluster is, not how far it goes: no part of a run may change them. */
+/** The cluster's shape: bounds that configure it, and that prefix and search must share. */
 const SHAPE: readonly (keyof Bounds)[] = [
   "servers",
   "learners",
@@ -59,23 +59,23 @@ const SHAPE: readonly (keyof Bounds)[] = [
 export interface Prefix {
   /** The bounds of the trace it comes from; null for a schedule without a head. */
   readonly bounds: Bounds | null;
-  /** The known bug that the kernel had then. */
+  /** The seeded bug that the trace was recorded with. */
   readonly bug?: string;
   /** The properties that were evaluated then; absent: all. */
   readonly properties?: PropertySelection;
   readonly claim?: Claim;
   readonly actions: readonly TraceAction[];
-  /** Where the schedule starts: a cluster with logs, say. Absent: nothing happened before it. */
+  /** Makes the initial world, for example one with stored logs. Absent: a new cluster. */
   readonly begin?: (kernel: Kernel) => World;
 }
 
 /** Where an exploration starts. */
 export interface Start {
-  /** The world, and within what it is explored: its budgets allow for those used already. */
+  /** The world and its bounds, whose budgets include what the prefix used. */
   readonly world: World;
-  /** What led there, one action a line. */
+  /** The prefix, one action a line. */
   readonly schedule: readonly string[];
-  /** Bounds wide enough for what led there and for all that may follow. */
+  /** Bounds wide enough for the prefix and for the search after it. */
   readonly replayBounds: Bounds;
   /** "Sometimes" properties reached on the way. */
   readonly reached: readonly string[];
@@ -83,7 +83,7 @@ export interface Start {
   readonly violation: string | null;
 }
 
-/** The prefix that `text` is, a trace or a bare schedule, or the first fault in it. */
+/** Parses a trace or a bare schedule. Returns the first syntax error, if any. */
 export function parsePrefix(text: string): Prefix | TraceSyntaxError {
   if (!isTrace(text)) {
     const actions = parseSchedule(text);
@@ -98,10 +98,7 @@ export function startOf(bounds: Bounds, kernel = realKernel): Start {
   return { world, schedule: [], replayBounds: bounds, reached: [], violation: null };
 }
 
-/**
- * Performs `prefix` with `kernel` and says where an exploration within `bounds` starts, or what is
- * wrong.
- */
+/** Runs `prefix` with `kernel`. Returns the start of a search within `bounds`, or an error. */
 export function startAfter(
   prefix: Prefix,
   bounds: Bounds,
@@ -109,8 +106,8 @@ export function startAfter(
   conformance: Conformance | null = null,
   properties: PropertySelection = "all",
 ): Start | TraceSyntaxError {
-  const fault = validateShape(prefix, bounds);
-  if (fault !== null) return { line: 1, fault };
+  const error = validateShape(prefix, bounds);
+  if (error !== null) return { line: 1, fault: error };
   const { begin = (kernel) => initialWorld(bounds, kernel) } = prefix;
   const first = begin(selectedKernel(kernel, properties));
   let world: World = { ...first, bounds: unlimited(bounds, prefix.actions.length) };
@@ -121,7 +118,7 @@ export function startAfter(
   const ended = (violation: string | null): Start => {
     const { within, replayBounds } = boundsAfter(worlds, changes, bounds);
     return {
-      world: seenWithin(world, within),
+      world: normalised(world, within),
       schedule,
       replayBounds,
       reached: [...reached],
@@ -138,7 +135,7 @@ export function startAfter(
     if (outcome.broken !== null && properties === "end-to-end") {
       return { line, fault: `the kernel throws: ${outcome.broken}` };
     }
-    const asRecorded = (): World => seenWithin(outcome.world, prefix.bounds ?? bounds);
+    const asRecorded = (): World => normalised(outcome.world, prefix.bounds ?? bounds);
     const found = digest === null ? null : digestOfWorld(asRecorded());
     if (found !== digest) return { line, fault: `leads to the state ${found}, not ${digest}` };
     schedule.push(formatAction(world, action));
@@ -146,9 +143,10 @@ export function startAfter(
     for (const name of reachedBy(world, action, outcome)) reached.add(name);
     world = outcome.world;
     worlds.push(world);
-    const strays = firstNonconformance(conformance, outcome.serverSteps) !== null;
+    const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
     const violation =
-      violationOf(outcome, selectedProperties(properties)) ?? (strays ? CONFORMANCE : null);
+      violationOf(outcome, selectedProperties(properties)) ??
+      (isNonconforming ? CONFORMANCE : null);
     if (violation !== null) return ended(violation);
   }
   const excess = excessOf(world, bounds);
@@ -166,7 +164,7 @@ function validateShape(prefix: Prefix, bounds: Bounds): string | null {
   return `the schedule has ${label} ${theirs}, the exploration ${wanted}: make them equal`;
 }
 
-/** The shape of the cluster, and no limit: `actions` may change the members each time. */
+/** The cluster's shape without limits. Each of `actions` actions may be a membership change. */
 export function unlimited(bounds: Bounds, actions: number): Bounds {
   const limits = Object.entries(bounds).map(([name, value]) => {
     const isLimit = typeof value === "number" && !SHAPE.includes(name as keyof Bounds);
@@ -177,8 +175,8 @@ export function unlimited(bounds: Bounds, actions: number): Bounds {
   return { ...(Object.fromEntries(limits) as Bounds), changes };
 }
 
-/** `world` as a run within `bounds` has it: they say which states are equal. */
-function seenWithin(world: World, bounds: Bounds): World {
+/** `world` normalised for `bounds`, which decide which states are equal. */
+function normalised(world: World, bounds: Bounds): World {
   const processes = world.processes.map((process, position): Process => {
     const config = world.configs[position];
     if (process.kind === "down" || config === undefined) return process;
@@ -187,26 +185,10 @@ function seenWithin(world: World, bounds: Bounds): World {
   return { ...world, bounds, processes };
 }
 
-function logLength(world: World): number {
-  const lengths = world.processes.map((process) =>
-    process.kind === "up" ? lastIndex(process.state.log) : storedLength(process.durable),
-  );
-  return Math.max(...lengths);
-}
+const logLength = ({ processes }: World): number => highest(processes, "lastIndex");
+const highestTerm = ({ processes }: World): number => highest(processes, "term");
 
-function storedLength({ snapshot, entries }: Durable): number {
-  return snapshot.lastIndex + entries.length;
-}
-
-function highestTerm(world: World): number {
-  return Math.max(
-    ...world.processes.map((process) => {
-      return (process.kind === "up" ? process.state : process.durable).currentTerm;
-    }),
-  );
-}
-
-/** The bounds of the exploration with what was used added, and those of the whole run. */
+/** The bounds of the search plus the budgets that the prefix used, and those of the whole run. */
 function boundsAfter(
   worlds: readonly World[],
   changes: readonly string[],
@@ -234,7 +216,7 @@ function boundsAfter(
   return { within, replayBounds };
 }
 
-/** What of the world at the end of a prefix is outside `bounds`, or null. */
+/** The bound that the end of a prefix exceeds, as a message, or null. */
 function excessOf(world: World, bounds: Bounds): string | null {
   const { messages, partition } = world.network;
   if (partition !== null) return "the schedule ends in a partition: end it with heal";

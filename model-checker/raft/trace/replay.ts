@@ -1,10 +1,11 @@
 /**
- * Runs a trace again. It replays exactly when every action is possible, leads to the state that
- * was recorded, and nothing is violated but, by the last action, what the trace says. The states of
- * another revision of the kernel may differ: `notCovered` says so.
+ * Replays a trace. It replays exactly if every action is enabled and leads to the recorded state,
+ * and if the only violation is the one that the trace names, at its last action. The states of
+ * another kernel revision may differ: `notCovered` reports that.
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
+import { counted } from "../../../text/format.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../model/evaluate.ts";
 import { realKernel } from "../model/kernel.ts";
@@ -22,7 +23,6 @@ import {
 import { type Explanation, explain } from "./explain.ts";
 import { type Lasso, lassoFrom } from "./lasso.ts";
 import { changesOf } from "./render/changes.ts";
-import { counted } from "./render/format.ts";
 import { formatAction, parseAction } from "./schedule.ts";
 import { digestOfWorld, type Schedule, type Trace, type TraceAction, traceOf } from "./trace.ts";
 
@@ -35,36 +35,38 @@ export interface ReplayStep {
   readonly before: World;
   readonly outcome: WorldStep;
   readonly digest: string;
-  /** What it changed, in words. */
+  /** Its state diff. */
   readonly changes: readonly string[];
 }
 
-/** A trace run to its end: `violation` is what its last action violates, as the trace says. */
+/** A trace that replays exactly. `violation` is the property that its last action violates. */
 export interface Replayed {
   readonly ok: true;
   readonly steps: readonly ReplayStep[];
   readonly violation: string | null;
-  /** Why that is violated; null where nothing is. */
+  /** Null without a violation. */
   readonly explanation: Explanation | null;
-  /** What may follow for ever, where that is the violation. */
+  /** The lasso that follows, if the violation is one of liveness. */
+  readonly lasso: Lasso | null;
+  /** @deprecated Use `lasso`. */
   readonly endless: Lasso | null;
 }
 
 /** A trace that does not replay exactly. */
 export interface NotReplayed {
   readonly ok: false;
-  /** The steps before the fault. */
+  /** The steps before the mismatch. */
   readonly steps: readonly ReplayStep[];
   /** The line of the trace at which it first differs. */
   readonly line: number;
   readonly why: string;
-  /** Where the action was not possible: what was, in the schedule syntax. */
+  /** If the action was not enabled: the actions that were, in the schedule syntax. */
   readonly possible: readonly string[];
 }
 
 /**
- * Runs a trace again with `kernel`, or what `check` found. Total: whatever does not fit is the
- * answer. With `conformance`, a step that the specification does not allow is a violation too.
+ * Replays a trace, or a counterexample of `check`, with `kernel`. A mismatch is returned, not
+ * thrown. With `conformance`, a step that the specification does not allow is a violation too.
  */
 export function replay(
   given: Trace | Schedule,
@@ -77,25 +79,25 @@ export function replay(
   const fail = (line: number, why: string, possible: readonly string[] = []): NotReplayed => {
     return { ok: false, steps, line, why, possible };
   };
-  const first = verdictOn(trace, 0, environmentStep(world), conformance);
+  const first = verdictMismatch(trace, 0, environmentStep(world), conformance);
   if (first !== null) return fail(lineAfter(trace, 0), first);
   for (const [i, recorded] of trace.actions.entries()) {
     const step = replayStep(world, recorded);
     if ("why" in step) return fail(recorded.line, step.why, possibleIn(world));
     const expected = trace.kernel === KERNEL_REVISION ? recorded.digest : null;
     if (expected !== null && expected !== step.digest) {
-      return fail(recorded.line, differs(expected, step.digest));
+      return fail(recorded.line, digestMismatch(expected, step.digest));
     }
     steps.push(step);
     world = step.outcome.world;
-    const fault = verdictOn(trace, i + 1, step.outcome, conformance);
-    if (fault !== null) return fail(recorded.line, fault);
+    const mismatch = verdictMismatch(trace, i + 1, step.outcome, conformance);
+    if (mismatch !== null) return fail(recorded.line, mismatch);
   }
   const { property } = trace;
   const run = steps.length === 0 ? [environmentStep(world)] : steps.map(({ outcome }) => outcome);
   const explanation = property === null ? null : explain(property, run, conformance);
-  const endless = property === FAIR_PROGRESS ? lassoFrom(world) : null;
-  return { ok: true, steps, violation: property, explanation, endless };
+  const lasso = property === FAIR_PROGRESS ? lassoFrom(world) : null;
+  return { ok: true, steps, violation: property, explanation, lasso, endless: lasso };
 }
 
 /** The checks that a replay left out, in sentences. */
@@ -131,21 +133,21 @@ function replayStep(before: World, { line, text }: TraceAction): ReplayStep | { 
   return { line, text, action, before, outcome, digest, changes };
 }
 
-function differs(recorded: string, found: string): string {
+function digestMismatch(recorded: string, found: string): string {
   return (
     `the state after this action has the digest ${found}, not ${recorded}: ` +
     "the kernel behaves differently from when the trace was saved, or the trace was edited"
   );
 }
 
-/** What can happen in `world` within its bounds, in the schedule syntax. */
+/** The enabled actions, in the schedule syntax. */
 function possibleIn(world: World): readonly string[] {
   const possible = enabledActions(world).filter((action) => !("refused" in perform(world, action)));
   return possible.map((action) => formatAction(world, action));
 }
 
-/** What the trace is wrong about after `count` actions, or null. */
-function verdictOn(
+/** How the verdict after `count` actions contradicts the trace, or null. */
+function verdictMismatch(
   trace: Trace,
   count: number,
   outcome: WorldStep,
@@ -154,12 +156,12 @@ function verdictOn(
   const { property, actions } = trace;
   const selected = selectedProperties(trace.properties);
   const isLast = count === actions.length;
-  const strays = firstNonconformance(conformance, outcome.serverSteps) !== null;
-  if (isLast && property === CONFORMANCE && strays) return null;
+  const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
+  if (isLast && property === CONFORMANCE && isNonconforming) return null;
   if (isLast && property === PROGRESS && missingGoals(outcome.world) !== null) return null;
   if (isLast && property === FAIR_PROGRESS && lassoFrom(outcome.world) !== null) return null;
   if (isLast && property !== null && violates(outcome, property, selected)) return null;
-  const violated = firstViolation(outcome, selected) ?? (strays ? CONFORMANCE : null);
+  const violated = firstViolation(outcome, selected) ?? (isNonconforming ? CONFORMANCE : null);
   if (violated === null) {
     return isLast && property !== null
       ? `the trace says that its end violates ${property}, but nothing is violated`
@@ -178,7 +180,7 @@ function violates(outcome: WorldStep, property: string, selected: readonly Alway
   return outcome.broken === null && firstViolation(outcome, only) === property;
 }
 
-/** As `violationOf`. A state that a property cannot even read is no state of a right kernel. */
+/** As `violationOf`, but a state on which a property throws violates the kernel's invariants. */
 export function firstViolation(outcome: WorldStep, properties = always): string | null {
   try {
     return violationOf(outcome, properties);

@@ -17,12 +17,12 @@ export function messageName(message: Message): string {
 /** `FROM TO KIND#N` for a message in flight. */
 export function referenceTo(world: World, message: Message): string {
   const text = textOf(message);
-  const alike = world.network.messages.filter((other) => isAlike(other, message));
-  const position = alike.findIndex((other) => textOf(other) === text);
+  const sameKind = world.network.messages.filter((other) => isSameKindAndLink(other, message));
+  const position = sameKind.findIndex((other) => textOf(other) === text);
   return `${message.from} ${message.to} ${messageName(message)}#${position + 1}`;
 }
 
-function isAlike(a: Message, b: Message): boolean {
+function isSameKindAndLink(a: Message, b: Message): boolean {
   return a.from === b.from && a.to === b.to && a.kind === b.kind;
 }
 
@@ -73,13 +73,13 @@ function unescaped(word: string): string {
   );
 }
 
-/** A line that is no action, or names something that is not there. */
+/** A line that is no action, or names an unknown server or message. */
 export interface ScheduleSyntaxError {
   readonly fault: string;
 }
 
-/** Local actions that take a word after the server, and what it is. */
-const WORDS = {
+/** Local actions with an argument after the server, and its description. */
+const ARGUMENTS = {
   propose: "a command",
   "propose-batch": "commands, a word each",
   read: "a name for the read",
@@ -91,7 +91,7 @@ const WORDS = {
 } as const;
 const MESSAGE_KINDS = ["deliver", "duplicate", "drop"] as const;
 
-function fault(text: string): ScheduleSyntaxError {
+function syntaxError(text: string): ScheduleSyntaxError {
   return { fault: text };
 }
 
@@ -107,7 +107,8 @@ function latestTransfer({ processes }: World, server: string, peer: string): Sna
 /** The action that `line` means in `world`. */
 export function parseAction(world: World, line: string): Action | ScheduleSyntaxError {
   const [verb = "", ...words] = line.trim().split(/\s+/);
-  if (verb === "heal") return words.length === 0 ? { kind: "heal" } : fault("heal takes no words");
+  if (verb === "heal")
+    return words.length === 0 ? { kind: "heal" } : syntaxError("heal takes no words");
   if (verb === "partition") return parsePartition(world, words);
   const messageKind = MESSAGE_KINDS.find((kind) => kind === verb);
   if (messageKind !== undefined) {
@@ -123,22 +124,22 @@ function parseLocalAction(
   [server = "", word, ...rest]: readonly string[],
 ): Action | ScheduleSyntaxError {
   const plain = PLAIN_ACTIONS.find((kind) => kind === verb);
-  const kind = (Object.keys(WORDS) as (keyof typeof WORDS)[]).find((it) => it === verb);
-  if (plain === undefined && kind === undefined) return fault(unknownVerb(verb));
-  if (positionOf(world, server) === -1) return fault(unknownServer(world, server));
+  const kind = (Object.keys(ARGUMENTS) as (keyof typeof ARGUMENTS)[]).find((it) => it === verb);
+  if (plain === undefined && kind === undefined) return syntaxError(unknownVerb(verb));
+  if (positionOf(world, server) === -1) return syntaxError(unknownServer(world, server));
   if (plain === "snapshot" && /^\d{1,15}$/.test(word ?? "") && rest.length === 0) {
     return { kind: plain, server, lastIndex: Number(word) };
   }
   if (plain !== undefined) {
-    if (word !== undefined) return fault(`${verb} takes one server, then nothing`);
+    if (word !== undefined) return syntaxError(`${verb} takes one server, then nothing`);
     return { kind: plain, server };
   }
   const isReport = kind === "snapshot-sent" || kind === "snapshot-failed";
   const isTooLong = isReport
-    ? !isWhichTransfer(rest)
+    ? !isTransferSuffix(rest)
     : !verb.startsWith("propose") && rest.length > 0;
   if (kind === undefined || word === undefined || isTooLong) {
-    return fault(`${verb} takes a server and ${WORDS[kind ?? "propose"]}`);
+    return syntaxError(`${verb} takes a server and ${ARGUMENTS[kind ?? "propose"]}`);
   }
   switch (kind) {
     case "propose":
@@ -148,28 +149,34 @@ function parseLocalAction(
     case "read":
       return { kind, server, read: word };
     case "configure": {
-      const wrong = validateChange(world.bounds, word);
-      return wrong === null ? { kind, server, target: word } : fault(`"${word}" ${wrong}`);
+      const error = validateChange(world.bounds, word);
+      return error === null ? { kind, server, target: word } : syntaxError(`"${word}" ${error}`);
     }
     default:
-      if (positionOf(world, word) === -1) return fault(unknownServer(world, word));
+      if (positionOf(world, word) === -1) return syntaxError(unknownServer(world, word));
       return kind === "transfer" || kind === "disconnect"
         ? { kind, server, peer: word }
-        : { kind, server, ...latestTransfer(world, server, word), ...whichTransfer(rest) };
+        : { kind, server, ...latestTransfer(world, server, word), ...parseTransferSuffix(rest) };
   }
 }
 
-/** What a report adds if it is not on the latest transfer: the snapshot's last index, the term. */
-function isWhichTransfer(words: readonly string[]): boolean {
+/** A report on an earlier transfer adds the snapshot's last index and the term. */
+function isTransferSuffix(words: readonly string[]): boolean {
   return words.length === 0 || (words.length === 2 && words.every((it) => /^\d{1,15}$/.test(it)));
 }
 
-function whichTransfer([lastIndex, term]: readonly string[]): Partial<SnapshotTransfer> {
+function parseTransferSuffix([lastIndex, term]: readonly string[]): Partial<SnapshotTransfer> {
   return lastIndex === undefined ? {} : { lastIndex: Number(lastIndex), term: Number(term) };
 }
 
 function unknownVerb(verb: string): string {
-  const known = [...PLAIN_ACTIONS, ...Object.keys(WORDS), ...MESSAGE_KINDS, "partition", "heal"];
+  const known = [
+    ...PLAIN_ACTIONS,
+    ...Object.keys(ARGUMENTS),
+    ...MESSAGE_KINDS,
+    "partition",
+    "heal",
+  ];
   return `unknown action "${verb}"; known are ${known.join(", ")}`;
 }
 
@@ -183,11 +190,11 @@ function parsePartition(world: World, words: readonly string[]): Action | Schedu
     .split("|")
     .map((group) => group.trim().split(/\s+/).filter(Boolean));
   const names = groups.flat();
-  const stranger = names.find((name) => positionOf(world, name) === -1);
-  if (stranger !== undefined) return fault(unknownServer(world, stranger));
-  if (new Set(names).size !== names.length) return fault("a server is in two groups");
+  const unknown = names.find((name) => positionOf(world, name) === -1);
+  if (unknown !== undefined) return syntaxError(unknownServer(world, unknown));
+  if (new Set(names).size !== names.length) return syntaxError("a server is in two groups");
   if (groups.length < 2 || groups.some((group) => group.length === 0)) {
-    return fault("partition takes groups of servers separated by |");
+    return syntaxError("partition takes groups of servers separated by |");
   }
   // Servers that no group names are each alone.
   const alone = world.configs.filter(({ id }) => !names.includes(id)).map(({ id }) => [id]);
@@ -198,13 +205,15 @@ function parseReference(world: World, words: readonly string[]): Message | Sched
   const [from, to, reference = "", ...rest] = words;
   const [name, ordinal = "1"] = reference.split("#");
   if (from === undefined || to === undefined || !name || rest.length > 0) {
-    return fault("a message is named FROM TO KIND#N");
+    return syntaxError("a message is named FROM TO KIND#N");
   }
   const { messages } = world.network;
   const link = messages.filter((message) => message.from === from && message.to === to);
-  const alike = link.filter((message) => messageName(message) === name);
-  const found = alike[Number(ordinal) - 1];
+  const sameKind = link.filter((message) => messageName(message) === name);
+  const found = sameKind[Number(ordinal) - 1];
   if (found !== undefined) return found;
   const inFlight = link.map((message) => referenceTo(world, message)).join(", ") || "nothing";
-  return fault(`no ${name}#${ordinal} is in flight from ${from} to ${to}; in flight: ${inFlight}`);
+  return syntaxError(
+    `no ${name}#${ordinal} is in flight from ${from} to ${to}; in flight: ${inFlight}`,
+  );
 }

@@ -1,6 +1,6 @@
 /**
- * Where an interaction script starts, and what its `deliver-all` delivers. `test/tools/script.ts`
- * runs scripts as tests and describes their syntax; the explorer shows them as stories.
+ * The initial state of an interaction script, and its `deliver-all`. `test/tools/script.ts` runs
+ * scripts as tests and describes their syntax. The explorer shows them as stories.
  */
 import type { Durable, Entry, Message, ServerId } from "../../../kernel/index.ts";
 import { type Bounds, bootstrapDurable, defaultBounds, validateBounds } from "../model/bounds.ts";
@@ -12,7 +12,7 @@ import { boundLabel, boundNames, parseBound } from "./trace.ts";
 
 const UNBOUNDED = Number.POSITIVE_INFINITY;
 
-/** As much as possible may happen. PreVote and CheckQuorum are off, as in the paper. */
+/** No limits. PreVote and CheckQuorum are off, as in the paper. */
 export const scriptBounds: Bounds = {
   ...defaultBounds,
   terms: UNBOUNDED,
@@ -37,8 +37,8 @@ export function worldOfScript(head: string, kernel: Kernel = realKernel): World 
   const lines = head.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("#"));
   const words = lines.map((line) => line.trim().split(/\s+/));
   const bounds = words.filter(([word]) => word === "bound").reduce(withBound, scriptBounds);
-  const fault = validateBounds(bounds);
-  if (fault !== null) throw new Error(fault);
+  const error = validateBounds(bounds);
+  if (error !== null) throw new Error(error);
   return words.reduce(withDurable, initialWorld(bounds, kernel));
 }
 

@@ -1,7 +1,6 @@
 /**
- * Makes a counterexample shorter. The engine finds the fewest steps within the bounds, but these
- * allow few messages in flight: many steps only deliver a message to make room. What matters shows
- * better without them.
+ * Shrinks a counterexample. Breadth-first search finds the shortest one within the bounds, but
+ * these allow few messages in flight, so many of its steps deliver a message only to make room.
  */
 import { FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
 import { scheduleOf, violationAfter } from "../adversary/simulate.ts";
@@ -13,12 +12,12 @@ import { type Action, initialWorld, perform, type World, type WorldStep } from "
 import { parseAction } from "./schedule.ts";
 import type { Counterexample } from "./trace.ts";
 
-/** The actions that were possible of those given, or null where they lead elsewhere. */
+/** Runs `actions`. Returns the enabled ones, or null if they miss the violation. */
 export type Rerun = (actions: readonly Action[]) => readonly Action[] | null;
 
 /**
- * The same violation without the actions that it does not need. Its bounds allow as many messages
- * in flight as there are then. A violation of Progress stays as it is: each try would search anew.
+ * Removes the actions that the violation does not need, and raises the bound on messages to fit. A
+ * violation of Progress is not shrunk: each attempt would need a new search.
  */
 export function shrink(
   counterexample: Counterexample,
@@ -31,19 +30,19 @@ export function shrink(
   const bounds = { ...counterexample.bounds, messages: Number.POSITIVE_INFINITY };
   const start = initialWorld(bounds, kernel);
   const rerun: Rerun = (actions) => {
-    const done = happening(start, actions, (before, outcome) =>
+    const done = execute(start, actions, (before, outcome) =>
       violationIn(before, outcome, counterexample, conformance),
     );
     return done.violation === property ? done.actions : null;
   };
   const { actions, ignored } = actionsOf(start, schedule);
-  // First without single messages that nobody minded: what they led to goes with them.
-  const heeded = ignored.reduceRight(
+  // First remove ignored messages, one at a time.
+  const withoutIgnored = ignored.reduceRight(
     (best, action) => rerun(best.filter((it) => it !== action)) ?? best,
     actions,
   );
-  const best = minimised(heeded, rerun);
-  const { mostInFlight } = happening(start, best, () => null);
+  const best = minimised(withoutIgnored, rerun);
+  const { mostInFlight } = execute(start, best, () => null);
   return {
     ...counterexample,
     bounds: { ...bounds, messages: Math.max(counterexample.bounds.messages, mostInFlight) },
@@ -51,18 +50,18 @@ export function shrink(
   };
 }
 
-interface Happening {
+interface Execution {
   readonly actions: readonly Action[];
   readonly violation: string | null;
   readonly mostInFlight: number;
 }
 
-/** Lets those of `actions` happen that are possible, up to the first violation. */
-function happening(
+/** Performs the enabled ones of `actions`, up to the first violation. */
+function execute(
   start: World,
   actions: readonly Action[],
   verdictOn: (before: World, outcome: WorldStep) => string | null,
-): Happening {
+): Execution {
   const done: Action[] = [];
   let [world, mostInFlight] = [start, 0];
   for (const action of actions) {
@@ -77,23 +76,23 @@ function happening(
   return { actions: done, violation: null, mostInFlight };
 }
 
-/** What the step violates: `wanted` if that is among it. */
+/** The property that the step violates, preferring the counterexample's own. */
 function violationIn(
   before: World,
   outcome: WorldStep,
   { property: wanted, properties }: Counterexample,
   conformance: Conformance | null,
 ): string | null {
-  const strays = firstNonconformance(conformance, outcome.serverSteps) !== null;
-  if (strays && wanted === CONFORMANCE) return CONFORMANCE;
+  const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
+  if (isNonconforming && wanted === CONFORMANCE) return CONFORMANCE;
   try {
     const selected = selectedProperties(properties);
     const first = violationAfter(before, outcome, selected);
-    if (first === null) return strays ? CONFORMANCE : null;
+    if (first === null) return isNonconforming ? CONFORMANCE : null;
     const named = selected.filter(({ name }) => name === wanted);
     return violationAfter(before, outcome, named) ?? first;
   } catch {
-    // A state that a property cannot even read is no state of a correct kernel.
+    // A correct kernel has no state on which a property throws.
     return KERNEL_INVARIANTS;
   }
 }
@@ -120,8 +119,8 @@ function actionsOf(
 }
 
 /**
- * Fewer actions to the same end, by leaving out ever shorter pieces. Stops early at `deadline` (a
- * `performance.now()`).
+ * Delta debugging: removes ever smaller chunks of actions. Stops early at `deadline`, a
+ * `performance.now()`.
  */
 export function minimised(
   actions: readonly Action[],
@@ -138,7 +137,7 @@ export function minimised(
       if (shorter !== null && shorter.length < best.length) best = shorter;
       else from += size;
     }
-    // One by one until that changes nothing: what is left out may make more superfluous.
+    // Repeat size 1 until a fixed point: one removal may enable another.
     if (size > 1 || best.length === before) size = size >> 1;
   }
   return best;

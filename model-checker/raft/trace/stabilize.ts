@@ -8,7 +8,7 @@ import { formatAction } from "./schedule.ts";
 import { nextDelivery } from "./script.ts";
 import type { TraceAction, TraceSyntaxError } from "./trace.ts";
 
-/** A faulty kernel may answer for ever. */
+/** A kernel with a bug may exchange messages for ever. */
 const MAX_STEPS = 1000;
 
 /** `actions` with each `stabilize` written out. `now` is the world after all that was yielded. */

@@ -9,9 +9,9 @@
  *
  *     timeout n1 = 3f2a90c1d4e7
  *
- * `bug` names a known bug that the kernel had; without it, the real kernel runs. `claim RULE: WHAT`
- * tells what an audit found at the end. A bound that is left out has its default; `= DIGEST` may be
- * left out; `#` starts a comment.
+ * `bug` names the kernel's seeded bug; without it, the real kernel runs. `claim RULE: WHAT` is a
+ * violation that an audit found at the end. A bound that is left out has its default; `= DIGEST`
+ * may be left out; `#` starts a comment.
  *
  * Version 2 adds one or both of two lines after `property`. `properties end-to-end`: a replay
  * evaluates only these. `kernel 2`: the revision of the kernel that the digests are of. A trace
@@ -27,7 +27,7 @@ import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import { type PropertySelection, propertySelections } from "../model/property-selection.ts";
 import type { World } from "../model/world.ts";
 
-/** A way to a violation: a schedule that `replay` runs again under the same bounds. */
+/** A schedule that ends in a violation. `replay` runs it again under the same bounds. */
 export interface Counterexample {
   readonly bounds: Bounds;
   readonly property: string;
@@ -37,7 +37,7 @@ export interface Counterexample {
   readonly schedule: readonly string[];
 }
 
-/** What an audit found in journals, in words: the kernel alone may do nothing wrong. */
+/** A violation that an audit found in journals. The replay itself may violate nothing. */
 export interface Claim {
   readonly rule: string;
   readonly what: string;
@@ -61,14 +61,14 @@ export interface Trace {
   readonly properties?: PropertySelection;
   /** The `KERNEL_REVISION` that the digests are of; absent where that is not known. */
   readonly kernel?: number;
-  /** The known bug that the kernel had; absent for the real kernel. */
+  /** The seeded bug that the kernel had; absent for the real kernel. */
   readonly bug?: string;
   readonly claim?: Claim;
   readonly bounds: Bounds;
   readonly actions: readonly TraceAction[];
 }
 
-/** What is wrong with a text as a trace, and at which line. */
+/** A syntax error, and its line. */
 export interface TraceSyntaxError {
   readonly line: number;
   /** What is wrong, and what was expected. */
@@ -109,7 +109,7 @@ export function boundText(value: Bounds[keyof Bounds]): string {
   return value === Number.POSITIVE_INFINITY ? UNLIMITED : String(value);
 }
 
-/** What a bound may be, in words. */
+/** The allowed values of a bound, in words. */
 export function boundRange(name: keyof Bounds): string {
   if (name in boundChoices) return boundChoices[name as keyof typeof boundChoices].join(" or ");
   if (Array.isArray(defaultBounds[name])) {
@@ -119,7 +119,7 @@ export function boundRange(name: keyof Bounds): string {
   return isSwitch ? "true or false" : `a whole number or ${UNLIMITED}`;
 }
 
-/** The value that `text` gives the bound `name`, or null where it gives none. */
+/** Parses a value of the bound `name`. Null if it is invalid. */
 export function parseBound(name: keyof Bounds, text: string): Bounds[keyof Bounds] | null {
   if (name in boundChoices) {
     const choices: readonly Bounds[keyof Bounds][] =
@@ -172,7 +172,7 @@ export function traceOf(
   return { property, ...optional, bounds, actions };
 }
 
-/** The text of a trace, or of what `check` found. */
+/** The text of a trace, or of a counterexample. */
 export function formatTrace(trace: Trace | Schedule): string {
   const { property, properties, kernel, bug, claim, bounds, actions } =
     "schedule" in trace ? traceOf(trace) : trace;
@@ -208,7 +208,7 @@ export function isTrace(text: string): boolean {
   return /^quorate trace \d+$/.test(linesOf(text).find((line) => line.text !== "")?.text ?? "");
 }
 
-/** The actions that `text` lists, one a line, or the first fault in it. Never throws. */
+/** Parses actions, one a line. Returns the first syntax error, if any. */
 export function parseSchedule(text: string): readonly TraceAction[] | TraceSyntaxError {
   const actions: TraceAction[] = [];
   for (const line of linesOf(text).filter((it) => it.text !== "")) {
@@ -219,7 +219,7 @@ export function parseSchedule(text: string): readonly TraceAction[] | TraceSynta
   return actions;
 }
 
-/** The trace that `text` is, or the first fault in it. Never throws. */
+/** Parses a trace. Returns the first syntax error, if any. */
 export function parseTrace(text: string): Trace | TraceSyntaxError {
   const lines = linesOf(text).filter((line) => line.text !== "");
   const [first, second] = lines;
@@ -287,7 +287,7 @@ function parseSelection(
   return { line: line?.number ?? expectedAt, fault: `expected ${expected}, found ${found}` };
 }
 
-/** What a line `claim RULE: WHAT` says, or null where it is none. */
+/** Parses `claim RULE: WHAT`. Null for any other line. */
 function claimOf(line: string): Claim | null {
   const [, rule, what] = /^claim\s+([^:]+): (.+)$/.exec(line) ?? [];
   return rule === undefined || what === undefined ? null : { rule, what };
@@ -319,21 +319,23 @@ function parseProperty(
 
 function withBound(bounds: Bounds, line: Line): Bounds | TraceSyntaxError {
   const [, label = "", text = "", ...rest] = line.text.split(/\s+/);
-  const fault = (what: string): TraceSyntaxError => ({ line: line.number, fault: what });
+  const syntaxError = (what: string): TraceSyntaxError => ({ line: line.number, fault: what });
   const name = boundNames.find((candidate) => boundLabel(candidate) === label);
   if (name === undefined) {
-    return fault(
+    return syntaxError(
       `there is no bound "${label}"; there are ${boundNames.map(boundLabel).join(", ")}`,
     );
   }
   const value = rest.length > 0 ? null : parseBound(name, text);
   if (value === null) {
     const found = [text, ...rest].join(" ");
-    return fault(`expected "bound ${label} VALUE" with ${boundRange(name)}, found "${found}"`);
+    return syntaxError(
+      `expected "bound ${label} VALUE" with ${boundRange(name)}, found "${found}"`,
+    );
   }
   const result: Bounds = { ...bounds, [name]: value };
-  const wrong = validateBounds(result);
-  return wrong === null ? result : fault(wrong);
+  const error = validateBounds(result);
+  return error === null ? result : syntaxError(error);
 }
 
 function parseTraceAction({ number, text }: Line): TraceAction | TraceSyntaxError {

@@ -45,7 +45,7 @@ async function conducted(
   const checker = async ({ maxSeconds = 0 }): Promise<CheckResult> => {
     return { ...model, unreached: [], ...answers[maxSeconds] };
   };
-  const settings = { tasks, atOnce: 2, json: false, quiet: false, canColor: false, ...how };
+  const settings = { tasks, concurrency: 2, json: false, quiet: false, canColor: false, ...how };
   try {
     await runAllScopes(checker, settings);
   } finally {
@@ -81,7 +81,7 @@ describe("the verdict on all", () => {
 
   it("tells how to see a violation, and is one line with --quiet", async () => {
     expect(await conducted([violated])).toMatch(
-      /\nTo see the way to it: npx quorate check scope-1\n$/,
+      /\nTo see the counterexample: npx quorate check scope-1\n$/,
     );
     const quiet = await conducted([violated, {}], { quiet: true });
     expect(quiet).toMatch(/^1 of 2 scopes [^\n]*; scope-1: violated: Election Safety\n$/);

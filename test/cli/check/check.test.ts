@@ -157,7 +157,7 @@ describe("onInterruption", () => {
 });
 
 describe("a check of a kernel with a bug", () => {
-  it("tells the story and saves the trace, and replay shows the same violation", async () => {
+  it("prints the counterexample and saves the trace, and replay shows the same violation", async () => {
     const trace = file("violation.trace");
     const { code, stdout } = await quorate(["check", "--bug", "vote-twice", "--trace", trace]);
     expect(code).toBe(1);
@@ -204,9 +204,9 @@ describe("a check of a kernel with a bug", () => {
 });
 
 describe("a check for progress", () => {
-  it("says of how many states it was demanded", async () => {
+  it("says in how many states it was checked", async () => {
     const { stdout } = await quorate([...TINY, "--progress", "--verbose"]);
-    expect(stdout).toMatch(/ {2}progress {13}demanded of \d+ states, \d+ with nothing in flight; /);
+    expect(stdout).toMatch(/ {2}progress {13}checked in \d+ states, \d+ with nothing in flight; /);
     const { stdout: json } = await quorate([...TINY, "--progress", "--json"]);
     expect(JSON.parse(json).progress).toEqual({
       demanded: expect.any(Number),
@@ -215,7 +215,7 @@ describe("a check for progress", () => {
     });
   });
 
-  it("says where a kernel cannot get on, and replay sees it too", async () => {
+  it("says where a kernel is stuck, and replay sees it too", async () => {
     const trace = file("stuck.trace");
     // The bug breaks an invariant too, but not before anything happens.
     const bug = ["--bug", "pre-vote-granted-in-old-term", "--progress"];
@@ -230,7 +230,7 @@ describe("a check for progress", () => {
   });
 });
 
-describe("a check from where a schedule ends", () => {
+describe("a check after a prefix", () => {
   const CAMPAIGN = ["timeout n1", "deliver n1 n2 pre-vote#1"];
 
   it("starts with a schedule of actions, within the bounds that are asked for", async () => {

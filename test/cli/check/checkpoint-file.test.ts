@@ -1,11 +1,11 @@
 /** The file of `quorate check --checkpoint`. */
 import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { aboutSearch, CheckpointFile } from "../../../cli/check/checkpoint-file.ts";
+import { CheckpointFile, searchParameters } from "../../../cli/check/checkpoint-file.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { file } from "../run.ts";
 
-const about = aboutSearch({ bounds: defaultBounds }, null);
+const about = searchParameters({ bounds: defaultBounds }, null);
 const blocks = [Int32Array.of(1, -2, 3), new Int32Array(0), new Int32Array(100_000).fill(7)];
 
 /** A file that keeps a search. */
@@ -45,11 +45,11 @@ test("a file that cannot be written costs nothing but the file", () => {
 
 test("another search is refused, and so is another version", () => {
   const path = kept("other.search");
-  const other = aboutSearch({ bounds: { ...defaultBounds, terms: 4 } }, null);
+  const other = searchParameters({ bounds: { ...defaultBounds, terms: 4 } }, null);
   const refusal = `${path} keeps another search: --terms is 2 there, and 4 here`;
   expect(() => new CheckpointFile(path, other)).toThrow(refusal);
   expect(
-    () => new CheckpointFile(path, aboutSearch({ bounds: defaultBounds }, "figure-8")),
+    () => new CheckpointFile(path, searchParameters({ bounds: defaultBounds }, "figure-8")),
   ).toThrow("--bug is none there, and figure-8 here");
   expect(() => new CheckpointFile(path, { ...about, version: "1" })).toThrow("another version");
 });

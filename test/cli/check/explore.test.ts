@@ -1,7 +1,7 @@
 /** `quorate explore`: what it refuses, and which address it gives a run. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { visitOf } from "../../../explorer/model/address.ts";
+import { parseAddress } from "../../../explorer/model/address.ts";
 import { file, quorate } from "../run.ts";
 
 describe("quorate explore", () => {
@@ -13,7 +13,7 @@ describe("quorate explore", () => {
 
     const { stdout } = await quorate(["check", "--bug", "vote-twice"]);
     const [, link = ""] = /\nwatch it: {2}npx quorate explore '([^']+)'\n$/.exec(stdout) ?? [];
-    expect(visitOf(link).run.moments.at(-1)?.broken[0]?.name).toBe("One Vote Per Term");
+    expect(parseAddress(link).run.frames.at(-1)?.broken[0]?.name).toBe("One Vote Per Term");
   });
 
   it("serves the page at the run of a trace, until a signal ends it", async () => {
@@ -21,7 +21,7 @@ describe("quorate explore", () => {
     const { code, stdout } = await quorate(args, { signal: "SIGTERM" });
     expect(code).toBe(0);
     const [, link = ""] = /http:\/\/localhost:\d+\/#(\S+)\n$/.exec(stdout) ?? [];
-    expect(visitOf(link).run.moments.at(-1)?.broken[0]?.name).toBe("One Vote Per Term");
+    expect(parseAddress(link).run.frames.at(-1)?.broken[0]?.name).toBe("One Vote Per Term");
   });
 
   it("writes the page to a file", async () => {

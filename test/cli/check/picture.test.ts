@@ -6,7 +6,8 @@ import { file, quorate } from "../run.ts";
 
 const PICTURE = "docs/images/figure-8.svg";
 const TRACE = "docs/images/figure-8.trace";
-const fileOf = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const fileOf = (path: string): string =>
+  fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
 it(`${PICTURE} is what replay draws of the trace beside it`, async () => {
   const drawn = file("figure-8.svg", "");

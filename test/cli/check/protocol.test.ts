@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { file, quorate } from "../run.ts";
 
 const example = (name: string): string =>
-  fileURLToPath(new URL(`../../examples/protocols/${name}.ts`, import.meta.url));
+  fileURLToPath(new URL(`../../../examples/protocols/${name}.ts`, import.meta.url));
 const [PAXOS, PBFT] = [example("paxos"), example("pbft")];
 const always = '{ "is small": { over: "process", holds: (n) => n < 3 } }';
 const loop = "function loop() { for (;;); }";
@@ -63,7 +63,7 @@ describe("quorate check FILE.ts", () => {
     expect(stdout).toContain("throws.mjs:2: nothing is not defined\n");
   });
 
-  it("shows the way to a step that answers nothing", async () => {
+  it("shows the counterexample of a step that returns undefined", async () => {
     const text = counter(4).replace(": null)", ": undefined)");
     const { code, stdout } = await quorate(["check", file("undefined.mjs", text), "--quiet"]);
     expect(stdout).toMatch(/^Violated: /);

@@ -84,7 +84,7 @@ describe("replay", () => {
     ["name", trace("fault5.trace", PRE_VOTE, "Speed"), ':2: there is no property "Speed"'],
     ["empty", file("empty.trace", ""), ':1: expected "quorate trace 1", found nothing'],
     ["binary", file("binary.trace", "\u0001"), ":1: does not replay: unknown action"],
-  ])("names file, line and reason of a fault (%s)", async (_kind, path, fault) => {
+  ])("names file, line and reason of a mismatch (%s)", async (_kind, path, fault) => {
     const { code, stdout, stderr } = await quorate(["replay", path]);
     expect(stderr).toContain(`quorate replay: ${path}${fault}`);
     expect(stdout).toBe("");

@@ -85,7 +85,7 @@ describe("the verdict", () => {
     expect(exitCodeOf(result)).toBe(code);
   });
 
-  it("is no good news if the kernel has a bug", () => {
+  it("is no pass if the kernel has a bug", () => {
     expect(verdictSentence(exhausted, true)).toBe(`Not caught: ${all}, in spite of the bug`);
   });
 });
@@ -113,14 +113,14 @@ describe("the report", () => {
     const conformance = { ...figures, actionsExercised: [], actionsNeverExercised: [] };
     const progress = { demanded: 40_168, atRest: 658, visited: 128_170 };
     expect(detailLines({ ...exhausted, conformance, progress }, style)).toEqual([
-      "Checked 2 properties, every step against tla/Raft.tla and the way back to work from every " +
+      "Checked 2 properties, every step against tla/Raft.tla and possible progress from every " +
         "state, in 1 min 01 s. For all figures: --verbose",
     ]);
   });
 
   it("has every figure and every property with its rule if asked", () => {
     const text = detailLines(unreached, verbose).join("\n");
-    expect(text).toContain("  distinct states      51,234,567 (up to the names of servers)\n");
+    expect(text).toContain("  distinct states      51,234,567 (with symmetry reduction)\n");
     expect(text).toContain("  always: all 2 hold\n");
     expect(text).toContain("  sometimes: 1 of 2 reached\n");
     expect(text).toContain("    holds      Election Safety\n               At most one leader");
@@ -135,11 +135,11 @@ describe("the report", () => {
     );
   });
 
-  it("says of how many states progress was demanded, and after what", () => {
+  it("says in how many states progress was checked, and after which prefix", () => {
     const progress = { demanded: 40_168, atRest: 658, visited: 128_170 };
     expect(detailLines({ ...exhausted, progress }, verbose).join("\n")).toContain(
-      "progress             demanded of 51,234,567 states, 40,168 with nothing in flight; " +
-        "658 are at rest, for the others 127,512 were visited",
+      "progress             checked in 51,234,567 states, 40,168 with nothing in flight; " +
+        "658 are quiescent, for the others 127,512 were visited",
     );
     expect(reportLines({ ...exhausted, prefix: 3 }, style)).toContain(
       "  after a schedule of 3 actions, which uses up none of these",
@@ -150,7 +150,7 @@ describe("the report", () => {
     const result = { ...exhausted, exact: true, symmetry: false, seconds: 0 };
     const text = detailLines(result, verbose).join("\n");
     expect(text).toContain("(symmetry off)");
-    expect(text).toContain("none: states are known by themselves (--exact)");
+    expect(text).toContain("none: whole states are stored (--exact)");
   });
 });
 

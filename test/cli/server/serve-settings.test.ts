@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { readPlace, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
+import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
 import { defaultTiming } from "../../../shell/driver/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
 import { makeAuthority } from "../../shell/transport/certificates.ts";
@@ -78,10 +78,10 @@ describe("settings of a server", () => {
     expect(() => readServe(odd, {}, null)).toThrow("--log-format: xml: expected text or json");
   });
 
-  it("that restore a backup are those of a founder", () => {
+  it("that restore a backup are those of a bootstrap member", () => {
     const place = { id: "n2", "data-dir": "d", members: MEMBERS };
-    expect(readPlace(place, {})).toMatchObject({ id: "n2", dataDir: "d" });
-    expect(() => readPlace({ ...place, id: "n9" }, {})).toThrow("members: n9 is not among them");
+    expect(readIdentity(place, {})).toMatchObject({ id: "n2", dataDir: "d" });
+    expect(() => readIdentity({ ...place, id: "n9" }, {})).toThrow("members: n9 is not among them");
   });
 
   it("name the file of certificates that cannot be used", async () => {

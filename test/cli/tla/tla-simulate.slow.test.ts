@@ -32,7 +32,7 @@ describe("quorate tla check --simulate", () => {
     expect(code).toBe(0);
   });
 
-  it("prints a command that repeats only the walk at fault", async () => {
+  it("prints a command that repeats only the failing walk", async () => {
     const flags = "--simulate --seed 1 --walks 9999 --depth 5 --without-liveness --json".split(" ");
     const first = await quorate(check("INVARIANT NoSix PROPERTY Some", ...flags));
     const { reproduce, trace, walks } = JSON.parse(first.stdout);

@@ -1,6 +1,7 @@
-/** Bounds in words: a result without its bounds is not a result. */
+/** Bounds in words. Every verdict is printed with them. */
+
+import { counted } from "../../../../text/format.ts";
 import type { Bounds } from "../../model/bounds.ts";
-import { counted } from "./format.ts";
 
 function count(value: number, one: string, many = `${one}s`): string {
   if (value === Number.POSITIVE_INFINITY) return `unlimited ${many}`;
@@ -33,7 +34,7 @@ export function boundsPhrases(bounds: Bounds): readonly string[] {
   ];
 }
 
-/** What only some scopes look at. */
+/** Bounds that only some scopes use. */
 function extras(bounds: Bounds): readonly string[] {
   const { snapshots, changes, transfers, reads, campaigns, disconnections } = bounds;
   const phrases = [

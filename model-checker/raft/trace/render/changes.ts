@@ -1,17 +1,17 @@
 /**
- * What an action changed, in words: a line per server that changed, then what was sent, lost,
- * ignored and rejected.
+ * The state diff of an action: a line for each server that changed, then the messages that were
+ * sent, lost, ignored and rejected. Interaction scripts hold these lines as their expected output.
  */
-import type { Message, ReadName, RejectEffect, Snapshot } from "../../../../kernel/index.ts";
+import type { Message, RejectEffect, Snapshot } from "../../../../kernel/index.ts";
 import { entriesOf, spanOf } from "../../../../spec/index.ts";
 import { encode } from "../../../search/canonical.ts";
 import type { Bounds } from "../../model/bounds.ts";
 import type { Process, Up } from "../../model/process.ts";
 import type { Action, World, WorldStep } from "../../model/world.ts";
-import { entriesText, messageText, snapshotText } from "./format.ts";
+import { entriesText, messageText, notableEffects, readsText, snapshotText } from "./vocabulary.ts";
 
-/** One thing to know of a server. `usual`: not worth a word when it is new. */
-interface Fact {
+/** One field of a server. A field that appears with the value `usual` is not reported. */
+interface Field {
   readonly name: string;
   readonly value: string;
   readonly usual?: string;
@@ -19,7 +19,7 @@ interface Fact {
 
 const NONE = "none";
 
-/** The lines that say what `action` changed. Never empty. */
+/** Never empty. */
 export function changesOf(before: World, action: Action, outcome: WorldStep): readonly string[] {
   const { world, broken, server } = outcome;
   const lines = world.processes.flatMap((process, position) => {
@@ -27,7 +27,7 @@ export function changesOf(before: World, action: Action, outcome: WorldStep): re
     const changed = previous === undefined ? [] : differences(previous, process, world.bounds);
     return changed.length === 0 ? [] : [`${process.id}: ${changed.join(", ")}`];
   });
-  lines.push(...remarks(outcome), ...sentLines(before, action, outcome));
+  lines.push(...effectLines(outcome), ...sentLines(before, action, outcome));
   lines.push(...lost(before, action, world).map((message) => `lost: ${envelope(message)}`));
   if (broken !== null) lines.push(`${server}: the kernel contradicts itself: ${broken}`);
   return lines.length === 0 ? ["nothing changes"] : lines;
@@ -39,8 +39,8 @@ function envelope(message: Message): string {
 
 function differences(before: Process, after: Process, bounds: Bounds): readonly string[] {
   if (before === after) return [];
-  const known = new Map(factsOf(before, bounds).map(({ name, value }) => [name, value]));
-  return factsOf(after, bounds).flatMap(({ name, value, usual }) => {
+  const known = new Map(fieldsOf(before, bounds).map(({ name, value }) => [name, value]));
+  return fieldsOf(after, bounds).flatMap(({ name, value, usual }) => {
     const previous = known.get(name);
     if (previous === value || (previous === undefined && value === usual)) return [];
     const change = previous === undefined ? value : `${previous} -> ${value}`;
@@ -48,24 +48,24 @@ function differences(before: Process, after: Process, bounds: Bounds): readonly 
   });
 }
 
-function factsOf(process: Process, bounds: Bounds): readonly Fact[] {
+function fieldsOf(process: Process, bounds: Bounds): readonly Field[] {
   const { currentTerm, votedFor, entries, snapshot } = process.durable;
-  if (process.kind === "up") return factsOfUp(process, bounds);
+  if (process.kind === "up") return fieldsOfUp(process, bounds);
   return [
     { name: "role", value: "down" },
     { name: "term", value: String(currentTerm) },
     { name: "votedFor", value: votedFor ?? NONE },
-    ...factsOfBase(snapshot),
+    ...baseFields(snapshot),
     { name: "log", value: entriesText(entries) },
   ];
 }
 
-/** Where a log begins, once that is no longer the beginning. */
-function factsOfBase(base: Snapshot): readonly Fact[] {
+/** The snapshot that a compacted log follows. */
+function baseFields(base: Snapshot): readonly Field[] {
   return base.lastIndex === 0 ? [] : [{ name: "base", value: snapshotText(base) }];
 }
 
-function factsOfUp(process: Up, bounds: Bounds): readonly Fact[] {
+function fieldsOfUp(process: Up, bounds: Bounds): readonly Field[] {
   const { state } = process;
   const { role } = state;
   const votes = "votesGranted" in role ? role.votesGranted.join(" ") || NONE : NONE;
@@ -73,39 +73,36 @@ function factsOfUp(process: Up, bounds: Bounds): readonly Fact[] {
     { name: "role", value: role.kind },
     { name: "term", value: String(state.currentTerm) },
     { name: "votedFor", value: state.votedFor ?? NONE },
-    ...factsOfBase(spanOf(state).base),
+    ...baseFields(spanOf(state).base),
     { name: "log", value: entriesText(entriesOf(state.log)) },
     { name: "commit", value: String(state.commitIndex), usual: "0" },
     { name: "leader", value: state.leaderId ?? NONE, usual: NONE },
     { name: "leader contact", value: state.leaderContact ? "yes" : "no", usual: "no" },
     ...("votesGranted" in role ? [{ name: "votes", value: votes, usual: NONE }] : []),
-    ...(bounds.storage === "asynchronous" ? factsOfDisk(process) : []),
-    ...factsOfPeers(process),
-    ...factsOfRequests(process),
+    ...(bounds.storage === "asynchronous" ? diskFields(process) : []),
+    ...peerFields(process),
+    ...requestFields(process),
   ];
 }
 
-/** What is asked of a server and not yet done. */
-function factsOfRequests({ state: { role } }: Up): readonly Fact[] {
+/** Pending reads and leadership transfers. */
+function requestFields({ state: { role } }: Up): readonly Field[] {
   if (role.kind === "follower") {
     return [{ name: "reads asked", value: role.reads.join(" ") || NONE, usual: NONE }];
   }
   if (role.kind !== "leader") return [];
   const { round, waiting, lease } = role.reads;
-  const running = round === null ? NONE : `${namesText(round.reads)} from ${round.index} on`;
+  const running =
+    round === null ? NONE : `${readsText(round.reads) || NONE} from ${round.index} on`;
   return [
     { name: "hands over to", value: role.transferTo ?? NONE, usual: NONE },
     { name: "reads in the round", value: running, usual: NONE },
-    { name: "reads waiting", value: namesText(waiting), usual: NONE },
+    { name: "reads waiting", value: readsText(waiting) || NONE, usual: NONE },
     { name: "lease", value: lease ? "held" : NONE, usual: NONE },
   ];
 }
 
-function namesText(names: readonly ReadName[]): string {
-  return names.map(({ origin, read }) => `${read} of ${origin}`).join(" ") || NONE;
-}
-
-function factsOfDisk({ durable, stream, state: { role } }: Up): readonly Fact[] {
+function diskFields({ durable, stream, state: { role } }: Up): readonly Field[] {
   const vote = `term ${durable.currentTerm} votedFor ${durable.votedFor ?? NONE}`;
   const stored = `${vote} log ${entriesText(durable.entries)}`;
   const writes = stream.filter(({ kind }) => kind === "persist").length;
@@ -121,7 +118,7 @@ function factsOfDisk({ durable, stream, state: { role } }: Up): readonly Fact[] 
 /** Whether a leader heard a peer: since its last election timeout, since the one before, or not. */
 const HEARD = ["yes", "lately", "no"] as const;
 
-function factsOfPeers({ state: { role } }: Up): readonly Fact[] {
+function peerFields({ state: { role } }: Up): readonly Field[] {
   if (role.kind !== "leader") return [];
   return role.peers.flatMap(({ id, matchIndex, nextIndex, mode, inFlight, silentFor }) => [
     { name: `match ${id}`, value: String(matchIndex), usual: "0" },
@@ -136,11 +133,10 @@ function factsOfPeers({ state: { role } }: Up): readonly Fact[] {
   ]);
 }
 
-/** What the kernel says of its input. */
-function remarks({ server, steps }: WorldStep): readonly string[] {
-  // That a write completed matters to few: its remarks would be noise.
-  const effects = steps.flatMap((step) => (step.event.kind === "persisted" ? [] : step.effects));
-  return effects.flatMap((effect) => {
+/** Effects that are neither writes nor messages. */
+function effectLines(outcome: WorldStep): readonly string[] {
+  const { server } = outcome;
+  return notableEffects(outcome).flatMap((effect) => {
     if (effect.kind === "reject")
       return [`${server} rejects ${nounOf(effect)}: ${reasonOf(effect)}`];
     if (effect.kind === "removed") {
@@ -174,17 +170,17 @@ function nounOf({ request, read }: RejectEffect): string {
   return read === null ? NOUNS[request] : `${NOUNS[request]} ${read}`;
 }
 
-/** What was sent, a line for each thing said, with all to whom it was said. */
+/** A line for each distinct message, with all its receivers. */
 function sentLines(before: World, action: Action, outcome: WorldStep): readonly string[] {
   const receivers = new Map<string, string[]>();
   for (const message of outcome.sent) {
-    const text = messageText(message) + fate(before, action, outcome.world, message);
+    const text = messageText(message) + deliveryNote(before, action, outcome.world, message);
     receivers.set(text, [...(receivers.get(text) ?? []), message.to]);
   }
   return [...receivers].map(([text, names]) => `${outcome.server} -> ${names.join(" ")}: ${text}`);
 }
 
-function fate(before: World, action: Action, after: World, message: Message): string {
+function deliveryNote(before: World, action: Action, after: World, message: Message): string {
   const text = encode(message);
   const isCopy = (other: Message): boolean => encode(other) === text;
   if (!after.network.messages.some(isCopy)) return " (lost)";

@@ -1,4 +1,4 @@
-/** A replayed trace for people: the chart, and on request everything that each step changed. */
+/** A counterexample as text: the violation, its explanation and the sequence chart. */
 import {
   always,
   FAIR_PROGRESS,
@@ -7,13 +7,15 @@ import {
   PROGRESS_RULE,
   situations,
 } from "../../../../spec/index.ts";
+import { counted, wrapped } from "../../../../text/format.ts";
 import { CONFORMANCE } from "../../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
-import type { ReplayStep } from "../replay.ts";
-import { counted, wrapped } from "./format.ts";
-import type { Screen } from "./sequence.ts";
+import type { PlayedStep } from "../lasso.ts";
+import type { Replayed, ReplayStep } from "../replay.ts";
+import { chartOf } from "./chart.ts";
+import { chartLegend, type Screen, sequenceChart } from "./sequence.ts";
 
-/** What the property of that name demands, in a sentence. */
+/** The statement of a property, in a sentence. */
 export function ruleOf(name: string): string {
   if (name === KERNEL_INVARIANTS)
     return "The kernel never contradicts itself: none of its assertions fails.";
@@ -25,7 +27,49 @@ export function ruleOf(name: string): string {
   return [...always, ...situations].find((property) => property.name === name)?.rule ?? "";
 }
 
-/** The schedule, action by action, with all that each changed. */
+/** The explanation, the property's statement and the chart. `verbose` adds the state diffs. */
+export function counterexampleLines(
+  { steps, violation, explanation, lasso }: Replayed,
+  screen: Screen,
+  verbose = false,
+): readonly string[] {
+  const why =
+    violation === null || explanation === null
+      ? []
+      : [
+          ...wrapped(explanation.sentence, 2, screen.width),
+          // A lasso is drawn below, and not listed here.
+          ...explanation.details
+            .slice(0, lasso === null ? undefined : 1)
+            .flatMap((line) => wrapped(line, 2, screen.width, 4)),
+          "",
+          ...wrapped(`${violation}: ${ruleOf(violation)}`, 2, screen.width),
+          "",
+        ];
+  const legend = chartLegend(screen).map((line) => `  ${line}`);
+  const part = (heading: string, own: readonly PlayedStep[]): readonly string[] =>
+    own.length === 0 ? [] : [heading, "", ...sequenceChart(chartOf(own), null, screen), ""];
+  if (lasso !== null) {
+    return [
+      ...why,
+      ...part("Until faults stop:", steps),
+      ...part("Then this happens once:", lasso.stem),
+      ...(lasso.cycle.length === 0 ? ["Then nothing more happens."] : []),
+      ...part("Then this happens again and again, for ever:", lasso.cycle),
+      ...legend,
+    ];
+  }
+  if (steps.length === 0) return [...why, "Nothing happens: the schedule is empty."];
+  return [
+    ...why,
+    ...(verbose ? [...scheduleLines(steps, screen), ""] : []),
+    ...sequenceChart(chartOf(steps, explanation?.steps), violation, screen),
+    "",
+    ...legend,
+  ];
+}
+
+/** Each action with its state diff. */
 export function scheduleLines(steps: readonly ReplayStep[], screen: Screen): readonly string[] {
   const margin = String(steps.length).length + 2;
   return [

@@ -1,15 +1,17 @@
 /**
- * A chart as text: a lifeline for each server, thick while it leads; an arrow for each message that
- * arrives; beside them what happens and what comes of it. Below, the logs at the end.
+ * A sequence chart as text: a lifeline for each server, thick while it leads, an arrow for each
+ * message, and a summary beside each step. The final logs follow.
  */
 import type { Term } from "../../../../kernel/index.ts";
-import type { Chart, Flight, Row, Standing } from "./chart.ts";
-import { entryText, wrapped } from "./format.ts";
+import { wrapped } from "../../../../text/format.ts";
+import type { ServerStatus } from "../server-status.ts";
+import type { Chart, Flight, Row } from "./chart.ts";
+import { entryText } from "./vocabulary.ts";
 
-/** What a piece of text is about: a term, which has a colour, or something to notice, or not. */
+/** The style of a piece of text: the colour of a term, highlighted, or dimmed. */
 export type Tone = Term | "mark" | "dim";
 
-/** How much room there is, whether characters beyond ASCII can be shown, and colours. */
+/** The capabilities of a terminal. */
 export interface Screen {
   readonly width: number;
   readonly unicode: boolean;
@@ -18,7 +20,7 @@ export interface Screen {
 }
 
 interface Glyphs {
-  readonly life: Readonly<Record<Standing["role"], string>>;
+  readonly life: Readonly<Record<ServerStatus["role"], string>>;
   readonly line: string;
   /** The line of a message that its receiver ignores. */
   readonly faint: string;
@@ -94,7 +96,7 @@ function column({ gutter, gap }: Layout, position: number): number {
   return gutter + position * gap;
 }
 
-/** The chart from top to bottom. `violation` is what the last step violates, or null. */
+/** `violation` is the property that the last step violates, or null. */
 export function sequenceChart(
   chart: Chart,
   violation: string | null,
@@ -103,7 +105,7 @@ export function sequenceChart(
   const layout = layoutFor(chart, screen);
   const heading = headingOf(layout, chart);
   const rows = chart.rows.flatMap((row) => rowLines(layout, row, chart.servers[row.at ?? -1]));
-  const last = chart.rows.at(-1)?.standings ?? chart.start;
+  const last = chart.rows.at(-1)?.statuses ?? chart.start;
   const end = [{ text: `^ violates ${violation}`, tone: "mark" }] as const;
   return [
     heading,
@@ -114,7 +116,6 @@ export function sequenceChart(
   ];
 }
 
-/** What the signs of a chart mean, in lines. */
 export function chartLegend({ unicode }: Screen): readonly string[] {
   const { life, line, faint, tips, hollow, event, restart } = unicode ? UNICODE : ASCII;
   return [
@@ -144,9 +145,9 @@ function put(cells: Cell[], start: number, text: string, tone?: Tone): void {
 }
 
 /** A row with the lifelines of the servers that are up. */
-function lifelines(layout: Layout, standings: readonly Standing[]): Cell[] {
+function lifelines(layout: Layout, statuses: readonly ServerStatus[]): Cell[] {
   const cells = blank(layout);
-  standings.forEach(({ role, term }, i) => {
+  statuses.forEach(({ role, term }, i) => {
     put(cells, column(layout, i), layout.glyphs.life[role], term);
   });
   return cells;
@@ -166,29 +167,29 @@ function painted({ ink }: Layout, cells: readonly Cell[]): string {
 
 /** One row, and more where the text beside it is long. */
 function rowLines(layout: Layout, row: Row, server = ""): readonly string[] {
-  const { number, standings, flight, what, news, isMarked } = row;
-  const drawing = lifelines(layout, standings);
+  const { number, statuses, flight, title, phrases, isMarked } = row;
+  const drawing = lifelines(layout, statuses);
   const label = `${isMarked ? layout.glyphs.marked : ""}${number}`;
   const tone = isMarked ? "mark" : undefined;
   put(drawing, layout.gutter - 2 - label.length, label, tone ?? "dim");
   if (flight === null) drawEvent(layout, drawing, row);
   else drawFlight(layout, drawing, flight);
   const late = flight?.isLate === true ? `, sent in step ${flight.sentIn}` : "";
-  const came = news.length === 0 ? "" : `: ${server} ${news.join(", ")}`;
-  const text = `${what}${late}${came}`;
+  const summary = phrases.length === 0 ? "" : `: ${server} ${phrases.join(", ")}`;
+  const text = `${title}${late}${summary}`;
   return wrapped(text, 0, layout.textWidth, 2).map((words, i) => {
-    const cells = i === 0 ? drawing : lifelines(layout, standings);
+    const cells = i === 0 ? drawing : lifelines(layout, statuses);
     return painted(layout, [...cells, { text: words, tone }]);
   });
 }
 
-function drawEvent(layout: Layout, cells: Cell[], { at, standings, sign }: Row): void {
+function drawEvent(layout: Layout, cells: Cell[], { at, statuses, sign }: Row): void {
   const { glyphs } = layout;
   if (at !== null) {
     const text = { crash: CRASH, restart: glyphs.restart, event: glyphs.event }[sign];
-    return put(cells, column(layout, at), text, standings[at]?.term);
+    return put(cells, column(layout, at), text, statuses[at]?.term);
   }
-  const end = column(layout, standings.length - 1);
+  const end = column(layout, statuses.length - 1);
   for (let i = layout.gutter; i <= end; i++) {
     if (cells[i]?.text === " ") put(cells, i, glyphs.faint, "dim");
   }

@@ -1,4 +1,4 @@
-/** What happens in a step, and what comes of it, in a few plain words: for charts. */
+/** A short summary of what a server did in a step, for charts. `changes.ts` has the full diff. */
 import {
   baseIndex,
   type Effect,
@@ -9,105 +9,32 @@ import {
 } from "../../../../kernel/index.ts";
 import { entriesOf, firstDifference, membersText } from "../../../../spec/index.ts";
 import type { Process } from "../../model/process.ts";
-import { type Action, positionOf, type World, type WorldStep } from "../../model/world.ts";
-import { entriesText } from "./format.ts";
+import { positionOf, type World, type WorldStep } from "../../model/world.ts";
+import { statusOf } from "../server-status.ts";
+import { notableEffects } from "./vocabulary.ts";
 
-/** A message by the name of its RPC, with what it brings. */
-function titleOf(message: Message): string {
-  switch (message.kind) {
-    case "pre-vote-request":
-      return "PreVote";
-    case "pre-vote-response":
-      return `PreVote ${message.voteGranted ? "granted" : "refused"}`;
-    case "request-vote-request":
-      return "RequestVote";
-    case "request-vote-response":
-      return `vote ${message.voteGranted ? "granted" : "refused"}`;
-    case "append-entries-request": {
-      const { prevLogIndex, entries } = message;
-      const place = prevLogIndex === 0 ? "" : ` after ${prevLogIndex}`;
-      return `AppendEntries ${entriesText(entries)}${place}`;
-    }
-    case "append-entries-accepted":
-      return `accepted up to ${message.matchIndex}`;
-    case "append-entries-rejected":
-      return `rejected after ${message.prevLogIndex}`;
-    case "heartbeat-request":
-      return "heartbeat";
-    case "heartbeat-response":
-      return "heartbeat answered";
-    case "install-snapshot-request":
-      return `InstallSnapshot up to ${message.snapshot.lastIndex}`;
-    case "timeout-now-request":
-      return "TimeoutNow";
-    case "read-index-request":
-      return `ReadIndex for ${message.read}`;
-    case "read-index-response":
-      return `${message.read} may be answered at ${message.index}`;
-  }
-}
-
-/** What happens: the message that arrives or is lost, or what happens to a server by itself. */
-export function titleOfAction(action: Action): string {
-  switch (action.kind) {
-    case "deliver":
-      return titleOf(action.message);
-    case "duplicate":
-      return `${titleOf(action.message)}, a copy`;
-    case "drop":
-      return `${titleOf(action.message)} is lost`;
-    case "partition":
-      return `the network splits: ${action.groups.map((group) => group.join(" ")).join(" | ")}`;
-    case "heal":
-      return "the network is whole again";
-    case "propose":
-      return `a client proposes ${action.command}`;
-    case "propose-batch":
-      return `clients propose ${action.commands.join(", ")}`;
-    case "read":
-      return `a client asks for read ${action.read}`;
-    case "configure":
-      return `change of members to ${action.target}`;
-    case "transfer":
-      return `request to hand over to ${action.peer}`;
-    case "snapshot-sent":
-    case "snapshot-failed":
-      return `snapshot to ${action.peer} ${action.kind === "snapshot-sent" ? "sent" : "failed"}`;
-    case "disconnect":
-      return `connection to ${action.peer} breaks`;
-    case "flush":
-      return "write done";
-    case "crash":
-    case "restart":
-      return action.kind;
-    default:
-      return action.kind.replace("-", " ");
-  }
-}
-
-/** What came of a step. */
 export interface StepSummary {
   /** What the server did, the most important first: each begins with a verb. */
-  readonly news: readonly string[];
-  /** The server ignored what happened. */
+  readonly phrases: readonly string[];
+  /** The server ignored the event. */
   readonly isIgnored: boolean;
 }
 
-/** What came of a step for the server to which it happened. */
-export function summarizeStep(
-  before: World,
-  { server, world, steps, sent, broken }: WorldStep,
-): StepSummary {
+export function summarizeStep(before: World, outcome: WorldStep): StepSummary {
+  const { server, world, sent, broken } = outcome;
   const position = server === null ? -1 : positionOf(before, server);
   const [then, now] = [before.processes[position], world.processes[position]];
-  if (then === undefined || now === undefined) return { news: [], isIgnored: false };
-  if (broken !== null) return { news: [`contradicts itself: ${broken}`], isIgnored: false };
-  // What the kernel says when a write completes matters to few.
-  const effects = steps.flatMap((step) => (step.event.kind === "persisted" ? [] : step.effects));
-  const changes = [...changesOf(then, now), ...answersOf(sent), ...effects.flatMap(effectNews)];
+  if (then === undefined || now === undefined) return { phrases: [], isIgnored: false };
+  if (broken !== null) return { phrases: [`contradicts itself: ${broken}`], isIgnored: false };
+  const effects = notableEffects(outcome);
+  const changes = [
+    ...changesOf(then, now),
+    ...responsePhrases(sent),
+    ...effects.flatMap(effectPhrases),
+  ];
   const ignored = effects.find((effect) => effect.kind === "ignored");
-  if (changes.length > 0 || ignored === undefined) return { news: changes, isIgnored: false };
-  return { news: [`ignores it: ${ignored.reason.replaceAll("-", " ")}`], isIgnored: true };
+  if (changes.length > 0 || ignored === undefined) return { phrases: changes, isIgnored: false };
+  return { phrases: [`ignores it: ${ignored.reason.replaceAll("-", " ")}`], isIgnored: true };
 }
 
 function changesOf(then: Process, now: Process): readonly string[] {
@@ -115,16 +42,15 @@ function changesOf(then: Process, now: Process): readonly string[] {
     return now.kind === "down" ? [] : [`is up again in term ${now.state.currentTerm}`];
   }
   if (now.kind === "down") {
-    const end = now.durable.snapshot.lastIndex + now.durable.entries.length;
-    const lost = lastIndex(then.state.log) - end;
+    const lost = statusOf(then).lastIndex - statusOf(now).lastIndex;
     return [lost > 0 ? `is down and has lost ${lost} entries that it had not stored` : "is down"];
   }
   const [was, is] = [then.state, now.state];
-  return [...standingNews(was, is), ...logNews(was, is), ...progressNews(was, is)];
+  return [...roleChanges(was, is), ...logChanges(was, is), ...backtracking(was, is)];
 }
 
 /** Role, term and vote. */
-function standingNews(was: State, is: State): readonly string[] {
+function roleChanges(was: State, is: State): readonly string[] {
   const [from, to] = [was.role.kind, is.role.kind];
   const term = is.currentTerm;
   const isNewTerm = term !== was.currentTerm;
@@ -153,8 +79,8 @@ function votesOf({ role }: State): string {
   return "votesGranted" in role ? role.votesGranted.join(" and ") : "";
 }
 
-/** A leader that goes back in what it sends to a peer. */
-function progressNews(was: State, is: State): readonly string[] {
+/** A leader that lowers a peer's `nextIndex`. */
+function backtracking(was: State, is: State): readonly string[] {
   if (was.role.kind !== "leader" || is.role.kind !== "leader") return [];
   const { peers } = was.role;
   return is.role.peers.flatMap(({ id, nextIndex }) => {
@@ -163,31 +89,30 @@ function progressNews(was: State, is: State): readonly string[] {
   });
 }
 
-/** The log and what of it is committed. */
-function logNews(was: State, is: State): readonly string[] {
-  const news: string[] = [];
+function logChanges(was: State, is: State): readonly string[] {
+  const phrases: string[] = [];
   const entries = entriesOf(is.log);
   const end = lastIndex(was.log);
   const changed = firstDifference(was.log, is.log, end) ?? end + 1;
   const added = namesOf(entries.filter(({ index }) => index >= changed));
   if (baseIndex(is.log) > baseIndex(was.log)) {
-    news.push(`drops its log up to entry ${baseIndex(is.log)}`);
+    phrases.push(`drops its log up to entry ${baseIndex(is.log)}`);
   } else if (changed <= end) {
-    news.push(`replaces its log from entry ${changed} on by ${added}`);
-  } else if (lastIndex(is.log) > end) news.push(`appends ${added}`);
+    phrases.push(`replaces its log from entry ${changed} on by ${added}`);
+  } else if (lastIndex(is.log) > end) phrases.push(`appends ${added}`);
   if (is.commitIndex > was.commitIndex) {
     const isNew = ({ index }: Entry): boolean => index > was.commitIndex && index <= is.commitIndex;
     const commands = entries.filter((entry) => isNew(entry) && entry.payload.kind === "command");
     const entry = `${is.commitIndex > was.commitIndex + 1 ? "up to " : ""}entry ${is.commitIndex}`;
-    news.push(`commits ${commands.length === 0 ? entry : namesOf(commands)}`);
+    phrases.push(`commits ${commands.length === 0 ? entry : namesOf(commands)}`);
   }
-  return news;
+  return phrases;
 }
 
 /** More entries than these are counted, not named. */
 const NAMED = 3;
 
-/** Entries by what clients and leaders want of them. No-ops are named only if there is no more. */
+/** Entries by their payloads. No-ops are named only if there is nothing else. */
 function namesOf(entries: readonly Entry[]): string {
   const names = entries.flatMap(({ payload }) => {
     if (payload.kind === "command") return [payload.command];
@@ -197,8 +122,8 @@ function namesOf(entries: readonly Entry[]): string {
   return names.length === 0 ? "a no-op" : names.join(" and ");
 }
 
-/** Answers that say no. */
-function answersOf(sent: readonly Message[]): readonly string[] {
+/** Refusals, and granted pre-votes: neither changes the state. */
+function responsePhrases(sent: readonly Message[]): readonly string[] {
   return sent.flatMap((message) => {
     if (message.kind === "request-vote-response" || message.kind === "pre-vote-response") {
       if (!message.voteGranted) return ["refuses"];
@@ -210,7 +135,7 @@ function answersOf(sent: readonly Message[]): readonly string[] {
   });
 }
 
-function effectNews(effect: Effect): readonly string[] {
+function effectPhrases(effect: Effect): readonly string[] {
   switch (effect.kind) {
     case "reject":
       return [`rejects it: ${effect.reason.replaceAll("-", " ")}`];

@@ -1,4 +1,4 @@
-/** What chart pictures look like, on light and on dark. Colour is the term. */
+/** The light and dark styles of SVG charts. Colour shows the term. */
 
 /** The colours of terms 1, 2, ...; the ninth term has the first again. */
 const TERMS: readonly (readonly [light: string, dark: string])[] = [

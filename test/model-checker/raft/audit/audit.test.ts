@@ -13,7 +13,7 @@ import { AuditInputError, type AuditReport } from "../../../../model-checker/raf
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
 import type { Cluster } from "../../../shell/driver/cluster.ts";
 import {
-  busyLife,
+  busyWorkload,
   contentsOf,
   type Files,
   inDirectory,
@@ -25,12 +25,15 @@ import {
 
 const SEED = 20_141_119;
 
-/** The journals of a cluster that `life` happens to. */
-function lived(life: (c: Cluster) => void, { cluster = "test", seed = 1 } = {}): Promise<Files> {
+/** The journals of a cluster that `workload` happens to. */
+function lived(
+  workload: (c: Cluster) => void,
+  { cluster = "test", seed = 1 } = {},
+): Promise<Files> {
   return inDirectory((directory) => {
     const options = { servers: 3, joining: 1, seed };
     const made = journaledCluster(directory, options, { cluster });
-    life(made.cluster);
+    workload(made.cluster);
     made.seal();
     expect(made.cluster.findings).toEqual([]);
     return contentsOf(directory);
@@ -44,10 +47,10 @@ function audited(files: Files, conformance = true): Promise<AuditReport> {
   });
 }
 
-const clean = await lived((c) => busyLife(c, 250));
+const clean = await lived((c) => busyWorkload(c, 250));
 
 describe("an audit that is told to stop", () => {
-  /** What it comes to, where each look at the clock finds that a turn has passed. */
+  /** What it comes to, where each look at the clock finds that a time slice has passed. */
   function stopped(after: number): Promise<AuditReport> {
     let now = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => {
@@ -66,7 +69,7 @@ describe("an audit that is told to stop", () => {
     });
   }
 
-  it("does so within a turn, however few steps that is", async () => {
+  it("does so within a time slice, however few steps that is", async () => {
     const { verdict, counts, servers, cluster } = await stopped(7);
     expect([verdict, counts.steps, servers.length, cluster]).toEqual(["interrupted", 7, 1, "test"]);
     expect(counts.conforming).toBeGreaterThanOrEqual(7);
@@ -139,7 +142,7 @@ describe("a clean audit", () => {
     expect(reportOf(parts)).toEqual(await audited(clean));
   });
 
-  it("names the first fault that any thread found", async () => {
+  it("names the first violation that any worker found", async () => {
     const part = await inDirectory((directory) => {
       write(directory, clean);
       return auditPart({ directories: [directory], conformance: false }, { index: 0, of: 1 });
@@ -153,11 +156,11 @@ describe("a clean audit", () => {
     expect([report.verdict, report.fault?.rule]).toEqual(["violated", "after 10"]);
   });
 
-  it("holds under whatever happens", async () => {
+  it("verifies clusters under random faults", async () => {
     let restarts = 0;
     await fc.assert(
       fc.asyncProperty(fc.nat(), async (seed) => {
-        const report = await audited(await lived((c) => busyLife(c, 120, 0.04), { seed }));
+        const report = await audited(await lived((c) => busyWorkload(c, 120, 0.04), { seed }));
         expect(report.fault).toBeNull();
         restarts += report.counts.restarts;
       }),
@@ -175,7 +178,7 @@ describe("a clean audit", () => {
   });
 });
 
-/** The fault of `files`, which must have one, at a line if so given. */
+/** The violation in `files`, which must have one, at a line if so given. */
 async function faultOf(files: Files, name?: string, line?: number) {
   const { verdict, fault } = await audited(files, false);
   expect(verdict).toBe("violated");
@@ -235,7 +238,7 @@ describe("a journal that was tampered with", () => {
     );
   });
 
-  it("a step that was dropped by one who made all hashes anew", async () => {
+  it("a step that was dropped by a forger who recomputed the hashes", async () => {
     const arrival = '"kind":"append-entries-request"';
     const name = rich.find((it) => clean.get(it)?.includes(arrival)) ?? "";
     const found = linesIn(name).findIndex((line) => line.includes(arrival));
@@ -245,7 +248,7 @@ describe("a journal that was tampered with", () => {
     expect(["Reproducible Step", "Complete Journal", "Durable State"]).toContain(fault?.rule);
   });
 
-  it("an event that was changed by one who made all hashes anew", async () => {
+  it("an event that was changed by a forger who recomputed the hashes", async () => {
     const name = rich.find((it) => clean.get(it)?.includes('"kind":"propose"')) ?? "";
     const at = linesIn(name).findIndex((line) => line.includes('{"kind":"propose"'));
     const changed = withLines(clean, name, (lines) =>
@@ -259,19 +262,19 @@ describe("a journal that was tampered with", () => {
   });
 
   it("a run that starts without what the run before had stored", async () => {
-    const life = await lived((c) => {
+    const workload = await lived((c) => {
       elect("n1")(c);
       const [server] = c.servers;
       if (server === undefined) return;
       c.crash(server);
       c.start(server);
     });
-    expect((await audited(life)).fault).toBeNull();
+    expect((await audited(workload)).fault).toBeNull();
     const name = "n1-000002-0001.jsonl";
-    const rolledBack = withLines(life, name, (lines) =>
+    const rolledBack = withLines(workload, name, (lines) =>
       lines.map((line) => line.replace('"durable":{"currentTerm":1', '"durable":{"currentTerm":0')),
     );
-    expect(rolledBack.get(name)).not.toBe(life.get(name));
+    expect(rolledBack.get(name)).not.toBe(workload.get(name));
     const fault = await faultOf(rechained(rolledBack, "n1"), name, 1);
     expect(fault?.rule).toBe("Durable State");
   });
@@ -279,8 +282,8 @@ describe("a journal that was tampered with", () => {
   it("steps of a kernel that is another one", async () => {
     const bug = (effects: readonly Effect[]): readonly Effect[] =>
       effects.filter(({ kind }) => kind !== "persist");
-    const life = await lived(elect("n1"));
-    const fault = await faultOf(await continued(life, "n2", [{ kind: "campaign" }], bug));
+    const workload = await lived(elect("n1"));
+    const fault = await faultOf(await continued(workload, "n2", [{ kind: "campaign" }], bug));
     expect(fault?.rule).toBe("Reproducible Step");
     expect(fault?.place?.server).toBe("n2");
   });
@@ -313,17 +316,17 @@ describe("a journal that was tampered with", () => {
   });
 
   it("old runs that were deleted are reported, and nobody is accused", async () => {
-    const life = await lived((c) => {
-      busyLife(c, 60, 0);
+    const workload = await lived((c) => {
+      busyWorkload(c, 60, 0);
       for (const server of c.servers) {
         c.crash(server);
         c.start(server);
       }
-      busyLife(c, 60, 0);
+      busyWorkload(c, 60, 0);
     });
     for (const deleted of [["n2"], ["n1", "n2", "n3"]]) {
       const old = deleted.map((id) => `${id}-000001-`);
-      const files = [...life].filter(([name]) => !old.some((it) => name.startsWith(it)));
+      const files = [...workload].filter(([name]) => !old.some((it) => name.startsWith(it)));
       const { fault, counts, notCovered } = await audited(new Map(files), false);
       expect(fault).toBeNull();
       expect(counts.received).toBeGreaterThan(0);
@@ -340,14 +343,14 @@ describe("a journal that was tampered with", () => {
   });
 
   it("a journal of another cluster", async () => {
-    const other = await lived((c) => busyLife(c, 20), { cluster: "other" });
+    const other = await lived((c) => busyWorkload(c, 20), { cluster: "other" });
     const mixed = [...clean].filter(([name]) => !name.startsWith("n3-"));
     const strange = [...other].filter(([name]) => name.startsWith("n3-"));
     expect((await faultOf(new Map([...mixed, ...strange])))?.rule).toBe("One Cluster");
   });
 
-  describe("is told what is malformed, where all hashes are made anew", async () => {
-    const life = await lived(elect("n1"));
+  describe("names a malformed field behind recomputed hashes", async () => {
+    const workload = await lived(elect("n1"));
     const name = "n1-000001-0001.jsonl";
     const deep = `${"[".repeat(50_000)}${"]".repeat(50_000)}`;
     const persisted = '"kind":"persisted","currentTerm":9,"lastIndex":0,"lastTerm":0';
@@ -378,8 +381,8 @@ describe("a journal that was tampered with", () => {
       ["no room for this", 2, event(`{${persisted},"more":${deep}}`)],
       ["seal is no record", -1, (line) => line.replace(/\{"seal":\{.*?\}/, '{"seal":null')],
     ])("%s", async (what, line, edit) => {
-      const at = line < 0 ? (life.get(name) ?? "").split("\n").length - 2 : line - 1;
-      const forged = withLines(life, name, (all) => all.with(at, edit(all[at] ?? "")));
+      const at = line < 0 ? (workload.get(name) ?? "").split("\n").length - 2 : line - 1;
+      const forged = withLines(workload, name, (all) => all.with(at, edit(all[at] ?? "")));
       const fault = await faultOf(rechained(forged, "n1"), name, at + 1);
       expect(fault?.what).toContain(what);
     });
@@ -426,7 +429,7 @@ describe("journals that contradict one another, each of them sound", () => {
   });
 
   it("an entry that one server has otherwise: both entries are named, and who has them", async () => {
-    const life = await lived((c) => {
+    const workload = await lived((c) => {
       elect("n1")(c);
       const leader = c.leader();
       if (leader !== undefined) c.ask(leader, "write");
@@ -438,7 +441,7 @@ describe("journals that contradict one another, each of them sound", () => {
       }
     });
     const name = "n1-000001-0001.jsonl";
-    const forged = withLines(life, name, (lines) =>
+    const forged = withLines(workload, name, (lines) =>
       lines.map((line) => line.replace(/("kind":"propose","command":".*?)"/, '$1-forged"')),
     );
     // It is read first, so the audit notices at n2.
@@ -450,13 +453,13 @@ describe("journals that contradict one another, each of them sound", () => {
     expect([others?.includes("forged"), more]).toEqual([false, []]);
   });
 
-  it("servers that were founded with other members", async () => {
-    const life = await lived(() => {});
-    const founded = withLines(life, "n3-000001-0001.jsonl", (lines) =>
+  it("servers that were bootstrapped with other members", async () => {
+    const workload = await lived(() => {});
+    const founded = withLines(workload, "n3-000001-0001.jsonl", (lines) =>
       lines.map((line) => line.replace('"voters":["n1","n2","n3"]', '"voters":["n3","n1","n2"]')),
     );
     expect((await audited(rechained(founded, "n3"))).fault).toBeNull();
-    const alone = withLines(life, "n3-000001-0001.jsonl", (lines) =>
+    const alone = withLines(workload, "n3-000001-0001.jsonl", (lines) =>
       lines.map((line) => line.replace('"voters":["n1","n2","n3"]', '"voters":["n3"]')),
     );
     const fault = await faultOf(rechained(alone, "n3"), "n3-000001-0001.jsonl", 1);
@@ -465,9 +468,9 @@ describe("journals that contradict one another, each of them sound", () => {
   });
 
   it("what was stored before the first run, which is reported", async () => {
-    const life = await lived(elect("n1"));
+    const workload = await lived(elect("n1"));
     const stored = (term: number) =>
-      withLines(new Map(parts(life, "n3")), "n3-000001-0001.jsonl", ([header = ""]) => [
+      withLines(new Map(parts(workload, "n3")), "n3-000001-0001.jsonl", ([header = ""]) => [
         header
           .replace('"currentTerm":0', `"currentTerm":${term}`)
           .replace(
@@ -478,7 +481,7 @@ describe("journals that contradict one another, each of them sound", () => {
     const alone = await audited(rechained(stored(1), "n3"));
     expect(alone.fault).toBeNull();
     expect(alone.notCovered.join("\n")).toContain("n3: it ran before its journal began");
-    const both = new Map([...parts(life, "n1"), ...rechained(stored(1), "n3")]);
+    const both = new Map([...parts(workload, "n1"), ...rechained(stored(1), "n3")]);
     expect((await faultOf(both, "n3-000001-0001.jsonl", 1))?.rule).toBe("Log Matching");
   });
 

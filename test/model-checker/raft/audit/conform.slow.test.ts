@@ -1,4 +1,4 @@
-/** Steps are compared with the specification on the part that they can touch: it hides no fault. */
+/** Steps are compared with the specification on the part that they can touch: that hides no violation. */
 import { describe, expect, it } from "vitest";
 import {
   type Entry,
@@ -19,28 +19,33 @@ import {
 } from "../../../../model-checker/raft/conformance/contract.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
 import { randomNumbers } from "../../../random-numbers.ts";
-import { busyLife, transitionsOf } from "./journals.ts";
-import { LIVES } from "./lives.ts";
-import { spoilt } from "./spoil.ts";
+import { busyWorkload, transitionsOf } from "./journals.ts";
+import { mutated } from "./mutate-step.ts";
+import { WORKLOADS } from "./workloads.ts";
 
 /** Every step of a cluster. */
 const { seen, load, members, key } = await transitionsOf({ servers: 3, seed: 3 }, (cluster) =>
-  busyLife(cluster, 90),
+  busyWorkload(cluster, 90),
 );
 
 /** What a check of a step looks at: the whole server, or the part that the step can touch. */
-function looked(step: Transition, isWhole: boolean): { readonly before: Up; readonly after: Up } {
+function looked(
+  step: Transition,
+  isCompleteLine: boolean,
+): { readonly before: Up; readonly after: Up } {
   const { config, before, after } = step;
-  const view = new View(config.id, before.state, isWhole ? 0 : windowOf(step));
-  return isWhole ? { before: view.of(before), after: view.of(after) } : view.ofStep(step);
+  const view = new View(config.id, before.state, isCompleteLine ? 0 : windowOf(step));
+  return isCompleteLine ? { before: view.of(before), after: view.of(after) } : view.ofStep(step);
 }
 
 /** Whether the specification allows the step. What cannot be evaluated is not allowed. */
-function isAllowed(conformance: Conformance, step: Transition, isWhole: boolean): boolean {
+function isAllowed(conformance: Conformance, step: Transition, isCompleteLine: boolean): boolean {
   const { config, event, sent } = step;
   const named = event.kind === "persisted" ? ({ kind: "flush" } as const) : event;
   try {
-    return conformance.check({ config, event: named, sent, ...looked(step, isWhole) }) === null;
+    return (
+      conformance.check({ config, event: named, sent, ...looked(step, isCompleteLine) }) === null
+    );
   } catch {
     return false;
   }
@@ -83,7 +88,9 @@ describe("a window of the log", () => {
     const conformance = await load();
     let narrower = 0;
     for (const it of seen) {
-      const [part, whole] = [false, true].map((isWhole) => entriesOf(looked(it, isWhole).before));
+      const [part, whole] = [false, true].map((isCompleteLine) =>
+        entriesOf(looked(it, isCompleteLine).before),
+      );
       if ((part ?? 0) < (whole ?? 0)) narrower++;
       expect(isAllowed(conformance, it, false)).toBe(true);
     }
@@ -166,7 +173,7 @@ describe("a window of the log", () => {
   });
 
   it("shows two of the writes that wait, however many do", async () => {
-    const steps = (await LIVES["bursty"]?.())?.seen ?? [];
+    const steps = (await WORKLOADS["bursty"]?.())?.seen ?? [];
     const waiting = steps.filter(({ before }) => before.writes.length > 2);
     expect(waiting.length).toBeGreaterThan(20);
     for (const it of waiting) {
@@ -197,25 +204,28 @@ describe("a window of the log", () => {
 });
 
 describe("a check of the part that a step can touch gives the verdict of a check of all", () => {
-  it.each(Object.keys(LIVES))("where the step was spoilt at random: a %s life", async (name) => {
-    const life = await LIVES[name]?.();
-    if (life === undefined) throw new Error("no such life");
-    const conformance = await life.load();
-    const random = randomNumbers(7);
-    const counts = { allowed: 0, forbidden: 0 };
-    for (const [i, step] of life.seen.entries()) {
-      expect([i, isAllowed(conformance, step, false)]).toEqual([i, true]);
-      const other = i % 2 === 0 ? spoilt(step, random) : null;
-      if (other === null || isHidden(step, other)) continue;
-      const verdict = isAllowed(conformance, other, true);
-      if (verdict && repeatsHeld(step)) continue;
-      expect([i, isAllowed(conformance, other, false)]).toEqual([i, verdict]);
-      counts[verdict ? "allowed" : "forbidden"]++;
-    }
-    // Much of what is spoilt is nothing that the specification knows of.
-    expect(counts.forbidden).toBeGreaterThan(50);
-    expect(counts.allowed).toBeGreaterThan(10);
-  });
+  it.each(Object.keys(WORKLOADS))(
+    "where the step was mutated at random: the %s workload",
+    async (name) => {
+      const workload = await WORKLOADS[name]?.();
+      if (workload === undefined) throw new Error("no such life");
+      const conformance = await workload.load();
+      const random = randomNumbers(7);
+      const counts = { allowed: 0, forbidden: 0 };
+      for (const [i, step] of workload.seen.entries()) {
+        expect([i, isAllowed(conformance, step, false)]).toEqual([i, true]);
+        const other = i % 2 === 0 ? mutated(step, random) : null;
+        if (other === null || isHidden(step, other)) continue;
+        const verdict = isAllowed(conformance, other, true);
+        if (verdict && repeatsHeld(step)) continue;
+        expect([i, isAllowed(conformance, other, false)]).toEqual([i, verdict]);
+        counts[verdict ? "allowed" : "forbidden"]++;
+      }
+      // Much of what is mutated is nothing that the specification knows of.
+      expect(counts.forbidden).toBeGreaterThan(50);
+      expect(counts.allowed).toBeGreaterThan(10);
+    },
+  );
 });
 
 /**

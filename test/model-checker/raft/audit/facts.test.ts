@@ -9,17 +9,21 @@ import {
   recover,
 } from "../../../../kernel/index.ts";
 import { ClusterFacts } from "../../../../model-checker/raft/audit/cluster-facts.ts";
-import { carriedOut, diskOf, mayHaveLeft } from "../../../../model-checker/raft/audit/host.ts";
+import {
+  diskOf,
+  isPossibleAfterCrash,
+  performEffects,
+} from "../../../../model-checker/raft/audit/host.ts";
 import { KeySet, keyOf } from "../../../../model-checker/raft/audit/key-set.ts";
 import { LogFacts } from "../../../../model-checker/raft/audit/log-facts.ts";
 import {
   AuditFailure,
-  type Missing,
-  type Place,
+  type JournalGaps,
+  type JournalPosition,
 } from "../../../../model-checker/raft/audit/report.ts";
 import { emptyLog } from "../../../kernel/build.ts";
 
-const place: Place = { server: "n1", run: 1, file: "f", line: 2, step: 1 };
+const place: JournalPosition = { server: "n1", run: 1, file: "f", line: 2, step: 1 };
 
 /** The rule that `act` breaks; null where it breaks none. */
 function brokenBy(act: () => void): string | null {
@@ -157,11 +161,11 @@ describe("servers", () => {
     const partly = new ClusterFacts(["n2"]);
     partly.stepped(receives(vote("n2", 1)));
     expect(brokenBy(() => partly.finish())).toBeNull();
-    expect([...partly.strangers]).toEqual(["n1"]);
+    expect([...partly.withoutJournal]).toEqual(["n1"]);
   });
 
   it("may have sent what arrived before their journals begin or after they end", () => {
-    const heard = (message: Message, missing: Missing) => {
+    const heard = (message: Message, missing: JournalGaps) => {
       const facts = new ClusterFacts(["n1", "n2"]);
       facts.stepped({ ...step, event: { kind: "message", message }, sent: [] });
       const broken = brokenBy(() => facts.finish(new Map([["n1", missing]])));
@@ -186,16 +190,16 @@ describe("servers", () => {
       return { kind: "persist", currentTerm, entries, ...rest, ...end } as const;
     };
     const effects = [write(1, []), write(2, [command(1, 2, "a")])];
-    const { host: asked } = carriedOut(host, host.state, effects);
+    const { host: asked } = performEffects(host, host.state, effects);
     const left = (currentTerm: number, entries: readonly Entry[]) =>
-      mayHaveLeft(asked, { ...durable, currentTerm, entries });
+      isPossibleAfterCrash(asked, { ...durable, currentTerm, entries });
     expect(left(0, [])).toBe(true);
     expect(left(1, [])).toBe(true);
     expect(left(2, [command(1, 2, "a")])).toBe(true);
     expect(left(2, [])).toBe(false);
     expect(left(1, [command(1, 2, "a")])).toBe(false);
     expect(left(2, [command(1, 2, "b")])).toBe(false);
-    expect(mayHaveLeft(host, { ...durable, votedFor: "n2" })).toBe(false);
+    expect(isPossibleAfterCrash(host, { ...durable, votedFor: "n2" })).toBe(false);
   });
 });
 

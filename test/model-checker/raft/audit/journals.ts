@@ -51,14 +51,14 @@ function surveyed(files: ReturnType<typeof journalFiles>): Prescan {
   return read.value;
 }
 
-/** Every step of a cluster with such a life, as its journals show it. */
-export async function transitionsOf(options: ClusterOptions, life: (cluster: Cluster) => void) {
+/** Every step of a cluster with such a workload, as its journals show it. */
+export async function transitionsOf(options: ClusterOptions, workload: (cluster: Cluster) => void) {
   return inDirectory((directory) => {
     const { cluster, seal } = journaledCluster(directory, options);
-    life(cluster);
+    workload(cluster);
     seal();
     const files = journalFiles([directory]);
-    const { members, founding, configs } = surveyed(files);
+    const { members, bootstrap, configs } = surveyed(files);
     const [config] = configs;
     if (config === undefined) throw new Error("no run");
     const seen: Transition[] = [];
@@ -66,13 +66,13 @@ export async function transitionsOf(options: ClusterOptions, life: (cluster: Clu
     for (const [server, own] of files) {
       for (const _ of new ServerReplay(server, "test", observer).replay(own));
     }
-    const load = (): Promise<Conformance> => loadConformanceOf(members, founding, config);
+    const load = (): Promise<Conformance> => loadConformanceOf(members, bootstrap, config);
     return { seen, load, members, key: StepCheck.settingsOf(config) };
   });
 }
 
 /** What a cluster of three goes through: elections, crashes, snapshots, changes of members. */
-export function busyLife(c: Cluster, rounds: number, crashes = 0.01): void {
+export function busyWorkload(c: Cluster, rounds: number, crashes = 0.01): void {
   const answer = (): void => {};
   for (let round = 0; round < rounds; round++) {
     const leader = c.leader();

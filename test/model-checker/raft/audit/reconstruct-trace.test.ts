@@ -5,14 +5,14 @@ import { reconstructTrace } from "../../../../model-checker/raft/audit/reconstru
 import type { AuditViolation } from "../../../../model-checker/raft/audit/report.ts";
 import { startAfter } from "../../../../model-checker/raft/trace/prefix.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
-import { busyLife, inDirectory, journaledCluster } from "./journals.ts";
+import { busyWorkload, inDirectory, journaledCluster } from "./journals.ts";
 
 const everything: AuditViolation = { rule: "All Of It", what: "", place: null, event: null };
 
 it.each([6, 7, 8])("each server comes to what its journal says, seed %i", (seed) =>
   inDirectory(async (directory) => {
     const { cluster, seal } = journaledCluster(directory, { servers: 3, seed });
-    busyLife(cluster, 250, 0.02);
+    busyWorkload(cluster, 250, 0.02);
     seal();
     const { servers, counts } = await audit({ directories: [directory], conformance: false });
 

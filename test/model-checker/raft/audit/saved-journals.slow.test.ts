@@ -8,7 +8,7 @@ import { previousRun } from "../../../../shell/journal/previous-run.ts";
 import { quorate } from "../../../cli/run.ts";
 import { SAVED } from "../../../text/saved.ts";
 import {
-  busyLife,
+  busyWorkload,
   contentsOf,
   type Files,
   inDirectory,
@@ -20,7 +20,7 @@ import {
 
 const sound: Files = await inDirectory((directory) => {
   const { cluster, seal } = journaledCluster(directory, { servers: 3, seed: 5 });
-  busyLife(cluster, 300, 0.03);
+  busyWorkload(cluster, 300, 0.03);
   seal();
   return contentsOf(directory);
 });

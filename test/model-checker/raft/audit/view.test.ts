@@ -95,8 +95,8 @@ describe("a server that was removed while it was away", () => {
         : effect;
     expect(telling.length).toBeGreaterThan(0);
     for (const step of telling) {
-      const spoilt = { ...step, effects: step.effects.map(later) };
-      expect(brokenBy(spoilt)).toBe("A Removed Server Is Told");
+      const mutated = { ...step, effects: step.effects.map(later) };
+      expect(brokenBy(mutated)).toBe("A Removed Server Is Told");
     }
   });
 });

@@ -7,17 +7,14 @@ import {
   scheduleLines,
 } from "../../../../model-checker/raft/trace/render/counterexample.ts";
 import {
-  entriesText,
-  entryText,
-  wrapped,
-} from "../../../../model-checker/raft/trace/render/format.ts";
-import {
   chartLegend,
   sequenceChart,
 } from "../../../../model-checker/raft/trace/render/sequence.ts";
 import { svgOf } from "../../../../model-checker/raft/trace/render/svg.ts";
+import { entriesText, entryText } from "../../../../model-checker/raft/trace/render/vocabulary.ts";
 import { type ReplayStep, replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
+import { wrapped } from "../../../../text/format.ts";
 
 const bounds = { ...defaultBounds, messages: 9, duplications: 1, loss: true };
 
@@ -45,7 +42,7 @@ const ELECTION = [
 ];
 
 describe("the schedule with its changes", () => {
-  it("reads as a story", () => {
+  it("lists each action with its state diff", () => {
     const text = scheduleLines(stepsOf(ELECTION), { width: 80, unicode: true }).join("\n");
     expect(text).toMatchInlineSnapshot(`
       "Schedule (12 actions) and what changes:
@@ -144,7 +141,7 @@ describe("the chart as text", () => {
     marked: readonly number[] = [],
   ): string => sequenceChart(chartOf(stepsOf(schedule, changed), marked), null, wide).join("\n");
 
-  it("tells an election, a commit and a crash", () => {
+  it("draws an election, a commit and a crash", () => {
     expect(drawn(ELECTION)).toMatchInlineSnapshot(`
       "     n1       n2       n3
         1  ●        │        │   timeout: n1 asks for pre-votes in term 1

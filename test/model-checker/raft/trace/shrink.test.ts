@@ -24,7 +24,7 @@ const gullible: Kernel = {
 const bounds = { ...defaultBounds, preVote: false, checkQuorum: false, messages: 9 };
 const property = "A Majority Of Each Half Elects";
 
-describe("a counterexample is made shorter", () => {
+describe("shrinking a counterexample", () => {
   const long = {
     bounds,
     property,
@@ -62,7 +62,7 @@ describe("a counterexample is made shorter", () => {
   });
 });
 
-describe("a schedule is made smaller", () => {
+describe("delta debugging shrinks a schedule", () => {
   const timeouts: readonly Action[] = ["n1", "n2", "n3", "n4", "n5", "n6", "n7"].map((server) => {
     return { kind: "timeout", server };
   });

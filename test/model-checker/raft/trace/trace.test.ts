@@ -142,7 +142,7 @@ describe("the trace format", () => {
     ],
     [traceText(["", "timeout n1 = 12345"]), 4, 'of 12 hexadecimal digits, found "12345"'],
     [traceText(["", "timeout n1 ="]), 4, "expected a digest of 12 hexadecimal digits"],
-  ])("names the line and the fault of %j", (text, atLine, fault) => {
+  ])("names the line and the syntax error of %j", (text, atLine, fault) => {
     expect(parseTrace(text)).toEqual({ line: atLine, fault: expect.stringContaining(fault) });
   });
 });
@@ -169,6 +169,7 @@ describe("replay", () => {
       steps: [],
       violation: null,
       explanation: null,
+      lasso: null,
       endless: null,
     });
   });

@@ -1,34 +1,33 @@
-/** What the picture is about, and what it means. */
+/** The chart's title and legend. */
 import { run, story, world } from "../model/store.ts";
-import { Home } from "./home.tsx";
 
-/** Stands above the beginning of time, and leaves the screen as the past grows. */
+/** Above the first step. It scrolls away as the chart grows. */
 export function Title() {
-  const told = story.value;
-  const isEmpty = run.value.moments.length === 1;
-  if (told === null && !isEmpty) return null;
+  const current = story.value;
+  const isEmpty = run.value.frames.length === 1;
+  if (current === null && !isEmpty) return null;
   return (
     <div class="title">
-      <h2>{told?.title ?? "These servers must agree."}</h2>
-      {told === null && (
+      <h2>{current?.title ?? "These servers must agree."}</h2>
+      {current === null && (
         <p>
-          They run the real code of a Raft server. You are the network, the clocks and the bad luck.
-          Let a server time out, then deliver its messages.
+          They run the real Raft kernel. You control the network, the timers and the faults. Let a
+          server time out, then deliver its messages.
         </p>
       )}
     </div>
   );
 }
 
-const SIGNS = [
+const ROLES = [
   ["leader", "leads"],
   ["candidate", "asks for votes"],
   ["follower", "follows"],
 ] as const;
 
-export function Key() {
+export function Legend() {
   return (
-    <section class="key" style="--t:var(--t1)">
+    <section class="legend" style="--t:var(--t1)">
       <h2>How to read the picture</h2>
       <ul>
         <li>
@@ -46,10 +45,10 @@ export function Key() {
           </svg>
           terms: each election begins a new one
         </li>
-        {SIGNS.map(([role, words]) => (
+        {ROLES.map(([role, words]) => (
           <li key={role}>
             <svg width="30" height="14" aria-hidden="true">
-              <line class={`life ${role}`} x1="0" x2="30" y1="7" y2="7" />
+              <line class={`lifeline ${role}`} x1="0" x2="30" y1="7" y2="7" />
             </svg>
             {words}
           </li>
@@ -71,9 +70,6 @@ export function Key() {
         <kbd>{world.value.configs.length}</kbd> choose a server.
         <br />
         <kbd>m</kbd> shows all that it can do.
-      </p>
-      <p>
-        quorate is Raft that you can check. <Home words="Read about it" />
       </p>
     </section>
   );

@@ -1,4 +1,4 @@
-/** What a bug of a kernel might make of a step: one thing of it is another, anywhere. */
+/** Mutates one random value of a step, as a bug in the kernel might. */
 import type { Entry } from "../../../../kernel/index.ts";
 import type { Transition } from "../../../../model-checker/raft/audit/replay.ts";
 
@@ -64,7 +64,7 @@ const PARTS: readonly Path[] = [
 ];
 
 /** The step with one thing changed; null where the chosen part has nothing to change. */
-export function spoilt(step: Transition, random: () => number): Transition | null {
+export function mutated(step: Transition, random: () => number): Transition | null {
   const part = PARTS[Math.floor(random() * PARTS.length)] ?? [];
   const value = part.reduce<unknown>((at, key) => (at as Fields)[key], step);
   const ofEntries = part.at(-1) === "log" || random() < 0.2;

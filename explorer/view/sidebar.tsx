@@ -1,119 +1,120 @@
-/** What is told and what is true: the story, this step and its rule; the properties and the bug. */
+/** The sidebar: the story, the current step, violations, the bug and the properties. */
 import { signal } from "@preact/signals";
 import type { Change, Patch } from "../../model-checker/raft/bugs/bug.ts";
 import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
+import { actionSentence } from "../../model-checker/raft/trace/render/vocabulary.ts";
 import { always, PROGRESS } from "../../spec/index.ts";
-import { type Passage, passages, patches } from "../content.ts";
+import { type Excerpt, excerpts, patches } from "../content.ts";
 import { isPlaying, play } from "../model/autopilot.ts";
 import { type Challenge, challenges } from "../model/challenges.ts";
-import { deed } from "../model/format.ts";
 import type { Rule } from "../model/rules.ts";
-import { core } from "../model/run.ts";
+import { coreProperties } from "../model/run.ts";
 import { startSearch } from "../model/search-client.ts";
 import {
   addressNow,
   at,
-  breach,
-  breaches,
-  dare,
-  FIRST,
-  firstBreach,
+  challenge,
+  firstViolationAt,
+  frame,
   go,
-  isFirstSight,
-  isTold,
-  moment,
+  INTRO,
+  isInStory,
+  isIntro,
+  narration,
   open,
   run,
   runWith,
   show,
   story,
-  telling,
+  violation,
+  violations,
 } from "../model/store.ts";
 import { storyAfter } from "../model/stories.ts";
 import { Cluster } from "./cluster.tsx";
-import { Key } from "./guide.tsx";
+import { Legend } from "./legend.tsx";
 import { Search } from "./search.tsx";
 import { Share } from "./share.tsx";
 
-export function Telling() {
+export function Narration() {
   return (
-    <aside class="telling" aria-live="polite">
-      <Breach />
+    <aside class="narration" aria-live="polite">
+      <ViolationAlert />
       <Story />
       <Step />
       <Stopped />
       <Next />
-      <Again />
-      {isFirstSight.value && <Dares title="Now you:" />}
+      <BackToBug />
+      {isIntro.value && <Challenges title="Now you:" />}
     </aside>
   );
 }
 
-export function Facts() {
+export function Checks() {
   return (
-    <aside class="facts">
+    <aside class="checks">
       <Bug />
       <Search />
       <Properties />
-      <Key />
+      <Legend />
     </aside>
   );
 }
 
 function Story() {
-  const told = story.value;
-  if (told === null) return <Own />;
-  if (!isTold.value) return <Left />;
+  const current = story.value;
+  if (current === null) return <Sandbox />;
+  if (!isInStory.value) return <Branched />;
   return (
     <section class={`story ${at.value > run.value.opening ? "" : "is-opening"}`}>
-      {telling.value.split("\n").map((paragraph) => (
+      {narration.value.split("\n").map((paragraph) => (
         <p key={paragraph}>{paragraph}</p>
       ))}
     </section>
   );
 }
 
-/** The visitor does something else than the story tells. */
-function Left() {
-  const { start, bug, ownFrom } = run.value;
+/** The user has branched off the story. */
+function Branched() {
+  const { start, bug, userFrom } = run.value;
   return (
     <section class="story">
-      <p>You left the story after step {ownFrom - 1}.</p>
-      <button type="button" onClick={() => open(start, bug, ownFrom - 1)}>
+      <p>You left the story after step {userFrom - 1}.</p>
+      <button type="button" onClick={() => open(start, bug, userFrom - 1)}>
         Go back to it
       </button>
     </section>
   );
 }
 
-/** A cluster that the visitor leads into trouble. */
-function Own() {
+/** A cluster without a story. */
+function Sandbox() {
   const { bug } = run.value;
-  const { value: wanted } = dare;
-  const isOpen = wanted !== undefined && !breaches.value.has(wanted.breaks);
+  const { value: wanted } = challenge;
+  const isOpen = wanted !== undefined && !violations.value.has(wanted.breaks);
   return (
-    <section class={`story ${isOpen ? "is-dare" : ""}`}>
+    <section class={`story ${isOpen ? "is-challenge" : ""}`}>
       {isOpen && (
         <>
           <h2>{wanted.goal}</h2>
           <p>{wanted.how}</p>
         </>
       )}
-      {wanted === undefined && bug !== null && firstBreach.value === null && (
-        <p>These servers have a bug: {bugNamed(bug).about}. Can you make them break a rule?</p>
+      {wanted === undefined && bug !== null && firstViolationAt.value === null && (
+        <p>
+          These servers have a bug: {bugNamed(bug).about}. Can you make them violate a property?
+        </p>
       )}
       {bug === null && (
-        <Dares title="These servers have no bug, so they always agree. Give them one:" />
+        <Challenges title="These servers have no bug, so they always agree. Give them one:" />
       )}
       <Cluster />
     </section>
   );
 }
 
-/** Ways to begin, each with a bug. */
-function Dares({ title, some = challenges }: { title: string; some?: readonly Challenge[] }) {
+function Challenges({ title, some = challenges }: { title: string; some?: readonly Challenge[] }) {
   if (some.length === 0) return null;
   return (
     <section class="after">
@@ -135,16 +136,16 @@ function Dares({ title, some = challenges }: { title: string; some?: readonly Ch
 }
 
 function Step() {
-  const { action, changes, news, outcome, rule } = moment.value;
+  const { action, changes, summary, outcome, rule } = frame.value;
   if (action === null) return null;
   // The reason says more than the rule, which did not apply.
-  const isIgnored = news[0]?.startsWith("ignores it") === true;
+  const isIgnored = summary[0]?.startsWith("ignores it") === true;
   return (
     <section class="step">
-      <h2>{deed(action)}.</h2>
-      {news.length > 0 && (
+      <h2>{actionSentence(action)}.</h2>
+      {summary.length > 0 && (
         <p>
-          {outcome.server} {news.join(", ")}.
+          {outcome.server} {summary.join(", ")}.
         </p>
       )}
       {rule !== null && !isIgnored && <p class="rule">{rule.says}</p>}
@@ -161,9 +162,7 @@ function Step() {
   );
 }
 
-const ONLINE = "https://github.com/quorate-raft/quorate/blob/main/";
-
-/** Where a rule stands: in the thesis, the kernel and the specification. */
+/** A rule's section of the thesis, its function in the kernel and its TLA+ action. */
 function Sources({ rule: { thesis, handler, tla } }: { rule: Rule }) {
   const { bug } = run.value;
   const changes = bug === null ? [] : changesOf(bugNamed(bug));
@@ -172,18 +171,15 @@ function Sources({ rule: { thesis, handler, tla } }: { rule: Rule }) {
     <>
       <p>Ongaro's thesis, {thesis}</p>
       {names.map((name) => {
-        const { file, line, text } = passages[name] as Passage;
-        const last = line + text.split("\n").length - 1;
+        const { file, line, text } = excerpts[name] as Excerpt;
         return (
           <figure key={name}>
             <figcaption>
-              <a href={`${ONLINE}${file}#L${line}-L${last}`}>
-                {file}, line {line}
-              </a>
+              {file}, line {line}
             </figcaption>
             <pre>
               <code>
-                <Changed text={text} changes={changes} />
+                <PatchedSource text={text} changes={changes} />
               </code>
             </pre>
           </figure>
@@ -193,8 +189,8 @@ function Sources({ rule: { thesis, handler, tla } }: { rule: Rule }) {
   );
 }
 
-/** The text of a rule, with what the bug changes in it. */
-function Changed({ text, changes }: { text: string; changes: readonly Change[] }) {
+/** Source text, with the seeded bug's patch as a diff. */
+function PatchedSource({ text, changes }: { text: string; changes: readonly Change[] }) {
   const change = changes.find(({ find }) => text.includes(find.trimEnd()));
   if (change === undefined) return text;
   const [before, after = ""] = text.split(change.find.trimEnd());
@@ -208,14 +204,13 @@ function Changed({ text, changes }: { text: string; changes: readonly Change[] }
   );
 }
 
-/** Stories whose bug the visitor has seen. */
-const learnt = new Set<string>();
-/** What the visitor saw last with a bug, before it went without. */
-const repaired = signal<Parameters<typeof show>[0] | null>(null);
+/** Stories whose bug the user has seen. */
+const seenLessons = new Set<string>();
+/** The run with the bug, while the user sees the same without it. */
+const lastWithBug = signal<Parameters<typeof show>[0] | null>(null);
 
-/** The way back to the bug. */
-function Again() {
-  const before = repaired.value;
+function BackToBug() {
+  const before = lastWithBug.value;
   const { start, bug } = run.value;
   if (before === null || bug !== null || start !== before.run.start) return null;
   return (
@@ -227,22 +222,22 @@ function Again() {
   );
 }
 
-/** At the end of a story: what would happen without its rule, and the story that follows. */
+/** At the end of a story: offers its bug, and the next story. */
 function Next() {
-  const told = story.value;
-  const { moments, bug } = run.value;
-  const isOver = isTold.value && at.value === moments.length - 1;
-  if (told === null || !isOver || breach.value !== null) return null;
-  const next = storyAfter(told);
+  const current = story.value;
+  const { frames, bug } = run.value;
+  const isOver = isInStory.value && at.value === frames.length - 1;
+  if (current === null || !isOver || violation.value !== null) return null;
+  const next = storyAfter(current);
   const watch = (id: string, lesson: string | null) => () => {
     open(id, lesson);
     if (!isPlaying.value) play();
   };
   return (
     <section class="after">
-      {told.lesson !== null && bug === null && !learnt.has(told.id) && (
-        <button type="button" class="next" onClick={watch(told.id, told.lesson)}>
-          What if {bugNamed(told.lesson).about}?
+      {current.lesson !== null && bug === null && !seenLessons.has(current.id) && (
+        <button type="button" class="next" onClick={watch(current.id, current.lesson)}>
+          What if {bugNamed(current.lesson).about}?
         </button>
       )}
       {next !== null && (
@@ -254,10 +249,10 @@ function Next() {
   );
 }
 
-/** Why a run ends before its time. */
+/** Why a run ends early. */
 function Stopped() {
-  const { stopped, moments, bug } = run.value;
-  if (stopped === null || at.value < moments.length - 1 || breach.value !== null) return null;
+  const { stopped, frames, bug } = run.value;
+  if (stopped === null || at.value < frames.length - 1 || violation.value !== null) return null;
   return (
     <section class="stopped">
       <p>
@@ -267,30 +262,30 @@ function Stopped() {
   );
 }
 
-function Breach() {
-  const found = breach.value;
+function ViolationAlert() {
+  const found = violation.value;
   if (found === null) return null;
   const { name, rule, why, position } = found;
   const { bug } = run.value;
-  const isDone = name === dare.value?.breaks;
-  const isOnTheWay = dare.value !== undefined && !isDone;
+  const isDone = name === challenge.value?.breaks;
+  const isOnTheWay = challenge.value !== undefined && !isDone;
   const repair = () => {
-    learnt.add(run.value.start);
-    repaired.value = { run: run.value, at: position };
+    seenLessons.add(run.value.start);
+    lastWithBug.value = { run: run.value, at: position };
     runWith({ bug: null }, position - 1);
     if (!isPlaying.value) play();
   };
   return (
-    <section class="breach" role="alert">
-      {isFirstSight.value && <p class="lead">{FIRST.told}</p>}
-      {isDone && <p class="lead">{dare.value?.done}</p>}
-      <h2>{name}: broken</h2>
+    <section class="violation" role="alert">
+      {isIntro.value && <p class="lead">{INTRO.result}</p>}
+      {isDone && <p class="lead">{challenge.value?.done}</p>}
+      <h2>Violated: {name}</h2>
       <p>{why.sentence}</p>
       <Details lines={why.details} />
       <p class="rule">{rule}</p>
       {position !== at.value && (
         <button type="button" onClick={() => go(position)}>
-          Go to step {position}, where it broke
+          Go to step {position}, the violation
         </button>
       )}
       {isOnTheWay && <p>The bug shows. Go on to your goal.</p>}
@@ -299,12 +294,12 @@ function Breach() {
           See the same without the bug
         </button>
       )}
-      {isDone && <Share end={addressNow} />}
+      {isDone && <Share address={addressNow} />}
     </section>
   );
 }
 
-/** More about what is broken. Lines that are indented are values of the specification. */
+/** The details of a violation. Indented lines are TLA+ values. */
 function Details({ lines }: { lines: readonly string[] }) {
   const values = lines.filter((line) => line.startsWith(" "));
   return (
@@ -316,7 +311,7 @@ function Details({ lines }: { lines: readonly string[] }) {
         ))}
       {values.length > 0 && (
         <details>
-          <summary>The server in the words of the specification</summary>
+          <summary>The server's state in TLA+</summary>
           <pre>{values.map((line) => line.trim()).join("\n")}</pre>
         </details>
       )}
@@ -324,29 +319,25 @@ function Details({ lines }: { lines: readonly string[] }) {
   );
 }
 
-/** What must always hold, with the two rules that a worker examines. */
+/** The invariants, and the two properties of the background checks. */
 const ALWAYS = [
   ...always,
   ...[CONFORMANCE, PROGRESS].map((name) => ({ name, rule: ruleOf(name) })),
 ];
 
 function Properties() {
-  const { broken } = moment.value;
-  const isBroken = (name: string): boolean => breaches.value.has(name);
-  const isCore = (name: string): boolean => core.some((it) => it.name === name);
+  const isBroken = (name: string): boolean => violations.value.has(name);
+  const isCore = (name: string): boolean => coreProperties.some((it) => it.name === name);
   const first = ALWAYS.filter(({ name }) => isCore(name) || isBroken(name));
   const others = ALWAYS.filter((property) => !first.includes(property));
   return (
     <section class="properties">
-      <h2>What must always hold</h2>
+      <h2>Properties</h2>
       <ul>
         {first.map(({ name, rule }) => (
           <li key={name} class={isBroken(name) ? "is-broken" : ""} title={rule}>
             {name}
-            <small>
-              {broken.find((it) => it.name === name)?.why.sentence ??
-                (isBroken(name) && `It broke in step ${breaches.value.get(name)}.`)}
-            </small>
+            <small>{violations.value.get(name)?.why.sentence}</small>
           </li>
         ))}
       </ul>
@@ -373,13 +364,13 @@ function Bug() {
     <section class="bug">
       <h2>The bug: {bug.about}</h2>
       {bug.source !== undefined && <p>Found in {bug.source}.</p>}
-      {run.value.moments.every(({ broken }) => broken.length === 0) && (
+      {run.value.frames.every(({ broken }) => broken.length === 0) && (
         <button type="button" onClick={() => startSearch(null)}>
           Show me what it breaks
         </button>
       )}
-      {dare.value === undefined && (
-        <Dares title="Try it yourself:" some={challenges.filter((it) => it.bug === name)} />
+      {challenge.value === undefined && (
+        <Challenges title="Try it yourself:" some={challenges.filter((it) => it.bug === name)} />
       )}
       <details open={changes.length === 1 && bug.find.length + bug.replace.length < 300}>
         <summary>What it changes in {patches[name]?.map(({ path }) => path).join(" and ")}</summary>
@@ -400,7 +391,7 @@ function changesOf(bug: Patch): readonly Change[] {
   return [bug, ...(bug.also ?? [])];
 }
 
-/** The lines moved to the left as far as they go together. */
+/** Removes the common indentation. */
 function unindented(text: string): string {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   const indent = Math.min(...lines.map((line) => line.length - line.trimStart().length));

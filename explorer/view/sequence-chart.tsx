@@ -7,30 +7,30 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Process } from "../../model-checker/raft/model/process.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
-import { type Moment, newlyBroken } from "../model/run.ts";
-import { at, go, pointed, run, world } from "../model/store.ts";
+import { type Frame, newlyBroken } from "../model/run.ts";
+import { at, go, hovered, run, world } from "../model/store.ts";
 import { inTerm, styleOf } from "./colour.ts";
-import { Title } from "./guide.tsx";
 import { isOld } from "./inboxes.tsx";
+import { Title } from "./legend.tsx";
 
 const ROW = 26;
 const FOOT = 26;
-/** More of the past is behind the time line. */
+/** Earlier steps are reached through the time line. */
 const SHOWN = 60;
 /** Steps after which a message in flight is no longer drawn unless asked for. */
 const RECENT = 6;
 
-/** Where servers and moments are on the chart. */
-interface Places {
+/** Where servers and frames are on the chart. */
+interface Layout {
   readonly x: (id: string) => number;
   readonly y: (i: number) => number;
   readonly width: number;
   /** Columns are too narrow for whole phrases. */
   readonly isTight: boolean;
-  readonly row: (moment: Moment, i: number, before: Moment | undefined) => VNode;
+  readonly row: (frame: Frame, i: number, before: Frame | undefined) => VNode;
 }
 
-export function Past() {
+export function SequenceChart() {
   const box = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(600);
   useLayoutEffect(() => {
@@ -42,15 +42,18 @@ export function Past() {
     return () => observer.disconnect();
   }, []);
   const now = at.value;
-  const { moments } = run.value;
+  const { frames } = run.value;
   const first = Math.max(0, now - SHOWN);
   const names = world.value.configs.map(({ id }) => id);
-  const places = usePlaces(width, names.length);
+  const layout = useLayout(width, names.length);
   const top = first * ROW;
   const height = (now + 1) * ROW + FOOT;
-  const columns = names.map((id, column) => ({ id, lives: livesOf(moments, column, first, now) }));
+  const columns = names.map((id, column) => ({
+    id,
+    segments: lifelineOf(frames, column, first, now),
+  }));
   return (
-    <section class="past" ref={box} aria-label="What happened">
+    <section class="chart" ref={box} aria-label="What happened">
       <svg
         width={width}
         height={height - top}
@@ -58,23 +61,23 @@ export function Past() {
         role="img"
         aria-label={`${now} steps`}
       >
-        {columns.flatMap(({ id, lives }) =>
-          lives.map((life) => (
+        {columns.flatMap(({ id, segments }) =>
+          segments.map((segment) => (
             <line
-              key={`${id}${life.from}`}
-              class={`life ${life.role}`}
-              style={life.style}
-              x1={places.x(id)}
-              x2={places.x(id)}
-              y1={life.from === first ? top : places.y(life.from)}
-              y2={life.to === now ? height : places.y(life.to + 1)}
+              key={`${id}${segment.from}`}
+              class={`lifeline ${segment.role}`}
+              style={segment.style}
+              x1={layout.x(id)}
+              x2={layout.x(id)}
+              y1={segment.from === first ? top : layout.y(segment.from)}
+              y2={segment.to === now ? height : layout.y(segment.to + 1)}
             />
           )),
         )}
-        <Flights moment={moments[now] as Moment} now={now} height={height} places={places} />
-        {moments
+        <Flights frame={frames[now] as Frame} now={now} height={height} layout={layout} />
+        {frames
           .slice(first, now + 1)
-          .map((moment, i) => places.row(moment, first + i, moments[first + i - 1]))
+          .map((frame, i) => layout.row(frame, first + i, frames[first + i - 1]))
           // An arrow crosses earlier rows. Their words are drawn over it.
           .reverse()}
       </svg>
@@ -83,28 +86,28 @@ export function Past() {
   );
 }
 
-/** The places on a chart of this size. A row once drawn is kept: a moment never changes. */
-function usePlaces(width: number, count: number): Places {
+/** Rows are cached, since frames are immutable. */
+function useLayout(width: number, count: number): Layout {
   return useMemo(() => {
     const gutter = width < 500 ? 20 : 56;
     const gap = (width - gutter) / count;
-    const rows = new WeakMap<Moment, VNode>();
-    const places: Places = {
+    const rows = new WeakMap<Frame, VNode>();
+    const layout: Layout = {
       width,
       isTight: gap < 150,
       x: (id) => gutter + gap * (Number(id.slice(1)) - 0.5),
       y: (i) => i * ROW + ROW / 2,
-      row: (moment, i, before) => {
-        const row = rows.get(moment) ?? <Event key={i} {...{ moment, i, before, places }} />;
-        rows.set(moment, row);
+      row: (frame, i, before) => {
+        const row = rows.get(frame) ?? <Event key={i} {...{ frame, i, before, layout }} />;
+        rows.set(frame, row);
         return row;
       },
     };
-    return places;
+    return layout;
   }, [width, count]);
 }
 
-interface Life {
+interface Segment {
   readonly from: number;
   readonly to: number;
   readonly role: string;
@@ -112,15 +115,15 @@ interface Life {
 }
 
 /** The stretches in which a server kept its term and role. */
-function livesOf(
-  moments: readonly Moment[],
+function lifelineOf(
+  frames: readonly Frame[],
   column: number,
   first: number,
   now: number,
-): readonly Life[] {
-  const result: Life[] = [];
+): readonly Segment[] {
+  const result: Segment[] = [];
   for (let i = first; i <= now; i++) {
-    const { role, style } = styleOf(moments[i]?.outcome.world.processes[column] as Process);
+    const { role, style } = styleOf(frames[i]?.outcome.world.processes[column] as Process);
     const last = result.at(-1);
     if (last?.role === role && last.style === style) result[result.length - 1] = { ...last, to: i };
     else result.push({ from: i, to: i, role, style });
@@ -130,35 +133,35 @@ function livesOf(
 
 /** Messages in flight: those sent just now, older ones faintly, any when it is pointed at. */
 function Flights({
-  moment,
+  frame,
   now,
   height,
-  places: { x, y },
+  layout: { x, y },
 }: {
-  moment: Moment;
+  frame: Frame;
   now: number;
   height: number;
-  places: Places;
+  layout: Layout;
 }) {
-  const { processes } = moment.outcome.world;
+  const { processes } = frame.outcome.world;
   return (
     <>
-      {moment.flights.map((flight) => {
+      {frame.flights.map((flight) => {
         const { message, sentAt } = flight;
         const key = textOf(message);
-        const isPointed = pointed.value === key;
+        const isHovered = hovered.value === key;
         const to = processes.find(({ id }) => id === message.to);
         const isLate = now - sentAt > RECENT || to?.kind === "down" || isOld(flight, to);
-        if (isLate && !isPointed) return null;
-        const way = Math.sign(x(message.to) - x(message.from));
+        if (isLate && !isHovered) return null;
+        const direction = Math.sign(x(message.to) - x(message.from));
         return (
           <line
             key={key}
-            class={`flight ${isPointed ? "is-pointed" : ""}`}
+            class={`flight ${isHovered ? "is-hovered" : ""}`}
             style={`${inTerm(message.term)};--age:${(now - sentAt) / RECENT}`}
             x1={x(message.from)}
             y1={y(sentAt)}
-            x2={x(message.to) - way * 12}
+            x2={x(message.to) - direction * 12}
             y2={height}
           />
         );
@@ -168,26 +171,26 @@ function Flights({
 }
 
 function Event({
-  moment,
+  frame,
   before,
   i,
-  places: { x, y, width, isTight },
+  layout: { x, y, width, isTight },
 }: {
-  moment: Moment;
-  before: Moment | undefined;
+  frame: Frame;
+  before: Frame | undefined;
   i: number;
-  places: Places;
+  layout: Layout;
 }) {
-  const { action, outcome, sentAt } = moment;
+  const { action, outcome, sentAt } = frame;
   if (action === null) return null;
   const { server } = outcome;
-  const isNew = newlyBroken(moment, before).length > 0;
+  const isNew = newlyBroken(frame, before).length > 0;
   const message = "message" in action ? action.message : null;
-  const way = message === null ? 0 : Math.sign(x(message.to) - x(message.from));
-  // What happens by itself to the last server is told on its left, where there is room.
-  const side = way || (server === `n${outcome.world.configs.length}` ? -1 : 1);
+  const direction = message === null ? 0 : Math.sign(x(message.to) - x(message.from));
+  // A local step of the last server is labelled on its left, where there is room.
+  const side = direction || (server === `n${outcome.world.configs.length}` ? -1 : 1);
   const room = server === null ? width : side < 0 ? x(server) - 34 : width - x(server) - 12;
-  const label = labelOf(moment, room / LETTER, isTight);
+  const label = labelOf(frame, room / LETTER, isTight);
   const isQuiet = message?.kind.startsWith("heartbeat") ?? false;
   const style = inTerm(message?.term ?? 0);
   return (
@@ -203,7 +206,7 @@ function Event({
       </text>
       {message !== null && (
         <Arrow
-          {...{ way }}
+          {...{ direction }}
           isLost={action.kind === "drop"}
           from={[x(message.from), y(sentAt)]}
           to={[x(message.to), y(i)]}
@@ -213,14 +216,14 @@ function Event({
       {server === null && message === null && (
         <>
           <line class="cut" x1="30" x2={width} y1={y(i)} y2={y(i)} />
-          <text class="news" x={x("n1") + 10} y={y(i) - 4}>
-            {moment.text}
+          <text class="summary" x={x("n1") + 10} y={y(i) - 4}>
+            {frame.text}
           </text>
         </>
       )}
       {server !== null && label !== "" && (
         <text
-          class="news"
+          class="summary"
           x={x(server) + 10 * side}
           y={y(i) + (message === null ? -2 : 1)}
           text-anchor={side < 0 ? "end" : "start"}
@@ -236,8 +239,8 @@ function Event({
 const LETTER = 6;
 const LEAST = 8;
 
-/** The most important news, in so many letters if that is possible. Colours tell the term. */
-function labelOf({ news: [first = ""] }: Moment, letters: number, isTight: boolean): string {
+/** The first phrase of the summary, abbreviated to fit. Colour shows the term. */
+function labelOf({ summary: [first = ""] }: Frame, letters: number, isTight: boolean): string {
   if (/^(moves to|has the)/.test(first)) return "";
   const text = first.replace(/ in term \d+$/, "").replace(/the members \{.*?\}/, "new members");
   if (text.length <= letters && !isTight) return text;
@@ -256,12 +259,12 @@ function labelOf({ news: [first = ""] }: Moment, letters: number, isTight: boole
 function Arrow({
   from: [ax, ay],
   to: [bx, by],
-  way,
+  direction,
   isLost,
 }: {
   from: readonly [number, number];
   to: readonly [number, number];
-  way: number;
+  direction: number;
   isLost: boolean;
 }) {
   if (isLost) {
@@ -270,8 +273,8 @@ function Arrow({
   }
   return (
     <>
-      <line class="arrow" x1={ax} y1={ay} x2={bx - 8 * way} y2={by} />
-      <path class="tip" d={`M ${bx - 3 * way} ${by} l ${-8 * way} -4.500 v 9 z`} />
+      <line class="arrow" x1={ax} y1={ay} x2={bx - 8 * direction} y2={by} />
+      <path class="tip" d={`M ${bx - 3 * direction} ${by} l ${-8 * direction} -4.500 v 9 z`} />
     </>
   );
 }

@@ -1,4 +1,4 @@
-/** The controls for time: back, play, a slider, next. */
+/** Back, play, a slider, next. */
 import type { ComponentChildren } from "preact";
 import { Icon } from "./icon.tsx";
 
@@ -13,7 +13,15 @@ interface Props {
   readonly children?: ComponentChildren;
 }
 
-export function Steps({ at, last, go, isPlaying, play, playTitle = "Play", children }: Props) {
+export function PlaybackControls({
+  at,
+  last,
+  go,
+  isPlaying,
+  play,
+  playTitle = "Play",
+  children,
+}: Props) {
   return (
     <footer>
       <button type="button" disabled={at === 0} aria-label="Back" onClick={() => go(at - 1)}>
@@ -28,7 +36,7 @@ export function Steps({ at, last, go, isPlaying, play, playTitle = "Play", child
         <Icon name={isPlaying ? "pause" : "play"} />
       </button>
       <div class="track">
-        <div class="reigns">{children}</div>
+        <div class="leaders">{children}</div>
         <input
           type="range"
           min="0"

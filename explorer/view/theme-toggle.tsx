@@ -1,9 +1,9 @@
-/** Light or dark. The pages of the site keep the reader's choice in the same place. */
+/** Light or dark. The rest of the site stores the choice under the same key. */
 import { Icon } from "./icon.tsx";
 
-const PLACE = "vitepress-theme-appearance";
+const STORAGE_KEY = "vitepress-theme-appearance";
 
-function turn(): void {
+function toggle(): void {
   const { style } = document.documentElement;
   const isDark =
     style.colorScheme === ""
@@ -11,22 +11,22 @@ function turn(): void {
       : style.colorScheme === "dark";
   style.colorScheme = isDark ? "light" : "dark";
   try {
-    localStorage.setItem(PLACE, style.colorScheme);
+    localStorage.setItem(STORAGE_KEY, style.colorScheme);
   } catch {
-    // A browser may allow the page no memory: then the choice ends with the page.
+    // Without local storage the choice lasts as long as the page.
   }
 }
 
-export function Look() {
+export function ThemeToggle() {
   return (
     <button
       type="button"
-      class="look"
+      class="theme"
       aria-label="Light or dark"
       title="Light or dark"
-      onClick={turn}
+      onClick={toggle}
     >
-      <Icon name="look" />
+      <Icon name="theme" />
     </button>
   );
 }

@@ -1,11 +1,11 @@
-/** What clusters go through, so that their journals hold steps of every kind. */
+/** Workloads whose journals hold steps of every kind. */
 import type { Cluster } from "../../../shell/driver/cluster.ts";
-import { busyLife, transitionsOf } from "./journals.ts";
+import { busyWorkload, transitionsOf } from "./journals.ts";
 
 const NEVER = { every: 100_000, trailing: 1, expansion: 1, maxLogChars: 1 << 26 };
 
 /** Many proposals at a time, of which the slower follower and the disks lag behind. */
-function burstyLife(c: Cluster, rounds: number): void {
+function burstyWorkload(c: Cluster, rounds: number): void {
   for (let round = 0; round < rounds; round++) {
     const leader = c.leader();
     const count = c.random() < 0.3 ? Math.floor(c.random() * 25) : 0;
@@ -32,7 +32,7 @@ function burstyLife(c: Cluster, rounds: number): void {
 }
 
 /** Most messages are lost, so elections follow each other. */
-function electingLife(c: Cluster, rounds: number): void {
+function electionWorkload(c: Cluster, rounds: number): void {
   for (let round = 0; round < rounds; round++) {
     const arriving = c.network;
     c.network = [];
@@ -47,7 +47,7 @@ function electingLife(c: Cluster, rounds: number): void {
 }
 
 /** The members change often, leaders hand over, and every server is asked for reads. */
-function restlessLife(c: Cluster, rounds: number): void {
+function reconfiguringWorkload(c: Cluster, rounds: number): void {
   const ids = c.servers.map(({ id }) => id);
   const one = <T>(of: readonly T[]): T => of[Math.floor(c.random() * of.length)] as T;
   for (let round = 0; round < rounds; round++) {
@@ -63,26 +63,28 @@ function restlessLife(c: Cluster, rounds: number): void {
       c.input(leader, { kind: "ask", ask });
     }
     if (c.random() < 0.3) c.ask(one(c.servers), "read");
-    busyLife(c, 1, 0.02);
+    busyWorkload(c, 1, 0.02);
   }
 }
 
 /** The steps of a cluster, and how to load the specification for it. */
-export type Life = Awaited<ReturnType<typeof transitionsOf>>;
+export type Workload = Awaited<ReturnType<typeof transitionsOf>>;
 
 /** Clusters with many changes, long logs, many terms, leases, and without CheckQuorum. */
-export const LIVES: Readonly<Record<string, () => Promise<Life>>> = {
-  changing: () => transitionsOf({ servers: 3, seed: 11 }, (c) => busyLife(c, 400, 0.03)),
+export const WORKLOADS: Readonly<Record<string, () => Promise<Workload>>> = {
+  changing: () => transitionsOf({ servers: 3, seed: 11 }, (c) => busyWorkload(c, 400, 0.03)),
   bursty: () =>
-    transitionsOf({ servers: 3, joining: 1, seed: 5, snapshots: NEVER }, (c) => burstyLife(c, 120)),
-  electing: () => transitionsOf({ servers: 3, seed: 2 }, (c) => electingLife(c, 300)),
+    transitionsOf({ servers: 3, joining: 1, seed: 5, snapshots: NEVER }, (c) =>
+      burstyWorkload(c, 120),
+    ),
+  electing: () => transitionsOf({ servers: 3, seed: 2 }, (c) => electionWorkload(c, 300)),
   leasing: () =>
     transitionsOf(
       { servers: 5, joining: 1, seed: 4, kernel: { preVote: false, leaseReads: true } },
-      (c) => restlessLife(c, 160),
+      (c) => reconfiguringWorkload(c, 160),
     ),
   unasked: () =>
     transitionsOf({ servers: 4, joining: 1, seed: 8, kernel: { checkQuorum: false } }, (c) =>
-      restlessLife(c, 160),
+      reconfiguringWorkload(c, 160),
     ),
 };

@@ -1,0 +1,7 @@
+/** A damaged data directory or backup is bad input, and no internal error. */
+import { StorageError } from "../../shell/driver/services.ts";
+import { UsageError } from "./exit-codes.ts";
+
+export function asUsageError(error: unknown): never {
+  throw error instanceof StorageError ? new UsageError(error.message) : error;
+}

@@ -1,0 +1,56 @@
+/** Runs each block of seeds in two worker processes. Equal hashes show that it is deterministic. */
+import { Worker } from "../common/workers.ts";
+import type { Block } from "./simulate-block.ts";
+
+export interface ParallelOptions {
+  readonly workers: number;
+  readonly seed: number;
+  readonly bug: string | null;
+  /** Asked before each block but the first. A block that was begun is still run twice. */
+  readonly isOver: () => boolean;
+  /** Called for each block that came to the same hash twice, without a failure. */
+  readonly onBlock: (block: Block) => void;
+}
+
+/** A failed run, or a block with different hashes in two processes. */
+export type Found =
+  | { readonly kind: "failure"; readonly block: Block }
+  | { readonly kind: "difference"; readonly seed: number; readonly hashes: readonly string[] };
+
+/** Runs blocks until one fails or differs. Null if the time is over first. */
+export async function simulateInParallel(options: ParallelOptions): Promise<Found | null> {
+  const { workers, bug, isOver, onBlock } = options;
+  const end = Promise.withResolvers<Found | null>();
+  const args = ["simulate", "--worker", ...(bug === null ? [] : ["--bug", bug])];
+  const all = Array.from({ length: workers }, () => Worker.process<number, Block>(args));
+  const idle = new Set<Worker<number, Block>>();
+  /** Blocks that only one worker has run. */
+  const waiting: { readonly block: Block; readonly by: Worker<number, Block> }[] = [];
+  let next = options.seed;
+  const work = async (worker: Worker<number, Block>): Promise<void> => {
+    for (;;) {
+      const at = waiting.findIndex(({ by }) => by !== worker);
+      const first = at === -1 ? undefined : waiting.splice(at, 1)[0]?.block;
+      if (first === undefined && next > options.seed && isOver()) break;
+      const block = await worker.call(first?.seed ?? next++);
+      if (first === undefined) {
+        waiting.push({ block, by: worker });
+        for (const other of [...idle]) start(other);
+      } else if (first.hash !== block.hash) {
+        const hashes = [first.hash, block.hash];
+        return end.resolve({ kind: "difference", seed: block.seed, hashes });
+      } else if (block.failure !== null) return end.resolve({ kind: "failure", block });
+      else onBlock(block);
+    }
+    idle.add(worker);
+    if (idle.size === workers && waiting.length === 0) end.resolve(null);
+  };
+  const start = (worker: Worker<number, Block>): void => {
+    idle.delete(worker);
+    work(worker).catch(end.reject);
+  };
+  all.forEach(start);
+  return end.promise.finally(() => {
+    for (const worker of all) worker.kill();
+  });
+}
