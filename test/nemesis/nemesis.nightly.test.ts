@@ -35,7 +35,7 @@ describe.skipIf(!isAble)("the nemesis", () => {
   it.each([
     ["no-sync", "power failure of all", /Violated|does not start again/],
     ["lost-writes", "kill -9 of a server", /client history: Violated/],
-    ["stale-reads", "cut off", /client history: Violated/],
+    ["stale-reads", "a server is isolated", /client history: Violated/],
   ])("finds %s, which is put in", (plant, only, found) => {
     const { code, said } = attack("--minutes", "1", "--plant", plant, "--only", only);
     expect(said).toMatch(found);

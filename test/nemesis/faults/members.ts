@@ -70,7 +70,7 @@ export const memberFaults: readonly Fault[] = [
     },
   },
   {
-    name: "leadership is handed around",
+    name: "repeated leadership transfer",
     isServed: true,
     inject: async (cluster, dice) => {
       const times = 2 + dice.below(6);

@@ -35,12 +35,20 @@ function cutOff(name: string, link: Link, isCut: (pair: Pair, server: Server) =>
 }
 
 export const networkFaults: readonly Fault[] = [
-  cutOff("a server is cut off", "silent", (pair, { host }) => pair.includes(host)),
-  cutOff("a server's cables are out", "down", (pair, { host }) => pair.includes(host)),
-  cutOff("a server is not heard, but hears", "silent", ([from], { host }) => from === host),
-  cutOff("a server is heard, but does not hear", "silent", ([, to], { host }) => to === host),
+  cutOff("partition: a server is isolated", "silent", (pair, { host }) => pair.includes(host)),
+  cutOff("a server's links are down", "down", (pair, { host }) => pair.includes(host)),
+  cutOff(
+    "asymmetric partition: outbound packets are dropped",
+    "silent",
+    ([from], { host }) => from === host,
+  ),
+  cutOff(
+    "asymmetric partition: inbound packets are dropped",
+    "silent",
+    ([, to], { host }) => to === host,
+  ),
   {
-    name: "some links are silent, one way",
+    name: "asymmetric partition: random links drop packets",
     isServed: false,
     inject: async (cluster, dice) => {
       const pairs = pairsOf(cluster).filter(() => dice.below(2) === 0);
@@ -48,17 +56,17 @@ export const networkFaults: readonly Fault[] = [
     },
   },
   {
-    name: "no server reaches another",
+    name: "partition: every server is isolated",
     isServed: false,
     inject: async (cluster) => broken(cluster, "all links", pairsOf(cluster), "silent"),
   },
   {
-    name: "all links are thin, and lose packets",
+    name: "low bandwidth and packet loss on all links",
     isServed: true,
     inject: async (cluster) => broken(cluster, "all links", pairsOf(cluster), "slow"),
   },
   {
-    name: "links come and go",
+    name: "flapping links",
     isServed: false,
     inject: async (cluster, dice) => {
       const pairs = pairsOf(cluster);

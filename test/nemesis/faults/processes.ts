@@ -42,7 +42,7 @@ export const processFaults: readonly Fault[] = [
     },
   },
   {
-    name: "a server stands still",
+    name: "a server is paused (SIGSTOP)",
     isServed: true,
     inject: async (cluster, dice) => {
       const server = await dice.server(cluster);
@@ -56,7 +56,7 @@ export const processFaults: readonly Fault[] = [
     },
   },
   {
-    name: "servers stand still by turns",
+    name: "servers are paused by turns",
     isServed: false,
     inject: async (cluster, dice) => {
       for (let turns = 4 + dice.below(6); turns > 0; turns--) {
