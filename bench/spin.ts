@@ -62,7 +62,11 @@ function twoPhaseCommit(count: number): Protocol<Process, Message> {
 export async function toolFigures(participants: number): Promise<readonly ToolFigures[]> {
   const options = { reduce: false, symmetry: false, threads: 1 };
   const before = process.cpuUsage();
-  const found = await checkProtocol(twoPhaseCommit(participants), { network: "again" }, options);
+  const found = await checkProtocol(
+    twoPhaseCommit(participants),
+    { network: "unordered-duplicating" },
+    options,
+  );
   const { user, system } = process.cpuUsage(before);
   const { distinct, seconds } = found;
   const own = { tool: "quorate", distinct, seconds, processorSeconds: (user + system) / 1e6 };

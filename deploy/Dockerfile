@@ -9,6 +9,8 @@ RUN npm ci
 FROM node:24-slim
 COPY --from=build /quorate/package.json /opt/quorate/
 COPY --from=build /quorate/dist /opt/quorate/dist
+# `quorate/model-checker` imports it.
+COPY --from=build /quorate/node_modules/@noble /opt/quorate/node_modules/@noble
 # `quorate audit` compares steps with the specification.
 COPY --from=build /quorate/tla /opt/quorate/tla
 # A new volume gets the owner of this directory.

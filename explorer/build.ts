@@ -41,7 +41,7 @@ const browserEntry: Plugin = {
   },
 };
 
-const LIBRARIES = ["preact", "@preact/signals", "@preact/signals-core"];
+const LIBRARIES = ["preact", "@preact/signals", "@preact/signals-core", "@noble/hashes"];
 
 /** Below the headline on the site. Whoever runs `quorate explore` has installed it already. */
 const siteIntro = (home: string): string => `<p class="install">

@@ -16,7 +16,8 @@ export class Int32List {
   }
 }
 
-function doubled(data: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
+/** A copy of twice the length. */
+export function doubled(data: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
   const grown = new Int32Array(data.length * 2);
   grown.set(data);
   return grown;

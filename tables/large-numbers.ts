@@ -1,6 +1,6 @@
 /**
- * Numbers that grow in place. An ordinary array is copied when it grows, so for a while there are
- * two. The memory of WebAssembly is not copied. It needs no program to go with it.
+ * A large array that grows in place. An ordinary one is copied when it grows, which doubles the
+ * peak. A `WebAssembly.Memory` is not, and needs no module to go with it.
  */
 
 const PAGE = 1 << 16;

@@ -1,4 +1,4 @@
-/** A map from two ids to a third: open addressing in one typed array, so a look-up is one line. */
+/** A map from two ids to a third: open addressing in one typed array, one cache line a look-up. */
 
 const EMPTY = -1;
 

@@ -1,7 +1,7 @@
 /**
- * The set of visited states, each a 64-bit key in two lanes: linear probing in one interleaved
- * typed array. Looking up a random key misses the cache, so the search probes in batches whose
- * slots it touches first: the misses then overlap.
+ * The set of visited states, each a 64-bit key in two 32-bit lanes: linear probing in one
+ * interleaved typed array. Looking up a random key misses the cache, so the search probes in
+ * batches whose slots it touches first: the misses then overlap.
  *
  * The top bits of a hash choose the slot. So keys keep their order when the table grows, and move
  * up within it: it needs no second table.
@@ -11,11 +11,11 @@ import { LargeNumbers } from "./large-numbers.ts";
 /** More than this would not fit a 32-bit integer. */
 const MAX_SLOTS = 2 ** 30;
 const MAX_LOAD = 0.75;
-/** Slots behind the last one that a hash chooses: nothing wraps around. */
+/** Overflow slots after the last one that a hash can choose, so that probing never wraps. */
 const TAIL = 1 << 12;
 /** From so many slots on, the table grows by half, not to twice its size. */
 const MANY_SLOTS = 1 << 24;
-/** Keys whose slots are touched together: they are in the cache then. */
+/** Keys whose slots are prefetched together. */
 const BATCH = 512;
 /** Numbers of the table that are read together. */
 const BLOCK = 1 << 20;
@@ -91,7 +91,7 @@ export class VisitedSet {
   }
 
   private write(slot: number, low: number, high: number): void {
-    if (slot >= this.slots + TAIL) throw new RangeError("too many keys with alike hashes");
+    if (slot >= this.slots + TAIL) throw new RangeError("too many keys with similar hashes");
     this.table[slot * 2] = low;
     this.table[slot * 2 + 1] = high;
   }
@@ -133,7 +133,7 @@ export class VisitedSet {
     }
   }
 
-  /** Adds what `blocks` gave. Room for all of them must have been reserved before the first. */
+  /** Adds a block from `blocks`. Room for all blocks must be reserved before the first. */
   addBlock(keys: Int32Array): void {
     for (let at = 0; at < keys.length; at += 2) {
       this.add(keys[at] as number, keys[at + 1] as number);

@@ -1,5 +1,6 @@
 /** Checks a user's protocol in a worker, which can be killed if the user's code never returns. */
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
+import { normalizeProtocol } from "../../model-checker/protocol/deprecated-spellings.ts";
 import { formatCounterexample } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import {
@@ -66,7 +67,12 @@ async function check(
   });
   const { violation } = result;
   const counterexample = violation === null ? [] : counterexampleLines(file, protocol, violation);
-  return { bounds, result, counterexample, hasSymmetry: protocol.alike !== undefined };
+  return {
+    bounds,
+    result,
+    counterexample,
+    hasSymmetry: normalizeProtocol(protocol).symmetry !== undefined,
+  };
 }
 
 /** If a step throws, the last line says where in `file`. */

@@ -1,5 +1,6 @@
 /** Runs the check of a user's protocol, from its file to the exit code. */
 
+import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { losesMessages } from "../../model-checker/protocol/reference-model.ts";
 import type { ProtocolResult } from "../../model-checker/protocol-check/check-protocol.ts";
@@ -44,7 +45,7 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<void
     verdict,
     lines: (paint) => [
       `${paintVerdict(verdict, exitCodeOf(result), paint)}, within these bounds:`,
-      `  ${boundsText(bounds)}`,
+      `  ${boundsText(normalizeBounds(bounds))}`,
       ...(counterexample.length === 0 ? [] : ["", ...counterexample.map((line) => `  ${line}`)]),
       ...(result.notes.length === 0 ? [] : ["", ...result.notes.map((note) => `${note}.`)]),
       "",
@@ -90,7 +91,8 @@ function figuresOf(
 }
 
 function networkText(bounds: ProtocolBounds): string {
-  if (bounds.network === "again") return "messages arrive in any order, again and again, or never";
+  if (bounds.network === "unordered-duplicating")
+    return "messages arrive in any order, again and again, or never";
   const mayLose = losesMessages(bounds);
   return bounds.network === "fifo"
     ? `messages arrive in the order of sending${mayLose ? ", or never" : ""}`
@@ -98,7 +100,7 @@ function networkText(bounds: ProtocolBounds): string {
 }
 
 function boundsText(bounds: ProtocolBounds): string {
-  const { messages, duplications, crashes = 0, inputs = {}, liars = [] } = bounds;
+  const { messages, duplications, crashes = 0, inputs = {}, byzantine = [] } = bounds;
   return [
     networkText(bounds),
     ...(bounds.mergeEqual === true ? ["equal messages in flight count as one"] : []),
@@ -106,6 +108,6 @@ function boundsText(bounds: ProtocolBounds): string {
     ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
     counted(crashes, "crash", "crashes"),
     ...Object.entries(inputs).map(([input, limit]) => `${input}: ${limit}`),
-    ...(liars.length === 0 ? [] : [`liars: ${liars.join(", ")}`]),
+    ...(byzantine.length === 0 ? [] : [`Byzantine: ${byzantine.join(", ")}`]),
   ].join("; ");
 }

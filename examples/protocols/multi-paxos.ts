@@ -226,4 +226,4 @@ export const journal: StateMachine<readonly string[], number> = {
 };
 
 export const protocol = multiPaxos(journal, { n1: "x", n2: "y" }, 2);
-export const bounds: ProtocolBounds = { network: "again" };
+export const bounds: ProtocolBounds = { network: "unordered-duplicating" };

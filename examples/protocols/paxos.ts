@@ -20,7 +20,7 @@ interface Acceptor {
 interface Proposer {
   readonly role: "proposer";
   readonly phase: "idle" | "preparing" | "proposing" | "done";
-  /** What it proposes: its own wish, until promises say otherwise. */
+  /** What it proposes: its own value, until promises say otherwise. */
   readonly proposal: Proposal;
   /** Who promised, with what they had accepted before. */
   readonly promises: Readonly<Record<string, Proposal | null>>;
@@ -88,9 +88,9 @@ function stepProposer(proposer: Proposer, message: Message, from: string) {
   return { next: proposer };
 }
 
-/** Paxos with a proposer for each wish; the ballots 1, 2, ... are theirs in this order. */
-export function paxos(wishes: readonly string[]): Protocol<Process, Message> {
-  const proposers = wishes.map((value, i): [string, Proposer] => {
+/** Paxos with a proposer for each value; the ballots 1, 2, ... are theirs in this order. */
+export function paxos(values: readonly string[]): Protocol<Process, Message> {
+  const proposers = values.map((value, i): [string, Proposer] => {
     const proposal = { ballot: i + 1, value };
     const idle = { role: "proposer", phase: "idle", promises: {}, acceptances: {} } as const;
     return [`p${i + 1}`, { ...idle, proposal }];
@@ -140,9 +140,9 @@ export function paxos(wishes: readonly string[]): Protocol<Process, Message> {
         holds: (process) => process.role === "proposer" && process.phase === "done",
       },
     },
-    alike: [acceptors],
+    symmetry: [acceptors],
   };
 }
 
 export const protocol = paxos(["x", "y"]);
-export const bounds: ProtocolBounds = { network: "again" };
+export const bounds: ProtocolBounds = { network: "unordered-duplicating" };

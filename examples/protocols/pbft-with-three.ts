@@ -1,4 +1,4 @@
-/** PBFT with 3 replicas of which one lies: too few, as its counterexample shows. */
+/** PBFT with 3 replicas of which one is Byzantine: too few, as its counterexample shows. */
 import { pbft } from "./pbft.ts";
 
 export const protocol = pbft(3);

@@ -1,7 +1,7 @@
 /**
  * Practical Byzantine fault tolerance (Castro and Liskov, OSDI 1999): replicas agree on a request
- * although one of them lies. Here they agree on one request, in the views 0 and 1. The primary of
- * view 0 is r0, that of view 1 is r1. With n replicas, n - 1 make a quorum.
+ * although one of them is Byzantine. They agree on one request, in the views 0 and 1. The primary
+ * of view 0 is r0, that of view 1 is r1. With n replicas, n - 1 make a quorum.
  */
 import {
   type ByzantineMessage,
@@ -11,17 +11,17 @@ import {
   toAll,
 } from "quorate/model-checker";
 
-/** What clients ask for, or nothing: what a new view begins with if none was prepared. */
+/** A client request, or the null request, with which a view begins if none was prepared. */
 type Request = "x" | "y" | "nothing";
 
 export interface Replica {
   readonly view: 0 | 1;
   readonly phase: "waiting" | "pre-prepared" | "prepared" | "committed";
-  /** What the primary of its view proposed. */
+  /** The request of the pre-prepare in its view. */
   readonly request: Request | null;
-  /** Who else is as far as it is. */
+  /** The senders of the matching prepares or commits of this phase. */
   readonly votes: Readonly<Record<string, true>>;
-  /** What it did for its client. */
+  /** The request that it executed. */
   readonly executed: Request | null;
   /** Of the next primary: who wants view 1, each with what it had prepared. */
   readonly changes: Readonly<Record<string, Request | null>>;
@@ -48,12 +48,12 @@ export interface PbftBugs {
   readonly trustsPrimary?: boolean;
 }
 
-/** PBFT with so many replicas, of which one may lie. */
+/** PBFT with so many replicas, of which one may be Byzantine. */
 export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, Message, Input> {
   const names = Array.from({ length: replicas }, (_, i) => `r${i}`);
   const quorum = replicas - 1;
   const isPrimary = (name: string, view: number): boolean => name === `r${view}`;
-  const tellOthers = (name: string, message: Message) =>
+  const broadcast = (name: string, message: Message) =>
     toAll(
       names.filter((other) => other !== name),
       message,
@@ -66,7 +66,7 @@ export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, M
     if (request === null) return { next, sent };
     if (phase === "pre-prepared" && count + (isPrimary(name, view) ? 0 : 1) >= quorum - 1) {
       const executed = bugs.skipsCommits ? (next.executed ?? request) : next.executed;
-      const commit = tellOthers(name, { kind: "commit", view, request });
+      const commit = broadcast(name, { kind: "commit", view, request });
       const prepared = { ...next, phase: "prepared", votes: {}, executed } as const;
       return advance(name, { next: prepared, sent: [...sent, ...commit] });
     }
@@ -81,7 +81,7 @@ export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, M
   const begin = (name: string, replica: Replica, view: 0 | 1, request: Request): Step => {
     const kind = isPrimary(name, view) ? "pre-prepare" : "prepare";
     const next = { ...replica, view, phase: "pre-prepared", request, votes: {} } as const;
-    const sent = tellOthers(name, { kind, view, request });
+    const sent = broadcast(name, { kind, view, request });
     return advance(name, { next: { ...next, changes: {} }, sent });
   };
 
@@ -135,7 +135,7 @@ export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, M
       return begin(name, replica, 0, event.input);
     },
     restart: (_name, replica) => replica,
-    lies: (name) => liesOf(name, names, bugs),
+    byzantineMessages: (name) => byzantineMessagesOf(name, names, bugs),
     always: {
       "no two replicas execute different requests": {
         over: "pair",
@@ -154,7 +154,7 @@ export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, M
           next.view === 1 && before.executed === null && next.executed === "x",
       },
     },
-    alike: [names.slice(2)],
+    symmetry: [names.slice(2)],
   };
 }
 
@@ -167,10 +167,12 @@ const start: Replica = {
   changes: {},
 };
 
-const wishes = ["x", "y"] as const;
+const requests = ["x", "y"] as const;
 
-/** All that a liar can sign in the views 0 and 1, to each of the others. */
-function liesOf(
+/**
+ * Every message that the Byzantine replica can sign in the views 0 and 1, to each other replica.
+ */
+function byzantineMessagesOf(
   name: string,
   names: readonly string[],
   bugs: PbftBugs,
@@ -178,7 +180,7 @@ function liesOf(
   const others = names.filter((other) => other !== name);
   const votes = ([0, 1] as const).flatMap((view) =>
     // Nobody proposes nothing in view 0.
-    (view === 0 ? wishes : ([...wishes, "nothing"] as const)).flatMap((request): Told[] => [
+    (view === 0 ? requests : ([...requests, "nothing"] as const)).flatMap((request): Forgery[] => [
       // What a primary proposes counts as its prepare.
       ...(name === `r${view}` ? [] : [{ message: { kind: "prepare", view, request } } as const]),
       { message: { kind: "commit", view, request } },
@@ -188,15 +190,15 @@ function liesOf(
     ...votes,
     ...(name === "r0" ? proposals(0) : []),
     ...(name === "r1" ? newViews(names, bugs) : claimsOf(name, names, bugs)),
-  ].flatMap(({ to = others, ...lie }) => to.map((receiver) => ({ ...lie, to: receiver })));
+  ].flatMap(({ to = others, ...forgery }) => to.map((receiver) => ({ ...forgery, to: receiver })));
 }
 
-/** A lie to all others, unless it says to whom. */
-type Told = Omit<ByzantineMessage<Message>, "to"> & { readonly to?: readonly string[] };
-type Quotes = NonNullable<Told["quotes"]>;
+/** A Byzantine message. It goes to all other replicas unless `to` is given. */
+type Forgery = Omit<ByzantineMessage<Message>, "to"> & { readonly to?: readonly string[] };
+type Quotes = NonNullable<Forgery["quotes"]>;
 
-function proposals(view: 0 | 1): readonly Told[] {
-  return wishes.map((request) => ({ message: { kind: "pre-prepare", view, request } }));
+function proposals(view: 0 | 1): readonly Forgery[] {
+  return requests.map((request) => ({ message: { kind: "pre-prepare", view, request } }));
 }
 
 /** To the next primary: that it prepared something in view 0, or nothing. */
@@ -204,11 +206,11 @@ function claimsOf(
   name: string,
   names: readonly string[],
   { trustsClaims = false }: PbftBugs,
-): readonly Told[] {
+): readonly Forgery[] {
   const to = ["r1"];
   return [
     { to, message: { kind: "view-change", prepared: null } },
-    ...wishes.flatMap((prepared): readonly Told[] => {
+    ...requests.flatMap((prepared): readonly Forgery[] => {
       const message = { kind: "view-change", prepared } as const;
       if (trustsClaims) return [{ to, message }];
       return proofs(name, names, prepared).map((quotes) => ({ to, message, quotes }));
@@ -216,13 +218,13 @@ function claimsOf(
   ];
 }
 
-/** Signatures that show that `name` prepared `request` in view 0: of the primary and n - 2 backups. */
+/** The prepared certificates of `name` for `request` in view 0: the primary and n - 2 backups. */
 function proofs(name: string, names: readonly string[], request: Request): readonly Quotes[] {
   const proposal = { from: "r0", message: { kind: "pre-prepare", view: 0, request } } as const;
   const prepare = { kind: "prepare", view: 0, request } as const;
   const signers = choices(
     names.slice(1).filter((backup) => backup !== name),
-    // A liar signs its own part at any time.
+    // The Byzantine replica adds its own signature at any time.
     name === "r0" ? names.length - 2 : names.length - 3,
   );
   return signers.map((all) => [
@@ -232,11 +234,14 @@ function proofs(name: string, names: readonly string[], request: Request): reado
 }
 
 /**
- * Of r1, the primary of view 1: what this view begins with. It must show the claims of n - 2 others,
- * and that its choice follows from them and its own (section 4.4). As r0 is honest then, nobody can
+ * The new-view messages of r1, the primary of view 1. It must show the claims of n - 2 others, and
+ * that its choice follows from them and its own (section 4.4). As r0 is honest then, nobody can
  * prepare both x and y.
  */
-function newViews(names: readonly string[], { trustsPrimary = false }: PbftBugs): readonly Told[] {
+function newViews(
+  names: readonly string[],
+  { trustsPrimary = false }: PbftBugs,
+): readonly Forgery[] {
   if (trustsPrimary) return proposals(1);
   const claim = (from: string, prepared: Request | null) =>
     ({ from, message: { kind: "view-change", prepared } }) as const;
@@ -246,7 +251,7 @@ function newViews(names: readonly string[], { trustsPrimary = false }: PbftBugs)
       message: { kind: "pre-prepare", view: 1, request: "nothing" },
       quotes: claimants.map((from) => claim(from, null)),
     },
-    ...wishes.flatMap((request) => {
+    ...requests.flatMap((request) => {
       const message = { kind: "pre-prepare", view: 1, request } as const;
       const claims = claimants.reduce<readonly Quotes[]>(
         (all, from) => all.flatMap((it) => [null, request].map((own) => [...it, claim(from, own)])),
@@ -268,4 +273,4 @@ function choices(names: readonly string[], count: number): readonly (readonly st
 }
 
 export const protocol = pbft(4);
-export const bounds: ProtocolBounds = { network: "again", liars: ["r0"] };
+export const bounds: ProtocolBounds = { network: "unordered-duplicating", byzantine: ["r0"] };

@@ -58,7 +58,7 @@ export const protocol: Protocol<Process, Message> = {
   sometimes: {
     "somebody commits": { over: "process", holds: ({ state }) => state === "committed" },
   },
-  alike: [participants],
+  symmetry: [participants],
 };
 
-export const bounds: ProtocolBounds = { network: "again" };
+export const bounds: ProtocolBounds = { network: "unordered-duplicating" };

@@ -142,7 +142,7 @@ function isOf(name: string, action: ProtocolAction<unknown, unknown>): boolean {
 function Process({ name }: { name: string }) {
   const { entry, frames } = run.value;
   const process = frame.value.visit.state.processes[name];
-  const isByzantine = entry.bounds.liars?.includes(name) === true;
+  const isByzantine = entry.bounds.byzantine?.includes(name) === true;
   const { action } = frame.value;
   const own = options.value.filter((option) => isOf(name, option.action));
   const lies = own.filter(({ action, isIdle }) => action.kind === "lie" && !isIdle);
@@ -284,13 +284,14 @@ function statusText(): string {
 /** The bounds of the check. */
 function limits(): string {
   const { bounds } = run.value.entry;
-  const { crashes = 0, duplications = 0, messages, inputs = {}, liars = [] } = bounds;
+  const { crashes = 0, duplications = 0, messages, inputs = {}, byzantine = [] } = bounds;
   const room = messages === undefined ? {} : { "messages in flight": messages };
   const merged = bounds.mergeEqual === true ? " Equal messages in flight count as one." : "";
   const most = Object.entries({ crashes, "repeated messages": duplications, ...room, ...inputs })
     .map(([name, count]) => `${name} ${count}`)
     .join(", ");
-  return `At most: ${most}.${merged}${liars.length > 0 ? ` Byzantine: ${liars.join(", ")}.` : ""}`;
+  const faulty = byzantine.length > 0 ? ` Byzantine: ${byzantine.join(", ")}.` : "";
+  return `At most: ${most}.${merged}${faulty}`;
 }
 
 /** The `always` and `sometimes` properties. */

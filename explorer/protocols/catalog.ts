@@ -10,6 +10,7 @@ import {
   bounds as twoPhaseCommitBounds,
 } from "../../examples/protocols/two-phase-commit.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
+import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { Protocol, ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { OWN } from "./own.ts";
 
@@ -131,5 +132,8 @@ export function howItWorks(name: string): string | undefined {
 export async function loadOwn(url: string): Promise<void> {
   const { protocol, bounds = {} } = await import(url);
   const title = url.slice(url.lastIndexOf("/") + 1);
-  all.set(OWN, entry(title, "Your protocol. What can go wrong?", protocol, bounds));
+  all.set(
+    OWN,
+    entry(title, "Your protocol. What can go wrong?", protocol, normalizeBounds(bounds)),
+  );
 }

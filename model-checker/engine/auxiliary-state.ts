@@ -1,71 +1,71 @@
 /**
- * What is around the processes: the history that everybody together has seen, and how much of
- * each budget is used. Few different changes of it exist, so what comes of each is remembered.
+ * The auxiliary state: the history variable and the used budgets. There are few distinct changes of
+ * it, so their results are memoised.
  */
 import { Int32List } from "../../tables/growable.ts";
 import { PairTable } from "../../tables/pair-table.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf } from "../protocol/reference-model.ts";
-import type { Renaming } from "../protocol/symmetry.ts";
+import type { NamePermutation } from "../protocol/symmetry.ts";
 import { CheckpointError } from "../search/checkpoint.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
 import { Interned } from "../search/interned.ts";
 import { IMPOSSIBLE, NO_CHANGE, UNKNOWN } from "./layout.ts";
 
-/** A protocol whose data the engine only hands through. */
+/** A protocol whose data the engine does not inspect. */
 export type AnyProtocol = Protocol<unknown, unknown, unknown, unknown, unknown, unknown>;
 
-/** What is around the processes. */
+/** The part of a global state that is neither a process nor a packet. */
 export interface AuxiliaryState {
   readonly history: unknown;
   readonly spent: Readonly<Record<string, number>>;
 }
 
-/** What a move changes: it pays with one of `pays`, and `name` is seen to do `seen`. */
+/** A move's effect on the auxiliary state: it spends one of `pays`, and `name` emits `seen`. */
 export interface Change {
   readonly pays: string | null;
   readonly name: string;
   readonly seen: readonly unknown[];
 }
 
-/** Interned surroundings, and what changes make of them. */
+/** Interned auxiliary states, with their transitions. */
 export class AuxiliaryStates {
   readonly components: InternTable<AuxiliaryState>;
   readonly histories = new Interned<unknown>();
-  /** The history, by surroundings. */
+  /** The history id, by auxiliary state. */
   readonly historyOf = new Int32List();
   private readonly changes = new Interned<Change>();
   private readonly changeImages = new PairTable();
   private readonly next = new PairTable();
-  /** All that `after` said of changes: surroundings, change, and what comes of it. */
+  /** Every result of `after` so far, as triples: before, change, after. */
   readonly known = new Int32List();
   private readonly protocol: AnyProtocol;
   private readonly bounds: ProtocolBounds;
-  private readonly group: readonly { readonly names: Renaming }[];
+  private readonly group: readonly { readonly names: NamePermutation }[];
   private readonly rename: Rename;
 
   constructor(
     protocol: AnyProtocol,
     bounds: ProtocolBounds,
-    group: readonly { readonly names: Renaming }[],
+    group: readonly { readonly names: NamePermutation }[],
     rename: Rename,
   ) {
     this.protocol = protocol;
     this.bounds = bounds;
     this.group = group;
     this.rename = rename;
+    // The label is hashed into fingerprints, which checkpoints store.
     this.components = new InternTable("surroundings", group, rename, ({ history }) => {
       this.historyOf.push(this.histories.intern(history));
     });
     this.changes.intern({ pays: null, name: "", seen: [] });
   }
 
-  /** Surroundings before anything happened. */
   initial(): number {
     return this.components.intern({ history: this.protocol.history?.initial ?? null, spent: {} });
   }
 
-  /** The id of a change; what is without limit costs nothing. */
+  /** The id of a change. An input without a budget costs nothing. */
   changeOf(pays: string | null, name: string, seen: readonly unknown[]): number {
     const isLimited = pays !== null && this.limitOf(pays) !== undefined;
     const facts = this.protocol.history === undefined ? [] : seen;
@@ -76,11 +76,11 @@ export class AuxiliaryStates {
     });
   }
 
-  /** `change` under exchange `r` of names. */
+  /** `change` under permutation `r`. */
   changeUnder(change: number, r: number): number {
     const known = this.changeImages.get(change, r, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const { names } = this.group[r] as { readonly names: Renaming };
+    const { names } = this.group[r] as { readonly names: NamePermutation };
     const { pays, name, seen } = this.changes.values[change] as Change;
     const image = this.changes.intern({
       pays,
@@ -102,13 +102,13 @@ export class AuxiliaryStates {
     return countOf(this.bounds.inputs, item);
   }
 
-  /** The surroundings after `change`, or `IMPOSSIBLE`. */
-  after(surroundings: number, change: number): number {
-    if (change === NO_CHANGE) return surroundings;
-    const known = this.next.get(surroundings, change, UNKNOWN);
+  /** The auxiliary state after `change`, or `IMPOSSIBLE`. */
+  after(auxiliary: number, change: number): number {
+    if (change === NO_CHANGE) return auxiliary;
+    const known = this.next.get(auxiliary, change, UNKNOWN);
     if (known !== UNKNOWN) return known;
     const { pays, name, seen } = this.changes.values[change] as Change;
-    const { spent, history } = this.components.valueOf(surroundings);
+    const { spent, history } = this.components.valueOf(auxiliary);
     const used = pays === null ? 0 : (countOf(spent, pays) ?? 0) + 1;
     const isPaid = pays === null || used <= (this.limitOf(pays) ?? 0);
     const later = isPaid ? this.historyAfter(history, name, seen) : { isPossible: false };
@@ -118,17 +118,17 @@ export class AuxiliaryStates {
           spent: pays === null ? spent : { ...spent, [pays]: used },
         })
       : IMPOSSIBLE;
-    this.next.add(surroundings, change, result);
-    for (const id of [surroundings, change, result]) this.known.push(id);
+    this.next.add(auxiliary, change, result);
+    for (const id of [auxiliary, change, result]) this.known.push(id);
     return result;
   }
 
-  /** Answers again what was asked in another run, so that all ids are the same. */
-  repeat(known: Int32Array): void {
+  /** Repeats the calls of `after` in a checkpoint, so that all ids are assigned as they were. */
+  restore(known: Int32Array): void {
     for (let i = 0; i < known.length; i += 3) {
       const [before, change, after] = known.subarray(i, i + 3) as unknown as readonly number[];
       if (this.after(before as number, change as number) === after) continue;
-      throw new CheckpointError("what is kept there is no part of this search");
+      throw new CheckpointError("the checkpoint is no part of this search");
     }
   }
 

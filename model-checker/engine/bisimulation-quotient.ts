@@ -1,76 +1,77 @@
 /**
- * Fewer moves that do the same: those of one process for each class that nothing can tell apart,
- * without messages that nobody will react to any more. See `docs/reductions.md`.
+ * The bisimulation quotient of the local transitions: one representative for each class of local
+ * states, and no dead messages. See `docs/reductions.md`.
  */
 
 import { Int32List } from "../../tables/growable.ts";
 import { BisimulationClasses } from "./bisimulation.ts";
-import type { KeyedBy } from "./facts.ts";
-import { CHANGE, CHANGE_AGAIN, DROPPED, MATTERS, NO_MOVE, QUOTES, TO, WIDTH } from "./layout.ts";
+import { CHANGE, CHANGE_AGAIN, DROPPED, NO_MOVE, QUOTES, TO, TRIGGERED, WIDTH } from "./layout.ts";
 import type { Closure } from "./local-closure.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
+import type { KeyedBy } from "./loop-tables.ts";
 import { Moves } from "./moves.ts";
 import type { Task } from "./task.ts";
 
-/** The class that a move leads to, and what it does to others. */
-type Act = readonly [to: number, effect: number];
+/** A move in the quotient: the target class, and the id of its visible effect. */
+type AbstractMove = readonly [to: number, effect: number];
 
-/** The task with fewer moves; null where processes that are alike do not behave alike. */
+/** The task on the quotient; null if the partition is not invariant under the symmetry. */
 export function bisimulationQuotient(task: Task, closure: Closure): Task | null {
-  const { behaviour, rules, initial } = task;
+  const { transitions, rules, initial } = task;
   const classes = new BisimulationClasses(
-    behaviour,
+    transitions,
     closure,
     rules.isKept || rules.mayLose,
     rules.isFifo,
   );
-  const leaders: number[] = [];
+  const representatives: number[] = [];
   for (const process of closure.processes.flat()) {
-    leaders[classes.of.get(process) as number] ??= process;
+    representatives[classes.of.get(process) as number] ??= process;
   }
-  const leaderOf = (process: number): number | undefined => {
+  const representativeOf = (process: number): number | undefined => {
     const found = classes.of.get(process);
-    return found === undefined ? undefined : leaders[found];
+    return found === undefined ? undefined : representatives[found];
   };
-  const keyed = keysOf(task, closure, leaderOf);
+  const keyed = keysOf(task, closure, representativeOf);
   if (keyed === null) return null;
-  const moves = new Moves(keyed, behaviour.network.components, task.group.length);
+  const moves = new Moves(keyed, transitions.network.components, task.group.length);
   moves.mostSent = 0;
-  const acts: Act[] = [];
+  const abstractMoves: AbstractMove[] = [];
   const add = (slot: number, mover: number, from: number, arrives: number): number => {
-    const { cells } = behaviour.moves;
+    const { cells } = transitions.moves;
     const cell = (column: number): number => cells[slot * WIDTH + column] as number;
-    const sent = [...behaviour.moves.sentBy(slot)];
+    const sent = [...transitions.moves.sentBy(slot)];
     moves.mostSent = Math.max(moves.mostSent, sent.length);
-    acts.push(classes.actOf(from, slot, arrives === NO_MOVE));
+    abstractMoves.push(classes.abstractMoveOf(from, slot, arrives === NO_MOVE));
     return moves.add({
       mover,
       from,
-      to: leaderOf(cell(TO)) as number,
+      to: representativeOf(cell(TO)) as number,
       arrives,
       sent,
       change: cell(CHANGE),
       changeAgain: cell(CHANGE_AGAIN),
-      matters: cell(MATTERS),
+      triggered: cell(TRIGGERED),
       quotes: cell(QUOTES),
     });
   };
-  const alive = rules.mayDrop ? reactionsTo(behaviour, closure, classes, leaders) : null;
-  const isQuotable = (packet: number): boolean => behaviour.network.signatures.data[packet] !== -1;
+  const alive = rules.mayDrop ? reactionsTo(transitions, closure, classes, representatives) : null;
+  const isQuotable = (packet: number): boolean =>
+    transitions.network.signatures.data[packet] !== -1;
   closure.packets.forEach((packets, position) => {
-    const here = closure.processes[position]?.filter((it) => leaderOf(it) === it) ?? [];
-    for (const leader of here) {
+    const here = closure.processes[position]?.filter((it) => representativeOf(it) === it) ?? [];
+    for (const from of here) {
       for (const packet of packets) {
-        const slot = behaviour.onPacket(leader, packet);
-        const isIdle = classes.actOf(leader, slot, false)[0] === -1;
-        const isAlive = alive?.get(packet)?.has(classes.of.get(leader) as number) ?? true;
+        const slot = transitions.onPacket(from, packet);
+        const isIdle = classes.abstractMoveOf(from, slot, false)[0] === -1;
+        const isAlive = alive?.get(packet)?.has(classes.of.get(from) as number) ?? true;
         const isDead = !isAlive && !isQuotable(packet);
-        const own = isDead ? DROPPED : isIdle ? NO_MOVE : add(slot, position, leader, packet);
-        moves.setOnPacket(leader, packet, own);
+        const own = isDead ? DROPPED : isIdle ? NO_MOVE : add(slot, position, from, packet);
+        moves.setOnPacket(from, packet, own);
         if (isDead) moves.isDropping = true;
       }
-      moves.own[leader] = classes.ownActs(leader).map((act) => {
-        return add(slotOf(behaviour, classes, leader, act), position, leader, NO_MOVE);
+      moves.own[from] = classes.ownAbstractMoves(from).map((move) => {
+        return add(slotOf(transitions, classes, from, move), position, from, NO_MOVE);
       });
     }
   });
@@ -78,43 +79,47 @@ export function bisimulationQuotient(task: Task, closure: Closure): Task | null 
     ...task,
     moves,
     isReduced: true,
-    initial: initial.map((process) => leaderOf(process) as number),
-    slotFor: (process, slot) => slotOf(behaviour, classes, process, acts[slot] as Act),
+    initial: initial.map((process) => representativeOf(process) as number),
+    slotFor: (process, slot) =>
+      slotOf(transitions, classes, process, abstractMoves[slot] as AbstractMove),
   };
 }
 
-/** The slot of what `process` does by itself with these consequences. */
+/** The slot of a local move of `process` that has this abstraction. */
 function slotOf(
-  behaviour: LocalTransitions,
+  transitions: LocalTransitions,
   classes: BisimulationClasses,
   process: number,
-  act: Act,
+  move: AbstractMove,
 ): number {
-  const isSame = (slot: number): boolean => isEqual(classes.actOf(process, slot, true), act);
-  return behaviour.own(process).find(isSame) ?? NO_MOVE;
+  const isSame = (slot: number): boolean =>
+    isEqual(classes.abstractMoveOf(process, slot, true), move);
+  return transitions.own(process).find(isSame) ?? NO_MOVE;
 }
 
-function isEqual(a: Act, b: Act): boolean {
+function isEqual(a: AbstractMove, b: AbstractMove): boolean {
   return a[0] === b[0] && a[1] === b[1];
 }
 
 /**
- * The key of a class is that of its leader, and under a renaming that of the class it becomes.
- * Null where renaming leads out of the closure, or divides a class.
+ * A class has the key of its representative, and under a permutation that of its image. Null if a
+ * permutation leaves the closure, or splits a class.
  */
 function keysOf(
-  { behaviour, group }: Task,
+  { transitions, group }: Task,
   closure: Closure,
-  leaderOf: (process: number) => number | undefined,
+  representativeOf: (process: number) => number | undefined,
 ): KeyedBy | null {
-  const { processes } = behaviour;
+  const { processes } = transitions;
   const images = new Map<number, readonly number[]>();
   for (const process of closure.processes.flat()) {
-    const leader = leaderOf(process) as number;
-    const image = group.map((_, r) => (r === 0 ? leader : leaderOf(processes.image(process, r))));
+    const representative = representativeOf(process) as number;
+    const image = group.map((_, r) =>
+      r === 0 ? representative : representativeOf(processes.image(process, r)),
+    );
     if (image.includes(undefined)) return null;
-    const known = images.get(leader);
-    if (known === undefined) images.set(leader, image as number[]);
+    const known = images.get(representative);
+    if (known === undefined) images.set(representative, image as number[]);
     else if (known.some((it, r) => it !== image[r])) return null;
   }
   const keys = new Int32List();
@@ -130,29 +135,29 @@ function keysOf(
 
 /** By packet: the classes that react to it, or from which one that does can be reached. */
 function reactionsTo(
-  behaviour: LocalTransitions,
+  transitions: LocalTransitions,
   closure: Closure,
   classes: BisimulationClasses,
-  leaders: readonly number[],
+  representatives: readonly number[],
 ): ReadonlyMap<number, ReadonlySet<number>> {
-  const before: number[][] = leaders.map(() => []);
+  const before: number[][] = representatives.map(() => []);
   const result = new Map<number, Set<number>>();
   closure.packets.forEach((packets, position) => {
     const here = [...new Set(closure.processes[position]?.map((it) => classes.of.get(it)))];
     for (const own of here as number[]) {
-      const leader = leaders[own] as number;
-      for (const [to] of classes.ownActs(leader)) before[to]?.push(own);
+      const representative = representatives[own] as number;
+      for (const [to] of classes.ownAbstractMoves(representative)) before[to]?.push(own);
       for (const packet of packets) {
-        const slot = behaviour.onPacket(leader, packet);
-        if (classes.isIdle(leader, slot)) continue;
-        before[classes.actOf(leader, slot, false)[0]]?.push(own);
+        const slot = transitions.onPacket(representative, packet);
+        if (classes.isIdle(representative, slot)) continue;
+        before[classes.abstractMoveOf(representative, slot, false)[0]]?.push(own);
         result.set(packet, (result.get(packet) ?? new Set()).add(own));
       }
     }
     for (const packet of packets) {
       const alive = result.get(packet) ?? new Set();
       result.set(packet, alive);
-      // A set that grows while it is walked through: all that comes before is found.
+      // Backward reachability: the set grows during the iteration.
       for (const own of alive) for (const previous of before[own] ?? []) alive.add(previous);
     }
   });

@@ -1,60 +1,60 @@
 /**
- * Finds processes that behave alike, and gives them one class. They look the same to properties.
- * Every event has the same effects on them, and leads to processes of one class again.
+ * Bisimulation of local states, by partition refinement. Two states are bisimilar if properties see
+ * them as equal, and every event has the same visible effect on both and leads to bisimilar states.
  */
 import { Tuples } from "../../tables/tuples.ts";
-import { CHANGE, MATTERS, NO_CHANGE, QUOTES, TO, WIDTH } from "./layout.ts";
+import { CHANGE, NO_CHANGE, QUOTES, TO, TRIGGERED, WIDTH } from "./layout.ts";
 import type { Closure } from "./local-closure.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 
-/** What a move does to others. */
+/** The id of the empty effect. */
 const NO_EFFECT = 0;
 
-/** The classes of processes. */
+/** The coarsest such partition. */
 export class BisimulationClasses {
   /** By process: its class. */
   readonly of = new Map<number, number>();
   count = 0;
-  /** By slot: what its move does to others and shows to properties. */
+  /** By slot: the id of its visible effect (sends, auxiliary change, triggered properties). */
   private readonly effects: number[] = [];
   private readonly effectIds = new Tuples();
-  /** What still matters, by what did. */
+  /** By set of properties: the subset that is still undecided. */
   private readonly open = new Map<number, number>();
-  private readonly behaviour: LocalTransitions;
+  private readonly transitions: LocalTransitions;
   private readonly isIdleAsNone: boolean;
   private readonly isFifo: boolean;
 
-  /** `isIdleAsNone`: a message that changes nothing is as good as one that cannot arrive. */
+  /** `isIdleAsNone`: a delivery that changes nothing is equivalent to a disabled one. */
   constructor(
-    behaviour: LocalTransitions,
+    transitions: LocalTransitions,
     closure: Closure,
     isIdleAsNone: boolean,
     isFifo: boolean,
   ) {
-    this.behaviour = behaviour;
+    this.transitions = transitions;
     this.isIdleAsNone = isIdleAsNone;
     this.isFifo = isFifo;
     this.effectIds.intern([NO_CHANGE, 0, -1]);
-    const { viewOf, setOf, seesProcesses } = behaviour.judge;
-    this.divide(closure, (process, position) => [
+    const { viewOf, setOf, seesProcesses } = transitions.evaluator;
+    this.refine(closure, (process, position) => [
       position,
       seesProcesses ? process : (viewOf.data[process] as number),
-      this.stillIn(setOf.data[process] as number),
+      this.undecidedIn(setOf.data[process] as number),
     ]);
     for (let before = 0; before !== this.count; ) {
       before = this.count;
-      this.divide(closure, (process, position) => [
+      this.refine(closure, (process, position) => [
         this.of.get(process) as number,
         ...(closure.packets[position] as number[]).flatMap((packet) =>
-          this.actOf(process, behaviour.onPacket(process, packet), false),
+          this.abstractMoveOf(process, transitions.onPacket(process, packet), false),
         ),
-        ...this.ownActs(process).flat(),
+        ...this.ownAbstractMoves(process).flat(),
       ]);
     }
   }
 
   /** Puts processes with equal signatures into one class. */
-  private divide(
+  private refine(
     closure: Closure,
     signatureOf: (process: number, position: number) => readonly number[],
   ): void {
@@ -70,34 +70,38 @@ export class BisimulationClasses {
     this.count = signatures.size;
   }
 
-  /** What `slot` does: the class it leads to, and its effect. */
-  actOf(process: number, slot: number, isOwn: boolean): readonly [to: number, effect: number] {
+  /** The target class and the effect of `slot`. */
+  abstractMoveOf(
+    process: number,
+    slot: number,
+    isOwn: boolean,
+  ): readonly [to: number, effect: number] {
     if (slot < 0) return [-1, NO_EFFECT];
-    const to = this.of.get(this.behaviour.moves.cells[slot * WIDTH + TO] as number) as number;
+    const to = this.of.get(this.transitions.moves.cells[slot * WIDTH + TO] as number) as number;
     const effect = this.effectOf(slot);
     const isIdle = effect === NO_EFFECT && to === this.of.get(process);
     return isIdle && (isOwn || this.isIdleAsNone) ? [-1, NO_EFFECT] : [to, effect];
   }
 
-  /** Whether `process` does not react: what arrives changes nothing, or cannot arrive. */
+  /** Whether the delivery is disabled at `process`, or is a stuttering step. */
   isIdle(process: number, slot: number): boolean {
     if (slot < 0) return true;
-    const to = this.of.get(this.behaviour.moves.cells[slot * WIDTH + TO] as number);
+    const to = this.of.get(this.transitions.moves.cells[slot * WIDTH + TO] as number);
     return to === this.of.get(process) && this.effectOf(slot) === NO_EFFECT;
   }
 
-  /** What the own moves of `process` do, each once and sorted; what does nothing is left out. */
-  ownActs(process: number): readonly (readonly [to: number, effect: number])[] {
-    const acts = new Map<string, readonly [number, number]>();
-    for (const slot of this.behaviour.own(process)) {
-      const act = this.actOf(process, slot, true);
-      if (act[0] !== -1) acts.set(act.join(), act);
+  /** The local moves of `process`: distinct, sorted, and without stuttering steps. */
+  ownAbstractMoves(process: number): readonly (readonly [to: number, effect: number])[] {
+    const abstractMoves = new Map<string, readonly [number, number]>();
+    for (const slot of this.transitions.own(process)) {
+      const move = this.abstractMoveOf(process, slot, true);
+      if (move[0] !== -1) abstractMoves.set(move.join(), move);
     }
-    return [...acts.values()].sort((a, b) => a[0] - b[0] || a[1] - b[1]);
+    return [...abstractMoves.values()].sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   }
 
-  private stillIn(set: number): number {
-    const known = this.open.get(set) ?? this.behaviour.judge.stillIn(set);
+  private undecidedIn(set: number): number {
+    const known = this.open.get(set) ?? this.transitions.evaluator.undecidedIn(set);
     this.open.set(set, known);
     return known;
   }
@@ -105,13 +109,13 @@ export class BisimulationClasses {
   private effectOf(slot: number): number {
     const known = this.effects[slot];
     if (known !== undefined) return known;
-    const { cells } = this.behaviour.moves;
-    const packets = this.behaviour.moves.sentBy(slot);
-    const [change, matters] = [cells[slot * WIDTH + CHANGE], cells[slot * WIDTH + MATTERS]];
-    const quotes = this.behaviour.quotes[cells[slot * WIDTH + QUOTES] as number] ?? [];
+    const { cells } = this.transitions.moves;
+    const packets = this.transitions.moves.sentBy(slot);
+    const [change, triggered] = [cells[slot * WIDTH + CHANGE], cells[slot * WIDTH + TRIGGERED]];
+    const quotes = this.transitions.quotes[cells[slot * WIDTH + QUOTES] as number] ?? [];
     const effect = this.effectIds.intern([
       change as number,
-      this.stillIn(matters as number),
+      this.undecidedIn(triggered as number),
       ...quotes,
       -1,
       ...(this.isFifo ? packets : packets.toSorted()),

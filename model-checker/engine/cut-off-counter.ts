@@ -1,6 +1,6 @@
 /** Counts the states in which each bound cuts a step off. The loop counts those of the network. */
 import { PairTable } from "../../tables/pair-table.ts";
-import { COUNT, HEAD, NONE, SURROUNDINGS, UNKNOWN } from "./layout.ts";
+import { AUXILIARY, COUNT, HEAD, NONE, UNKNOWN } from "./layout.ts";
 import type { CutOffRules, Task } from "./task.ts";
 
 /** Sets of bounds are bit masks here, memoised by the ids that they depend on. */
@@ -9,7 +9,7 @@ export class CutOffCounter {
   private readonly rules: CutOffRules;
   private readonly statesByMask: Float64Array;
   private readonly ofProcess = new PairTable();
-  private readonly ofSurroundings = new Map<number, number>();
+  private readonly ofAuxiliary = new Map<number, number>();
 
   constructor(task: Task, rules: CutOffRules) {
     this.task = task;
@@ -17,9 +17,9 @@ export class CutOffCounter {
     this.statesByMask = new Float64Array(2 ** rules.bounds.length);
   }
 
-  /** Counts the states whose records stand end to end in `records`. */
+  /** Counts the states whose records are consecutive in `records`. */
   add(records: Int32Array): void {
-    const { receivers, ranks } = this.task.behaviour.network;
+    const { receivers, ranks } = this.task.transitions.network;
     for (let at = 0; at < records.length; ) {
       const packets = at + HEAD + this.task.initial.length;
       const end = packets + (records[at + COUNT] as number);
@@ -31,7 +31,7 @@ export class CutOffCounter {
         if (receiver === NONE || ranks.data[packet] !== 0) continue;
         mask |= this.limiting(records[at + HEAD + receiver] as number, packet);
       }
-      mask &= this.binding(records[at + SURROUNDINGS] as number);
+      mask &= this.binding(records[at + AUXILIARY] as number);
       this.statesByMask[mask] = (this.statesByMask[mask] as number) + 1;
       at = end;
     }
@@ -54,7 +54,7 @@ export class CutOffCounter {
   private limiting(id: number, packet: number): number {
     const known = this.ofProcess.get(id, packet + 1, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const { processes, network } = this.task.behaviour;
+    const { processes, network } = this.task.transitions;
     const { process } = processes.valueOf(id);
     const mask = this.maskOf(
       packet === NONE
@@ -66,11 +66,11 @@ export class CutOffCounter {
   }
 
   private binding(id: number): number {
-    const known = this.ofSurroundings.get(id);
+    const known = this.ofAuxiliary.get(id);
     if (known !== undefined) return known;
-    const surrounding = this.task.behaviour.surroundings.components.valueOf(id);
-    const mask = this.maskOf(this.rules.binding(surrounding));
-    this.ofSurroundings.set(id, mask);
+    const auxiliary = this.task.transitions.auxiliary.components.valueOf(id);
+    const mask = this.maskOf(this.rules.binding(auxiliary));
+    this.ofAuxiliary.set(id, mask);
     return mask;
   }
 

@@ -1,23 +1,23 @@
-/** The states that wait to be expanded, in pieces: the rest of one depth, and the next depth. */
+/** The breadth-first frontier, in pieces: the rest of the current depth, and the next depth. */
 import { type Checkpoint, readBlocks, writeBlocks } from "../search/checkpoint.ts";
 import type { Block, SpilledBlock, SpillStore } from "../search/spill-store.ts";
 
-/** Gives pieces back in the order in which they came, one depth at a time. */
+/** A FIFO queue of pieces, one depth at a time. */
 export class Frontier {
   /** How many numbers are left of this depth. */
   remaining = 0;
   /** The pieces of this depth, backwards. */
   private level: SpilledBlock[] = [];
   private next: SpilledBlock[] = [];
-  private readonly shelf: SpillStore;
+  private readonly store: SpillStore;
 
-  constructor(shelf: SpillStore) {
-    this.shelf = shelf;
+  constructor(store: SpillStore) {
+    this.store = store;
   }
 
   /** Adds to the next depth. */
   add(pieces: Iterable<Block>): void {
-    for (const piece of pieces) this.next.push(this.shelf.put(piece));
+    for (const piece of pieces) this.next.push(this.store.put(piece));
   }
 
   /** The first pieces of this depth: `size` numbers or a little more, or all that is left. */
@@ -25,7 +25,7 @@ export class Frontier {
     const pieces: Block[] = [];
     const rest = Math.max(0, this.remaining - size);
     while (this.remaining > rest) {
-      const piece = this.shelf.take(this.level.pop() as SpilledBlock);
+      const piece = this.store.take(this.level.pop() as SpilledBlock);
       this.remaining -= piece.length;
       pieces.push(piece);
     }
@@ -42,7 +42,7 @@ export class Frontier {
 
   save(to: Checkpoint): void {
     for (const pieces of [this.level.toReversed(), this.next]) {
-      writeBlocks(to, this.shelf.readAll(pieces));
+      writeBlocks(to, this.store.readAll(pieces));
     }
   }
 

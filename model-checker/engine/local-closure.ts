@@ -1,6 +1,6 @@
 /**
- * All local behaviour before the search: every process and message that can be if any message that
- * is ever sent may arrive at any time. These are more than there are in any run, and still few.
+ * Precomputes the local transitions: every local state and message that can exist if any message
+ * that is ever sent may arrive at any time. This over-approximates all runs, and is still small.
  */
 
 import { MOVER, TO, WIDTH } from "./layout.ts";
@@ -8,67 +8,66 @@ import type { LocalTransitions } from "./local-transitions.ts";
 import { SymmetricTransitions } from "./symmetric-transitions.ts";
 import type { Task } from "./task.ts";
 
-/** After so many calls of the protocol, or different processes, there is too much to know. */
+/** The precomputation gives up beyond so many protocol calls, or local states. */
 export interface ClosureLimits {
   readonly calls: number;
   readonly processes: number;
 }
 
-/** Processes and messages, by the position of the process that they are or that gets them. */
+/** Local states by the position of their process, and packets by that of their receiver. */
 export interface Closure {
   readonly processes: readonly (readonly number[])[];
   readonly packets: readonly (readonly number[])[];
 }
 
-/** Finds a closure in slices. */
-export class Closing {
+/** Computes a closure incrementally. */
+export class ClosureBuilder {
   private readonly processes: number[][];
   private readonly packets: number[][];
   private readonly known = { processes: new Set<number>(), packets: new Set<number>() };
-  /** By position: how many packets each process met; its own moves were met with the first. */
-  private readonly met: number[][];
-  private readonly behaviour: LocalTransitions;
-  /** Null where no processes are alike, or lies quote them by name. */
-  private readonly sharing: SymmetricTransitions | null;
-  private readonly patience: ClosureLimits;
-  /** Processes that were made here. With many renamings, they come long before they are met. */
+  /** By position and local state: how many packets it got. Local moves precede the first. */
+  private readonly delivered: number[][];
+  private readonly transitions: LocalTransitions;
+  /** Null without symmetry, or if Byzantine messages refer to processes by name. */
+  private readonly symmetric: SymmetricTransitions | null;
+  private readonly limits: ClosureLimits;
+  /** Local states interned here. Under a large group, images exist long before they are reached. */
   private made = 0;
   /** Calls of the protocol so far. */
   calls = 0;
 
-  /** Everything that follows from the beginning, unless that is more than `patience` allows. */
-  constructor({ behaviour, initial, packets, group }: Task, patience: ClosureLimits) {
-    this.behaviour = behaviour;
-    const isShared = group.length > 1 && !behaviour.hasLies;
-    this.sharing = isShared ? new SymmetricTransitions(behaviour, group) : null;
-    this.patience = patience;
+  constructor({ transitions, initial, packets, group }: Task, limits: ClosureLimits) {
+    this.transitions = transitions;
+    const isSymmetric = group.length > 1 && !transitions.hasByzantineMessages;
+    this.symmetric = isSymmetric ? new SymmetricTransitions(transitions, group) : null;
+    this.limits = limits;
     this.processes = initial.map(() => []);
     this.packets = initial.map(() => []);
-    this.met = initial.map(() => []);
+    this.delivered = initial.map(() => []);
     initial.forEach((process, position) => {
-      this.meet(process, position);
+      this.addProcess(process, position);
     });
-    for (const packet of packets) this.send(behaviour.network.atRank(packet, 0));
+    for (const packet of packets) this.send(transitions.network.atRank(packet, 0));
   }
 
   /**
-   * Goes on for about `calls` calls. `undefined`: there is more to do. Null: there is too much of
-   * it, or the protocol throws outside of a step, as it may for what is in no run.
+   * Runs for about `calls` calls. `undefined`: not finished. Null: a limit is exceeded, or the
+   * protocol throws outside of a step, as it may for an unreachable state.
    */
   advance(calls: number): Closure | null | undefined {
-    const { behaviour } = this;
-    const [start, before] = [behaviour.calls, this.calls];
-    const ofOthers = behaviour.processes.values.length - this.made;
-    behaviour.judge.looksAhead = true;
+    const { transitions } = this;
+    const [start, before] = [transitions.calls, this.calls];
+    const ofOthers = transitions.processes.values.length - this.made;
+    transitions.evaluator.isSpeculative = true;
     try {
       for (let isMore = true; isMore; ) {
         isMore = false;
         for (const [position, processes] of this.processes.entries()) {
           for (let p = 0; p < processes.length; p++) {
-            if (this.meetAll(position, p)) isMore = true;
-            this.calls = before + behaviour.calls - start;
-            this.made = behaviour.processes.values.length - ofOthers;
-            if (this.isTooMuch) return null;
+            if (this.deliverAll(position, p)) isMore = true;
+            this.calls = before + transitions.calls - start;
+            this.made = transitions.processes.values.length - ofOthers;
+            if (this.exceedsLimits) return null;
             if (this.calls > before + calls) return undefined;
           }
         }
@@ -76,39 +75,39 @@ export class Closing {
     } catch {
       return null;
     } finally {
-      behaviour.judge.looksAhead = false;
+      transitions.evaluator.isSpeculative = false;
     }
     return { processes: this.processes, packets: this.packets };
   }
 
-  private get isTooMuch(): boolean {
-    const { calls, processes } = this.patience;
+  private get exceedsLimits(): boolean {
+    const { calls, processes } = this.limits;
     return this.calls > calls || Math.max(this.made, this.known.processes.size) > processes;
   }
 
-  /** Lets one process meet the packets that it did not meet yet; false where there are none. */
-  private meetAll(position: number, place: number): boolean {
+  /** Delivers to one local state the packets that it has not had yet; false if there are none. */
+  private deliverAll(position: number, place: number): boolean {
     const process = this.processes[position]?.[place] as number;
     const packets = this.packets[position] as number[];
-    const met = this.met[position] as number[];
-    const from = met[place];
-    const { behaviour } = this;
+    const delivered = this.delivered[position] as number[];
+    const from = delivered[place];
+    const { transitions } = this;
     if (from === undefined) {
-      for (const slot of behaviour.own(process)) this.follow(slot);
-      this.sharing?.own(process);
+      for (const slot of transitions.own(process)) this.follow(slot);
+      this.symmetric?.own(process);
     }
     const count = packets.length;
     for (let q = from ?? 0; q < count; q++) {
       const packet = packets[q] as number;
-      const slot = behaviour.onPacket(process, packet);
-      this.sharing?.packet(process, packet, slot);
+      const slot = transitions.onPacket(process, packet);
+      this.symmetric?.packet(process, packet, slot);
       this.follow(slot);
     }
-    met[place] = count;
+    delivered[place] = count;
     return from !== count;
   }
 
-  private meet(process: number, position: number): void {
+  private addProcess(process: number, position: number): void {
     if (this.known.processes.has(process)) return;
     this.known.processes.add(process);
     this.processes[position]?.push(process);
@@ -116,14 +115,14 @@ export class Closing {
 
   private follow(slot: number): void {
     if (slot < 0) return;
-    const { cells } = this.behaviour.moves;
-    this.meet(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + MOVER] as number);
-    for (const packet of this.behaviour.moves.sentBy(slot)) this.send(packet);
+    const { cells } = this.transitions.moves;
+    this.addProcess(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + MOVER] as number);
+    for (const packet of this.transitions.moves.sentBy(slot)) this.send(packet);
   }
 
   private send(packet: number): void {
     if (this.known.packets.has(packet)) return;
     this.known.packets.add(packet);
-    this.packets[this.behaviour.network.receivers.data[packet] as number]?.push(packet);
+    this.packets[this.transitions.network.receivers.data[packet] as number]?.push(packet);
   }
 }

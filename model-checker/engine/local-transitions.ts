@@ -1,4 +1,4 @@
-/** What every single process can do: equal arguments call the protocol once. */
+/** The local transition relation, memoised: equal arguments call the protocol once. */
 import type { Int32List } from "../../tables/growable.ts";
 import type {
   ByzantineMessage,
@@ -8,7 +8,7 @@ import type {
   Sending,
 } from "../protocol/protocol.ts";
 import { crashStep, kindOf, mergesEqual, THROWN } from "../protocol/reference-model.ts";
-import { type Renaming, renamed } from "../protocol/symmetry.ts";
+import { type Permutation, renamed } from "../protocol/symmetry.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
 import { type AnyProtocol, AuxiliaryStates, CRASHES } from "./auxiliary-state.ts";
 import { NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
@@ -16,29 +16,23 @@ import { type Move, Moves } from "./moves.ts";
 import { Network } from "./network.ts";
 import { PropertyEvaluator } from "./property-evaluator.ts";
 
-/** A process with its name: equal ones under different names are different. */
+/** A local state. Equal states of different processes are distinct. */
 export interface NamedProcess {
   readonly name: string;
   readonly process: unknown;
 }
 
-/** A way to exchange processes: the one at position i goes to `to[i]`. */
-export interface Permutation {
-  readonly names: Renaming;
-  readonly to: readonly number[];
-}
-
-/** What leads to an own move. */
+/** The action of a local move: an input, a crash, or a Byzantine message. */
 type OwnAction = ProtocolAction<unknown, unknown>;
 
-/** The moves of all processes, computed when they are asked for. */
+/** The moves of all processes, computed on demand. */
 export class LocalTransitions {
   readonly processes: InternTable<NamedProcess>;
   readonly network: Network;
-  readonly surroundings: AuxiliaryStates;
-  readonly judge: PropertyEvaluator;
+  readonly auxiliary: AuxiliaryStates;
+  readonly evaluator: PropertyEvaluator;
   readonly moves: Moves;
-  /** What leads to each slot; null where a message arrives. */
+  /** By slot: its action; null for a delivery. */
   readonly actions: (OwnAction | null)[] = [];
   /** Calls of the protocol's `step` and `restart`. */
   calls = 0;
@@ -50,8 +44,10 @@ export class LocalTransitions {
   private readonly names: readonly string[];
   private readonly isFifo: boolean;
   private readonly isSet: boolean;
-  private readonly lies: readonly (ByzantineMessage<unknown> & { readonly from: string })[];
-  /** Lists of what a lie quotes, by signatures; the first is empty. */
+  private readonly byzantineMessages: readonly (ByzantineMessage<unknown> & {
+    readonly from: string;
+  })[];
+  /** The signatures that each Byzantine message quotes; the first list is empty. */
   readonly quotes: (readonly number[])[] = [[]];
 
   constructor(
@@ -67,41 +63,38 @@ export class LocalTransitions {
     this.isSet = mergesEqual(bounds);
     const rename = protocol.rename?.bind(protocol) ?? renamed;
     this.rename = rename;
-    this.surroundings = new AuxiliaryStates(protocol, bounds, group, rename);
-    this.judge = new PropertyEvaluator(
+    this.auxiliary = new AuxiliaryStates(protocol, bounds, group, rename);
+    this.evaluator = new PropertyEvaluator(
       protocol,
       names,
-      this.surroundings,
+      this.auxiliary,
       (id) => this.processes.valueOf(id).process,
     );
     this.processes = new InternTable<NamedProcess>("process", group, rename, ({ name, process }) =>
-      this.judge.addProcess(name, process),
+      this.evaluator.addProcess(name, process),
     );
-    this.lies = (bounds.liars ?? []).flatMap((from) =>
-      (protocol.lies?.(from) ?? []).map((lie) => ({ ...lie, from })),
+    this.byzantineMessages = (bounds.byzantine ?? []).flatMap((from) =>
+      (protocol.byzantineMessages?.(from) ?? []).map((forgery) => ({ ...forgery, from })),
     );
-    this.network = new Network(names, group, rename, this.lies);
+    this.network = new Network(names, group, rename, this.byzantineMessages);
     this.moves = new Moves(this.processes, this.network.components, group.length);
   }
 
-  /** By process: a number for all that properties see of it. */
-  get looks(): Int32List {
-    return this.judge.looks;
+  /** By process: the id of all that properties see of it. */
+  get projections(): Int32List {
+    return this.evaluator.projections;
   }
 
-  /** Whether some processes are told what nobody sent. */
-  get hasLies(): boolean {
-    return this.lies.length > 0;
+  get hasByzantineMessages(): boolean {
+    return this.byzantineMessages.length > 0;
   }
 
-  /** The processes at the beginning. */
   initial(): readonly number[] {
     return this.names.map((name) => {
       return this.processes.intern({ name, process: this.protocol.processes[name] });
     });
   }
 
-  /** What is in flight at the beginning. */
   initialPackets(): readonly number[] {
     const { packets = [] } = this.protocol;
     const inFlight = packets.flatMap(({ from, ...sending }) => this.packetsOf(from, [sending]));
@@ -123,7 +116,7 @@ export class LocalTransitions {
     return slot;
   }
 
-  /** The slots of what `process` does by itself. */
+  /** The slots of the local moves of `process`: all but deliveries. */
   own(process: number): readonly number[] {
     this.moves.own[process] ??= this.ownMoves(process).filter((slot) => slot !== NO_MOVE);
     return this.moves.own[process];
@@ -131,11 +124,11 @@ export class LocalTransitions {
 
   private ownMoves(id: number): readonly number[] {
     const { name, process } = this.processes.valueOf(id);
-    const told = this.lies.map((lie) => {
-      const { from, to, message } = lie;
+    const forged = this.byzantineMessages.map((forgery) => {
+      const { from, to, message } = forgery;
       if (to !== name) return NO_MOVE;
       const action = { kind: "lie", from, to, message } as const;
-      const quotes = this.network.quotesOf(lie);
+      const quotes = this.network.quotesOf(forgery);
       const place = quotes.length === 0 ? 0 : this.quotes.push(quotes) - 1;
       return this.step(id, { kind: "message", message, from }, NO_MOVE, null, action, place);
     });
@@ -144,7 +137,7 @@ export class LocalTransitions {
       const action = { kind: "input", name, input } as const;
       return this.step(id, { kind: "input", input }, NO_MOVE, kindOf(input), action);
     });
-    return [...told, ...own, ...((this.bounds.crashes ?? 0) > 0 ? [this.crash(id)] : [])];
+    return [...forged, ...own, ...((this.bounds.crashes ?? 0) > 0 ? [this.crash(id)] : [])];
   }
 
   private crash(from: number): number {
@@ -152,7 +145,7 @@ export class LocalTransitions {
     this.calls += 1;
     const next = this.protocol.restart?.(name, process) ?? this.protocol.processes[name];
     const to = this.processes.intern({ name, process: next });
-    const change = this.surroundings.changeOf(CRASHES, name, []);
+    const change = this.auxiliary.changeOf(CRASHES, name, []);
     return this.add(
       { kind: "crash", name },
       {
@@ -162,7 +155,7 @@ export class LocalTransitions {
         arrives: NO_MOVE,
         sent: [],
         change,
-        matters: this.judge.ofStep(crashStep(name, process, next)),
+        triggered: this.evaluator.ofStep(crashStep(name, process, next)),
         quotes: 0,
       },
     );
@@ -178,15 +171,15 @@ export class LocalTransitions {
   ): number {
     const { name, process: before } = this.processes.valueOf(from);
     const mover = this.names.indexOf(name);
-    const { surroundings, judge } = this;
+    const { auxiliary, evaluator } = this;
     this.calls += 1;
     let step: ReturnType<AnyProtocol["step"]>;
     try {
       step = this.protocol.step(name, before, event);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      const change = surroundings.changeOf(pays, name, []);
-      const matters = judge.ofThrown(THROWN + why);
+      const change = auxiliary.changeOf(pays, name, []);
+      const triggered = evaluator.ofThrown(THROWN + why);
       return this.add(action, {
         mover,
         from,
@@ -194,23 +187,23 @@ export class LocalTransitions {
         arrives,
         sent: [],
         change,
-        matters,
+        triggered,
         quotes,
       });
     }
     if (step === null) return NO_MOVE;
     const isSame = Object.is(step.next, before);
     const to = isSame ? from : this.processes.intern({ name, process: step.next });
-    const change = surroundings.changeOf(pays, name, step.seen ?? []);
-    const matters = judge.ofStep({ ...step, name, before, event });
+    const change = auxiliary.changeOf(pays, name, step.seen ?? []);
+    const triggered = evaluator.ofStep({ ...step, name, before, event });
     const sent = this.packetsOf(name, step.sent ?? []);
-    return this.add(action, { mover, from, to, arrives, sent, change, matters, quotes });
+    return this.add(action, { mover, from, to, arrives, sent, change, triggered, quotes });
   }
 
-  /** A new slot. `action` leads to it; null: a message arrives. */
+  /** Adds a move and returns its slot. `action` is null for a delivery. */
   add(action: OwnAction | null, move: Omit<Move, "changeAgain">): number {
     const mayRepeat = move.arrives !== NO_MOVE && (this.bounds.duplications ?? 0) > 0;
-    const changeAgain = mayRepeat ? this.surroundings.duplicated(move.change) : NO_CHANGE;
+    const changeAgain = mayRepeat ? this.auxiliary.duplicated(move.change) : NO_CHANGE;
     this.actions.push(action);
     return this.moves.add({ ...move, changeAgain });
   }

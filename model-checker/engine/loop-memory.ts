@@ -1,7 +1,7 @@
-/** A running copy of the loop in `assembly/`, and the lists in its memory. */
+/** An instance of the WebAssembly loop, and access to the lists in its memory. */
 import type { Block } from "../search/spill-store.ts";
 import { COMPILED } from "./compiled.ts";
-import type { Column } from "./facts.ts";
+import type { Column } from "./loop-tables.ts";
 
 /** A list of the loop: the address of two numbers, which are its start and its length. */
 export type List = number;
@@ -60,7 +60,7 @@ export class LoopMemory {
     return this.numbers.subarray(address >>> 2, (address >>> 2) + length);
   }
 
-  /** Empties `list`, and gives what it held. That is valid until the loop runs again. */
+  /** Empties `list`, and returns its contents, which are valid until the loop runs again. */
   take(list: List): Block {
     const held = this.read(this.numbers[list >>> 2] as number, this.lengthOf(list));
     this.numbers[(list >>> 2) + 1] = 0;
@@ -76,7 +76,7 @@ export class LoopMemory {
     this.numbers.set(numbers, address >>> 2);
   }
 
-  /** Makes `list` hold these numbers, end to end. */
+  /** Replaces the contents of `list` by the concatenation of `parts`. */
   fill(list: List, parts: readonly ArrayLike<number>[]): void {
     this.take(list);
     for (const part of parts) this.append(list, part);

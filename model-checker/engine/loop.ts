@@ -1,16 +1,16 @@
 /**
- * The inner loop of a search, as the rest of the engine sees it. The loop itself is WebAssembly,
- * compiled from `assembly/`. This file gives it the tables, and answers its questions.
+ * The TypeScript side of the inner loop, which is WebAssembly compiled from `assembly/`. It copies
+ * the tables in, and provides the host functions.
  */
 import { ExactIdentity } from "../search/exact-identity.ts";
 import type { Block } from "../search/spill-store.ts";
-import type { Column } from "./facts.ts";
-import { HEAD, LAST, SURROUNDINGS, UNKNOWN, WIDTH } from "./layout.ts";
+import { AUXILIARY, HEAD, LAST, UNKNOWN, WIDTH } from "./layout.ts";
 import { type List, LoopMemory } from "./loop-memory.ts";
+import type { Column } from "./loop-tables.ts";
 import { Orbits } from "./symmetry-reduction.ts";
 import { type Plan, packetsIn } from "./task.ts";
 
-/** Keys of states: the low lanes of all, then the high lanes. */
+/** Keys of states: all low 32-bit halves, then all high halves. */
 export type Keys = Block;
 
 /** One step of a state. */
@@ -23,12 +23,12 @@ export interface Step {
   readonly next: Int32Array;
 }
 
-/** What some states led to, in the order in which one thread finds it. */
+/** The result of expanding a batch, in the order of a sequential search. */
 export interface Findings {
   /** How many states were expanded, and how many steps they have. */
   readonly expanded: number;
   readonly generated: number;
-  /** The most messages of any step so far that found no room in the network, or `NONE`. */
+  /** The most messages that a step was disabled for, because the network was full; or `NONE`. */
   readonly mostUnsent: number;
   /** How many of the expanded states have such a step. */
   readonly congested: number;
@@ -37,8 +37,8 @@ export interface Findings {
   /** By new state: how many were expanded before its parent, and which step of that it is. */
   readonly parents: Block;
   readonly ordinals: Block;
-  /** Items that the judge has to see. */
-  readonly evidence: readonly number[];
+  /** The states and steps on which properties must be evaluated. */
+  readonly evaluationQueue: readonly number[];
 }
 
 /** Successors whose keys are being looked up. */
@@ -47,7 +47,7 @@ interface Batch extends Omit<Findings, "pieces" | "parents" | "ordinals"> {
 }
 
 /** In place of Infinity: sums with it still fit 32 bits. */
-const BOUNDLESS = 2 ** 30;
+const UNBOUNDED = 2 ** 30;
 
 /** Finds the successors of states. */
 export class Loop {
@@ -64,7 +64,7 @@ export class Loop {
   constructor(plan: Plan, threads = 1) {
     this.plan = plan;
     const orbits = new Orbits(plan.initial.length, plan.group);
-    const memory = new LoopMemory({ ...settingsOf(plan), ...this.answers(orbits), threads });
+    const memory = new LoopMemory({ ...settingsOf(plan), ...this.hostFunctions(orbits), threads });
     this.memory = memory;
     const columns = Object.entries({ ...columnsOf(plan), pairs: orbits.pairs });
     this.columns = columns.map(([name, column]) => [memory.list(name), column]);
@@ -76,15 +76,15 @@ export class Loop {
   }
 
   /**
-   * Begins a batch: the keys of the successors of these states, by owner. It skips a step whose
-   * state is found in another order.
+   * Begins a batch: the keys of the successors of these states, by owner. Applies the partial-order
+   * reduction.
    */
   expand(pieces: readonly Int32Array[]): readonly Keys[] {
     this.give(pieces);
     return this.expandInto(this.spare.pop() ?? this.memory.exports.newList());
   }
 
-  /** The last batch once more, now that what was `UNKNOWN` is known. */
+  /** Expands the last batch again, after its `UNKNOWN` entries were supplied. */
   expandAgain(): readonly Keys[] {
     this.memory.exports.forget();
     return this.expandInto((this.batches.pop() as Batch).list);
@@ -94,8 +94,8 @@ export class Loop {
     const { memory } = this;
     memory.exports.expand(list);
     const [expanded = 0, generated = 0, mostUnsent = 0, congested = 0] = this.take("counts");
-    const evidence = [...this.take("evidence")];
-    this.batches.push({ list, expanded, generated, mostUnsent, congested, evidence });
+    const evaluationQueue = [...this.take("evaluationQueue")];
+    this.batches.push({ list, expanded, generated, mostUnsent, congested, evaluationQueue });
     return this.owners.map(({ lows, highs }) => {
       const keys = new Int32Array(2 * memory.lengthOf(lows));
       keys.set(memory.take(lows));
@@ -106,7 +106,7 @@ export class Loop {
 
   /** Ends the oldest batch. `isNew` says of each of its keys whether it is new, by owner. */
   keep(isNew: readonly Uint8Array[]): Findings {
-    const { list, evidence, ...counts } = this.batches.shift() as Batch;
+    const { list, evaluationQueue, ...counts } = this.batches.shift() as Batch;
     for (const [i, { answers }] of this.owners.entries())
       this.memory.fill(answers, [isNew[i] ?? []]);
     this.memory.exports.keep(list);
@@ -116,11 +116,11 @@ export class Loop {
       pieces: this.takePieces(),
       parents: this.take("parents").slice(),
       ordinals: this.take("ordinals").slice(),
-      evidence: [...evidence, ...this.take("evidence")],
+      evaluationQueue: [...evaluationQueue, ...this.take("evaluationQueue")],
     };
   }
 
-  /** Every step of a state, by its ordinal. None is skipped. */
+  /** Every step of a state, by its ordinal. No partial-order reduction. */
   stepsOf(record: Int32Array): readonly Step[] {
     this.give([record]);
     this.memory.exports.listSteps();
@@ -130,13 +130,13 @@ export class Loop {
     });
   }
 
-  /** The key of a state, in 64 bits with a sign. */
+  /** The key of a state, a signed 64-bit integer. */
   keyOf(record: Int32Array): bigint {
     this.give([record]);
     return this.memory.exports.identify();
   }
 
-  /** The thread that owns the key with this low lane. */
+  /** The thread that owns the key with these low 32 bits. */
   ownerOf(low: number): number {
     return this.memory.exports.ownerOf(low);
   }
@@ -163,10 +163,12 @@ export class Loop {
   }
 
   /** The functions of `assembly/host.ts`. */
-  private answers(orbits: Orbits): Record<string, (a: number, b: number, c: number) => unknown> {
-    const { behaviour, moves, group, initial } = this.plan;
-    const { surroundings, network } = behaviour;
-    const told = (answer: number): number => {
+  private hostFunctions(
+    orbits: Orbits,
+  ): Record<string, (a: number, b: number, c: number) => unknown> {
+    const { transitions, moves, group, initial } = this.plan;
+    const { auxiliary, network } = transitions;
+    const synced = (answer: number): number => {
       this.catchUp();
       return answer;
     };
@@ -174,33 +176,33 @@ export class Loop {
       const lists = this.memory.list("lists");
       const place = this.memory.lengthOf(lists);
       this.memory.append(lists, [numbers.length, ...numbers]);
-      return told(place);
+      return synced(place);
     };
     let exact: ExactIdentity | undefined;
     return {
       onPacket: (process, packet) => {
         const known = moves.onPacket(process, packet);
-        return told(known === UNKNOWN ? behaviour.onPacket(process, packet) : known);
+        return synced(known === UNKNOWN ? transitions.onPacket(process, packet) : known);
       },
-      own: (process) => listed(moves.own[process] ?? behaviour.own(process)),
-      after: (before, change) => told(surroundings.after(before, change)),
-      atRank: (packet, rank) => told(network.atRank(packet, rank)),
-      quotes: (id) => listed(behaviour.quotes[id] as readonly number[]),
-      exchanges: (ranking) => listed(orbits.exchanges(ranking)),
+      own: (process) => listed(moves.own[process] ?? transitions.own(process)),
+      after: (before, change) => synced(auxiliary.after(before, change)),
+      atRank: (packet, rank) => synced(network.atRank(packet, rank)),
+      quotes: (id) => listed(transitions.quotes[id] as readonly number[]),
+      permutations: (ranking) => listed(orbits.permutations(ranking)),
       signature: (process) => orbits.signatureOf(moves.processes, process),
       identity: (start, length, ranking) => {
         const record = this.memory.read(start, length);
         const packets = packetsIn(this.plan, record);
-        const cluster = record.subarray(SURROUNDINGS, HEAD + initial.length);
+        const cluster = record.subarray(AUXILIARY, HEAD + initial.length);
         const parts = [...cluster, packets.length, ...packets];
         exact ??= new ExactIdentity(
           group,
           moves.processes,
-          surroundings.components,
+          auxiliary.components,
           network.components,
         );
-        const [low, high] = exact.identify(parts, initial.length, orbits.exchanges(ranking));
-        // The key 0 marks a free place.
+        const [low, high] = exact.identify(parts, initial.length, orbits.permutations(ranking));
+        // The key 0 marks a free slot of the visited set.
         return (BigInt(high) << 32n) | BigInt(low + 1);
       },
     };
@@ -209,14 +211,14 @@ export class Loop {
 
 /** The constants of `assembly/host.ts`. */
 function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
-  const capacity = Math.min(rules.capacity, BOUNDLESS);
+  const capacity = Math.min(rules.capacity, UNBOUNDED);
   // A loss waits until room may be short. On FIFO links it cannot: it lets the next message arrive.
   const waitsUntil = isReduced && !rules.isFifo ? capacity - moves.mostSent : 0;
   return {
     processCount: initial.length,
-    renamings: group.length,
+    groupSize: group.length,
     capacity,
-    losesAbove: rules.mayLose ? waitsUntil : BOUNDLESS,
+    losesAbove: rules.mayLose ? waitsUntil : UNBOUNDED,
     isFifo: Number(rules.isFifo),
     isSet: Number(rules.isSet),
     isKept: Number(rules.isKept),
@@ -226,19 +228,19 @@ function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
   };
 }
 
-/** What the lists of `assembly/columns.ts` are copies of. */
-function columnsOf({ behaviour, moves }: Plan): Record<string, Column> {
-  const { network, surroundings, looks } = behaviour;
+/** The originals of the lists in `assembly/columns.ts`. */
+function columnsOf({ transitions, moves }: Plan): Record<string, Column> {
+  const { network, auxiliary, projections } = transitions;
   return {
     sent: moves.sent,
     processKeys: moves.processes.keys,
     packetKeys: network.components.keys,
-    surroundingsKeys: surroundings.components.keys,
+    auxiliaryKeys: auxiliary.components.keys,
     receivers: network.receivers,
     links: network.links,
     ranks: network.ranks,
     signatures: network.signatures,
-    looks,
-    historyOf: surroundings.historyOf,
+    projections,
+    historyOf: auxiliary.historyOf,
   };
 }

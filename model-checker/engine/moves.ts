@@ -1,17 +1,14 @@
 /**
- * Everything that single processes can do, as flat tables of numbers: all that the search reads.
- * A move is known by its slot. Which slots a process has is filled in when it is first asked, or
- * all at once.
+ * The local transitions as flat tables of numbers, which is all that the search reads. A move is
+ * one local transition, and its slot is its row. Rows are filled on demand, or all in advance.
  */
-import { Int32List } from "../../tables/growable.ts";
+import { doubled, Int32List } from "../../tables/growable.ts";
 import { PairTable } from "../../tables/pair-table.ts";
-import type { KeyedBy } from "./facts.ts";
 import {
   ARRIVES,
   ARRIVES_BIT,
   CHANGE,
   CHANGE_AGAIN,
-  MATTERS,
   MOVER,
   ORDER,
   QUOTES,
@@ -19,11 +16,13 @@ import {
   SENT_COUNT,
   SENT_FROM,
   TO,
+  TRIGGERED,
   UNKNOWN,
   WIDTH,
 } from "./layout.ts";
+import type { KeyedBy } from "./loop-tables.ts";
 
-/** What a move does. */
+/** One row: see `layout.ts`. */
 export interface Move {
   readonly mover: number;
   readonly from: number;
@@ -32,34 +31,34 @@ export interface Move {
   readonly sent: readonly number[];
   readonly change: number;
   readonly changeAgain: number;
-  readonly matters: number;
-  /** Which of `quotes` must have been sent before; 0: nothing. */
+  readonly triggered: number;
+  /** The index in `quotes` of the messages that must have been sent; 0: none. */
   readonly quotes: number;
 }
 
-/** Slots, and who has which. */
+/** The moves, with their indexes by local state. */
 export class Moves {
   cells = new Int32Array(WIDTH * 256);
   readonly sent = new Int32List();
   length = 0;
   /** The most messages that a move sends, where all moves are known; else Infinity. */
   mostSent = Number.POSITIVE_INFINITY;
-  /** Whether there are messages to drop. */
+  /** Whether some message can be dead. */
   isDropping = false;
   readonly processes: KeyedBy;
 
   /** By process and packet. */
   private readonly slots = new PairTable();
-  /** By process: the slots of what it does by itself, if these are known. */
+  /** By process: the slots of its local moves, once computed. */
   readonly own: (readonly number[] | undefined)[] = [];
 
   private readonly packets: KeyedBy;
-  private readonly renamings: number;
+  private readonly groupSize: number;
 
-  constructor(processes: KeyedBy, packets: KeyedBy, renamings: number) {
+  constructor(processes: KeyedBy, packets: KeyedBy, groupSize: number) {
     this.processes = processes;
     this.packets = packets;
-    this.renamings = renamings;
+    this.groupSize = groupSize;
   }
 
   /** For another thread, which has the processes and the packets already. */
@@ -68,9 +67,9 @@ export class Moves {
     return { ...tables, slots: { ...slots } };
   }
 
-  /** What `data` was made of. */
-  static from(data: MovesData, processes: KeyedBy, packets: KeyedBy, renamings: number): Moves {
-    const moves = new Moves(processes, packets, renamings);
+  /** The inverse of `data`. */
+  static from(data: MovesData, processes: KeyedBy, packets: KeyedBy, groupSize: number): Moves {
+    const moves = new Moves(processes, packets, groupSize);
     return Object.assign(moves, data, { slots: Object.assign(moves.slots, data.slots) });
   }
 
@@ -89,7 +88,7 @@ export class Moves {
     cells[at + SENT_BITS] = move.sent.reduce((bits, packet) => bits | (1 << (packet & 31)), 0);
     cells[at + ARRIVES] = move.arrives;
     cells[at + ARRIVES_BIT] = move.arrives < 0 ? 0 : 1 << (move.arrives & 31);
-    cells[at + MATTERS] = move.matters;
+    cells[at + TRIGGERED] = move.triggered;
     cells[at + QUOTES] = move.quotes;
     for (const packet of move.sent) this.sent.push(packet);
     cells[at + ORDER] = this.orderOf(move);
@@ -102,18 +101,18 @@ export class Moves {
     return this.sent.data.subarray(from, from + (this.cells[slot * WIDTH + SENT_COUNT] as number));
   }
 
-  /** A hash of all moves with their ids. A search that was kept fits only where it is the same. */
+  /** A hash of all moves with their ids. A checkpoint resumes only if it is equal. */
   get digest(): number {
     return this.cells.reduce((hash, cell) => Math.imul(hash ^ (hash >>> 15) ^ cell, 0x9e3779b1), 1);
   }
 
-  /** The least hash of the move under any renaming. */
+  /** The least hash of the move under any permutation. */
   private orderOf({ from, to, sent, arrives }: Move): number {
-    const { processes, packets, renamings } = this;
+    const { processes, packets, groupSize } = this;
     let order = Number.POSITIVE_INFINITY;
-    for (let r = 0; r < renamings; r++) {
+    for (let r = 0; r < groupSize; r++) {
       const keyOf = ({ keys }: KeyedBy, id: number) =>
-        keys.data[2 * (id * renamings + r)] as number;
+        keys.data[2 * (id * groupSize + r)] as number;
       const before = keyOf(processes, from);
       const sum = sent.reduce((sum, it) => sum + keyOf(packets, it), keyOf(processes, to) - before);
       const message = arrives < 0 ? 1 : keyOf(packets, arrives);
@@ -134,9 +133,3 @@ export class Moves {
 
 /** The tables of moves, for another thread. */
 export type MovesData = ReturnType<Moves["data"]>;
-
-function doubled(data: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
-  const grown = new Int32Array(data.length * 2);
-  grown.set(data);
-  return grown;
-}

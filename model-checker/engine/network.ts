@@ -1,11 +1,11 @@
 /**
- * Messages in flight as ids. On FIFO links a packet has its place in the queue with it, so that a
- * sum of keys still tells two orders apart.
+ * Interned messages in flight. On FIFO links a packet includes its rank in the queue, so that a sum
+ * of keys still distinguishes two orders.
  */
 import { Int32List } from "../../tables/growable.ts";
 import type { ByzantineMessage, Packet } from "../protocol/protocol.ts";
 import { signed } from "../protocol/reference-model.ts";
-import type { Renaming } from "../protocol/symmetry.ts";
+import type { NamePermutation } from "../protocol/symmetry.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
 
 /** A message in flight; `rank` counts those before it on its link, on FIFO links. */
@@ -14,22 +14,22 @@ export type RankedPacket = Packet<unknown> & { readonly rank: number };
 /** Interned packets. */
 export class Network {
   readonly components: InternTable<RankedPacket>;
-  /** The position of the receiver, by packet; -1: a liar, who may quote it. */
+  /** The position of the receiver, by packet; -1: a Byzantine process, which may quote it. */
   readonly receivers = new Int32List();
   /** Equal for packets from the same sender to the same receiver. */
   readonly links = new Int32List();
   readonly ranks = new Int32List();
-  /** What a liar can quote, by packet: a number for its sender and message, or -1. */
+  /** By packet: the id of its sender and message if a Byzantine message quotes them, else -1. */
   readonly signatures = new Int32List();
   private readonly quotable = new Map<string, number>();
 
   constructor(
     names: readonly string[],
-    group: readonly { readonly names: Renaming }[],
+    group: readonly { readonly names: NamePermutation }[],
     rename: Rename,
-    lies: readonly ByzantineMessage<unknown>[],
+    byzantineMessages: readonly ByzantineMessage<unknown>[],
   ) {
-    for (const quoted of lies.flatMap(({ quotes = [] }) => quotes)) {
+    for (const quoted of byzantineMessages.flatMap(({ quotes = [] }) => quotes)) {
       const text = signed(quoted);
       if (!this.quotable.has(text)) this.quotable.set(text, this.quotable.size);
     }
@@ -44,7 +44,7 @@ export class Network {
     });
   }
 
-  /** What a liar quotes, as numbers. */
+  /** The signatures that a Byzantine message quotes. */
   quotesOf({ quotes = [] }: ByzantineMessage<unknown>): readonly number[] {
     return quotes.map((quoted) => this.quotable.get(signed(quoted)) as number);
   }
@@ -57,7 +57,7 @@ export class Network {
     return this.components.intern({ ...packet, rank });
   }
 
-  /** The packet with the same message at another place of its link. */
+  /** The packet with the same message at another rank in its link. */
   atRank(id: number, rank: number): number {
     return this.intern(this.components.valueOf(id), rank);
   }

@@ -1,7 +1,7 @@
 /**
- * The properties of a protocol, each asked once for each different thing that it sees. What
- * matters is an `always` that is false and a `sometimes` that is true. Which of them came up at
- * one look is a set with an id.
+ * Memoised evaluation of properties: each is evaluated once for each distinct argument. An `always`
+ * is triggered where it is false, a `sometimes` where it is true. Sets of triggered properties are
+ * interned.
  */
 import { Int32List } from "../../tables/growable.ts";
 import { PairTable } from "../../tables/pair-table.ts";
@@ -9,144 +9,150 @@ import { Tuples } from "../../tables/tuples.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
 import { Interned } from "../search/interned.ts";
 import type { AnyProtocol, AuxiliaryStates } from "./auxiliary-state.ts";
-import { NOTHING, UNKNOWN } from "./layout.ts";
+import { EMPTY_SET, UNKNOWN } from "./layout.ts";
 
 type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Over = AnyProperty["over"];
 type PropertyOver<K extends Over> = Extract<AnyProperty, { over: K }>;
-interface Question<T = AnyProperty> {
+interface IndexedProperty<T = AnyProperty> {
   readonly index: number;
   readonly name: string;
   readonly isAlways: boolean;
   readonly property: T;
 }
-type QuestionOver<K extends Over> = Question<PropertyOver<K>>;
+type IndexedOver<K extends Over> = IndexedProperty<PropertyOver<K>>;
 
-/** Asks, and remembers the answers. */
+/** Evaluates the properties, and records which were triggered. */
 export class PropertyEvaluator {
   /** The first `always` that a set violates, or null; by set. */
-  readonly faults: (string | null)[] = [];
+  readonly violations: (string | null)[] = [];
   /**
-   * Whether it is asked of what may be in no run. A property may throw there: then it is false, and
-   * violated if a run comes to it after all.
+   * Whether the arguments may be unreachable. A property that throws on those counts as false, and
+   * is violated only if a run does reach them.
    */
-  looksAhead = false;
-  /** By process: what others see of it, and what matters of it alone. */
+  isSpeculative = false;
+  /** By process: the id of its view, and the set that it triggers by itself. */
   readonly viewOf = new Int32List();
   readonly setOf = new Int32List();
-  /** By process: a number for both. */
-  readonly looks = new Int32List();
+  /** By process: the id of both together. */
+  readonly projections = new Int32List();
 
   private readonly protocol: AnyProtocol;
   private readonly processAt: (id: number) => unknown;
   private readonly names: readonly string[];
-  private readonly surroundings: AuxiliaryStates;
-  private readonly questions: readonly Question[];
+  private readonly auxiliary: AuxiliaryStates;
+  private readonly properties: readonly IndexedProperty[];
   private readonly sets = new Tuples();
-  private readonly lookIds = new Tuples();
+  private readonly projectionIds = new Tuples();
   private readonly members: (readonly number[])[] = [];
   private readonly isSeen: boolean[] = [];
   private readonly views = new Interned<unknown>();
   private readonly thrown = new Map<string, number>();
 
-  private readonly overStep: readonly QuestionOver<"step">[];
-  private readonly overProcess: readonly QuestionOver<"process">[];
-  private readonly overPair: readonly QuestionOver<"pair">[];
-  private readonly overHistory: readonly QuestionOver<"history">[];
-  private readonly overBoth: readonly QuestionOver<"process-history">[];
-  private readonly overQuorum: readonly QuestionOver<"quorum">[];
-  private readonly overAll: readonly QuestionOver<"all">[];
-  private readonly overProcesses: readonly QuestionOver<"processes">[];
+  private readonly overStep: readonly IndexedOver<"step">[];
+  private readonly overProcess: readonly IndexedOver<"process">[];
+  private readonly overPair: readonly IndexedOver<"pair">[];
+  private readonly overHistory: readonly IndexedOver<"history">[];
+  private readonly overBoth: readonly IndexedOver<"process-history">[];
+  private readonly overQuorum: readonly IndexedOver<"quorum">[];
+  private readonly overAll: readonly IndexedOver<"all">[];
+  private readonly overProcesses: readonly IndexedOver<"processes">[];
   private readonly ofPair = new PairTable();
   private readonly ofHistory = new Map<number, number>();
   private readonly ofBoth = new PairTable();
-  /** By question over a quorum: who counts, and whether those who do are enough. */
+  /** By quorum property: whether a process counts, and whether a set of processes is enough. */
   private readonly counts: readonly PairTable[];
   private readonly enough: readonly PairTable[];
-  /** Lists of processes that were looked at, and what matters of each. */
+  /** The tuples of processes that were evaluated, and the set that each triggers. */
   private readonly lists = new Tuples();
   private readonly ofList = new Int32List();
 
-  /** `processAt` tells a process by its id. */
   constructor(
     protocol: AnyProtocol,
     names: readonly string[],
-    surroundings: AuxiliaryStates,
+    auxiliary: AuxiliaryStates,
     processAt: (id: number) => unknown,
   ) {
     this.protocol = protocol;
     this.processAt = processAt;
     this.names = names;
-    this.surroundings = surroundings;
+    this.auxiliary = auxiliary;
     const { always, sometimes = {} } = protocol;
-    this.questions = [
+    this.properties = [
       ...Object.entries(always).map(([name, property]) => ({ name, property, isAlways: true })),
       ...Object.entries(sometimes).map(([name, property]) => ({ name, property, isAlways: false })),
-    ].map((question, index) => ({ ...question, index }));
-    this.overStep = this.thoseOver("step");
-    this.overProcess = this.thoseOver("process");
-    this.overPair = this.thoseOver("pair");
-    this.overHistory = this.thoseOver("history");
-    this.overBoth = this.thoseOver("process-history");
-    this.overQuorum = this.thoseOver("quorum");
-    this.overAll = this.thoseOver("all");
-    this.overProcesses = this.thoseOver("processes");
+    ].map((indexed, index) => ({ ...indexed, index }));
+    this.overStep = this.propertiesOver("step");
+    this.overProcess = this.propertiesOver("process");
+    this.overPair = this.propertiesOver("pair");
+    this.overHistory = this.propertiesOver("history");
+    this.overBoth = this.propertiesOver("process-history");
+    this.overQuorum = this.propertiesOver("quorum");
+    this.overAll = this.propertiesOver("all");
+    this.overProcesses = this.propertiesOver("processes");
     this.counts = this.overQuorum.map(() => new PairTable());
     this.enough = this.overQuorum.map(() => new PairTable());
     this.setFor([]);
   }
 
-  private thoseOver<K extends Over>(over: K): readonly QuestionOver<K>[] {
-    const isOver = (it: Question): boolean => it.property.over === over;
-    return this.questions.filter(isOver) as readonly Question<unknown>[] as QuestionOver<K>[];
+  private propertiesOver<K extends Over>(over: K): readonly IndexedOver<K>[] {
+    const isOver = (it: IndexedProperty): boolean => it.property.over === over;
+    return this.properties.filter(
+      isOver,
+    ) as readonly IndexedProperty<unknown>[] as IndexedOver<K>[];
   }
 
   private setFor(members: readonly number[]): number {
     const set = this.sets.intern(members);
     if (set === this.members.length) {
       this.members.push(members);
-      const fault = this.questions.find(
+      const violation = this.properties.find(
         ({ index, isAlways }) => isAlways && members.includes(index),
       );
-      this.faults.push(fault?.name ?? null);
+      this.violations.push(violation?.name ?? null);
       this.isSeen.push(false);
     }
     return set;
   }
 
-  /** The set of those questions whose answer matters. */
-  private ask<T>(questions: readonly Question<T>[], answer: (property: T) => boolean): number {
-    if (questions.length === 0) return NOTHING;
+  /** The set of the properties that `answer` triggers. */
+  private evaluate<T>(
+    properties: readonly IndexedProperty<T>[],
+    answer: (property: T) => boolean,
+  ): number {
+    if (properties.length === 0) return EMPTY_SET;
     const isTrue = (property: T): boolean => {
       try {
         return answer(property);
       } catch (error) {
-        if (this.looksAhead) return false;
+        if (this.isSpeculative) return false;
         throw error;
       }
     };
-    const matter = questions.filter(({ property, isAlways }) => isTrue(property) !== isAlways);
-    return this.setFor(matter.map(({ index }) => index));
+    const triggered = properties.filter(({ property, isAlways }) => isTrue(property) !== isAlways);
+    return this.setFor(triggered.map(({ index }) => index));
   }
 
   /** A process was interned; ids come in order. */
   addProcess(name: string, process: unknown): void {
     const { view } = this.protocol;
     const seen = this.views.intern(view === undefined ? process : view(name, process));
-    const set = this.ask(this.overProcess, (property) => property.holds(process, name));
+    const set = this.evaluate(this.overProcess, (property) => property.holds(process, name));
     this.viewOf.push(seen);
     this.setOf.push(set);
-    this.looks.push(this.seesProcesses ? this.looks.length : this.lookIds.intern([seen, set]));
+    this.projections.push(
+      this.seesProcesses ? this.projections.length : this.projectionIds.intern([seen, set]),
+    );
   }
 
   /** Every property with its kind, in the order of their numbers. */
   get titles(): readonly string[] {
-    return this.questions.map((it) => `${it.isAlways} ${it.property.over} ${it.name}`);
+    return this.properties.map((it) => `${it.isAlways} ${it.property.over} ${it.name}`);
   }
 
   /** Whether the property of this number is over steps. */
   isOverStep(index: number): boolean {
-    return this.questions[index]?.property.over === "step";
+    return this.properties[index]?.property.over === "step";
   }
 
   /** Whether some property sees processes whole. */
@@ -154,23 +160,23 @@ export class PropertyEvaluator {
     return this.overProcesses.length > 0;
   }
 
-  /** What matters of a step. */
+  /** The set that a step triggers. */
   ofStep(step: TakenStep<unknown, unknown, unknown, unknown>): number {
-    return this.ask(this.overStep, (property) => property.holds(step));
+    return this.evaluate(this.overStep, (property) => property.holds(step));
   }
 
-  /** The set for a step that throws: it violates what no question asks. */
+  /** The set for a step that throws: a violation that is none of the declared properties. */
   ofThrown(name: string): number {
     const known = this.thrown.get(name);
     if (known !== undefined) return known;
-    const set = this.setFor([this.questions.length + this.thrown.size]);
-    this.faults[set] = name;
+    const set = this.setFor([this.properties.length + this.thrown.size]);
+    this.violations[set] = name;
     this.thrown.set(name, set);
     return set;
   }
 
-  /** What of `set` still matters: each `always`, and each `sometimes` that did not come up. */
-  stillIn(set: number): number {
+  /** The undecided part of `set`: each `always`, and each `sometimes` not yet witnessed. */
+  undecidedIn(set: number): number {
     const seen = this.seen();
     const isOpen = (index: number): boolean => !seen.has(index) || this.isAlways(index);
     const open = (this.members[set] as readonly number[]).filter(isOpen);
@@ -178,64 +184,64 @@ export class PropertyEvaluator {
   }
 
   private isAlways(index: number): boolean {
-    return this.questions[index]?.isAlways ?? true;
+    return this.properties[index]?.isAlways ?? true;
   }
 
-  /** The properties that came up so far. */
+  /** The properties that were triggered so far. */
   seen(): ReadonlySet<number> {
     return new Set(this.members.filter((_, set) => this.isSeen[set]).flat());
   }
 
-  /** `set` came up: what it violates, or null. */
+  /** Records that `set` was triggered. Returns the violated property, or null. */
   note(set: number): string | null {
     this.isSeen[set] = true;
-    return this.faults[set] as string | null;
+    return this.violations[set] as string | null;
   }
 
-  /** These came up in a part of the search that is over. */
+  /** Records the properties that were triggered before a checkpoint. */
   remember(seen: Iterable<number>): void {
     this.isSeen[this.setFor([...seen])] = true;
   }
 
-  /** The names of `sometimes` that did not come up. */
+  /** The names of `sometimes` that were never witnessed. */
   unreached(): readonly string[] {
     const seen = this.seen();
-    return this.questions.filter((it) => !it.isAlways && !seen.has(it.index)).map((it) => it.name);
+    return this.properties.filter((it) => !it.isAlways && !seen.has(it.index)).map((it) => it.name);
   }
 
-  /** What a state violates, or null. */
-  onState(processes: ArrayLike<number>, surroundings: number): string | null {
-    const history = this.surroundings.historyOf.data[surroundings] as number;
+  /** The property that a state violates, or null. */
+  onState(processes: ArrayLike<number>, auxiliary: number): string | null {
+    const history = this.auxiliary.historyOf.data[auxiliary] as number;
     const ids = Array.from(processes);
-    let fault: string | null = null;
-    for (const id of ids) fault ??= this.look(this.setOf.data[id] as number);
-    if (this.overHistory.length > 0) fault ??= this.look(this.alone(history));
-    if (this.overPair.length > 0) fault ??= this.pairs(ids);
+    let violation: string | null = null;
+    for (const id of ids) violation ??= this.noteAny(this.setOf.data[id] as number);
+    if (this.overHistory.length > 0) violation ??= this.noteAny(this.onHistory(history));
+    if (this.overPair.length > 0) violation ??= this.pairs(ids);
     for (const id of this.overBoth.length > 0 ? ids : [])
-      fault ??= this.look(this.both(id, history));
-    for (const question of this.overQuorum) fault ??= this.quorum(question, ids, history);
-    if (this.overAll.length > 0) fault ??= this.look(this.everything(ids, history));
-    if (this.overProcesses.length > 0) fault ??= this.look(this.list(ids));
-    return fault;
+      violation ??= this.noteAny(this.onProcessAndHistory(id, history));
+    for (const indexed of this.overQuorum) violation ??= this.quorum(indexed, ids, history);
+    if (this.overAll.length > 0) violation ??= this.noteAny(this.onAllViews(ids, history));
+    if (this.overProcesses.length > 0) violation ??= this.noteAny(this.list(ids));
+    return violation;
   }
 
-  private look(set: number): string | null {
-    return set === NOTHING ? null : this.note(set);
+  private noteAny(set: number): string | null {
+    return set === EMPTY_SET ? null : this.note(set);
   }
 
-  /** Many processes look alike, so each two views are asked once. */
+  /** Many processes have equal views, so each pair of views is evaluated once. */
   private pairs(processes: readonly number[]): string | null {
-    let fault: string | null = null;
+    let violation: string | null = null;
     const views: number[] = [];
     for (const process of processes) {
       const view = this.viewOf.data[process] as number;
-      if (views.includes(view)) fault ??= this.look(this.pair(view, view));
+      if (views.includes(view)) violation ??= this.noteAny(this.pair(view, view));
       else views.push(view);
     }
     for (const a of views) {
-      for (const b of views) if (a !== b) fault ??= this.look(this.pair(a, b));
+      for (const b of views) if (a !== b) violation ??= this.noteAny(this.pair(a, b));
     }
-    return fault;
+    return violation;
   }
 
   private viewAt(process: number): unknown {
@@ -245,7 +251,7 @@ export class PropertyEvaluator {
   private pair(a: number, b: number): number {
     const known = this.ofPair.get(a, b, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const set = this.ask(this.overPair, (it) =>
+    const set = this.evaluate(this.overPair, (it) =>
       it.holds(this.views.values[a], this.views.values[b]),
     );
     this.ofPair.add(a, b, set);
@@ -253,34 +259,34 @@ export class PropertyEvaluator {
   }
 
   private historyAt(history: number): unknown {
-    return this.surroundings.histories.values[history];
+    return this.auxiliary.histories.values[history];
   }
 
-  private both(process: number, history: number): number {
+  private onProcessAndHistory(process: number, history: number): number {
     const view = this.viewOf.data[process] as number;
     const known = this.ofBoth.get(view, history, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const set = this.ask(this.overBoth, (property) =>
+    const set = this.evaluate(this.overBoth, (property) =>
       property.holds(this.viewAt(process), this.historyAt(history)),
     );
     this.ofBoth.add(view, history, set);
     return set;
   }
 
-  private alone(history: number): number {
+  private onHistory(history: number): number {
     const known = this.ofHistory.get(history);
     if (known !== undefined) return known;
-    const set = this.ask(this.overHistory, (it) => it.holds(this.historyAt(history)));
+    const set = this.evaluate(this.overHistory, (it) => it.holds(this.historyAt(history)));
     this.ofHistory.set(history, set);
     return set;
   }
 
   private quorum(
-    question: QuestionOver<"quorum">,
+    indexed: IndexedOver<"quorum">,
     processes: readonly number[],
     history: number,
   ): string | null {
-    const place = this.overQuorum.indexOf(question);
+    const place = this.overQuorum.indexOf(indexed);
     const counts = this.counts[place] as PairTable;
     let holders = 0;
     for (let i = 0; i < processes.length; i++) {
@@ -288,7 +294,7 @@ export class PropertyEvaluator {
       let answer = counts.get(view, history, UNKNOWN);
       if (answer === UNKNOWN) {
         const value = this.viewAt(processes[i] as number);
-        answer = question.property.holds(value, this.historyAt(history)) ? 1 : 0;
+        answer = indexed.property.holds(value, this.historyAt(history)) ? 1 : 0;
         counts.add(view, history, answer);
       }
       holders |= answer << i;
@@ -297,10 +303,10 @@ export class PropertyEvaluator {
     let set = enough.get(history, holders, UNKNOWN);
     if (set === UNKNOWN) {
       const names = this.names.filter((_, i) => (holders >> i) & 1);
-      set = this.ask([question], (it) => it.enough(names, this.historyAt(history)));
+      set = this.evaluate([indexed], (it) => it.enough(names, this.historyAt(history)));
       enough.add(history, holders, set);
     }
-    return this.look(set);
+    return this.noteAny(set);
   }
 
   private list(processes: readonly number[]): number {
@@ -309,14 +315,14 @@ export class PropertyEvaluator {
     const whole = Object.fromEntries(
       this.names.map((name, i) => [name, this.processAt(processes[i] as number)]),
     );
-    this.ofList.push(this.ask(this.overProcesses, (it) => it.holds(whole)));
+    this.ofList.push(this.evaluate(this.overProcesses, (it) => it.holds(whole)));
     return this.ofList.data[list] as number;
   }
 
-  private everything(processes: readonly number[], history: number): number {
+  private onAllViews(processes: readonly number[], history: number): number {
     const views = Object.fromEntries(
       this.names.map((name, i) => [name, this.viewAt(processes[i] as number)]),
     );
-    return this.ask(this.overAll, (it) => it.holds(views, this.historyAt(history)));
+    return this.evaluate(this.overAll, (it) => it.holds(views, this.historyAt(history)));
   }
 }

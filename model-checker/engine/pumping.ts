@@ -1,22 +1,22 @@
 /**
- * Whether a multiset of messages grows for ever. If a run comes back to the same processes and
- * surroundings with more in flight, it can repeat those steps without end (Karp and Miller, 1969).
+ * Detects an unbounded network. If a run returns to the same processes and auxiliary state with
+ * more messages in flight, it can repeat those steps for ever (Karp and Miller, 1969).
  */
-import { HEAD, SURROUNDINGS } from "./layout.ts";
+import { AUXILIARY, HEAD } from "./layout.ts";
 import { type Plan, packetsIn } from "./task.ts";
 
 /** A packet whose copies pile up if a part of `run` is repeated, or null. `run` is records. */
 export function pumpedIn(plan: Plan, run: readonly Int32Array[]): number | null {
   const earlier = new Map<string, Int32Array[]>();
   for (const record of run) {
-    const control = record.subarray(SURROUNDINGS, HEAD + plan.initial.length).join();
+    const control = record.subarray(AUXILIARY, HEAD + plan.initial.length).join();
     const packets = packetsIn(plan, record);
-    const alike = earlier.get(control) ?? [];
-    for (const before of alike) {
+    const sameControl = earlier.get(control) ?? [];
+    for (const before of sameControl) {
       const packet = surplus(packets, before);
       if (packet !== null) return packet;
     }
-    earlier.set(control, [...alike, packets]);
+    earlier.set(control, [...sameControl, packets]);
   }
   return null;
 }

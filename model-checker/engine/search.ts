@@ -1,4 +1,4 @@
-/** Breadth-first search over tables of numbers: it knows no protocol, only moves and their keys. */
+/** The breadth-first search. It knows no protocol, only tables of moves and keys. */
 import { VisitedSet } from "../../tables/visited.ts";
 import {
   type Checkpoint,
@@ -14,32 +14,32 @@ import { CutOffCounter } from "./cut-off-counter.ts";
 import type { EvaluatedStates } from "./evaluated-states.ts";
 import { Frontier } from "./frontier.ts";
 import {
-  AROUND,
+  AUXILIARY,
   GENERATED,
+  ITEM_AUXILIARY,
   NONE,
   ORDINAL,
   PARENT,
   PIECE,
   SET,
   STEP,
-  SURROUNDINGS,
 } from "./layout.ts";
 import { type Findings, type Keys, Loop, type Step } from "./loop.ts";
 import { pumpedIn } from "./pumping.ts";
-import { faultIn, firstRecord, packetsIn, processesIn, type Task } from "./task.ts";
+import { firstRecord, packetsIn, processesIn, type Task, violationIn } from "./task.ts";
 
-/** New states that one state is allowed for on average, when room is made ahead. */
+/** The assumed number of new successors of a state, when memory is reserved. */
 const SUCCESSORS = 16;
-/** Runs that `pumped` looks at. */
+/** Paths that `pumped` samples. */
 const SAMPLES = 8;
 
-/** One thing that happens between two states. */
+/** A transition between two global states. */
 export interface Edge extends Pick<Step, "slot" | "removed"> {
-  /** What was in flight before. */
+  /** The packets of the source state. */
   readonly packets: readonly number[];
 }
 
-/** A violated property and how to get there. */
+/** A counterexample. */
 export interface Found {
   readonly property: string;
   readonly path: readonly Edge[];
@@ -50,7 +50,7 @@ export class Search {
   distinct = 1;
   generated = 1;
   depth = 0;
-  /** The most messages of a step that was left out for lack of room in the network, or `NONE`. */
+  /** The most messages that a step was disabled for, because the network was full; or `NONE`. */
   mostUnsent = NONE;
   readonly frontier: Frontier;
   private violation: { property: string; ordinals: readonly number[] } | null = null;
@@ -63,14 +63,14 @@ export class Search {
   private expanded = 0;
   private congested = 0;
   private cutOffCounter: CutOffCounter | null;
-  private readonly judged: EvaluatedStates | null;
+  private readonly evaluated: EvaluatedStates | null;
 
-  /** `judged` is told of the states that the rules see. */
-  constructor(task: Task, shelf: SpillStore, judged: EvaluatedStates | null = null) {
+  /** `evaluated` records the states on which properties are evaluated. */
+  constructor(task: Task, store: SpillStore, evaluated: EvaluatedStates | null = null) {
     this.task = task;
-    this.judged = judged;
-    this.frontier = new Frontier(shelf);
-    this.trail = new Trail(shelf);
+    this.evaluated = evaluated;
+    this.frontier = new Frontier(store);
+    this.trail = new Trail(store);
     this.loop = new Loop(task);
     this.first = firstRecord(task);
     this.cutOffCounter = task.cutOffRules && new CutOffCounter(task, task.cutOffRules);
@@ -78,8 +78,8 @@ export class Search {
     this.visited.add(Number(BigInt.asIntN(32, key)), Number(key >> 32n));
     this.frontier.add([this.first.slice()]);
     this.frontier.deepen();
-    const property = faultIn(task, this.first);
-    judged?.add([...processesIn(task, this.first)], this.first[SURROUNDINGS] as number);
+    const property = violationIn(task, this.first);
+    evaluated?.add([...processesIn(task, this.first)], this.first[AUXILIARY] as number);
     if (property !== null) this.violation = { property, ordinals: [] };
     else this.cutOffCounter?.add(this.first);
   }
@@ -109,21 +109,21 @@ export class Search {
     return this.visited.bytesToGrowFor(states * SUCCESSORS);
   }
 
-  /** Gives away the keys of all states. */
-  handOver(): Iterable<Block> {
+  /** Empties the visited set, and returns its keys. */
+  releaseKeys(): Iterable<Block> {
     const { visited } = this;
     this.visited = new VisitedSet();
     return visited.blocks();
   }
 
-  /** Keeps the search, after its `keys` were handed over. */
+  /** Writes a checkpoint. `keys` come from `releaseKeys`. */
   async save(to: Checkpoint, keys: Iterable<Block> | AsyncIterable<Block>): Promise<void> {
     const { distinct, generated, depth, mostUnsent, expanded } = this;
-    const { judge, surroundings } = this.task.behaviour;
+    const { evaluator, auxiliary } = this.task.transitions;
     const head = [distinct, generated, depth, mostUnsent, expanded, this.task.moves.digest];
     writeNumbers(to, ...head, ...this.cutOffCounts());
-    writeNumbers(to, ...judge.seen());
-    to.write(surroundings.known.toArray());
+    writeNumbers(to, ...evaluator.seen());
+    to.write(auxiliary.known.toArray());
     this.trail.save(to);
     this.frontier.save(to);
     for await (const block of keys) to.write(block);
@@ -131,32 +131,34 @@ export class Search {
   }
 
   /**
-   * Goes on where `save` was called, if the task is the same. Returns the keys of all states. The
-   * rules are asked again about the states in `judged`, if these are known.
+   * Resumes from a checkpoint of the same task, and returns the keys of the visited states. The
+   * properties are evaluated again on the `evaluated` states, if the checkpoint has them.
    */
-  load(from: Checkpoint, judged: Int32Array | null): Iterable<Block> {
+  load(from: Checkpoint, evaluated: Int32Array | null): Iterable<Block> {
     const [distinct, generated, depth, mostUnsent, expanded, digest, congested, ...cutOff] =
       readNumbers(from);
     if (digest !== this.task.moves.digest) {
-      throw new CheckpointError("the search that is kept had another protocol or other options");
+      throw new CheckpointError("the checkpoint is of another protocol or other options");
     }
     Object.assign(this, { distinct, generated, depth, mostUnsent, expanded });
     // A checkpoint of version 1 has no such counts, and a part of them would mislead.
     if (congested === undefined) this.cutOffCounter = null;
     this.congested = congested ?? 0;
     this.cutOffCounter?.restore(cutOff);
-    const { judge, surroundings } = this.task.behaviour;
-    const asksAgain = judged !== null && this.judged !== null;
-    judge.remember(readNumbers(from).filter((seen) => !asksAgain || judge.isOverStep(seen)));
-    surroundings.repeat(from.read());
-    if (asksAgain) this.judged.judgeAgain(judged);
+    const { evaluator, auxiliary } = this.task.transitions;
+    const reevaluates = evaluated !== null && this.evaluated !== null;
+    evaluator.remember(
+      readNumbers(from).filter((seen) => !reevaluates || evaluator.isOverStep(seen)),
+    );
+    auxiliary.restore(from.read());
+    if (reevaluates) this.evaluated.reevaluate(evaluated);
     this.trail.load(from);
     this.frontier.load(from);
     return readBlocks(from);
   }
 
-  /** Takes over the keys of all states. */
-  takeOver(keys: Iterable<Block>): void {
+  /** Makes `keys` the visited set. */
+  adoptKeys(keys: Iterable<Block>): void {
     this.visited = new VisitedSet();
     this.visited.reserve(this.distinct);
     for (const block of keys) this.visited.addBlock(block);
@@ -172,7 +174,7 @@ export class Search {
       if (frontier.remaining === 0 && this.depth === lastDepth && this.queue > 0) return true;
       if (frontier.remaining === 0 && !this.deepen()) return false;
       const keys = loop.expand(frontier.take(PIECE / 2));
-      this.settle(loop.keep(lookUp(this.visited, keys)));
+      this.commit(loop.keep(lookUp(this.visited, keys)));
     }
     return !this.isViolated;
   }
@@ -184,13 +186,14 @@ export class Search {
     return true;
   }
 
-  /** Counts and queues what was found, up to the first violation. */
-  settle(findings: Findings): void {
-    const { expanded, generated, mostUnsent, pieces, parents, ordinals, evidence } = findings;
+  /** Counts and enqueues the findings, up to the first violation. */
+  commit(findings: Findings): void {
+    const { expanded, generated, mostUnsent, pieces, parents, ordinals, evaluationQueue } =
+      findings;
     this.congested += findings.congested;
     this.mostUnsent = Math.max(this.mostUnsent, mostUnsent);
     const first = this.expanded;
-    const last = this.judge(evidence);
+    const last = this.firstViolation(evaluationQueue);
     if (last === null) for (const piece of pieces) this.cutOffCounter?.add(piece);
     this.frontier.add(pieces);
     for (let k = 0; k < parents.length; k++) {
@@ -207,18 +210,18 @@ export class Search {
   }
 
   /** The first of these items that violates a property, or null. */
-  private judge(items: readonly number[]): Violating | null {
-    const { behaviour, initial } = this.task;
-    const width = AROUND + 1 + initial.length;
+  private firstViolation(items: readonly number[]): Violating | null {
+    const { transitions, initial } = this.task;
+    const width = ITEM_AUXILIARY + 1 + initial.length;
     let first: Violating | null = null;
     for (let at = 0; at < items.length; at += width) {
-      const around = items[at + AROUND] as number;
-      const processes = items.slice(at + AROUND + 1, at + width);
+      const auxiliary = items[at + ITEM_AUXILIARY] as number;
+      const processes = items.slice(at + ITEM_AUXILIARY + 1, at + width);
       const property =
-        around === STEP
-          ? behaviour.judge.note(items[at + SET] as number)
-          : behaviour.judge.onState(processes, around);
-      if (around !== STEP) this.judged?.add(processes, around);
+        auxiliary === STEP
+          ? transitions.evaluator.note(items[at + SET] as number)
+          : transitions.evaluator.onState(processes, auxiliary);
+      if (auxiliary !== STEP) this.evaluated?.add(processes, auxiliary);
       if (property === null) continue;
       const [parent, ordinal] = [items[at + PARENT] as number, items[at + ORDINAL] as number];
       if (first !== null && !isBefore({ parent, ordinal }, first.parent, first.ordinal)) continue;

@@ -1,43 +1,44 @@
 /**
- * Where processes are alike, what one of them does says what the others do: only names differ. So
- * the protocol is called once, and the moves of all others follow by renaming.
+ * Under symmetry, the moves of one local state determine those of its images. So the protocol is
+ * called once for each orbit, and the other moves are derived by permutation.
  */
 
-import { CHANGE, MATTERS, MOVER, NO_MOVE, TO, UNKNOWN, WIDTH } from "./layout.ts";
-import type { LocalTransitions, Permutation } from "./local-transitions.ts";
+import type { Permutation } from "../protocol/symmetry.ts";
+import { CHANGE, MOVER, NO_MOVE, TO, TRIGGERED, UNKNOWN, WIDTH } from "./layout.ts";
+import type { LocalTransitions } from "./local-transitions.ts";
 
-/** Of so many moves that follow by renaming, one is computed as well, and must be the same. */
+/** One in so many derived moves is also computed, and must be equal. */
 const STRIDE = 64;
 
-/** Fills in moves by renaming. */
+/** Derives moves by permutation. */
 export class SymmetricTransitions {
-  private readonly behaviour: LocalTransitions;
+  private readonly transitions: LocalTransitions;
   private readonly group: readonly Permutation[];
   private shared = 0;
 
-  constructor(behaviour: LocalTransitions, group: readonly Permutation[]) {
-    this.behaviour = behaviour;
+  constructor(transitions: LocalTransitions, group: readonly Permutation[]) {
+    this.transitions = transitions;
     this.group = group;
   }
 
   /**
-   * `slot` is what `process` does with `packet`: the images of these two do its images.
-   * @throws Error where they do not.
+   * Derives the images of `slot`, the delivery of `packet` to `process`.
+   * @throws Error if a sampled image differs from what the protocol computes.
    */
   packet(process: number, packet: number, slot: number): void {
-    const { moves, processes, network } = this.behaviour;
+    const { moves, processes, network } = this.transitions;
     for (let r = 1; r < this.group.length; r++) {
       const [other, arrives] = [processes.image(process, r), network.components.image(packet, r)];
       if (moves.onPacket(other, arrives) !== UNKNOWN) continue;
-      if (this.isSample()) this.compare(this.behaviour.onPacket(other, arrives), slot, r);
+      if (this.isSample()) this.compare(this.transitions.onPacket(other, arrives), slot, r);
       else moves.setOnPacket(other, arrives, this.image(slot, other, arrives, r));
     }
   }
 
-  /** The images of `process` do by themselves what it does, but for the names. */
+  /** Derives the local moves of the images of `process`. */
   own(process: number): void {
-    const { moves, processes } = this.behaviour;
-    const slots = this.behaviour.own(process);
+    const { moves, processes } = this.transitions;
+    const slots = this.transitions.own(process);
     for (let r = 1; r < this.group.length; r++) {
       const other = processes.image(process, r);
       moves.own[other] ??= slots.map((slot) => this.image(slot, other, NO_MOVE, r));
@@ -49,42 +50,42 @@ export class SymmetricTransitions {
     return this.shared % STRIDE === 0;
   }
 
-  /** A new slot: what `slot` does under exchange `r`. */
+  /** Adds the image of `slot` under permutation `r`. */
   private image(slot: number, from: number, arrives: number, r: number): number {
     if (slot < 0) return slot;
-    const { behaviour } = this;
-    const { moves, processes, surroundings, rename } = behaviour;
+    const { transitions } = this;
+    const { moves, processes, auxiliary, rename } = transitions;
     const cell = (column: number): number => moves.cells[slot * WIDTH + column] as number;
     const { names, to } = this.group[r] as Permutation;
-    const action = behaviour.actions[slot] ?? null;
-    return behaviour.add(action && rename(action, names), {
+    const action = transitions.actions[slot] ?? null;
+    return transitions.add(action && rename(action, names), {
       mover: to[cell(MOVER)] as number,
       from,
       to: processes.image(cell(TO), r),
       arrives,
       sent: this.sent(slot, r),
-      change: surroundings.changeUnder(cell(CHANGE), r),
-      matters: cell(MATTERS),
+      change: auxiliary.changeUnder(cell(CHANGE), r),
+      triggered: cell(TRIGGERED),
       quotes: 0,
     });
   }
 
   private sent(slot: number, r: number): readonly number[] {
-    const { moves, network } = this.behaviour;
+    const { moves, network } = this.transitions;
     return [...moves.sentBy(slot)].map((it) => network.components.image(it, r));
   }
 
-  /** Throws unless `own` does what `slot` does under exchange `r`. */
+  /** Throws unless `own` is the image of `slot` under permutation `r`. */
   private compare(own: number, slot: number, r: number): void {
-    const { moves, processes, surroundings } = this.behaviour;
+    const { moves, processes, auxiliary } = this.transitions;
     const cell = (of: number, column: number): number => moves.cells[of * WIDTH + column] as number;
     const isSame =
       own < 0 || slot < 0
         ? own === slot
         : cell(own, TO) === processes.image(cell(slot, TO), r) &&
-          cell(own, MATTERS) === cell(slot, MATTERS) &&
-          cell(own, CHANGE) === surroundings.changeUnder(cell(slot, CHANGE), r) &&
+          cell(own, TRIGGERED) === cell(slot, TRIGGERED) &&
+          cell(own, CHANGE) === auxiliary.changeUnder(cell(slot, CHANGE), r) &&
           this.sent(own, 0).toSorted().join() === this.sent(slot, r).toSorted().join();
-    if (!isSame) throw new Error("processes that are alike do not behave alike");
+    if (!isSame) throw new Error("symmetric processes have different transitions");
   }
 }

@@ -1,21 +1,21 @@
 /**
- * Which exchanges of names can make a state canonical. Each process has a signature that no
- * exchange changes. Only the exchanges that sort processes by signature are tried, all of them
- * where signatures tie. The least of the states they lead to stands for all.
+ * Symmetry reduction: which permutations can make a state canonical. Each process has a signature
+ * that is invariant under permutations. Only those that sort the processes by signature are tried,
+ * all of them where signatures tie. The least image represents the orbit (`assembly/keys.ts`).
  */
 import { Int32List } from "../../tables/growable.ts";
-import type { KeyedBy } from "./facts.ts";
-import type { Permutation } from "./local-transitions.ts";
+import type { Permutation } from "../protocol/symmetry.ts";
+import type { KeyedBy } from "./loop-tables.ts";
 
 /**
- * The exchanges to try, by a ranking. That is a number with one digit for each position: how many
- * processes of its class have a smaller signature.
+ * The permutations to try, by ranking. A ranking has one digit for each position: how many
+ * processes of its symmetry set have a smaller signature.
  */
 export class Orbits {
   /** For every two positions of one class: each, with the weight of its digit. */
   readonly pairs = new Int32List();
   private readonly group: readonly Permutation[];
-  /** Positions that may change places. */
+  /** The symmetry sets, as positions. */
   private readonly classes: readonly (readonly number[])[];
   private readonly byRanking = new Map<number, readonly number[]>();
 
@@ -28,15 +28,15 @@ export class Orbits {
       .filter((positions) => positions.length > 1);
     const all = classes.reduce((product, { length }) => product * factorial(length), 1);
     const rankings = classes.reduce((product, { length }) => product * length ** length, 1);
-    // Where some exchanges are missing, none of the others may sort: then all are tried.
-    // So they are where a ranking would not fit 32 bits.
+    // In a proper subgroup no permutation may sort, so all are tried. The same applies if a ranking
+    // would not fit 32 bits.
     this.classes = group.length === all && rankings < 2 ** 31 ? classes : [];
     let weight = 1;
-    for (const alike of this.classes) {
-      const digits = alike.map((position, i) => [position, weight * alike.length ** i]);
+    for (const members of this.classes) {
+      const digits = members.map((position, i) => [position, weight * members.length ** i]);
       const pairs = digits.flatMap((b, i) => digits.slice(0, i).flatMap((a) => [...a, ...b]));
       for (const number of pairs) this.pairs.push(number);
-      weight *= alike.length ** alike.length;
+      weight *= members.length ** members.length;
     }
   }
 
@@ -46,16 +46,16 @@ export class Orbits {
     return keys.data.subarray(id * width, (id + 1) * width).reduce((a, b) => Math.min(a, b)) >>> 1;
   }
 
-  /** The exchanges that sort the processes. */
-  exchanges(ranking: number): readonly number[] {
+  /** The permutations that sort the processes. */
+  permutations(ranking: number): readonly number[] {
     const known = this.byRanking.get(ranking);
     if (known !== undefined) return known;
     const ranks: number[] = [];
     let rest = ranking;
-    for (const alike of this.classes) {
-      for (const position of alike) {
-        ranks[position] = rest % alike.length;
-        rest = Math.floor(rest / alike.length);
+    for (const members of this.classes) {
+      for (const position of members) {
+        ranks[position] = rest % members.length;
+        rest = Math.floor(rest / members.length);
       }
     }
     const found = [...this.group.keys()].filter((r) => this.isSorted(ranks, r));

@@ -1,23 +1,24 @@
-/** What the engine is to search, and where that begins. */
+/** The input of a search, and its initial state. */
 
+import type { Permutation } from "../protocol/symmetry.ts";
 import type { AuxiliaryState } from "./auxiliary-state.ts";
-import type { Facts } from "./facts.ts";
-import { DROPPED, HEAD, NONE, SURROUNDINGS } from "./layout.ts";
-import type { LocalTransitions, Permutation } from "./local-transitions.ts";
+import { AUXILIARY, DROPPED, HEAD, NONE } from "./layout.ts";
+import type { LocalTransitions } from "./local-transitions.ts";
+import type { LoopTables } from "./loop-tables.ts";
 import type { Moves } from "./moves.ts";
 
 /** How the network treats messages. */
-export interface Rules {
+export interface NetworkRules {
   /** Packets at most. */
   readonly capacity: number;
   readonly isFifo: boolean;
   /** Equal packets in flight count as one. */
   readonly isSet: boolean;
-  /** What arrives stays in flight. */
+  /** A delivered message stays in flight. */
   readonly isKept: boolean;
   readonly mayRepeat: boolean;
   readonly mayLose: boolean;
-  /** What nobody will react to any more takes no room. */
+  /** Dead messages take no room. */
   readonly mayDrop: boolean;
 }
 
@@ -28,42 +29,42 @@ export interface CutOffRules {
   limitingInputs(process: unknown): readonly string[];
   limitingDelivery(process: unknown, message: unknown): readonly string[];
   /** All bounds but the budgets that are not yet used up. */
-  binding(surrounding: AuxiliaryState): readonly string[];
+  binding(auxiliary: AuxiliaryState): readonly string[];
 }
 
-/** What the loop of a search reads. */
+/** The input of the inner loop. */
 export interface Plan {
-  readonly behaviour: Facts;
-  /** The moves to follow: those of `behaviour`, or fewer that do the same. */
+  readonly transitions: LoopTables;
+  /** The moves of `transitions`, or those of its bisimulation quotient. */
   readonly moves: Moves;
-  /** The processes at the beginning, as `moves` knows them. */
+  /** The initial local states, as `moves` knows them. */
   readonly initial: readonly number[];
-  readonly rules: Rules;
+  readonly rules: NetworkRules;
   readonly group: readonly Permutation[];
   readonly exact: boolean;
-  /** Leave out what other orders of the same moves cover. */
+  /** Whether `moves` is a quotient. Losses are then postponed until the network may be full. */
   readonly isReduced: boolean;
 }
 
-/** What to search. */
+/** A plan with what only the coordinator needs. */
 export interface Task extends Plan {
-  readonly behaviour: LocalTransitions;
-  /** What is in flight at the beginning. */
+  readonly transitions: LocalTransitions;
+  /** The packets of the initial state. */
   readonly packets: readonly number[];
-  /** Null: nobody asks which bounds cut steps off. */
+  /** Null: cut-off steps are not counted. */
   readonly cutOffRules: CutOffRules | null;
-  /** The slot of `behaviour` that does to `process` what `slot` of `moves` stands for. */
+  /** The concrete move of `process` that the quotient's move `slot` stands for. */
   slotFor(process: number, slot: number): number;
 }
 
 /** The record of the state in which a search begins. */
-export function firstRecord({ behaviour, moves, initial, packets }: Task): Int32Array {
-  const { surroundings, network } = behaviour;
+export function firstRecord({ transitions, moves, initial, packets }: Task): Int32Array {
+  const { auxiliary, network } = transitions;
   const inFlight = packets.filter((packet) => {
     const receiver = initial[network.receivers.data[packet] as number];
     return receiver === undefined || moves.onPacket(receiver, packet) !== DROPPED;
   });
-  const head = [NONE, 0, 0, inFlight.length, surroundings.initial()];
+  const head = [NONE, 0, 0, inFlight.length, auxiliary.initial()];
   return Int32Array.from([...head, ...initial, ...inFlight]);
 }
 
@@ -77,7 +78,7 @@ export function processesIn({ initial }: Plan, record: Int32Array): Int32Array {
   return record.subarray(HEAD, HEAD + initial.length);
 }
 
-/** What the state of `record` violates, or null. */
-export function faultIn(task: Task, record: Int32Array): string | null {
-  return task.behaviour.judge.onState(processesIn(task, record), record[SURROUNDINGS] as number);
+/** The property that the state of `record` violates, or null. */
+export function violationIn(task: Task, record: Int32Array): string | null {
+  return task.transitions.evaluator.onState(processesIn(task, record), record[AUXILIARY] as number);
 }

@@ -1,17 +1,17 @@
-/** The properties of a protocol, and what they see of it, watched while they are asked. */
+/** The properties and the view of a protocol, wrapped in contract checks. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { deepFreeze } from "../protocol/plain-data.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
 import { encode } from "../search/canonical.ts";
-import type { Asked, ContractChecks } from "./contract-checks.ts";
+import type { ContractChecks, UserFunction } from "./contract-checks.ts";
 
-type Rule = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
+type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Holds = (...values: readonly unknown[]) => boolean;
 type Values = Readonly<Record<string, unknown>>;
 
-/** What `holds` is asked with. */
-const PARTS: Readonly<Record<Rule["over"], readonly string[]>> = {
+/** The parameters of `holds`, by the kind of property. */
+const PARTS: Readonly<Record<AnyProperty["over"], readonly string[]>> = {
   step: ["step"],
   process: ["process", "name"],
   pair: ["one", "other"],
@@ -22,73 +22,76 @@ const PARTS: Readonly<Record<Rule["over"], readonly string[]>> = {
   all: ["processes", "history"],
 };
 
-/** Wraps them, and notes which were asked. */
+/** Wraps the properties, and records which were evaluated. */
 export class CheckedProperties {
-  /** The names of those in `always` that were asked of something. */
-  readonly asked = new Set<string>();
+  /** The names of those in `always` that were evaluated at least once. */
+  readonly evaluated = new Set<string>();
   private readonly given: AnyProtocol;
-  private readonly watch: ContractChecks;
+  private readonly contracts: ContractChecks;
   private readonly names: readonly string[];
 
-  constructor(given: AnyProtocol, watch: ContractChecks) {
+  constructor(given: AnyProtocol, contracts: ContractChecks) {
     this.given = given;
-    this.watch = watch;
+    this.contracts = contracts;
     this.names = Object.keys(given.processes);
   }
 
-  /** What replaces those of the protocol. */
-  properties(): Pick<AnyProtocol, "always" | "sometimes" | "eventually" | "view"> {
+  /** The wrapped fields of the protocol. */
+  wrapped(): Pick<AnyProtocol, "always" | "sometimes" | "eventually" | "view"> {
     const { always, sometimes = {}, eventually = {}, view } = this.given;
-    const watched = (part: string, rules: AnyProtocol["always"]): AnyProtocol["always"] =>
+    const checked = (part: string, properties: AnyProtocol["always"]): AnyProtocol["always"] =>
       Object.fromEntries(
-        Object.entries(rules).map(([name, rule]) => [name, this.rule(part, name, rule)]),
+        Object.entries(properties).map(([name, property]) => [
+          name,
+          this.wrapProperty(part, name, property),
+        ]),
       );
     return {
-      always: watched("always", always),
-      sometimes: watched("sometimes", sometimes),
-      eventually: watched("eventually", eventually),
+      always: checked("always", always),
+      sometimes: checked("sometimes", sometimes),
+      eventually: checked("eventually", eventually),
       ...(view && { view: this.view() }),
     };
   }
 
-  private rule(part: string, name: string, rule: Rule): Rule {
+  private wrapProperty(part: string, name: string, property: AnyProperty): AnyProperty {
     const title = `${part} ${JSON.stringify(name)}`;
-    const holds = this.watched(title, PARTS[rule.over], rule.holds as Holds);
-    const watched = {
-      ...rule,
+    const holds = this.wrap(title, PARTS[property.over], property.holds as Holds);
+    const checked = {
+      ...property,
       holds: (...values: readonly unknown[]) => {
-        if (part === "always") this.asked.add(name);
+        if (part === "always") this.evaluated.add(name);
         return holds(...values);
       },
     };
-    if (rule.over !== "quorum") return watched as Rule;
-    const enough = this.watched(`${title}, enough`, ["names", "history"], rule.enough as Holds);
-    return { ...watched, enough } as Rule;
+    if (property.over !== "quorum") return checked as AnyProperty;
+    const enough = this.wrap(`${title}, enough`, ["names", "history"], property.enough as Holds);
+    return { ...checked, enough } as AnyProperty;
   }
 
-  private watched(title: string, parts: readonly string[], holds: Holds): Holds {
-    const asked: Asked<Values, boolean> = {
+  private wrap(title: string, parts: readonly string[], holds: Holds): Holds {
+    const fn: UserFunction<Values, boolean> = {
       title,
-      call: (question) => holds(...parts.map((part) => this.part(part, question[part]))),
-      demand(answer) {
-        if (typeof answer === "boolean") return;
-        throw new TypeError(`expected true or false, and it answers ${answer}`);
+      call: (args) => holds(...parts.map((part) => this.part(part, args[part]))),
+      validate(result) {
+        if (typeof result === "boolean") return;
+        throw new TypeError(`expected true or false, and it returns ${result}`);
       },
       textOf: String,
     };
     return (...values) => {
-      const question = Object.fromEntries(parts.map((part, i) => [part, values[i]]));
-      if (!("step" in question)) return this.watch.ask(asked, question);
-      // What is no plain data cannot be copied: it is made anew.
-      const { detail, ...step } = question["step"] as TakenStep<unknown, unknown>;
+      const args = Object.fromEntries(parts.map((part, i) => [part, values[i]]));
+      if (!("step" in args)) return this.contracts.invoke(fn, args);
+      // `detail` may not be plain data, so it cannot be copied: `part` computes it again.
+      const { detail, ...step } = args["step"] as TakenStep<unknown, unknown>;
       this.hasDetail ||= detail !== undefined;
-      return this.watch.ask(asked, { step });
+      return this.contracts.invoke(fn, { step });
     };
   }
 
   private hasDetail = false;
 
-  /** A value as a rule gets it: names are in the order of the processes. */
+  /** An argument as a property gets it: names are in the order of the processes. */
   private part(part: string, value: unknown): unknown {
     if (part === "names") return this.names.filter((name) => (value as string[]).includes(name));
     if (part === "processes") {
@@ -102,16 +105,16 @@ export class CheckedProperties {
   }
 
   private view(): NonNullable<AnyProtocol["view"]> {
-    const { given, watch } = this;
-    const asked: Asked<{ readonly name: string; readonly process: unknown }, unknown> = {
+    const { given, contracts } = this;
+    const fn: UserFunction<{ readonly name: string; readonly process: unknown }, unknown> = {
       title: "view",
       call: ({ name, process }) => given.view?.(name, process),
-      demand(answer) {
-        deepFreeze(answer, "its answer");
-        watch.keyOrders.note(answer);
+      validate(result) {
+        deepFreeze(result, "its result");
+        contracts.keyOrders.note(result);
       },
-      textOf: (answer, rename) => encode(rename(answer)),
+      textOf: (result, rename) => encode(rename(result)),
     };
-    return (name, process) => watch.ask(asked, { name, process });
+    return (name, process) => contracts.invoke(fn, { name, process });
   }
 }

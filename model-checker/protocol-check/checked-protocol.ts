@@ -1,4 +1,4 @@
-/** A protocol whose functions are watched while the search asks them. */
+/** A user's protocol with every function wrapped in contract checks. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { deepFreeze } from "../protocol/plain-data.ts";
@@ -10,11 +10,11 @@ import type {
   Sending,
 } from "../protocol/protocol.ts";
 import { kindOf, symmetriesOf } from "../protocol/reference-model.ts";
-import { exchangedGroups } from "../protocol/symmetry.ts";
+import { symmetrySets } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import { CheckedProperties } from "./checked-properties.ts";
-import { type Asked, ContractChecks, type Rename } from "./contract-checks.ts";
-import { LIES, REACTION, validateProtocol } from "./validate-protocol.ts";
+import { ContractChecks, type Rename, type UserFunction } from "./contract-checks.ts";
+import { BYZANTINE_MESSAGES, REACTION, validateProtocol } from "./validate-protocol.ts";
 
 interface Local {
   readonly name: string;
@@ -26,59 +26,58 @@ interface Seen {
   readonly fact: unknown;
 }
 type Event = ProtocolEvent<unknown, unknown>;
-type Answer = Reaction<unknown, unknown, unknown> | null;
+type Result = Reaction<unknown, unknown, unknown> | null;
 
-/** How to watch. */
 export interface ContractOptions {
   readonly symmetry?: boolean;
-  /** Called with the name of each function before it is asked, and null after it answered. */
+  /** Called with the name of each function before it runs, and with null after it returns. */
   readonly onCall?: (what: string | null) => void;
 }
 
-/** Wraps the functions of a protocol, and counts what they leave out. */
+/** Wraps the functions of a protocol, and counts the steps that they disable. */
 export class CheckedProtocol {
   readonly protocol: AnyProtocol;
-  readonly watch: ContractChecks;
-  readonly rules: CheckedProperties;
+  readonly contracts: ContractChecks;
+  readonly properties: CheckedProperties;
   /** The kinds of inputs that some process had. */
   readonly inputs = new Set<string>();
-  /** By kind of input or message: how often `step` let it happen, and how often not. */
-  readonly answered = new Map<string, { steps: number; refusals: number }>();
+  /** By kind of input or message: how often `step` returned a reaction, and how often null. */
+  readonly stepCounts = new Map<string, { steps: number; refusals: number }>();
   /** The kinds of facts for which `history.after` ruled a step out. */
   readonly ruledOut = new Set<string>();
   /** Whether the search uses a part of the symmetry only. */
   readonly isSymmetrySplit: boolean;
-  /** The last state of a process that was new. */
+  /** The local state that `step` returned last. */
   latest: Local | null = null;
 
   private readonly given: AnyProtocol;
   private readonly isFifo: boolean;
 
-  /** @throws ProtocolError where `given` or `bounds` are not what they must be. */
+  /** @throws ProtocolError where `given` or `bounds` are invalid. */
   constructor(given: AnyProtocol, bounds: ProtocolBounds, options: ContractOptions) {
     validateProtocol(given, bounds);
-    // The first leaves all names as they are.
-    const [, ...exchanges] = symmetriesOf(given, bounds, options.symmetry ?? true);
+    // The first is the identity.
+    const [, ...permutations] = symmetriesOf(given, bounds, options.symmetry ?? true);
     this.isSymmetrySplit =
-      options.symmetry !== false && exchangedGroups(given.alike ?? [], bounds.liars).isSplit;
+      options.symmetry !== false && symmetrySets(given.symmetry ?? [], bounds.byzantine).isSplit;
     this.given = given;
     this.isFifo = bounds.network === "fifo";
-    this.watch = new ContractChecks(given, exchanges, options.onCall);
-    this.rules = new CheckedProperties(given, this.watch);
-    this.protocol = { ...given, ...this.functions(), ...this.rules.properties() };
+    this.contracts = new ContractChecks(given, permutations, options.onCall);
+    this.properties = new CheckedProperties(given, this.contracts);
+    this.protocol = { ...given, ...this.functions(), ...this.properties.wrapped() };
   }
 
-  /** Those that are not rules. */
+  /** The wrapped functions other than properties. */
   private functions(): Partial<AnyProtocol> {
-    const { given, watch } = this;
-    const { inputs, lies, history } = given;
+    const { given, contracts } = this;
+    const { inputs, byzantineMessages, history } = given;
     const noted = (data: unknown): unknown => {
-      watch.keyOrders.note(data);
+      contracts.keyOrders.note(data);
       return data;
     };
     noted([Object.values(given.processes), given.packets, history?.initial]);
     const step = this.step();
-    const told = this.lies();
+    const forged = this.byzantineMessages();
     const restart = value("restart", ({ name, process }: Local) => given.restart?.(name, process));
     const after = value(
       "history.after",
@@ -87,20 +86,20 @@ export class CheckedProtocol {
     );
     return {
       step: (name, process, event) => {
-        const answer = watch.ask(step, { name, process, event });
-        this.note(name, event, answer);
-        return answer;
+        const result = contracts.invoke(step, { name, process, event });
+        this.note(name, event, result);
+        return result;
       },
-      ...(inputs && { inputs: this.watchedInputs() }),
+      ...(inputs && { inputs: this.checkedInputs() }),
       ...(given.restart && {
-        restart: (name, process) => noted(watch.ask(restart, { name, process })),
+        restart: (name, process) => noted(contracts.invoke(restart, { name, process })),
       }),
-      ...(lies && { lies: (name) => watch.ask(told, { name }) }),
+      ...(byzantineMessages && { byzantineMessages: (name) => contracts.invoke(forged, { name }) }),
       ...(history && {
         history: {
           initial: history.initial,
           after: (before, fact, name) => {
-            const later = noted(watch.ask(after, { name, history: before, fact }));
+            const later = noted(contracts.invoke(after, { name, history: before, fact }));
             if (later === null) this.ruledOut.add(kindOf(fact));
             return later;
           },
@@ -109,113 +108,116 @@ export class CheckedProtocol {
     };
   }
 
-  private note(name: string, event: Event, answer: Answer): void {
+  private note(name: string, event: Event, result: Result): void {
     const kind = kindOf(event.kind === "input" ? event.input : event.message);
-    const counts = this.answered.get(kind) ?? { steps: 0, refusals: 0 };
-    this.answered.set(kind, counts);
-    if (answer === null) {
+    const counts = this.stepCounts.get(kind) ?? { steps: 0, refusals: 0 };
+    this.stepCounts.set(kind, counts);
+    if (result === null) {
       counts.refusals += 1;
       return;
     }
     counts.steps += 1;
-    this.watch.keyOrders.note([answer.next, answer.seen, answer.sent?.map((it) => it.message)]);
-    this.latest = { name, process: answer.next };
+    this.contracts.keyOrders.note([result.next, result.seen, result.sent?.map((it) => it.message)]);
+    this.latest = { name, process: result.next };
   }
 
-  private step(): Asked<Local & { readonly event: Event }, Answer> {
+  private step(): UserFunction<Local & { readonly event: Event }, Result> {
     const { given } = this;
     return {
       title: "step",
       mayThrow: true,
       call: ({ name, process, event }) => given.step(name, process, event),
-      demand(answer) {
-        if (answer === null) return;
-        REACTION(answer, "its answer");
-        deepFreeze(answer.next, "next");
-        deepFreeze(answer.seen ?? [], "seen");
-        for (const { to, message } of answer.sent ?? []) {
+      validate(result) {
+        if (result === null) return;
+        REACTION(result, "its result");
+        deepFreeze(result.next, "next");
+        deepFreeze(result.seen ?? [], "seen");
+        for (const { to, message } of result.sent ?? []) {
           if (!Object.hasOwn(given.processes, to)) {
             throw new TypeError(`a message to ${to}, which is no process`);
           }
           deepFreeze(message, `the message to ${to}`);
         }
       },
-      textOf: (answer, rename) => reactionText(answer, rename, this.isFifo),
+      textOf: (result, rename) => reactionText(result, rename, this.isFifo),
     };
   }
 
-  private watchedInputs(): NonNullable<AnyProtocol["inputs"]> {
-    const { given, watch } = this;
-    const asked: Asked<Local, readonly unknown[]> = {
+  private checkedInputs(): NonNullable<AnyProtocol["inputs"]> {
+    const { given, contracts } = this;
+    const fn: UserFunction<Local, readonly unknown[]> = {
       title: "inputs",
       call: ({ name, process }) => given.inputs?.(name, process) ?? (undefined as never),
-      demand(answer) {
-        if (!Array.isArray(answer)) throw new TypeError("expected a list of inputs");
-        deepFreeze(answer, "its answer");
-        const taken = answer.map(kindOf).find((kind) => RESERVED.includes(kind));
+      validate(result) {
+        if (!Array.isArray(result)) throw new TypeError("expected a list of inputs");
+        deepFreeze(result, "its result");
+        const taken = result.map(kindOf).find((kind) => RESERVED.includes(kind));
         if (taken !== undefined) throw new TypeError(`${taken} is a bound: use another name`);
       },
-      textOf: (answer, rename) => encode(sorted(rename(answer), encode)),
+      textOf: (result, rename) => encode(sorted(rename(result), encode)),
     };
     return (name, process) => {
-      const inputs = watch.ask(asked, { name, process });
+      const inputs = contracts.invoke(fn, { name, process });
       for (const input of inputs) this.inputs.add(kindOf(input));
       return inputs;
     };
   }
 
-  private lies(): Asked<{ readonly name: string }, readonly ByzantineMessage<unknown>[]> {
+  private byzantineMessages(): UserFunction<
+    { readonly name: string },
+    readonly ByzantineMessage<unknown>[]
+  > {
     const { given } = this;
     return {
-      title: "lies",
-      call: ({ name }) => given.lies?.(name) ?? (undefined as never),
-      demand(answer) {
-        LIES(answer, "its answer");
-        deepFreeze(answer, "its answer");
-        const names = answer.flatMap(({ to, quotes = [] }) => [to, ...quotes.map((it) => it.from)]);
+      title: "byzantineMessages",
+      call: ({ name }) => given.byzantineMessages?.(name) ?? (undefined as never),
+      validate(result) {
+        BYZANTINE_MESSAGES(result, "its result");
+        deepFreeze(result, "its result");
+        const names = result.flatMap(({ to, quotes = [] }) => [to, ...quotes.map((it) => it.from)]);
         const lost = names.find((name) => !Object.hasOwn(given.processes, name));
         if (lost !== undefined) throw new TypeError(`there is no process ${lost}`);
       },
-      textOf: (answer, rename) => {
-        const lies = rename(answer).map(({ quotes = [], ...lie }) => ({
-          ...lie,
+      textOf: (result, rename) => {
+        const byzantineMessages = rename(result).map(({ quotes = [], ...forgery }) => ({
+          ...forgery,
           quotes: sorted(quotes, encode),
         }));
-        return encode(sorted(lies, encode));
+        return encode(sorted(byzantineMessages, encode));
       },
     };
   }
 }
 
-/** Equal for answers of `step` that mean the same: only `fifo` links show what is sent first. */
-export function reactionText(answer: Answer, rename: Rename, isFifo: boolean): string {
-  if (answer === null) return "null";
-  const { next, sent = [], seen = [] } = answer;
+/** A canonical text of a result of `step`. The order of sends matters only on `fifo` links. */
+export function reactionText(result: Result, rename: Rename, isFifo: boolean): string {
+  if (result === null) return "null";
+  const { next, sent = [], seen = [] } = result;
   const keyOf = (it: Sending<unknown>): string => (isFifo ? it.to : encode(it));
   return encode({ next: rename(next), sent: sorted(rename(sent), keyOf), seen: rename(seen) });
 }
 
 const AMBIGUOUS_NULL =
-  "its answer is null, which rules the step out, but null is also history.initial. Begin with " +
+  "its result is null, which rules the step out, but null is also history.initial. Begin with " +
   "another value, such as { first: null }";
 
-/** Counted beside the inputs. */
+/** Budgets that share a namespace with the kinds of inputs. */
 const RESERVED = ["crashes", "duplications"];
 
-/** A function that answers with plain data. */
+/** A function that returns plain data. */
 function value<Q extends object>(
   title: string,
-  call: (question: Q) => unknown,
-  whyNotNull: string | null = "its answer is null",
-): Asked<Q, unknown> {
+  call: (args: Q) => unknown,
+  whyNotNull: string | null = "its result is null",
+): UserFunction<Q, unknown> {
   return {
     title,
     call,
-    demand(answer) {
-      deepFreeze(answer, "its answer");
-      if (answer === null && whyNotNull !== null) throw new TypeError(whyNotNull);
+    validate(result) {
+      deepFreeze(result, "its result");
+      if (result === null && whyNotNull !== null) throw new TypeError(whyNotNull);
     },
-    textOf: (answer, rename: Rename) => encode(rename(answer)),
+    textOf: (result, rename: Rename) => encode(rename(result)),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * The search of a user's protocol. It ends where a function is not what it must be, and notices
- * when equal messages pile up without end.
+ * The search of a user's protocol. It stops at the first failed contract check, and detects an
+ * unbounded network.
  */
 
 import type { Packet, ProtocolBounds } from "../protocol/protocol.ts";
@@ -15,15 +15,15 @@ interface Extent {
   readonly distinct: number;
 }
 
-/** A search first asks here whether it is infinite, and then at twice the size. */
-const FIRST_LOOK: Extent = { depth: 32, distinct: 125_000 };
+/** The first test for an unbounded network. Each later one is at twice the size. */
+const FIRST_TEST: Extent = { depth: 32, distinct: 125_000 };
 /** An infinite search goes on up to here, since it may find a violation. */
-const LAST_LOOK: Extent = { depth: 256, distinct: 2_000_000 };
+const GIVE_UP: Extent = { depth: 256, distinct: 2_000_000 };
 
 /** Equal messages pile up, so there are infinitely many states. */
 export interface PileUp {
   readonly packet: Packet<unknown>;
-  /** Whether every `always` holds on the network `again`, which covers any number of copies. */
+  /** Whether every `always` holds on a duplicating network, which covers any number of copies. */
   readonly isCovered: boolean;
 }
 
@@ -32,28 +32,28 @@ export class CheckedSearch extends ProtocolSearch {
   pileUp: PileUp | null = null;
   /** Whether the search ended before its states did, because these are infinitely many. */
   isAbandoned = false;
-  private readonly watched: CheckedProtocol;
-  private readonly holdsOnAgain: () => Promise<boolean>;
+  private readonly checked: CheckedProtocol;
+  private readonly holdsWithDuplication: () => Promise<boolean>;
   private readonly wantsReductions: boolean;
   private readonly hasLimit: boolean;
   /** Why reductions are off, as it looked when they were given up; or null. */
   private finalNote: string | null = null;
-  private nextLook = Number.POSITIVE_INFINITY;
+  private nextTest = Number.POSITIVE_INFINITY;
 
   constructor(
-    watched: CheckedProtocol,
+    checked: CheckedProtocol,
     bounds: ProtocolBounds,
     options: SearchOptions & { readonly maxStates?: number },
-    holdsOnAgain: () => Promise<boolean>,
+    holdsWithDuplication: () => Promise<boolean>,
   ) {
-    super(watched.protocol, bounds, { ...options, judgesAgain: true });
-    this.watched = watched;
-    this.holdsOnAgain = holdsOnAgain;
+    super(checked.protocol, bounds, { ...options, reevaluates: true });
+    this.checked = checked;
+    this.holdsWithDuplication = holdsWithDuplication;
     this.wantsReductions = options.reduce !== false;
     this.hasLimit = options.maxStates !== undefined;
     if (bounds.network === "fifo" || mergesEqual(bounds) || bounds.messages !== undefined) return;
-    this.lastDepth = FIRST_LOOK.depth;
-    this.nextLook = FIRST_LOOK.distinct;
+    this.lastDepth = FIRST_TEST.depth;
+    this.nextTest = FIRST_TEST.distinct;
   }
 
   /** Why reductions are off, or null. */
@@ -63,28 +63,29 @@ export class CheckedSearch extends ProtocolSearch {
 
   override async expandSome(count: number): Promise<boolean> {
     const isMore = await super.expandSome(count);
-    const { fault } = this.watched.watch;
-    if (fault !== null) throw fault;
+    const { firstError } = this.checked.contracts;
+    if (firstError !== null) throw firstError;
     if (!this.isClosing) this.finalNote ??= this.reductionNote;
     if (!isMore || this.queue === 0) return isMore;
-    if (this.depth >= this.lastDepth || this.distinct >= this.nextLook) await this.look();
-    this.isAbandoned = this.pileUp !== null && (this.isDecidedOnAgain || this.hasSeenEnough);
+    if (this.depth >= this.lastDepth || this.distinct >= this.nextTest) await this.testForPileUp();
+    this.isAbandoned =
+      this.pileUp !== null && (this.isDecidedWithDuplication || this.hasSeenEnough);
     return !this.isAbandoned;
   }
 
-  private async look(): Promise<void> {
+  private async testForPileUp(): Promise<void> {
     while (this.lastDepth <= this.depth) this.lastDepth *= 2;
-    while (this.nextLook <= this.distinct) this.nextLook *= 2;
+    while (this.nextTest <= this.distinct) this.nextTest *= 2;
     const packet = this.pileUp === null ? this.pumped() : null;
-    if (packet !== null) this.pileUp = { packet, isCovered: await this.holdsOnAgain() };
+    if (packet !== null) this.pileUp = { packet, isCovered: await this.holdsWithDuplication() };
   }
 
-  /** Whether more states could change no answer to `always` or `sometimes`. */
-  get isDecidedOnAgain(): boolean {
+  /** Whether more states could change no result of `always` or `sometimes`. */
+  get isDecidedWithDuplication(): boolean {
     return this.pileUp?.isCovered === true && this.unreached().length === 0;
   }
 
   private get hasSeenEnough(): boolean {
-    return !this.hasLimit && (this.depth >= LAST_LOOK.depth || this.distinct >= LAST_LOOK.distinct);
+    return !this.hasLimit && (this.depth >= GIVE_UP.depth || this.distinct >= GIVE_UP.distinct);
   }
 }

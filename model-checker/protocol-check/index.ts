@@ -1,4 +1,4 @@
-/** All that concerns protocols other than Raft. It also runs in a browser. */
+/** The public interface for protocols other than Raft. It also runs in a browser. */
 
 export type { ProtocolState, Visit } from "../protocol/evaluate-properties.ts";
 export {

@@ -1,12 +1,12 @@
 /**
- * What every fair run of a protocol must come to. The engine tells the steps of each state, and
- * leaves nothing out. All states and steps are kept, so this is for small scopes.
+ * Decides `eventually` under strong fairness. It keeps the whole state graph, without reductions,
+ * so it is for small bounds.
  */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { ARRIVES, LOSS, NONE, WIDTH } from "../engine/layout.ts";
 import { Loop, type Step } from "../engine/loop.ts";
-import { faultIn, firstRecord, packetsIn, processesIn, type Task } from "../engine/task.ts";
+import { firstRecord, packetsIn, processesIn, type Task, violationIn } from "../engine/task.ts";
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf, kindOf, referenceModel } from "../protocol/reference-model.ts";
@@ -17,54 +17,54 @@ import { actionsOf, planOf, replayed } from "./plan.ts";
 /** More states than these take too much memory. */
 const MAX_STATES = 1_000_000;
 
-/** A run that never comes to what `property` demands. */
-export interface Endless {
+/** A lasso: a fair run that never reaches the goal `property`. */
+export interface LivenessViolation {
   readonly property: string;
   readonly steps: readonly {
     readonly action: ProtocolAction<unknown, unknown>;
     readonly state: ProtocolState<unknown, unknown, unknown>;
   }[];
-  /** The steps from this one on happen for ever. If there is none, nothing more happens. */
+  /** The index at which the cycle begins. If it equals the number of steps, the run ends. */
   readonly again: number;
 }
 
-/** What was found, and the names of what could not be decided for lack of room. */
+/** The first violation, and the goals whose state graph exceeded the limit. */
 export interface LivenessResult {
-  readonly endless: Endless | null;
+  readonly lasso: LivenessViolation | null;
   readonly undecided: readonly string[];
-  /** Goals that a run misses which is fair as far as the bounds let it go. */
+  /** Goals that are missed only by fair runs that a bound cuts off. */
   readonly cutOff: readonly string[];
 }
 
-/** Decides all that `protocol` says of every fair run, up to the first that is not so. */
+/** Decides each `eventually` of `protocol`, up to the first violation. */
 export function* checkLiveness(
   protocol: AnyProtocol,
   bounds: ProtocolBounds,
   maxStates = MAX_STATES,
 ): Generator<void, LivenessResult> {
-  const names = Object.keys(protocol.processes).filter((it) => !bounds.liars?.includes(it));
+  const names = Object.keys(protocol.processes).filter((it) => !bounds.byzantine?.includes(it));
   const [undecided, cutOff]: [string[], string[]] = [[], []];
   for (const [property, rule] of Object.entries(protocol.eventually ?? {})) {
     const decideGoal = (goal: Goal): Generator<void, Decision> => {
-      const asked = { ...protocol, always: { [property]: goal }, sometimes: {} };
-      return decide(property, new FairSteps(asked, bounds), maxStates);
+      const withGoal = { ...protocol, always: { [property]: goal }, sometimes: {} };
+      return decide(property, new FairSteps(withGoal, bounds), maxStates);
     };
-    // What all reach together, each reaches: mostly one search is enough.
+    // The conjunction implies each instance, so one search is usually enough.
     const together = yield* decideGoal(rule);
     const isOpen = together !== "holds" && together !== "too large";
     const instances = isOpen ? instancesOf(rule, names) : null;
     const decisions: Decision[] = instances === null ? [together] : [];
     for (const goal of instances ?? []) decisions.push(yield* decideGoal(goal));
-    const endless = decisions.find((it) => typeof it === "object");
-    if (endless !== undefined) return { endless, undecided, cutOff };
+    const lasso = decisions.find((it) => typeof it === "object");
+    if (lasso !== undefined) return { lasso, undecided, cutOff };
     if (decisions.includes("too large")) undecided.push(property);
     else if (decisions.includes("cut off")) cutOff.push(property);
   }
-  return { endless: null, undecided, cutOff };
+  return { lasso: null, undecided, cutOff };
 }
 
 type Goal = AnyProtocol["always"][string];
-type Decision = "holds" | "too large" | "cut off" | Endless;
+type Decision = "holds" | "too large" | "cut off" | LivenessViolation;
 
 /** A goal for each process or pair, which may reach it in turn. Null: `goal` is about all. */
 function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | null {
@@ -112,10 +112,10 @@ function* decide(property: string, steps: FairSteps, maxStates: number): Generat
 function lassoOf(
   property: string,
   steps: FairSteps,
-  { before, again }: Livelock<Int32Array, Move>,
-): Endless {
+  { stem, cycle }: Livelock<Int32Array, Move>,
+): LivenessViolation {
   let record = steps.first;
-  const path = [...before, ...again].map(({ action, state }) => {
+  const path = [...stem, ...cycle].map(({ action, state }) => {
     const packets = [...packetsIn(steps.task, record)];
     record = state;
     return { ...action, packets };
@@ -125,13 +125,13 @@ function lassoOf(
   return {
     property,
     steps: plan.length === 0 ? [] : replayed(model, plan).steps,
-    again: before.length,
+    again: stem.length,
   };
 }
 
 type Move = Omit<Step, "next">;
 
-/** The steps of a protocol with one rule: where that holds, the goal is reached. */
+/** The fair graph of a protocol with one property, which is the goal. */
 class FairSteps {
   readonly isRecurrent = true;
   readonly task: Task;
@@ -143,7 +143,7 @@ class FairSteps {
   excusesCutRuns = true;
   readonly bounds: ProtocolBounds;
   private readonly loop: Loop;
-  /** By process: what it may do by itself, as duties. */
+  /** By process: the fairness constraints of its inputs. */
   private readonly inputs: (readonly string[] | undefined)[] = [];
 
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds) {
@@ -159,41 +159,42 @@ class FairSteps {
   }
 
   isReached(record: Int32Array): boolean {
-    return faultIn(this.task, record) === null;
+    return violationIn(this.task, record) === null;
   }
 
   *steps(record: Int32Array): Iterable<FairStep<Int32Array, Move>> {
     const taken = new Set<string>();
     for (const { slot, removed, next } of this.loop.stepsOf(record)) {
-      const duty = this.dutyOf(slot, removed);
-      if (duty !== null) taken.add(duty);
-      yield { action: { slot, removed }, duty, next };
+      const constraint = this.constraintOf(slot, removed);
+      if (constraint !== null) taken.add(constraint);
+      yield { action: { slot, removed }, constraint, next };
     }
-    // What the protocol offers and the bounds do not allow.
-    for (const duty of this.offered(record)) {
-      if (taken.has(duty)) continue;
+    // Steps that the protocol enables and the bounds cut off.
+    for (const constraint of this.enabledWithoutBounds(record)) {
+      if (taken.has(constraint)) continue;
       this.isCut = true;
-      if (this.excusesCutRuns) yield { action: { slot: LOSS, removed: NONE }, duty, next: null };
+      if (this.excusesCutRuns)
+        yield { action: { slot: LOSS, removed: NONE }, constraint, next: null };
     }
   }
 
-  /** What must happen if it can happen again and again: no fault, no lie, and nothing limited. */
-  private dutyOf(slot: number, removed: number): string | null {
+  /** The fairness constraint of a step. Faults, Byzantine messages and limited inputs have none. */
+  private constraintOf(slot: number, removed: number): string | null {
     if (slot === LOSS) return null;
-    const action = this.task.behaviour.actions[slot] ?? null;
-    if (action?.kind === "input") return this.inputDuty(action.name, action.input);
-    // What arrives and stays in flight was repeated, unless all does.
+    const action = this.task.transitions.actions[slot] ?? null;
+    if (action?.kind === "input") return this.inputConstraint(action.name, action.input);
+    // A delivery that leaves its packet in flight is a fault, except on a duplicating network.
     if (action !== null || (removed === NONE && !this.task.rules.isKept)) return null;
     return arrival(this.task.moves.cells[slot * WIDTH + ARRIVES] as number);
   }
 
-  private inputDuty(name: string, input: unknown): string | null {
+  private inputConstraint(name: string, input: unknown): string | null {
     return countOf(this.bounds.inputs, kindOf(input)) === undefined ? encode([name, input]) : null;
   }
 
-  /** What would have to happen without bounds. */
-  private *offered(record: Int32Array): Iterable<string> {
-    const { network } = this.task.behaviour;
+  /** The constraints of the steps that would be enabled without bounds. */
+  private *enabledWithoutBounds(record: Int32Array): Iterable<string> {
+    const { network } = this.task.transitions;
     for (const packet of packetsIn(this.task, record)) {
       const isNext = !this.task.rules.isFifo || network.ranks.data[packet] === 0;
       if (isNext && network.receivers.data[packet] !== -1) yield arrival(packet);
@@ -205,9 +206,9 @@ class FairSteps {
   }
 
   private inputsOf(id: number): readonly string[] {
-    const { name, process } = this.task.behaviour.processes.valueOf(id);
+    const { name, process } = this.task.transitions.processes.valueOf(id);
     const inputs = this.protocol.inputs?.(name, process) ?? [];
-    return inputs.flatMap((input) => this.inputDuty(name, input) ?? []);
+    return inputs.flatMap((input) => this.inputConstraint(name, input) ?? []);
   }
 }
 

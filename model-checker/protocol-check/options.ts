@@ -6,7 +6,7 @@ import type { SearchOptions, Tuning } from "./protocol-search.ts";
 
 /** How far a check has come. */
 export interface ProtocolStatus extends CheckStatus {
-  /** What may grow for ever, or null. */
+  /** A guess at what makes the state space infinite, or null. */
   readonly hint: string | null;
 }
 
@@ -14,7 +14,7 @@ export interface ProtocolStatus extends CheckStatus {
 export interface ProtocolOptions extends Omit<Limits, "onProgress">, Omit<SearchOptions, Tuning> {
   /** Called a few times a second. */
   readonly onProgress?: (status: ProtocolStatus) => void;
-  /** Called with the name of each function before it is asked, and null after it answered. */
+  /** Called with the name of each function before it runs, and with null after it returns. */
   readonly onCall?: (what: string | null) => void;
 }
 
@@ -35,6 +35,6 @@ export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onC
 };
 
 /** Throws RangeError if an option is given that does not exist. */
-export function demandOptions(options: object): void {
+export function validateOptions(options: object): void {
   demandNames("options", options, { ...SEARCH_OPTIONS, onCall: true });
 }

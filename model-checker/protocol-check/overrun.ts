@@ -1,6 +1,7 @@
 /**
- * Ends a slice of a search that runs far beyond `maxSeconds` or a signal, as with slow functions
- * or a large symmetry. From then on each call of the protocol throws, so what it finds is void.
+ * Ends a slice of a search that runs far beyond `maxSeconds` or a signal, as with slow functions or
+ * a large symmetry. From then on each call of the protocol throws, so the findings of that slice
+ * are void.
  */
 import type { Run } from "../search/run-search.ts";
 import type { StopReason } from "../search/verdict.ts";
@@ -9,7 +10,7 @@ import type { ProtocolOptions } from "./options.ts";
 /** A slice may end by itself for so long. */
 const GRACE_SECONDS = 1;
 
-/** Watches the clock at each call of the protocol. */
+/** Checks the deadline at each call of the protocol. */
 export class Overrun {
   hasHappened = false;
   private readonly run: Run;
@@ -38,7 +39,7 @@ export class Overrun {
     return seconds > this.deadline;
   }
 
-  /** Why `search` stopped. One with a checkpoint ends its slice: only a whole one can be kept. */
+  /** Why `search` stopped. One with a checkpoint ends its slice: a partial one cannot be saved. */
   async during(search: () => Promise<StopReason | null>): Promise<StopReason | null> {
     this.isArmed = this.options.checkpoint === undefined;
     try {

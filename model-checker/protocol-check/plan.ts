@@ -1,13 +1,14 @@
-/** From a protocol to what the engine searches, and from what it finds back to actions. */
+/** Translates a protocol into a task for the engine, and the engine's paths back into actions. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { ARRIVES, LOSS, MOVER, NONE, TO, WIDTH } from "../engine/layout.ts";
-import { LocalTransitions, type Permutation } from "../engine/local-transitions.ts";
+import { LocalTransitions } from "../engine/local-transitions.ts";
 import type { Edge } from "../engine/search.ts";
 import type { Task } from "../engine/task.ts";
 import type { ProtocolState, Visit } from "../protocol/evaluate-properties.ts";
 import type { Packet, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { losesMessages, mergesEqual, symmetriesOf } from "../protocol/reference-model.ts";
+import { permutationOf } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
 
@@ -15,10 +16,7 @@ import type { Model } from "../search/reference-search.ts";
 export interface PlanOptions {
   readonly symmetry?: boolean;
   readonly exact?: boolean;
-  /**
-   * Messages that nobody will react to take no room, even where none may be lost: this covers more
-   * than the bounds ask for.
-   */
+  /** Drop dead messages even on a lossless network. This over-approximates the bounds. */
   readonly isGenerous?: boolean;
 }
 
@@ -28,32 +26,33 @@ export function planOf(
   bounds: ProtocolBounds,
   { symmetry = true, exact = false, isGenerous = false }: PlanOptions,
 ): Task {
-  const { network = "once", liars = [], messages = Number.POSITIVE_INFINITY } = bounds;
+  const {
+    network = "unordered-non-duplicating",
+    byzantine = [],
+    messages = Number.POSITIVE_INFINITY,
+  } = bounds;
   const isFifo = network === "fifo";
-  const names = Object.keys(protocol.processes).filter((name) => !liars.includes(name));
-  const group = symmetriesOf(protocol, bounds, symmetry).map(
-    (renaming): Permutation => ({
-      names: renaming,
-      to: names.map((name) => names.indexOf(renaming.get(name) ?? name)),
-    }),
-  );
+  const names = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
+  const group = symmetriesOf(protocol, bounds, symmetry).map((it) => permutationOf(it, names));
   const mayLose = losesMessages(bounds);
-  const isBoundless = messages === Number.POSITIVE_INFINITY;
-  const behaviour = new LocalTransitions(protocol, bounds, names, group);
+  const isUnbounded = messages === Number.POSITIVE_INFINITY;
+  const transitions = new LocalTransitions(protocol, bounds, names, group);
   return {
-    behaviour,
-    moves: behaviour.moves,
-    initial: behaviour.initial(),
-    packets: behaviour.initialPackets(),
+    transitions,
+    moves: transitions.moves,
+    initial: transitions.initial(),
+    packets: transitions.initialPackets(),
     rules: {
       capacity: messages,
       isFifo,
       isSet: mergesEqual(bounds),
-      isKept: network === "again",
-      mayRepeat: network !== "again" && (bounds.duplications ?? 0) > 0,
+      isKept: network === "unordered-duplicating",
+      mayRepeat: network !== "unordered-duplicating" && (bounds.duplications ?? 0) > 0,
       mayLose,
-      // On FIFO links what nobody will react to keeps others from arriving.
-      mayDrop: !isFifo && (mayLose || isBoundless || (isGenerous && network === "once")),
+      // On FIFO links a dead message still blocks those behind it.
+      mayDrop:
+        !isFifo &&
+        (mayLose || isUnbounded || (isGenerous && network === "unordered-non-duplicating")),
     },
     group,
     exact,
@@ -63,18 +62,18 @@ export function planOf(
   };
 }
 
-/** Something that happens, and what was in flight before it, as far as it may matter. */
+/** An action, and the live packets in flight before it. */
 export interface Planned {
   readonly action: ProtocolAction<unknown, unknown>;
   readonly packets: readonly Packet<unknown>[];
 }
 
-/** What happens on a path that the search found. */
+/** The actions of a path that the search found. */
 export function actionsOf(task: Task, path: readonly Edge[]): readonly Planned[] {
-  const { behaviour, moves, rules } = task;
-  const processes = [...behaviour.initial()];
+  const { transitions, moves, rules } = task;
+  const processes = [...transitions.initial()];
   const packetOf = (id: number): Packet<unknown> => {
-    const { rank: _, ...packet } = behaviour.network.components.valueOf(id);
+    const { rank: _, ...packet } = transitions.network.components.valueOf(id);
     return packet;
   };
   const actionOf = ({ slot, removed }: Edge): ProtocolAction<unknown, unknown> => {
@@ -83,9 +82,9 @@ export function actionsOf(task: Task, path: readonly Edge[]): readonly Planned[]
     const packet = moves.cells[slot * WIDTH + ARRIVES] as number;
     const process = processes[mover] as number;
     const real =
-      packet === NONE ? task.slotFor(process, slot) : behaviour.onPacket(process, packet);
-    processes[mover] = behaviour.moves.cells[real * WIDTH + TO] as number;
-    const own = behaviour.actions[real] ?? null;
+      packet === NONE ? task.slotFor(process, slot) : transitions.onPacket(process, packet);
+    processes[mover] = transitions.moves.cells[real * WIDTH + TO] as number;
+    const own = transitions.actions[real] ?? null;
     if (own !== null) return own;
     const kind = removed === NONE && !rules.isKept ? "duplicate" : "deliver";
     return { kind, ...packetOf(packet) };
@@ -93,7 +92,7 @@ export function actionsOf(task: Task, path: readonly Edge[]): readonly Planned[]
   return path.map((edge) => ({ action: actionOf(edge), packets: edge.packets.map(packetOf) }));
 }
 
-/** A way to a violation. */
+/** A replayed counterexample. */
 export interface Replayed<P, M, I, H> {
   readonly property: string;
   readonly steps: readonly {
@@ -103,8 +102,8 @@ export interface Replayed<P, M, I, H> {
 }
 
 /**
- * The steps that `plan` leads through in `model`, and what the last of them violates. What no
- * longer matters is lost on the way where there is no room for it.
+ * Replays `plan` in `model`, up to the violation at its end. Dead messages are lost on the way if
+ * the network has no room for them.
  */
 export function replayed<P, M, I, H>(
   model: Model<Visit<P, M, H>, ProtocolAction<M, I>>,
@@ -127,10 +126,11 @@ export function replayed<P, M, I, H>(
       copiesOf(packet, visit.state.packets) > copiesOf(packet, packets);
     while (!take((it) => encode(it) === text)) {
       if (take((it) => it.kind === "lose" && isSpare(it))) continue;
-      throw new Error(`the engine and the plain model differ at ${text}`);
+      throw new Error(`the engine and the reference model differ at ${text}`);
     }
   }
-  if (visit.violated === null) throw new Error("the engine and the plain model differ at the end");
+  if (visit.violated === null)
+    throw new Error("the engine and the reference model differ at the end");
   return { property: visit.violated, steps };
 }
 

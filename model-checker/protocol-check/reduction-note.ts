@@ -15,11 +15,11 @@ const SAMPLE = 5000;
 
 /** Why `search` has no reductions though it has tried, or null. */
 export function noteOnReductions(search: ProtocolSearch): string | null {
-  if (search.isMergeAbandoned) {
-    return "Reductions are off: processes that are alike differ in states that no run reaches";
+  if (search.isQuotientAbandoned) {
+    return "Reductions are off: symmetric processes differ in unreachable local states";
   }
-  if (search.hasManyRenamings) {
-    return "Reductions other than symmetry are off: too many processes are alike";
+  if (search.hasManyPermutations) {
+    return "Reductions other than symmetry are off: the symmetry group is too large";
   }
   if (!search.isClosureAbandoned && !search.isClosing) return null;
   const why = search.isClosing ? "are not all known yet" : "could not be computed in advance";
@@ -28,7 +28,7 @@ export function noteOnReductions(search: ProtocolSearch): string | null {
   const size = greatest === null ? `takes ${values} values` : `reaches ${greatest}`;
   return (
     `Reductions are off: the local transitions ${why}. If any message ` +
-    `may arrive at any time, ${where} ${size}. If it grows, let step answer null at a cap`
+    `may arrive at any time, ${where} ${size}. If it grows, let step return null at a cap`
   );
 }
 

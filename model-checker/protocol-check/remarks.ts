@@ -1,4 +1,4 @@
-/** What a search without a finding did not do: its verdict says less than it seems to. */
+/** The caveats of a search that found no violation. */
 
 import { textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
@@ -7,11 +7,11 @@ import type { CheckedProtocol } from "./checked-protocol.ts";
 import type { CheckedSearch, PileUp } from "./checked-search.ts";
 import type { ProtocolSearch } from "./protocol-search.ts";
 
-/** What to know beside the verdict, in sentences without a full stop. */
+/** Sentences without a full stop. */
 export interface Remarks {
   /** Something was to be checked and was not: it is no proof. */
   readonly gaps: readonly string[];
-  /** What the search left out, as it was told to. */
+  /** What the bounds and the protocol excluded. */
   readonly notes: readonly string[];
 }
 
@@ -20,25 +20,27 @@ const MANY = 20;
 
 /** Remarks on a search that ended or was stopped. */
 export function remarksOn(
-  watched: CheckedProtocol,
+  checked: CheckedProtocol,
   bounds: ProtocolBounds,
   search: CheckedSearch,
   stoppedBy: ProtocolStopReason | null,
 ): Remarks {
-  const { rules, protocol, inputs, answered, ruledOut } = watched;
+  const { properties, protocol, inputs, stepCounts, ruledOut } = checked;
   const { mostUnsent, reductionNote } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
-  const unasked = Object.keys(protocol.always).filter((name) => !rules.asked.has(name));
+  const unevaluated = Object.keys(protocol.always).filter(
+    (name) => !properties.evaluated.has(name),
+  );
   const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
-  const refused = [...answered].filter(([, { refusals }]) => refusals > 0);
+  const refused = [...stepCounts].filter(([, { refusals }]) => refusals > 0);
   const all = { ...protocol.always, ...protocol.sometimes, ...protocol.eventually };
   const gaps = [
     ...(Object.keys(all).length === 0 ? ["there is no property"] : []),
     ...(search.generated === 1 ? ["nothing ever happens"] : []),
-    ...unasked.map((name) => `"${name}" was asked of nothing`),
+    ...unevaluated.map((name) => `"${name}" was never evaluated`),
     ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
     ...(search.trustsCheckpoint
-      ? ["the checkpoint is of an earlier release, so the rules were not asked about its states"]
+      ? ["the checkpoint is of an earlier release, so its states were not evaluated again"]
       : []),
     ...(mostUnsent > messages
       ? [`a step cannot happen that sends ${mostUnsent}: bounds.messages is ${messages}`]
@@ -49,23 +51,23 @@ export function remarksOn(
     gaps: stoppedBy === null ? gaps : [],
     notes: [
       ...(kinds.length > 0
-        ? [`Beyond the search, because step answers null: ${listed(kinds)}`]
+        ? [`Beyond the search, because step returns null: ${listed(kinds)}`]
         : []),
       ...(ruledOut.size > 0
-        ? [`Beyond the search, because history.after answers null: ${listed([...ruledOut])}`]
+        ? [`Beyond the search, because history.after returns null: ${listed([...ruledOut])}`]
         : []),
       // A search that ended before it knew all local transitions has not missed them.
       ...(reductionNote === null || (search.isClosing && stoppedBy === null)
         ? []
         : [reductionNote]),
       ...(search.pileUp === null ? [] : [noteOnPileUp(search.pileUp)]),
-      ...(watched.isSymmetrySplit
-        ? ["Too many processes are alike: names were exchanged within smaller groups"]
+      ...(checked.isSymmetrySplit
+        ? ["The symmetry sets are too large, and were split into smaller ones"]
         : []),
       ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
-      ...(stoppedBy === null ? [] : notesOnStop(watched, bounds, search)),
+      ...(stoppedBy === null ? [] : notesOnStop(checked, bounds, search)),
     ],
   };
 }
@@ -74,22 +76,24 @@ export function remarksOn(
 function noteOnPileUp({ packet: { from, to, message }, isCovered }: PileUp): string {
   const what = `Copies of ${textOf(message)} from ${from} to ${to} pile up without end`;
   return isCovered
-    ? `${what}. Every rule in \`always\` holds on the network "again", which covers them all`
+    ? `${what}. \`always\` holds on the network "unordered-duplicating", which covers them all`
     : `${what}: limit bounds.messages or bounds.inputs, or set bounds.mergeEqual`;
 }
 
 /** Why a search may not have ended, and what its count means. */
 function notesOnStop(
-  watched: CheckedProtocol,
+  checked: CheckedProtocol,
   { network, messages }: ProtocolBounds,
   { isReduced, isClosing }: ProtocolSearch,
 ): readonly string[] {
   const mayQueue = network === "fifo" && messages === undefined;
   return [
-    // While it looks ahead, the latest state of a process may be in no run.
-    isClosing ? null : growingIn(watched),
+    // During the precomputation, the latest local state may be unreachable.
+    isClosing ? null : growingIn(checked),
     mayQueue ? "Queues on fifo links may grow for ever: limit bounds.messages" : null,
-    isReduced ? "The search began anew with fewer states, and counts only those" : null,
+    isReduced
+      ? "The search restarted on the reduced state space, and counts only those states"
+      : null,
   ].filter((note) => note !== null);
 }
 
@@ -98,7 +102,7 @@ function listed(items: readonly string[]): string {
   return more > 0 ? `${shown.join(", ")} and ${more} more` : shown.join(", ");
 }
 
-/** What may grow for ever in the states that were found last, or null. */
+/** A guess at the field that grows without bound in the latest local state, or null. */
 export function growingIn({ latest, protocol }: CheckedProtocol): string | null {
   if (latest === null) return null;
   const { name, process } = latest;

@@ -1,9 +1,9 @@
-/** What a protocol and its bounds look like. Both come from users, and not all run `tsc`. */
+/** Validates a protocol and its bounds at run time: not every user runs `tsc`. */
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 
-/** @throws ProtocolError unless the value at `where` is as it must be. */
+/** @throws ProtocolError unless the value at `where` is valid. */
 type Shape = (value: unknown, where: string) => void;
 
 /** The engine keeps the members of a quorum as the bits of one number. */
@@ -41,12 +41,12 @@ const PROTOCOL = record(
     packets: listOf(record({ from: someText, to: someText, message: anything })),
     inputs: someFunction,
     restart: someFunction,
-    lies: someFunction,
+    byzantineMessages: someFunction,
     history: record({ initial: anything, after: someFunction }),
     sometimes: recordOf(PROPERTY),
     eventually: recordOf(PROPERTY),
     view: someFunction,
-    alike: listOf(listOf(someText)),
+    symmetry: listOf(listOf(someText)),
     rename: someFunction,
   },
 );
@@ -54,18 +54,18 @@ const PROTOCOL = record(
 const BOUNDS = record(
   {},
   {
-    network: oneOf("again", "once", "fifo"),
+    network: oneOf("unordered-duplicating", "unordered-non-duplicating", "fifo"),
     mergeEqual: yesOrNo,
     loss: yesOrNo,
     messages: count,
     duplications: count,
     crashes: count,
     inputs: recordOf(count),
-    liars: listOf(someText),
+    byzantine: listOf(someText),
   },
 );
 
-/** What `step` answers, but for null. */
+/** A result of `step` other than null. */
 export const REACTION = record(
   { next: anything },
   {
@@ -75,8 +75,8 @@ export const REACTION = record(
   },
 );
 
-/** What `lies` answers. */
-export const LIES = listOf(
+/** A result of `byzantineMessages`. */
+export const BYZANTINE_MESSAGES = listOf(
   record(
     { to: someText, message: anything },
     { quotes: listOf(record({ from: someText, message: anything })) },
@@ -87,9 +87,9 @@ export const LIES = listOf(
 export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds): void {
   PROTOCOL(protocol, "protocol");
   BOUNDS(bounds, "bounds");
-  const { processes, packets = [], alike = [], history } = protocol;
+  const { processes, packets = [], symmetry = [], history } = protocol;
   const { always, sometimes = {}, eventually = {} } = protocol;
-  const { liars = [] } = bounds;
+  const { byzantine = [] } = bounds;
   const names = Object.keys(processes);
   if (names.length === 0) throw new ProtocolError("protocol.processes: there is no process");
   for (const [name, process] of Object.entries(processes)) {
@@ -101,7 +101,7 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
       const where = `protocol.${part}[${JSON.stringify(name)}]`;
       if ((over === "quorum") !== "enough" in rest) {
         throw new ProtocolError(
-          `${where}: \`enough\` belongs to rules over "quorum", and only there`,
+          `${where}: \`enough\` belongs to properties over "quorum", and only there`,
         );
       }
       if (over === "quorum" && names.length > MOST_IN_QUORUM) {
@@ -119,15 +119,16 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
   deepFreeze(packets, "protocol.packets");
   for (const { from, to } of packets)
     demandNames([...new Set([from, to])], names, "protocol.packets");
-  demandNames(alike.flat(), names, "protocol.alike");
-  demandNames(liars, names, "bounds.liars");
-  if (liars.length > 0 && protocol.lies === undefined) {
-    throw new ProtocolError("bounds.liars: protocol.lies must say what a liar may send");
+  demandNames(symmetry.flat(), names, "protocol.symmetry");
+  demandNames(byzantine, names, "bounds.byzantine");
+  if (byzantine.length > 0 && protocol.byzantineMessages === undefined) {
+    throw new ProtocolError("bounds.byzantine needs protocol.byzantineMessages");
   }
   if (bounds.mergeEqual === true && bounds.network === "fifo") {
     throw new ProtocolError('bounds.mergeEqual: "fifo" links keep every message in its place');
   }
-  if (liars.length === names.length) throw new ProtocolError("bounds.liars: nobody is honest");
+  if (byzantine.length === names.length)
+    throw new ProtocolError("bounds.byzantine: no process is honest");
 }
 
 /** @throws ProtocolError where `given` has a name twice, or one that is not among `names`. */

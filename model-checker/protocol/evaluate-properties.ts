@@ -1,26 +1,26 @@
-/** The states of a protocol, and what its properties say of them. */
+/** The global states of a protocol, and the evaluation of its properties without a cache. */
 import type { Packet, Property, Protocol, TakenStep } from "./protocol.ts";
 
-/** All processes with what surrounds them. */
+/** A global state. */
 export interface ProtocolState<Process, Message, History> {
   readonly processes: Readonly<Record<string, Process>>;
   /** In flight: sorted, or in the order of sending on `fifo` links. */
   readonly packets: readonly Packet<Message>[];
   readonly history: History;
-  /** How often what is limited happened: inputs by kind, `crashes` and `duplications`. */
+  /** The used budgets: inputs by kind, `crashes` and `duplications`. */
   readonly spent: Readonly<Record<string, number>>;
 }
 
-/** A state, with what the step into it showed. */
+/** A state, with the results of the properties on it and on the step into it. */
 export interface Visit<Process, Message, History> {
   readonly state: ProtocolState<Process, Message, History>;
   /** The first property that is violated by the state or the step, or null. */
   readonly violated: string | null;
-  /** What of `sometimes` is true here. */
+  /** The `sometimes` properties that are true here. */
   readonly reached: readonly string[];
 }
 
-/** `state` with what is wrong with it or with the step `taken` into it, and what is reached. */
+/** Evaluates all properties on `state`, and on the step `taken` into it. */
 export function evaluateProperties<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   names: readonly string[],

@@ -9,12 +9,12 @@ export type ProtocolSteps<Process, Message, Input, History> = readonly {
   readonly state: ProtocolState<Process, Message, History>;
 }[];
 
-/** Longer actions do not push what they changed to the right. */
+/** The widest column of actions. A longer action only moves its own line. */
 const WIDEST_ACTION = 60;
 
 /**
  * `steps` of `protocol` in lines: what happened, what is new in the process that acted, and what it
- * sent. Those from `again` on happen for ever, if it is given.
+ * sent. For a lasso, `again` is the index at which the cycle begins.
  */
 export function formatCounterexample<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
@@ -61,12 +61,12 @@ export function describeAction<M, I>(action: ProtocolAction<M, I>, isAgain = fal
   const how = {
     deliver: `gets ${again}from`,
     duplicate: `gets ${again}(and may get again) from`,
-    lie: "is told by",
+    lie: "gets from Byzantine",
   }[kind];
   return `${to} ${how} ${from}: ${text}`;
 }
 
-/** What the step sent: the same question has the same answer. */
+/** The messages that a step sent. `step` is pure, so it is called again. */
 function sentBy<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   name: string,
@@ -85,7 +85,7 @@ function sentBy<P, M, I, F, H, V>(
   }
 }
 
-/** Who gets what. Of several messages only the kind: the rest can be read where they arrive. */
+/** The sends of a step. Of several messages only the kinds are shown; deliveries show the rest. */
 function sendings<M>(sent: readonly Sending<M>[]): string {
   const isOne = new Set(sent.map(({ message }) => encode(message))).size === 1;
   const nameOf = ({ message }: Sending<M>): string => textOf(isOne ? message : kindOf(message));

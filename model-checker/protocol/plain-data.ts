@@ -1,4 +1,4 @@
-/** Plain data of a user: each object is looked at once, and then frozen. */
+/** Validates and freezes a user's plain data. Each object is inspected once. */
 
 /** A mistake in a protocol or its bounds: the message says where, and what to do. */
 export class ProtocolError extends Error {
@@ -45,8 +45,8 @@ export function deepFreeze(value: unknown, where: string, above: readonly object
 }
 
 /**
- * A copy that may be changed. Objects with `names` for keys have them in the opposite order: equal
- * states came about in any order.
+ * A mutable copy. An object whose keys are all in `names` has them reversed, to expose a dependence
+ * on insertion order.
  */
 export function copyOf(value: unknown, names: readonly string[]): unknown {
   if (typeof value !== "object" || value === null) return value;

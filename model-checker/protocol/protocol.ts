@@ -1,14 +1,14 @@
 /**
- * A distributed protocol as a few pure functions over plain data. What surrounds its processes is
- * not written here: `ProtocolBounds` choose the network, the crashes and the liars.
+ * A distributed protocol as pure functions over plain data. The network, crashes and Byzantine
+ * processes are not part of it: `ProtocolBounds` chooses them.
  */
 
-/** What happens to a process: an input of its own, such as a timer or a client, or a message. */
+/** An event of a process: a local input, such as a timer or a client request, or a message. */
 export type ProtocolEvent<Message, Input = string> =
   | { readonly kind: "input"; readonly input: Input }
   | { readonly kind: "message"; readonly message: Message; readonly from: string };
 
-/** A message and who is to get it. */
+/** A message with its receiver. */
 export interface Sending<Message> {
   readonly to: string;
   readonly message: Message;
@@ -19,26 +19,27 @@ export function toAll<M>(names: readonly string[], message: M): readonly Sending
   return names.map((to) => ({ to, message }));
 }
 
-/** What a liar may send. */
+/** A message that a Byzantine process may send. */
 export interface ByzantineMessage<Message> extends Sending<Message> {
   /**
-   * What others must have sent before, to anybody: a liar can show their signatures and cannot
-   * forge them. It needs the network `again`, which forgets nothing.
+   * Messages that others must have sent before, to anybody. A Byzantine process can relay
+   * signatures, and cannot forge them. Needs the network `unordered-duplicating`, which forgets no
+   * message.
    */
   readonly quotes?: readonly { readonly from: string; readonly message: Message }[];
 }
 
-/** What a process makes of an event. */
+/** The result of a step. */
 export interface Reaction<Process, Message, Fact = never> {
   readonly next: Process;
   readonly sent?: readonly Sending<Message>[];
-  /** What others can see of this step, for the history. */
+  /** Facts for the history variable. */
   readonly seen?: readonly Fact[];
   /** For properties over steps alone: it is part of no state. */
   readonly detail?: unknown;
 }
 
-/** A step with what led to it. */
+/** A step with its process, previous state and event. */
 export interface TakenStep<Process, Message, Input = string, Fact = never>
   extends Reaction<Process, Message, Fact> {
   readonly name: string;
@@ -49,8 +50,8 @@ export interface TakenStep<Process, Message, Input = string, Fact = never>
 }
 
 /**
- * Something to ask of a state or a step. Say what it is over as narrowly as you can: the engine
- * asks once for each different view, and merges processes that no property can tell apart.
+ * A predicate on states or steps. Choose the narrowest `over`: the engine evaluates it once for
+ * each distinct argument, and merges local states that no property distinguishes.
  */
 export type Property<
   Process,
@@ -61,11 +62,11 @@ export type Property<
   View = Process,
 > =
   | { readonly over: "process"; holds(process: Process, name: string): boolean }
-  /** Asked of every two processes, in both orders. */
+  /** Evaluated on every pair of processes, in both orders. */
   | { readonly over: "pair"; holds(one: View, other: View): boolean }
   | { readonly over: "history"; holds(history: History): boolean }
   | { readonly over: "process-history"; holds(process: View, history: History): boolean }
-  /** Whether those of whom `holds` is true are enough. */
+  /** True if the processes that satisfy `holds` are `enough`. */
   | {
       readonly over: "quorum";
       holds(process: View, history: History): boolean;
@@ -85,8 +86,8 @@ export type Properties<Process, Message, Input, Fact, History, View> = Readonly<
 >;
 
 /**
- * A protocol. All values are plain data: objects, lists, texts, numbers, booleans, null. Every
- * function is pure: its answer depends on its arguments alone.
+ * A protocol. All values are plain data: objects, arrays, strings, numbers, booleans, null. Every
+ * function is pure: its result depends on its arguments alone.
  */
 export interface Protocol<
   Process,
@@ -96,80 +97,91 @@ export interface Protocol<
   History = null,
   View = Process,
 > {
-  /** Every process by its name, as it is at the beginning. */
+  /** The initial state of every process, by name. */
   readonly processes: Readonly<Record<string, Process>>;
 
-  /** What is in flight at the beginning. Nothing unless given. */
+  /** The messages in flight initially. Default: none. */
   readonly packets?: readonly Packet<Message>[];
 
-  /** What `process` may do by itself now. */
+  /** The inputs that are enabled in this local state. */
   inputs?(name: string, process: Process): readonly Input[];
 
-  /** What `process` makes of `event`. Null: it is beyond the search, so it does not happen. */
+  /** The local transition function. Null disables the step, like a state constraint in TLC. */
   step(
     name: string,
     process: Process,
     event: ProtocolEvent<Message, Input>,
   ): Reaction<Process, Message, Fact> | null;
 
-  /** What is left of `process` after a crash and a restart. Left out: it begins anew. */
+  /** The local state after a crash and a restart. Default: the initial state. */
   restart?(name: string, process: Process): Process;
 
-  /** All that `name` may send if it is a liar. It signs with its own name. */
+  /** Every message that `name` may send if it is Byzantine. It cannot forge the sender. */
+  byzantineMessages?(name: string): readonly ByzantineMessage<Message>[];
+  /** @deprecated Use `byzantineMessages`. */
   lies?(name: string): readonly ByzantineMessage<Message>[];
 
-  /** What everybody together has seen. `after` says null where `fact` cannot happen now. */
+  /** A history variable, folded over the facts in `seen`. A null from `after` disables the step. */
   readonly history?: {
     readonly initial: History;
     after(history: History, fact: Fact, name: string): History | null;
   };
 
-  /** What must be true in every state, of every process, pair and step. */
+  /** Invariants: true in every state, for every process, pair and step. */
   readonly always: Properties<Process, Message, Input, Fact, History, View>;
 
   /**
-   * What must be true somewhere, of one process, pair or step: where it never is, the bounds hide
-   * what is to be checked.
+   * Reachability properties: true for some process, pair or step in some state. They guard against
+   * bounds that make the check vacuous.
    */
   readonly sometimes?: Properties<Process, Message, Input, Fact, History, View>;
 
   /**
-   * What every fair run must come to, from each state on. A run is fair if what can happen again
-   * and again does: so a message that is sent again and again arrives. Faults, lies and limited
-   * inputs need not happen. A goal over processes or pairs is one for each of them. The check
-   * visits all states for this, so keep the bounds small.
+   * Liveness properties, `[]<>P` under strong fairness: a step that is enabled infinitely often is
+   * taken, so a message that is resent for ever arrives. Faults, Byzantine messages and limited
+   * inputs need not happen. A goal over processes or pairs is one goal for each. The check keeps
+   * the whole state graph, so use small bounds.
    */
   readonly eventually?: Properties<Process, Message, Input, Fact, History, View>;
 
-  /** All that properties over more than one process see of it. Left out: everything. */
+  /** The projection that properties over several processes see. Default: the whole state. */
   view?(name: string, process: Process): View;
 
   /**
-   * Groups of processes that may change places, as far as that leaves the beginning as it is:
-   * states that differ by that alone count as one.
+   * Symmetry sets: groups of interchangeable processes. States that differ only by a permutation
+   * within them count as one. Only permutations that fix the initial state are used.
    */
+  readonly symmetry?: readonly (readonly string[])[];
+  /** @deprecated Use `symmetry`. */
   readonly alike?: readonly (readonly string[])[];
 
   /**
-   * `value` with names replaced. Left out: wherever a text is a name, also as a key, and lists keep
-   * their order. Give it where equal things would come out unequal, such as a sorted list of names.
-   * Two renamings in turn must give the same as one that does both.
+   * Applies a permutation of names to `value`. Default: replaces every string and key that is a
+   * name, and keeps the order of arrays. Override it if that breaks a canonical form, such as a
+   * sorted array of names. Applying two permutations in turn must equal applying their composition.
    */
   rename?<T>(value: T, names: ReadonlyMap<string, string>): T;
 }
 
-/** What surrounds the processes, and how far they may go. */
+/** The network, the faults, and the bounds of the search. */
 export interface ProtocolBounds {
   /**
-   * - `once`, the default: a message arrives at most once, in any order. Two equal messages are
-   *   two messages.
-   * - `again`: a message may arrive many times, or never.
+   * - `unordered-non-duplicating`, the default: a message arrives at most once, in any order. Two
+   *   equal messages are two messages.
+   * - `unordered-duplicating`: a message may arrive many times, or never.
    * - `fifo`: between two processes, messages arrive in the order of sending.
+   *
+   * `once` and `again` are deprecated spellings of the first two.
    */
-  readonly network?: "again" | "once" | "fifo";
+  readonly network?:
+    | "unordered-non-duplicating"
+    | "unordered-duplicating"
+    | "fifo"
+    | "once"
+    | "again";
   /**
-   * Whether equal messages in flight count as one, on the network `once`: a set instead of a
-   * multiset. It keeps retries finite, and hides each run in which both copies arrive.
+   * Whether equal messages in flight count as one, on `unordered-non-duplicating`: a set instead of
+   * a multiset. It keeps retries finite, and hides each run in which both copies arrive.
    */
   readonly mergeEqual?: boolean;
   /** Whether messages may be lost. By default they may, but on `fifo` links they are not. */
@@ -182,7 +194,9 @@ export interface ProtocolBounds {
   readonly crashes?: number;
   /** How often an input may happen in all, by its text or its `kind`. Others: without limit. */
   readonly inputs?: Readonly<Record<string, number>>;
-  /** Names of processes that lie: any of their `lies` may arrive at any time. */
+  /** The Byzantine processes: any of their `byzantineMessages` may arrive at any time. */
+  readonly byzantine?: readonly string[];
+  /** @deprecated Use `byzantine`. */
   readonly liars?: readonly string[];
 }
 
@@ -191,7 +205,7 @@ export interface Packet<Message> extends Sending<Message> {
   readonly from: string;
 }
 
-/** One thing that can happen. */
+/** The label of a transition. `lie` is the delivery of a Byzantine message. */
 export type ProtocolAction<Message, Input = string> =
   | { readonly kind: "input"; readonly name: string; readonly input: Input }
   | { readonly kind: "crash"; readonly name: string }

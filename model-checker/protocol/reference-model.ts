@@ -1,9 +1,10 @@
 /**
- * A protocol as a plain model: every state is written out, nothing is remembered or left out. It is
- * what `Protocol` and `ProtocolBounds` mean, and the oracle that the engine must agree with.
+ * The reference semantics of `Protocol` and `ProtocolBounds`: explicit states, no caches and no
+ * reductions. It is the oracle that the engine must agree with.
  */
 import { encode, textOf } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
+import { normalizeBounds, normalizeProtocol } from "./deprecated-spellings.ts";
 import { evaluateProperties, type ProtocolState, type Visit } from "./evaluate-properties.ts";
 import { ProtocolError } from "./plain-data.ts";
 import type {
@@ -15,9 +16,9 @@ import type {
   Sending,
   TakenStep,
 } from "./protocol.ts";
-import { type Renaming, renamings, textAfter } from "./symmetry.ts";
+import { type NamePermutation, namePermutations, textAfter } from "./symmetry.ts";
 
-/** The name under which a `step` that throws is reported, before what it said. */
+/** The prefix of the violation for a `step` that throws. The error's message follows. */
 export const THROWN = "a step throws: ";
 
 /** The text that `bounds.inputs` knows an input by. */
@@ -32,25 +33,32 @@ export function crashStep<P, M, I, F>(name: string, before: P, next: P): TakenSt
   return { name, before, event, next, sent: [], seen: [], isCrash: true };
 }
 
-/** All behaviours of `protocol`; with `symmetry`, up to the names of those alike. */
+/** All behaviours of `protocol`; with `symmetry`, up to permutations within its symmetry sets. */
 export function referenceModel<P, M, I, F, H, V>(
-  protocol: Protocol<P, M, I, F, H, V>,
-  bounds: ProtocolBounds,
+  givenProtocol: Protocol<P, M, I, F, H, V>,
+  givenBounds: ProtocolBounds,
   symmetry = true,
 ): Model<Visit<P, M, H>, ProtocolAction<M, I>> {
-  const { liars = [], network = "once" } = bounds;
-  const honest = Object.keys(protocol.processes).filter((name) => !liars.includes(name));
+  const [protocol, bounds] = [normalizeProtocol(givenProtocol), normalizeBounds(givenBounds)];
+  const { byzantine = [], network = "unordered-non-duplicating" } = bounds;
+  const honest = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
   const texts = symmetriesOf(protocol, bounds, symmetry).map((names) =>
     textAfter(names, protocol.rename?.bind(protocol)),
   );
-  const surroundings = { protocol, bounds, network, honest, ...liesOf(protocol, bounds, honest) };
-  const beginning = beginningOf(protocol, bounds);
-  const initial = { ...beginning, packets: beginning.packets.filter(isKept(surroundings)) };
+  const context = {
+    protocol,
+    bounds,
+    network,
+    honest,
+    ...byzantineMessagesOf(protocol, bounds, honest),
+  };
+  const beginning = initialStateOf(protocol, bounds);
+  const initial = { ...beginning, packets: beginning.packets.filter(isKept(context)) };
   return {
     initial: [evaluateProperties(protocol, honest, initial, null)],
     *steps({ state }) {
-      for (const move of [messagesArrive, liarsSpeak, processesAct]) {
-        for (const [action, visit] of move(surroundings, state)) {
+      for (const move of [networkSteps, byzantineSends, processSteps]) {
+        for (const [action, visit] of move(context, state)) {
           if (visit !== null) yield [action, visit];
         }
       }
@@ -66,13 +74,12 @@ export function referenceModel<P, M, I, F, H, V>(
   };
 }
 
-/** The state before anything happened. */
-function beginningOf<P, M, I, F, H, V>(
+function initialStateOf<P, M, I, F, H, V>(
   { processes, packets = [], history }: Protocol<P, M, I, F, H, V>,
   bounds: ProtocolBounds,
 ): ProtocolState<P, M, H> {
-  const { liars = [] } = bounds;
-  const honest = Object.entries(processes).filter(([name]) => !liars.includes(name));
+  const { byzantine = [] } = bounds;
+  const honest = Object.entries(processes).filter(([name]) => !byzantine.includes(name));
   return {
     processes: Object.fromEntries(honest),
     packets: inNetwork(packets, bounds),
@@ -92,34 +99,34 @@ function textOfState<P, M, H>(
   return [...named.sort(), textOf(history), textOf(spent), ...inFlight].join();
 }
 
-/** The ways to exchange processes that are alike and leave beginning and budgets as they are. */
+/** The permutations within the symmetry sets that fix the initial state and the budgets. */
 export function symmetriesOf<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   bounds: ProtocolBounds,
   symmetry: boolean,
-): readonly Renaming[] {
-  const beginning = beginningOf(protocol, bounds);
-  const textAs = (names: Renaming): string =>
+): readonly NamePermutation[] {
+  const beginning = initialStateOf(protocol, bounds);
+  const textAs = (names: NamePermutation): string =>
     textOfState(beginning, bounds.network, textAfter(names, protocol.rename?.bind(protocol)));
-  const all = renamings(symmetry ? (protocol.alike ?? []) : [], bounds.liars);
+  const all = namePermutations(symmetry ? (protocol.symmetry ?? []) : [], bounds.byzantine);
   const text = textAs(new Map());
   // A budget for an input that is, or holds, a name sets that process apart.
   const budgets = Object.keys(bounds.inputs ?? {});
   const isLimited = (name: string): boolean =>
     budgets.some((kind) => kind === name || kind.includes(encode(name)));
-  const keepsBudgets = (names: Renaming): boolean =>
+  const keepsBudgets = (names: NamePermutation): boolean =>
     [...names].every(([from, to]) => from === to || !isLimited(from));
   return all.filter((names) => keepsBudgets(names) && textAs(names) === text);
 }
 
 /** Whether messages may be lost. */
-export function losesMessages({ network = "once", loss }: ProtocolBounds): boolean {
-  return network === "fifo" ? loss === true : network === "once" && loss !== false;
+export function losesMessages({ network, loss }: ProtocolBounds): boolean {
+  return network === "fifo" ? loss === true : network !== "unordered-duplicating" && loss !== false;
 }
 
-/** Whether equal messages in flight count as one. On `again` nothing could tell them apart. */
-export function mergesEqual({ network = "once", mergeEqual = false }: ProtocolBounds): boolean {
-  return network === "again" || (network === "once" && mergeEqual);
+/** Whether equal messages in flight count as one. A duplicating network cannot distinguish them. */
+export function mergesEqual({ network, mergeEqual = false }: ProtocolBounds): boolean {
+  return network === "unordered-duplicating" || (network !== "fifo" && mergeEqual);
 }
 
 /** The number for `item`, which may be a name that every object inherits, such as `toString`. */
@@ -131,83 +138,91 @@ export function countOf(
 }
 
 /** Everything that does not change during a search. */
-interface Surroundings<P, M, I, F, H, V> {
+interface Context<P, M, I, F, H, V> {
   readonly protocol: Protocol<P, M, I, F, H, V>;
   readonly bounds: ProtocolBounds;
   readonly network: NonNullable<ProtocolBounds["network"]>;
   readonly honest: readonly string[];
-  readonly lies: readonly { readonly packet: Packet<M>; readonly quotes: readonly string[] }[];
-  /** What a liar may quote stays known, even where it was sent to liars alone. */
+  readonly byzantineMessages: readonly {
+    readonly packet: Packet<M>;
+    readonly quotes: readonly string[];
+  }[];
+  /** A quotable message stays in the network, even if only Byzantine processes receive it. */
   readonly quotable: ReadonlySet<string>;
 }
 
-/** What can happen, each with what it leads to; null: it cannot, after all. */
+/** Actions with their successors; null: the action is disabled. */
 type Moves<P, M, I, H> = Iterable<readonly [ProtocolAction<M, I>, Visit<P, M, H> | null]>;
 
-function liesOf<P, M, I, F, H, V>(
+function byzantineMessagesOf<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
-  { liars = [], network = "once" }: ProtocolBounds,
+  { byzantine = [], network = "unordered-non-duplicating" }: ProtocolBounds,
   honest: readonly string[],
-): Pick<Surroundings<P, M, I, F, H, V>, "lies" | "quotable"> {
-  const lies = liars.flatMap((from) =>
-    (protocol.lies?.(from) ?? [])
+): Pick<Context<P, M, I, F, H, V>, "byzantineMessages" | "quotable"> {
+  const byzantineMessages = byzantine.flatMap((from) =>
+    (protocol.byzantineMessages?.(from) ?? [])
       .filter(({ to }) => honest.includes(to))
       .map(({ to, message, quotes = [] }) => ({
         packet: { from, to, message },
         quotes: quotes.map((quoted) => signed(quoted)),
       })),
   );
-  const quotable = new Set(lies.flatMap(({ quotes }) => quotes));
-  if (quotable.size > 0 && network !== "again") {
-    throw new ProtocolError(`lies that quote need the network "again", not "${network}"`);
+  const quotable = new Set(byzantineMessages.flatMap(({ quotes }) => quotes));
+  if (quotable.size > 0 && network !== "unordered-duplicating") {
+    throw new ProtocolError(
+      `Byzantine messages with quotes need the network "unordered-duplicating", not "${network}"`,
+    );
   }
-  return { lies, quotable };
+  return { byzantineMessages, quotable };
 }
 
-function* messagesArrive<P, M, I, F, H, V>(
-  around: Surroundings<P, M, I, F, H, V>,
+function* networkSteps<P, M, I, F, H, V>(
+  context: Context<P, M, I, F, H, V>,
   state: ProtocolState<P, M, H>,
 ): Moves<P, M, I, H> {
-  const { protocol, bounds, network, honest } = around;
+  const { protocol, bounds, network, honest } = context;
   for (const packet of deliverable(state.packets, network)) {
     const { from, to, message } = packet;
     if (!honest.includes(to)) continue;
     const event = { kind: "message", message, from } as const;
     const rest = { ...state, packets: state.packets.toSpliced(state.packets.indexOf(packet), 1) };
-    const left = network === "again" ? state : rest;
-    yield [{ kind: "deliver", ...packet }, take(around, left, to, event)];
+    const left = network === "unordered-duplicating" ? state : rest;
+    yield [{ kind: "deliver", ...packet }, take(context, left, to, event)];
     if (losesMessages(bounds)) {
       yield [{ kind: "lose", ...packet }, evaluateProperties(protocol, honest, rest, null)];
     }
     const again = spend(state, "duplications", bounds.duplications ?? 0);
-    if (network !== "again") {
-      yield [{ kind: "duplicate", ...packet }, take(around, again, to, event)];
+    if (network !== "unordered-duplicating") {
+      yield [{ kind: "duplicate", ...packet }, take(context, again, to, event)];
     }
   }
 }
 
-function* liarsSpeak<P, M, I, F, H, V>(
-  around: Surroundings<P, M, I, F, H, V>,
+function* byzantineSends<P, M, I, F, H, V>(
+  context: Context<P, M, I, F, H, V>,
   state: ProtocolState<P, M, H>,
 ): Moves<P, M, I, H> {
-  const sent = new Set(around.quotable.size === 0 ? [] : state.packets.map(signed));
-  for (const { packet, quotes } of around.lies) {
+  const sent = new Set(context.quotable.size === 0 ? [] : state.packets.map(signed));
+  for (const { packet, quotes } of context.byzantineMessages) {
     const { from, to, message } = packet;
     if (!quotes.every((quoted) => sent.has(quoted))) continue;
-    yield [{ kind: "lie", ...packet }, take(around, state, to, { kind: "message", message, from })];
+    yield [
+      { kind: "lie", ...packet },
+      take(context, state, to, { kind: "message", message, from }),
+    ];
   }
 }
 
-function* processesAct<P, M, I, F, H, V>(
-  around: Surroundings<P, M, I, F, H, V>,
+function* processSteps<P, M, I, F, H, V>(
+  context: Context<P, M, I, F, H, V>,
   state: ProtocolState<P, M, H>,
 ): Moves<P, M, I, H> {
-  const { protocol, bounds, honest } = around;
+  const { protocol, bounds, honest } = context;
   for (const name of honest) {
     const process = state.processes[name] as P;
     for (const input of protocol.inputs?.(name, process) ?? []) {
       const paid = spend(state, kindOf(input), countOf(bounds.inputs, kindOf(input)));
-      yield [{ kind: "input", name, input }, take(around, paid, name, { kind: "input", input })];
+      yield [{ kind: "input", name, input }, take(context, paid, name, { kind: "input", input })];
     }
     const crashed = spend(state, "crashes", bounds.crashes ?? 0);
     if (crashed === null) continue;
@@ -232,14 +247,14 @@ function spend<S extends { readonly spent: Readonly<Record<string, number>> }>(
   return used >= limit ? null : { ...state, spent: { ...state.spent, [item]: used + 1 } };
 }
 
-/** What `event` leads to. Null: it does not happen, or `state` was null already. */
+/** The successor under `event`. Null if it is disabled, or if `state` is null. */
 function take<P, M, I, F, H, V>(
-  around: Surroundings<P, M, I, F, H, V>,
+  context: Context<P, M, I, F, H, V>,
   state: ProtocolState<P, M, H> | null,
   name: string,
   event: ProtocolEvent<M, I>,
 ): Visit<P, M, H> | null {
-  const { protocol, honest } = around;
+  const { protocol, honest } = context;
   const before = state?.processes[name];
   if (state === null || before === undefined) return null;
   let step: ReturnType<typeof protocol.step>;
@@ -258,33 +273,33 @@ function take<P, M, I, F, H, V>(
     history = after;
   }
   const processes = { ...state.processes, [name]: step.next };
-  const next = send(around, { ...state, processes, history }, name, step.sent ?? []);
+  const next = send(context, { ...state, processes, history }, name, step.sent ?? []);
   return next && evaluateProperties(protocol, honest, next, { ...step, name, before, event });
 }
 
 /** `state` with more in flight, or null where that is beyond the bounds. */
 function send<P, M, I, F, H, V>(
-  around: Surroundings<P, M, I, F, H, V>,
+  context: Context<P, M, I, F, H, V>,
   state: ProtocolState<P, M, H>,
   from: string,
   sent: readonly Sending<M>[],
 ): ProtocolState<P, M, H> | null {
-  const { bounds } = around;
-  const known = sent.map((sending) => ({ from, ...sending })).filter(isKept(around));
+  const { bounds } = context;
+  const known = sent.map((sending) => ({ from, ...sending })).filter(isKept(context));
   const inFlight = inNetwork([...state.packets, ...known], bounds);
   return inFlight.length > (bounds.messages ?? Number.POSITIVE_INFINITY)
     ? null
     : { ...state, packets: inFlight };
 }
 
-/** Whether anybody will get it, or may quote it. */
-function isKept<P, M, I, F, H, V>({ honest, quotable }: Surroundings<P, M, I, F, H, V>) {
+/** Whether an honest process receives the packet, or a Byzantine one may quote it. */
+function isKept<P, M, I, F, H, V>({ honest, quotable }: Context<P, M, I, F, H, V>) {
   return (packet: Packet<M>): boolean => {
     return honest.includes(packet.to) || quotable.has(signed(packet));
   };
 }
 
-/** A message as its sender signs it, whoever gets it. */
+/** A message as its sender signs it, without the receiver. */
 export function signed({
   from,
   message,
@@ -315,7 +330,7 @@ function byLink<M>(
   return packets.toSorted((a, b) => (linkOf(a) < linkOf(b) ? -1 : linkOf(a) > linkOf(b) ? 1 : 0));
 }
 
-/** Those that may arrive next: on `fifo` links, the oldest of each. */
+/** The packets that may arrive next: on `fifo` links, the oldest of each link. */
 function deliverable<M>(
   packets: readonly Packet<M>[],
   network: ProtocolBounds["network"],

@@ -1,27 +1,38 @@
-/** Processes that may change places: the renamings, and what they do to plain data. */
+/** Permutations of process names, and their action on plain data. */
 import { encode } from "../search/canonical.ts";
 
-/** Each name with the one that takes its place; names that are missing stay. */
-export type Renaming = ReadonlyMap<string, string>;
+/** Maps each name to its image. Names that are missing are fixed. */
+export type NamePermutation = ReadonlyMap<string, string>;
 
-/** Those of eight processes. Every local state is encoded under each. */
-const MOST_RENAMINGS = 40_320;
-/** Where there would be more, this many are used. */
-const RENAMINGS_OF_PARTS = 720;
+/** A permutation of the processes: the one at position i goes to `to[i]`. */
+export interface Permutation {
+  readonly names: NamePermutation;
+  readonly to: readonly number[];
+}
+
+/** `names` as a permutation of the positions in `processes`. */
+export function permutationOf(names: NamePermutation, processes: readonly string[]): Permutation {
+  return { names, to: processes.map((name) => processes.indexOf(names.get(name) ?? name)) };
+}
+
+/** 8!, because every local state is encoded under each permutation. */
+const MAX_PERMUTATIONS = 40_320;
+/** A larger group is split until it has at most so many. */
+const MAX_PERMUTATIONS_AFTER_SPLIT = 720;
 
 /**
- * The groups whose names a search exchanges: `alike` without the `fixed` names. If these have too
- * many renamings, they are split. A subgroup merges fewer states, and is as sound.
+ * The symmetry sets without the `fixed` names. Sets with too many permutations are split: a
+ * subgroup merges fewer states, and is as sound.
  */
-export function exchangedGroups(
-  alike: readonly (readonly string[])[],
+export function symmetrySets(
+  symmetry: readonly (readonly string[])[],
   fixed: readonly string[] = [],
 ): { readonly groups: readonly (readonly string[])[]; readonly isSplit: boolean } {
-  let groups = alike.map((names) => names.filter((name) => !fixed.includes(name)));
+  let groups = symmetry.map((names) => names.filter((name) => !fixed.includes(name)));
   const count = (): number =>
     groups.flatMap((names) => names.map((_, i) => i + 1)).reduce((a, b) => a * b, 1);
-  const isSplit = count() > MOST_RENAMINGS;
-  while (isSplit && count() > RENAMINGS_OF_PARTS) {
+  const isSplit = count() > MAX_PERMUTATIONS;
+  while (isSplit && count() > MAX_PERMUTATIONS_AFTER_SPLIT) {
     const [largest = [], ...others] = groups.toSorted((a, b) => b.length - a.length);
     const half = Math.ceil(largest.length / 2);
     groups = [largest.slice(0, half), largest.slice(half), ...others];
@@ -29,18 +40,21 @@ export function exchangedGroups(
   return { groups, isSplit };
 }
 
-/** Every way to exchange names within `exchangedGroups`. */
-export function renamings(
-  alike: readonly (readonly string[])[],
+/** Every permutation within `symmetrySets`; the identity comes first. */
+export function namePermutations(
+  symmetry: readonly (readonly string[])[],
   fixed: readonly string[] = [],
-): readonly Renaming[] {
-  return exchangedGroups(alike, fixed).groups.reduce<readonly Renaming[]>(
+): readonly NamePermutation[] {
+  return symmetrySets(symmetry, fixed).groups.reduce<readonly NamePermutation[]>(
     (all, free) => {
       const orders = permutationsOf(free);
-      return all.flatMap((renaming) =>
+      return all.flatMap((permutation) =>
         orders.map(
           (order) =>
-            new Map([...renaming, ...free.map((name, i) => [name, order[i]] as [string, string])]),
+            new Map([
+              ...permutation,
+              ...free.map((name, i) => [name, order[i]] as [string, string]),
+            ]),
         ),
       );
     },
@@ -56,14 +70,14 @@ function permutationsOf(names: readonly string[]): readonly (readonly string[])[
 }
 
 /**
- * `value` with every name replaced, as a text and as a key. A list keeps its order: where order
+ * `value` with every name replaced, as a string and as a key. A list keeps its order: where order
  * means nothing, write a set as an object with the names as keys, `{ a: true, b: true }`.
  */
-export function renamed<T>(value: T, names: Renaming): T {
+export function renamed<T>(value: T, names: NamePermutation): T {
   return names.size === 0 ? value : (rename(value, names) as T);
 }
 
-function rename(value: unknown, names: Renaming): unknown {
+function rename(value: unknown, names: NamePermutation): unknown {
   if (typeof value === "string") return names.get(value) ?? value;
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => rename(item, names));
@@ -72,10 +86,10 @@ function rename(value: unknown, names: Renaming): unknown {
   );
 }
 
-/** The canonical text of a value after its renaming; those of objects are kept as long as they. */
+/** The canonical text of a value under a permutation, cached by object. */
 export function textAfter(
-  names: Renaming,
-  rename: <T>(value: T, names: Renaming) => T = renamed,
+  names: NamePermutation,
+  rename: <T>(value: T, names: NamePermutation) => T = renamed,
 ): (value: unknown) => string {
   const known = new WeakMap<object, string>();
   return (value) => {

@@ -1,10 +1,8 @@
-/**
- * One text for everything that is equal, and one for everything that differs: canonical
- * encodings, and 64-bit keys made from them by a strong hash.
- */
-import { sha256 } from "./sha256.ts";
+/** Canonical encodings of plain data, and 64-bit keys and digests made from them by SHA-256. */
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 
-/** Of Node, where this runs in Node: it is several times faster. */
+/** Undefined in a browser. It is several times faster than SHA-256 in JavaScript. */
 const crypto = globalThis.process?.getBuiltinModule?.("node:crypto");
 
 /** A field's name and how it begins in the text. */
@@ -14,7 +12,7 @@ type Field = readonly [name: string, start: string];
 interface Shape {
   fields: readonly Field[] | null;
   readonly longer: Map<string, Shape>;
-  /** The field that came next at first, and the shape with it: mostly it is the only one. */
+  /** An inline cache of the first transition from this shape, which is usually the only one. */
   usual: string | null;
   usualShape: Shape | null;
 }
@@ -63,7 +61,7 @@ export function encode(value: unknown): string {
 
 const texts = new WeakMap<object, string>();
 
-/** `encode(value)`, kept as long as the value: for what is compared again and again. */
+/** `encode(value)`, cached by object, for values that are compared repeatedly. */
 export function textOf(value: object): string {
   let text = texts.get(value);
   if (text === undefined) {
@@ -73,24 +71,21 @@ export function textOf(value: object): string {
   return text;
 }
 
-/** A 64-bit key in two 32-bit lanes. */
+/** A 64-bit key in two 32-bit halves. */
 export type Key = readonly [low: number, high: number];
 
-/** The key of a text: the first 64 bits of its SHA-256. */
-export function keyOf(text: string): Key {
-  if (crypto === undefined) {
-    const [low = 0, high = 0] = sha256(text);
-    return [low, high];
-  }
-  const digest = crypto.hash("sha256", text, "buffer");
-  return [digest.readInt32LE(0), digest.readInt32LE(4)];
+function hashOf(text: string): Uint8Array {
+  return crypto?.hash("sha256", text, "buffer") ?? sha256(utf8ToBytes(text));
 }
 
-/** A short digest of a text, for people and for trace files. */
+/** The key of a text: the first 64 bits of its SHA-256, little-endian. */
+export function keyOf(text: string): Key {
+  const { buffer, byteOffset } = hashOf(text);
+  const view = new DataView(buffer, byteOffset);
+  return [view.getInt32(0, true), view.getInt32(4, true)];
+}
+
+/** The first 12 hexadecimal digits of the SHA-256 of a text, as trace files have them. */
 export function digestOf(text: string): string {
-  if (crypto !== undefined) {
-    return crypto.createHash("sha256").update(text).digest("hex").slice(0, 12);
-  }
-  const words = [...sha256(text)].map((word) => (word >>> 0).toString(16).padStart(8, "0"));
-  return words.join("").slice(0, 12);
+  return bytesToHex(hashOf(text).subarray(0, 6));
 }

@@ -1,21 +1,21 @@
-/** Where a search that stops early is kept, so that another run goes on with it. */
+/** Checkpoints: a search that stops early is saved, and a later run resumes it. */
 
 /** A list of blocks, read in the order in which they were written. */
 export interface Checkpoint {
-  /** Whether a search is kept here. */
+  /** Whether it holds a saved search. */
   readonly isUsed: boolean;
   /** The next block, which the reader may keep. */
   read(): Int32Array<ArrayBuffer>;
   /** The first call begins a new list. */
   write(block: Int32Array): void;
   /**
-   * Called if what is kept does not fit the search. Returns true if it has become unused, so that
-   * the search begins anew: its states were those of an earlier release's kernel.
+   * Called if the saved search does not fit. Returns true if it was discarded, so that the search
+   * starts afresh: its states were those of an earlier release's kernel.
    */
   discard?(): boolean;
 }
 
-/** A search cannot be kept, or what is kept is of no use. */
+/** A search cannot be saved, or a checkpoint cannot be resumed. */
 export class CheckpointError extends Error {}
 
 /** Writes numbers of any size. */
@@ -28,7 +28,7 @@ export function readNumbers(from: Checkpoint): readonly number[] {
   return [...new Float64Array(from.read().buffer)];
 }
 
-/** Writes blocks, none of them empty, with their end. */
+/** Writes blocks, none of them empty, and an end marker. */
 export function writeBlocks(to: Checkpoint, blocks: Iterable<Int32Array>): void {
   for (const block of blocks) to.write(block);
   to.write(new Int32Array(0));

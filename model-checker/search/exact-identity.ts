@@ -1,12 +1,12 @@
 /**
- * Exact identity of global states, without fingerprints: the servers with their environment as
- * one interned tuple, the packets in flight as another. Two states are equal exactly when both
- * ids are. It certifies what the fingerprints claim, at several times the cost.
+ * Exact identity of global states, without fingerprints: the processes with the auxiliary state are
+ * one interned tuple, the packets another. Two states are equal exactly when both ids are. It rules
+ * out hash collisions, at several times the cost.
  */
 
 import { Tuples } from "../../tables/tuples.ts";
 
-/** What of `Components` matters here: the id that stands for `id` under renaming `r`. */
+/** The part of `InternTable` that is needed here: the image of `id` under permutation `r`. */
 export interface Images {
   image(id: number, r: number): number;
 }
@@ -17,37 +17,37 @@ function compare(a: readonly number[], b: readonly number[]): number {
   return at === -1 ? 0 : (a[at] as number) - (b[at] as number);
 }
 
-/** The exact identity of a state, up to renaming. */
+/** The exact identity of a state, up to symmetry. */
 export class ExactIdentity {
   private readonly clusters = new Tuples();
   private readonly networks = new Tuples();
   private readonly group: readonly { readonly to: readonly number[] }[];
   private readonly processes: Images;
-  private readonly environments: Images;
+  private readonly auxiliary: Images;
   private readonly packets: Images;
 
   constructor(
     group: readonly { readonly to: readonly number[] }[],
     processes: Images,
-    environments: Images,
+    auxiliary: Images,
     packets: Images,
   ) {
     this.group = group;
     this.processes = processes;
-    this.environments = environments;
+    this.auxiliary = auxiliary;
     this.packets = packets;
   }
 
-  /** (cluster, network) of the least of the state's renamings among `candidates`. */
+  /** (cluster, network) of the least of the state's images among `candidates`. */
   identify(
     record: ArrayLike<number>,
-    servers: number,
+    processCount: number,
     candidates: readonly number[],
   ): readonly [cluster: number, network: number] {
     let least: readonly [readonly number[], readonly number[]] | null = null;
     for (const r of candidates) {
-      const cluster = this.clusterUnder(record, servers, r);
-      const network = this.networkUnder(record, servers, r);
+      const cluster = this.clusterUnder(record, processCount, r);
+      const network = this.networkUnder(record, processCount, r);
       const order = least === null ? -1 : compare(cluster, least[0]) || compare(network, least[1]);
       if (order < 0) least = [cluster, network];
     }
@@ -55,20 +55,28 @@ export class ExactIdentity {
     return [this.clusters.intern(cluster), this.networks.intern(network)];
   }
 
-  private clusterUnder(record: ArrayLike<number>, servers: number, r: number): readonly number[] {
+  private clusterUnder(
+    record: ArrayLike<number>,
+    processCount: number,
+    r: number,
+  ): readonly number[] {
     const to = this.group[r]?.to ?? [];
-    const cluster = [this.environments.image(record[0] as number, r)];
-    for (let i = 0; i < servers; i++) {
+    const cluster = [this.auxiliary.image(record[0] as number, r)];
+    for (let i = 0; i < processCount; i++) {
       cluster[1 + (to[i] as number)] = this.processes.image(record[1 + i] as number, r);
     }
     return cluster;
   }
 
-  private networkUnder(record: ArrayLike<number>, servers: number, r: number): readonly number[] {
+  private networkUnder(
+    record: ArrayLike<number>,
+    processCount: number,
+    r: number,
+  ): readonly number[] {
     const network: number[] = [];
-    const count = record[servers + 1] as number;
+    const count = record[processCount + 1] as number;
     for (let i = 0; i < count; i++) {
-      network.push(this.packets.image(record[servers + 2 + i] as number, r));
+      network.push(this.packets.image(record[processCount + 2 + i] as number, r));
     }
     return network.sort((a, b) => a - b);
   }

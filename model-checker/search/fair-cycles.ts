@@ -1,31 +1,30 @@
 /**
- * Finds livelocks: runs that go on for ever, or end, without what must come about. Only fair runs
- * count: **what can happen again and again does happen again and again**. This is strong fairness,
- * as in TLA+. Steps that nobody has to take, such as faults, may happen for ever or never.
+ * Finds fair cycles: infinite or terminating runs that never reach a goal. Fairness is strong, as
+ * in TLA+: a step that is enabled infinitely often is taken infinitely often. Steps without a
+ * fairness constraint, such as faults, may happen for ever or never.
  *
- * A run that goes on for ever in a finite graph ends in a set of states that it visits again and
- * again, and these lead to each other. So the search takes the strongly connected parts of the
- * graph. In a fair run, each step that must be taken and can be taken in such a part is taken in
- * it. If one is not, no fair run visits its states again and again: they are left out, and the rest
- * is taken apart once more. What remains is a livelock (Emerson and Lei, 1987).
+ * An infinite run of a finite graph ends within one strongly connected component. If a constraint
+ * is enabled in a component but never taken inside it, no fair run visits the states that enable it
+ * for ever. Those are removed, and the rest is decomposed again. A component that survives is a
+ * livelock (Emerson and Lei, 1987).
  */
 import { Int32List } from "../../tables/growable.ts";
 import { completed } from "./slices.ts";
 
-/** One thing that can happen. */
+/** A transition. */
 export interface FairStep<S, A> {
   readonly action: A;
-  /** Equal for equal steps: if it can be taken again and again, it must be. Null: never. */
-  readonly duty: string | null;
-  /** Null: it leads beyond the bounds. What comes of such a run is not known. */
+  /** Its strong fairness constraint, shared by equal steps. Null: the step is never obligatory. */
+  readonly constraint: string | null;
+  /** Null: the step leaves the bounds, so the rest of such a run is unknown. */
   readonly next: S | null;
 }
 
-/** What can happen, and what must come about. */
+/** A state graph with a goal. */
 export interface FairGraph<S, A> {
   steps(state: S): Iterable<FairStep<S, A>>;
   isReached(state: S): boolean;
-  /** Whether it must come about again after it has. Else once is enough. */
+  /** Whether the goal is `[]<>P`. Otherwise it is `<>P`. */
   readonly isRecurrent?: boolean;
   /** One text for equal states, another for each other state. */
   encode(state: S): string;
@@ -37,35 +36,35 @@ export interface LivelockStep<S, A> {
   readonly state: S;
 }
 
-/** A run that never gets there: `before` happens once, then `again` for ever. Empty: nothing. */
+/** A lasso that misses the goal. An empty `cycle` means that the run ends after `stem`. */
 export interface Livelock<S, A> {
-  readonly before: readonly LivelockStep<S, A>[];
-  readonly again: readonly LivelockStep<S, A>[];
+  readonly stem: readonly LivelockStep<S, A>[];
+  readonly cycle: readonly LivelockStep<S, A>[];
 }
 
-/** Of a step that leads out: to where all is well, or beyond the bounds. */
+/** The target of a step to a live state, or beyond the bounds. */
 const OUT = -1;
-const NO_DUTY = 0;
+const NO_CONSTRAINT = 0;
 /** States, or steps of the decomposition, between two pauses. */
 const SLICE = 256;
 
-/** Looks for livelocks from state after state. What was visited once is not visited again. */
+/** Searches for livelocks from successive start states, and visits each state once. */
 export class LivelockSearch<S, A> {
   /** States visited. */
   visited = 0;
-  /** Whether there was no room: from then on nothing is found. */
+  /** Whether `maxStates` was exceeded. Nothing is found afterwards. */
   isFull = false;
   private readonly graph: FairGraph<S, A>;
   private readonly maxStates: number;
-  /** States from which every fair run gets there. */
-  private readonly fine = new Set<string>();
+  /** States from which every fair run reaches the goal. */
+  private readonly live = new Set<string>();
 
   constructor(graph: FairGraph<S, A>, maxStates = Number.POSITIVE_INFINITY) {
     this.graph = graph;
     this.maxStates = maxStates;
   }
 
-  /** A livelock that `start` can get into, or null. */
+  /** A livelock that `start` can reach, or null. */
   from(start: S): Livelock<S, A> | null {
     return completed(this.inSlicesFrom(start));
   }
@@ -73,7 +72,7 @@ export class LivelockSearch<S, A> {
   /** The same, with pauses. */
   *inSlicesFrom(start: S): Generator<void, Livelock<S, A> | null> {
     const text = this.graph.encode(start);
-    if (this.isFull || this.fine.has(text) || this.isEnd(start)) return null;
+    if (this.isFull || this.live.has(text) || this.isEnd(start)) return null;
     const numbers = new Map([[text, 0]]);
     const region = new Region<S, A>(start);
     for (let at = 0; at < region.states.length; at++) {
@@ -89,9 +88,9 @@ export class LivelockSearch<S, A> {
       if ((at + 1) % SLICE === 0) yield;
     }
     this.visited += region.states.length;
-    const part = yield* region.fairPart((state) => !this.graph.isReached(state));
-    if (part !== null) return region.livelockIn(part);
-    for (const text of numbers.keys()) this.fine.add(text);
+    const component = yield* region.fairComponent((state) => !this.graph.isReached(state));
+    if (component !== null) return region.livelockIn(component);
+    for (const text of numbers.keys()) this.live.add(text);
     return null;
   }
 
@@ -104,7 +103,7 @@ export class LivelockSearch<S, A> {
     const text = this.graph.encode(next);
     const known = numbers.get(text);
     if (known !== undefined) return known;
-    if (this.fine.has(text) || this.isEnd(next)) return OUT;
+    if (this.live.has(text) || this.isEnd(next)) return OUT;
     numbers.set(text, region.states.length);
     region.states.push(next);
     return region.states.length - 1;
@@ -114,12 +113,12 @@ export class LivelockSearch<S, A> {
 /** States that were not visited before, with the steps between them. */
 class Region<S, A> {
   readonly states: S[];
-  /** By state, where its steps begin; by step, where it leads, and its duty. */
+  /** By state, where its steps begin; by step, its target and its constraint. */
   private readonly first = new Int32List();
   private readonly targets = new Int32List();
-  private readonly duties = new Int32List();
+  private readonly constraints = new Int32List();
   private readonly actions: A[] = [];
-  private readonly dutyNumbers = new Map<string, number>();
+  private readonly constraintIds = new Map<string, number>();
   private work = 0;
 
   constructor(start: S) {
@@ -127,18 +126,20 @@ class Region<S, A> {
     this.first.push(0);
   }
 
-  /** A step of the state that comes next. One that changes nothing is none. */
-  add({ action, duty }: FairStep<S, A>, target: number): void {
+  /** Adds a step of the current state. Stuttering steps are ignored. */
+  add({ action, constraint }: FairStep<S, A>, target: number): void {
     if (target === this.first.length - 1) return;
     this.targets.push(target);
     this.actions.push(action);
-    if (duty !== null && !this.dutyNumbers.has(duty)) {
-      this.dutyNumbers.set(duty, this.dutyNumbers.size + 1);
+    if (constraint !== null && !this.constraintIds.has(constraint)) {
+      this.constraintIds.set(constraint, this.constraintIds.size + 1);
     }
-    this.duties.push(duty === null ? NO_DUTY : (this.dutyNumbers.get(duty) as number));
+    this.constraints.push(
+      constraint === null ? NO_CONSTRAINT : (this.constraintIds.get(constraint) as number),
+    );
   }
 
-  /** That state has no more steps. */
+  /** Ends the steps of the current state. */
   close(): void {
     this.first.push(this.targets.length);
   }
@@ -148,8 +149,8 @@ class Region<S, A> {
     for (let step = this.first.data[state] as number; step < end; step++) yield step;
   }
 
-  /** Open states that a fair run can visit for ever, as near to the start as possible; or null. */
-  *fairPart(isOpen: (state: S) => boolean): Generator<void, ReadonlySet<number> | null> {
+  /** The fair component of states without the goal that is nearest to the start, or null. */
+  *fairComponent(isOpen: (state: S) => boolean): Generator<void, ReadonlySet<number> | null> {
     let best: ReadonlySet<number> | null = null;
     let nearest = Number.POSITIVE_INFINITY;
     const all: number[] = [];
@@ -159,21 +160,21 @@ class Region<S, A> {
     }
     const open: (readonly number[])[] = [all];
     for (let states = open.pop(); states !== undefined; states = open.pop()) {
-      for (const part of yield* this.connected(states)) {
+      for (const component of yield* this.stronglyConnected(states)) {
         if (this.isSliceOver()) yield;
-        const inside = new Set(part);
+        const inside = new Set(component);
         const taken = new Set<number>();
-        for (const state of part) {
+        for (const state of component) {
           for (const step of this.stepsOf(state)) {
-            if (inside.has(this.targetAt(step))) taken.add(this.duties.data[step] as number);
+            if (inside.has(this.targetAt(step))) taken.add(this.constraints.data[step] as number);
           }
           if (this.isSliceOver()) yield;
         }
         const isFair = (state: number): boolean =>
-          this.dutiesIn([state]).every((duty) => taken.has(duty));
-        const rest = part.filter(isFair);
-        if (rest.length === part.length) {
-          if (least(part) < nearest) [best, nearest] = [inside, least(part)];
+          this.constraintsIn([state]).every((constraint) => taken.has(constraint));
+        const rest = component.filter(isFair);
+        if (rest.length === component.length) {
+          if (least(component) < nearest) [best, nearest] = [inside, least(component)];
         } else if (rest.length > 0) open.push(rest);
       }
     }
@@ -185,19 +186,22 @@ class Region<S, A> {
     return this.work % SLICE === 0;
   }
 
-  /** What must be taken of what can be taken in `states`. */
-  private dutiesIn(states: Iterable<number>): readonly number[] {
-    const duties = new Set<number>();
+  /** The fairness constraints that are enabled in some of `states`. */
+  private constraintsIn(states: Iterable<number>): readonly number[] {
+    const constraints = new Set<number>();
     for (const state of states) {
-      for (const step of this.stepsOf(state)) duties.add(this.duties.data[step] as number);
+      for (const step of this.stepsOf(state))
+        constraints.add(this.constraints.data[step] as number);
     }
-    duties.delete(NO_DUTY);
-    return [...duties];
+    constraints.delete(NO_CONSTRAINT);
+    return [...constraints];
   }
 
-  /** `states` in parts, each as large as possible, whose states lead to each other (Tarjan). */
-  private *connected(states: readonly number[]): Generator<void, readonly (readonly number[])[]> {
-    const parts: number[][] = [];
+  /** The strongly connected components of the subgraph on `states` (Tarjan). */
+  private *stronglyConnected(
+    states: readonly number[],
+  ): Generator<void, readonly (readonly number[])[]> {
+    const components: number[][] = [];
     const isIn = new Set(states);
     const order = new Map<number, number>();
     const low = new Map<number, number>();
@@ -229,39 +233,39 @@ class Region<S, A> {
         const parent = path.at(-1);
         if (parent !== undefined) lower(parent.state, low.get(at.state) as number);
         if (low.get(at.state) !== order.get(at.state)) continue;
-        const part = stack.splice(stack.lastIndexOf(at.state));
-        for (const state of part) isOpen.delete(state);
-        parts.push(part);
+        const component = stack.splice(stack.lastIndexOf(at.state));
+        for (const state of component) isOpen.delete(state);
+        components.push(component);
       }
     }
-    return parts;
+    return components;
   }
 
-  /** The shortest way into `part`, and a short fair loop in it. */
-  livelockIn(part: ReadonlySet<number>): Livelock<S, A> {
-    const isPart = (step: number): boolean => part.has(this.targets.data[step] as number);
-    const before = part.has(0) ? [] : this.way(0, () => true, isPart);
-    const start = before.length === 0 ? 0 : this.targetAt(before.at(-1));
-    const again: number[] = [];
+  /** A shortest stem into `component`, and a short fair cycle in it. */
+  livelockIn(component: ReadonlySet<number>): Livelock<S, A> {
+    const isInside = (step: number): boolean => component.has(this.targets.data[step] as number);
+    const stem = component.has(0) ? [] : this.shortestPath(0, () => true, isInside);
+    const start = stem.length === 0 ? 0 : this.targetAt(stem.at(-1));
+    const cycle: number[] = [];
     const visited = new Set([start]);
     let at = start;
     const go = (isWanted: (step: number) => boolean): void => {
-      for (const step of this.way(at, isPart, isWanted)) {
-        again.push(step);
+      for (const step of this.shortestPath(at, isInside, isWanted)) {
+        cycle.push(step);
         at = this.targetAt(step);
         visited.add(at);
       }
     };
     for (;;) {
-      const taken = new Set(again.map((step) => this.duties.data[step]));
-      const left = this.dutiesIn(visited).filter((duty) => !taken.has(duty));
-      if (left.length > 0) go((step) => left.includes(this.duties.data[step] as number));
+      const taken = new Set(cycle.map((step) => this.constraints.data[step]));
+      const left = this.constraintsIn(visited).filter((constraint) => !taken.has(constraint));
+      if (left.length > 0) go((step) => left.includes(this.constraints.data[step] as number));
       else if (at !== start) go((step) => this.targetAt(step) === start);
-      else return { before: before.map(this.told), again: again.map(this.told) };
+      else return { stem: stem.map(this.toStep), cycle: cycle.map(this.toStep) };
     }
   }
 
-  private readonly told = (step: number): LivelockStep<S, A> => {
+  private readonly toStep = (step: number): LivelockStep<S, A> => {
     return { action: this.actions[step] as A, state: this.states[this.targetAt(step)] as S };
   };
 
@@ -269,8 +273,8 @@ class Region<S, A> {
     return this.targets.data[step as number] as number;
   }
 
-  /** The fewest steps from `start`, all of them allowed, of which the last is wanted. */
-  private way(
+  /** A shortest path of allowed steps from `start` that ends with a wanted step. */
+  private shortestPath(
     start: number,
     isAllowed: (step: number) => boolean,
     isWanted: (step: number) => boolean,
@@ -280,14 +284,14 @@ class Region<S, A> {
       for (const step of this.stepsOf(state)) {
         const target = this.targetAt(step);
         if (target === OUT || !isAllowed(step)) continue;
-        if (isWanted(step)) return [...this.back(into, state), step];
+        if (isWanted(step)) return [...this.traceBack(into, state), step];
         if (!into.has(target)) into.set(target, [state, step]);
       }
     }
-    throw new Error("the states of a livelock lead to each other");
+    throw new Error("a livelock must be strongly connected");
   }
 
-  private back(
+  private traceBack(
     into: ReadonlyMap<number, readonly [state: number, step: number] | null>,
     end: number,
   ): readonly number[] {

@@ -1,36 +1,39 @@
 /**
- * Interning. The parts of a global state (processes, packets, the environment) are few, while
- * their combinations are many: each gets a dense id, and a 64-bit key made once from its content.
+ * Collapse compression. The components of global states (local states, packets, auxiliary states)
+ * are few, while their combinations are many. Each gets a dense id, and a 64-bit key that is hashed
+ * once from its content.
  */
 
 import { Int32List } from "../../tables/growable.ts";
 import { encode, type Key, keyOf } from "./canonical.ts";
 
-/** A way to exchange names, and what it does to a value that contains them. */
-export interface IdPermutation {
+/** An element of the symmetry group. */
+export interface GroupElement {
   readonly names: ReadonlyMap<string, string>;
 }
-export type Rename = <T>(value: T, names: IdPermutation["names"]) => T;
+export type Rename = <T>(value: T, names: GroupElement["names"]) => T;
 
-/** Interned values of one kind, with their keys under every renaming of the servers. */
+/** Interned values of one kind, with their keys under every permutation. */
 export class InternTable<T> {
   readonly values: T[] = [];
-  /** Key of `id` under renaming `r`: entries 2 * (id * renamings + r) and the one after. */
+  /** Key of `id` under permutation `r`: entries 2 * (id * group.length + r) and the next. */
   readonly keys = new Int32List();
   private readonly ids = new Map<string, number>();
   private readonly images = new Int32List();
-  /** By id: an earlier value of which it is an image, and under which renaming. */
+  /** By id: an earlier value of which it is an image, and under which permutation. */
   private readonly origins = new Map<number, readonly [id: number, r: number]>();
   private readonly products: (readonly number[] | undefined)[] = [];
   private readonly kind: string;
-  private readonly group: readonly IdPermutation[];
+  private readonly group: readonly GroupElement[];
   private readonly rename: Rename;
   private readonly onNew: (value: T) => void;
 
-  /** `kind` keeps the keys of different kinds apart; `onNew` is told of every id, in order. */
+  /**
+   * `kind` keeps the keys of different kinds apart; `onNew` is called for every new id, in order.
+   */
   constructor(
     kind: string,
-    group: readonly IdPermutation[],
+    group: readonly GroupElement[],
     rename: Rename,
     onNew: (value: T) => void,
   ) {
@@ -43,7 +46,7 @@ export class InternTable<T> {
   /** The id of `value`; equal values have equal ids. */
   intern(value: T): number {
     return this.add(value, (r, text) => {
-      const { names } = this.group[r] as IdPermutation;
+      const { names } = this.group[r] as GroupElement;
       return keyOf(`${this.kind} ${r === 0 ? text : encode(this.rename(value, names))}`);
     });
   }
@@ -52,7 +55,7 @@ export class InternTable<T> {
     const text = encode(value);
     const known = this.ids.get(text);
     if (known !== undefined) return known;
-    // What may throw comes first: the search may go on, and all tables must have the same ids.
+    // Calls that may throw come first: the search may go on, and all tables must have equal ids.
     const keys = this.group.map((_, r) => keyUnder(r, text));
     this.onNew(value);
     const id = this.values.push(value) - 1;
@@ -70,7 +73,7 @@ export class InternTable<T> {
     return this.values[id] as T;
   }
 
-  /** The id of the value renamed by renaming `r`; interns it where it is new. */
+  /** The id of the value under permutation `r`; interns it where it is new. */
   image(id: number, r: number): number {
     const at = id * this.group.length + r;
     const known = this.images.data[at] as number;
@@ -83,7 +86,7 @@ export class InternTable<T> {
 
   /** An image has the keys and the images of its origin, in another order. */
   private renamed(id: number, r: number): number {
-    const { names } = this.group[r] as IdPermutation;
+    const { names } = this.group[r] as GroupElement;
     const result = this.add(this.rename(this.valueOf(id), names), (next) => {
       const at = 2 * (id * this.group.length + this.product(r, next));
       return [this.keys.data[at] as number, this.keys.data[at + 1] as number];
@@ -93,22 +96,22 @@ export class InternTable<T> {
   }
 
   private product(first: number, next: number): number {
-    this.products[first] ??= productsOf((this.group[first] as IdPermutation).names, this.group);
+    this.products[first] ??= productsOf((this.group[first] as GroupElement).names, this.group);
     return this.products[first][next] as number;
   }
 }
 
-/** For each renaming of `group`: the one that does `first` and then it. */
+/** For each permutation of `group`: its composition with `first`, which is applied first. */
 function productsOf(
-  first: IdPermutation["names"],
-  group: readonly IdPermutation[],
+  first: GroupElement["names"],
+  group: readonly GroupElement[],
 ): readonly number[] {
-  const textOf = (all: Iterable<string>, { names }: IdPermutation): string =>
+  const textOf = (all: Iterable<string>, { names }: GroupElement): string =>
     JSON.stringify(Array.from(all, (name) => names.get(name)));
   const byText = new Map(group.map((it, r) => [textOf(first.keys(), it), r]));
   return group.map((next) => {
     const product = byText.get(textOf(first.values(), next));
-    if (product === undefined) throw new Error("two renamings in turn are not a renaming");
+    if (product === undefined) throw new Error("the permutations are not a group");
     return product;
   });
 }

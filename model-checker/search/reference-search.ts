@@ -1,19 +1,20 @@
 /**
- * A plain, obviously right explorer of any finite model: breadth first, every state kept as its
- * text in a Set. It serves your own protocol (`docs/your-protocol.md`), and is the oracle of the
- * engine, which is faster.
+ * A breadth-first search of any finite model that keeps every state as text in a Set. It is public
+ * (`docs/your-protocol.md`), and is the oracle that the engine is tested against.
  */
 
 import { encode as canonicalText } from "./canonical.ts";
 
-/** What is explored. States are plain data: objects, lists, texts, numbers, booleans, null. */
+/**
+ * A transition system. States are plain data: objects, arrays, strings, numbers, booleans, null.
+ */
 export interface Model<S, A = string> {
   readonly initial: readonly S[];
-  /** Everything that can happen in `state`, each with the state after it. */
+  /** The enabled actions of `state`, each with its successor. */
   steps(state: S): Iterable<readonly [action: A, next: S]>;
-  /** What `state` violates, or the step that led to it from `previous`; null: nothing. */
+  /** The property that `state`, or the step into it from `previous`, violates; or null. */
   violation(state: S, previous: S | null, action: A | null): string | null;
-  /** What must happen somewhere: where it never does, the bounds hide what is to be checked. */
+  /** Reachability properties. They guard against bounds that make the check vacuous. */
   readonly sometimes?: Readonly<Record<string, (state: S) => boolean>>;
   /** One text for equal states, another for each other state. Left out: its canonical JSON. */
   encode?(state: S): string;
@@ -29,7 +30,7 @@ export interface Exploration<S, A> {
   readonly depth: number;
   /** The names of `sometimes` that held in no state that was visited. */
   readonly unreached: readonly string[];
-  /** What is violated, and the fewest steps to it. */
+  /** The violated property, and a shortest counterexample. */
   readonly violation: { readonly property: string; readonly steps: readonly Step<S, A>[] } | null;
 }
 
@@ -68,8 +69,8 @@ function pathTo<S, A>(end: Visited<S, A>): readonly Step<S, A>[] {
 
 /**
  * Explores `model` breadth first, up to `maxStates` distinct states.
- * @throws TypeError where a state is no plain data, and the model has no `encode`; where the
- * model changes a state in place; and where `violation` answers neither a name nor nothing.
+ * @throws TypeError where a state is no plain data, and the model has no `encode`; where the model
+ * changes a state in place; and where `violation` returns neither a name nor null.
  */
 export function explore<S, A = string>(
   model: Model<S, A>,

@@ -1,11 +1,13 @@
-/** Runs a search until it ends or a limit is reached, and lets the event loop turn meanwhile. */
+/**
+ * Runs a search in slices until it ends or reaches a limit, and yields to the event loop between.
+ */
 import type { CheckStatus, StopReason } from "./verdict.ts";
 
 /** States expanded between two looks at the clock. */
 const SLICE = 4096;
-/** Seconds between two turns of the event loop, so that signals and timers are heard. */
+/** Seconds between two yields to the event loop, so that signal handlers and timers can run. */
 const TURN_SECONDS = 0.1;
-/** Bytes that the rest of the machine keeps. Without them, the system would end some process. */
+/** Memory left free for the rest of the machine, to keep clear of the OOM killer. */
 const SPARE_BYTES = 2 ** 28;
 
 /** A search that goes on in slices. */
@@ -107,7 +109,7 @@ function memoryLeft(): number {
   return globalThis.process?.availableMemory?.() ?? Number.POSITIVE_INFINITY;
 }
 
-/** Lets the event loop turn, in Node and in a browser's worker. */
+/** Yields to the event loop, in Node and in a browser's worker. */
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => {
     (globalThis.setImmediate ?? setTimeout)(resolve);

@@ -1,9 +1,9 @@
-/** Where blocks of numbers wait that a search needs only later: in memory, or in a file. */
+/** Blocks of numbers that a search needs only later: in memory, or spilled to a file. */
 
-/** Of Node. A browser has no files. */
+/** Undefined in a browser. */
 const fs = globalThis.process?.getBuiltinModule?.("node:fs");
 
-/** Numbers that one thread can hand to another. */
+/** Numbers that can be transferred to another thread. */
 export type Block = Int32Array<ArrayBuffer>;
 
 /** A block in memory, or its place in the file: `length` numbers from byte `start` on. */
@@ -13,7 +13,7 @@ export type SpilledBlock = Block | { readonly start: number; readonly length: nu
 export class SpillStore {
   private file: number | null = null;
   private end = 0;
-  /** Places in the file that are free again, by their size in bytes. */
+  /** A free list of file offsets, by size in bytes. */
   private readonly free = new Map<number, number[]>();
 
   /**
@@ -49,27 +49,27 @@ export class SpillStore {
     return { start, length: block.length };
   }
 
-  /** The block, which stays on the shelf. */
-  read(shelved: SpilledBlock): Block {
-    if (shelved instanceof Int32Array) return shelved;
-    const block = new Int32Array(shelved.length);
-    const bytes = fs.readSync(this.file as number, block, 0, block.byteLength, shelved.start);
+  /** Reads a block, and keeps it stored. */
+  read(spilled: SpilledBlock): Block {
+    if (spilled instanceof Int32Array) return spilled;
+    const block = new Int32Array(spilled.length);
+    const bytes = fs.readSync(this.file as number, block, 0, block.byteLength, spilled.start);
     if (bytes < block.byteLength) throw new Error("the disk lost a part of the search");
     return block;
   }
 
   /** The blocks, one at a time: together they may not fit into memory. */
   *readAll(all: readonly SpilledBlock[]): Iterable<Block> {
-    for (const shelved of all) yield this.read(shelved);
+    for (const spilled of all) yield this.read(spilled);
   }
 
-  /** The block, whose place is then free. */
-  take(shelved: SpilledBlock): Block {
-    if (shelved instanceof Int32Array) return shelved;
-    const room = roomFor(shelved);
+  /** Reads a block, and frees its space. */
+  take(spilled: SpilledBlock): Block {
+    if (spilled instanceof Int32Array) return spilled;
+    const room = roomFor(spilled);
     if (!this.free.has(room)) this.free.set(room, []);
-    this.free.get(room)?.push(shelved.start);
-    return this.read(shelved);
+    this.free.get(room)?.push(spilled.start);
+    return this.read(spilled);
   }
 
   /** Deletes the file. */

@@ -12,13 +12,13 @@ import {
 } from "./checkpoint.ts";
 import type { Block, SpilledBlock, SpillStore } from "./spill-store.ts";
 
-/** Numbers that go to the shelf together. */
+/** Numbers that are spilled together. */
 const SEGMENT = 1 << 14;
 
 /** A list of numbers from 0 on, in segments. Each number takes a byte if its whole segment can. */
 class SmallNumbers {
   length = 0;
-  private readonly shelf: SpillStore;
+  private readonly store: SpillStore;
   private readonly full: SpilledBlock[] = [];
   private last = new Int32Array(SEGMENT);
   /** The bits of all numbers in `last`. */
@@ -26,8 +26,8 @@ class SmallNumbers {
   /** The full segment that was read last. */
   private open: { readonly index: number; readonly numbers: Block | Uint8Array } | null = null;
 
-  constructor(shelf: SpillStore) {
-    this.shelf = shelf;
+  constructor(store: SpillStore) {
+    this.store = store;
   }
 
   push(value: number): void {
@@ -36,16 +36,16 @@ class SmallNumbers {
     this.bits |= value;
     if (offset < SEGMENT - 1) return;
     const { buffer } = this.bits < 256 ? new Uint8Array(this.last) : this.last.slice();
-    this.full.push(this.shelf.put(new Int32Array(buffer)));
+    this.full.push(this.store.put(new Int32Array(buffer)));
     this.bits = 0;
   }
 
   at(position: number): number {
     const index = Math.floor(position / SEGMENT);
-    const shelved = this.full[index];
-    if (shelved === undefined) return this.last[position % SEGMENT] as number;
+    const spilled = this.full[index];
+    if (spilled === undefined) return this.last[position % SEGMENT] as number;
     if (this.open?.index !== index) {
-      const block = this.shelf.read(shelved);
+      const block = this.store.read(spilled);
       this.open = { index, numbers: block.length < SEGMENT ? new Uint8Array(block.buffer) : block };
     }
     return this.open.numbers[position % SEGMENT] as number;
@@ -54,13 +54,13 @@ class SmallNumbers {
   save(to: Checkpoint): void {
     writeNumbers(to, this.length, this.bits);
     to.write(this.last);
-    writeBlocks(to, this.shelf.readAll(this.full));
+    writeBlocks(to, this.store.readAll(this.full));
   }
 
   load(from: Checkpoint): void {
     [this.length = 0, this.bits = 0] = readNumbers(from);
     this.last = from.read();
-    for (const block of readBlocks(from)) this.full.push(this.shelf.put(block));
+    for (const block of readBlocks(from)) this.full.push(this.store.put(block));
   }
 }
 
@@ -71,9 +71,9 @@ export class Trail {
   /** States found so far by the parent whose count comes next. */
   private children = 0;
 
-  constructor(shelf: SpillStore) {
-    this.childCounts = new SmallNumbers(shelf);
-    this.ordinals = new SmallNumbers(shelf);
+  constructor(store: SpillStore) {
+    this.childCounts = new SmallNumbers(store);
+    this.ordinals = new SmallNumbers(store);
   }
 
   /** A new state was found by action number `ordinal` of `parent`; parents never decrease. */

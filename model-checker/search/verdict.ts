@@ -9,10 +9,10 @@ export type Verdict = "exhausted" | "limit" | "violated";
 /** Why an exploration ended before every state was visited. */
 export type StopReason = "states" | "seconds" | "memory" | "interrupted";
 
-/** Why a check of a protocol did; `unbounded`: equal messages pile up without end. */
+/** Why a check of a protocol ended early. `unbounded`: equal messages pile up without end. */
 export type ProtocolStopReason = StopReason | "unbounded";
 
-/** How one property fared. */
+/** The result for one property. */
 export interface PropertyResult {
   readonly name: string;
   readonly kind: "always" | "sometimes";
@@ -26,7 +26,7 @@ export interface CheckStatus {
   readonly depth: number;
   /** States found whose successors are not yet known. */
   readonly queue: number;
-  /** Only while the search waits for all steps of single processes: how many are computed. */
+  /** Only during the precomputation of local transitions: the calls so far. */
   readonly prepared?: number | undefined;
   readonly seconds: number;
   readonly memoryBytes: number;

@@ -1,14 +1,6 @@
 /** Random writes from a seed, as a kernel might ask for them. */
 import type { Durable, Entry, PersistEffect, Snapshot } from "../../kernel/index.ts";
-
-/** Random numbers below a bound. A seed always gives the same ones (Lehmer, modulus 2^31 - 1). */
-export function chance(seed: number): (below: number) => number {
-  let state = (seed * 48_271) % 2_147_483_647;
-  return (below) => {
-    state = (state * 48_271) % 2_147_483_647;
-    return state % below;
-  };
-}
+import { randomIntegers } from "../../tables/random-numbers.ts";
 
 /** The term of the entry at `index`, which the durable state must hold or begin after. */
 function termAt({ snapshot, entries }: Durable, index: number): number {
@@ -18,7 +10,7 @@ function termAt({ snapshot, entries }: Durable, index: number): number {
 
 /** A generator of the next write for a durable state: votes, entries, cuts and snapshots. */
 export function randomWrites(seed: number): (durable: Durable) => PersistEffect {
-  const below = chance(seed);
+  const below = randomIntegers(seed);
   const entry = (index: number, term: number): Entry =>
     below(5) === 0
       ? { index, term, payload: { kind: "no-op" } }

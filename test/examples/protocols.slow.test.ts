@@ -19,7 +19,7 @@ describe("Paxos", () => {
     };
     expect((await checkProtocol(waiting, paxos.bounds)).verdict).toBe("exhausted");
     const alone = { ...waiting, processes: paxos.paxos(["x"]).processes };
-    const { violation } = await checkProtocol(alone, { network: "once" });
+    const { violation } = await checkProtocol(alone, { network: "unordered-non-duplicating" });
     expect(violation?.property).toBe("a value is chosen");
     // It waits for ever: nothing more has to happen.
     expect(violation?.again).toBe(violation?.steps.length);
@@ -33,7 +33,7 @@ describe("Multi-Paxos", () => {
     expect(await expectSameCount(protocol, bounds, "MultiPaxos")).toBe(193_648);
   });
 
-  it("keeps the state machines of all servers alike, and fills gaps", async () => {
+  it("keeps the state machines of all servers equal, and fills gaps", async () => {
     const found = await checkProtocol(protocol, bounds);
     expect(found).toMatchObject({ verdict: "exhausted", unreached: [] });
   });
@@ -59,15 +59,15 @@ describe("Multi-Paxos", () => {
 });
 
 describe("PBFT", () => {
-  it("has the 152,073 states of its specification, with 4 replicas and a liar", async () => {
+  it("has the 152,073 states of its specification, with 4 replicas, one of them Byzantine", async () => {
     expect(await expectSameCount(pbft.protocol, pbft.bounds, "Pbft")).toBe(152_073);
   });
   // r0 is the primary of view 0 and lies in the quick tests, and r3 is like r2.
   it.each([
     ["r1", "the primary of view 1", 13_426],
     ["r2", "a backup", 31_024],
-  ])("agrees with 4 replicas if %s lies: %s", async (liar, _, distinct) => {
-    const found = await checkProtocol(pbft.protocol, { ...pbft.bounds, liars: [liar] });
+  ])("agrees with 4 replicas if %s is Byzantine: %s", async (faulty, _, distinct) => {
+    const found = await checkProtocol(pbft.protocol, { ...pbft.bounds, byzantine: [faulty] });
     expect(found).toMatchObject({ verdict: "exhausted", unreached: [], distinct });
   });
 });

@@ -80,7 +80,7 @@ describe("Paxos", () => {
   });
 });
 
-describe("PBFT with one liar", () => {
+describe("PBFT with one Byzantine replica", () => {
   const { bounds, pbft } = byzantine;
   const ruleBroken = "no two replicas execute different requests";
 
@@ -89,12 +89,12 @@ describe("PBFT with one liar", () => {
     expect(found).toMatchObject({ verdict: "exhausted", unreached: [] });
   });
 
-  it.each(["r1", "r2"])("does not agree with 3 if %s lies", async (liar) => {
-    const found = await checkProtocol(pbft(3), { ...bounds, liars: [liar] });
+  it.each(["r1", "r2"])("does not agree with 3 if %s is Byzantine", async (faulty) => {
+    const found = await checkProtocol(pbft(3), { ...bounds, byzantine: [faulty] });
     expect(found.violation?.property).toBe(ruleBroken);
   });
 
-  it("does not agree with 3: the liar tells each of the others something else", async () => {
+  it("does not agree with 3: the primary equivocates", async () => {
     const found = await checkProtocol(pbft(3), bounds);
     expect(found.violation?.steps.map(({ action }) => action.kind)).toEqual(Array(4).fill("lie"));
   });
@@ -103,8 +103,8 @@ describe("PBFT with one liar", () => {
     ["r0", { skipsCommits: true }],
     ["r0", { trustsClaims: true }],
     ["r1", { trustsPrimary: true }],
-  ])("does not agree with 4 if %s lies and a rule is left out: %j", async (liar, bug) => {
-    const found = await checkProtocol(pbft(4, bug), { ...bounds, liars: [liar] });
+  ])("does not agree with 4 if %s is Byzantine and a rule is left out: %j", async (faulty, bug) => {
+    const found = await checkProtocol(pbft(4, bug), { ...bounds, byzantine: [faulty] });
     expect(found.violation?.property).toBe(ruleBroken);
   });
 });

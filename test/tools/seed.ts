@@ -1,5 +1,5 @@
 /** What `npm test` draws: a sample of what is too much for every run, by a seed that it prints. */
-import { randomNumbers } from "../random-numbers.ts";
+import { randomNumbers } from "../../tables/random-numbers.ts";
 
 /** The seed of this run. `QUORATE_SEED` sets it; `npm test` draws one. */
 export const SEED = Number(process.env["QUORATE_SEED"] ?? 1);

@@ -47,7 +47,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
     "state-machine",
     "kernel",
   ],
-  shell: ["shell", "state-machine", "kernel"],
+  shell: ["shell", "tables", "state-machine", "kernel"],
   simulator: ["simulator", "shell", "linearizability", "tables", "state-machine", "kernel"],
   service: ["service", "shell", "state-machine", "kernel"],
   compat: PRODUCT.filter((it) => it !== "cli" && it !== "explorer"),

@@ -1,7 +1,7 @@
-/** What the loop is given, and what it may ask. `../loop.ts` is the other side. */
+/** The imports of the WebAssembly module. `../loop.ts` provides them. */
 
 export declare const processCount: i32;
-export declare const renamings: i32;
+export declare const groupSize: i32;
 export declare const threads: i32;
 /** See `Rules`. */
 export declare const capacity: i32;
@@ -15,14 +15,14 @@ export declare const losesAbove: i32;
 export declare const isDropping: bool;
 export declare const isExact: bool;
 
-/** See `Facts`. After each answer, the columns have all ids that it leads to. */
+/** See `LoopTables`. After each call, the columns cover every id that its result leads to. */
 export declare function onPacket(process: i32, packet: i32): i32;
-export declare function after(surroundings: i32, change: i32): i32;
+export declare function after(auxiliary: i32, change: i32): i32;
 export declare function atRank(packet: i32, rank: i32): i32;
-/** These answer with a place in the column `lists`. */
+/** These return an offset into the column `lists`. */
 export declare function own(process: i32): i32;
 export declare function quotes(id: i32): i32;
-export declare function exchanges(ranking: i32): i32;
+export declare function permutations(ranking: i32): i32;
 /** See `Orbits`. */
 export declare function signature(process: i32): i32;
 /** The exact identity of the record of `length` numbers at `start`. */

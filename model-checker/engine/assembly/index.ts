@@ -1,31 +1,34 @@
 /**
- * The inner loop of a search, in AssemblyScript. It turns a batch of states into their successors
- * and the keys of these. The host says which keys are new, and gets their states.
+ * The inner loop of the search, in AssemblyScript. It expands a batch of states into successors and
+ * their keys. The host looks the keys up, and gets back the states that are new.
  */
-import { LOSS, NONE, NOTHING, PIECE } from "../layout.ts";
-import { evidence, forgetSteps, showState, showStep } from "./evaluation-queue.ts";
-import { Move } from "./facts.ts";
+import { EMPTY_SET, LOSS, NONE, PIECE } from "../layout.ts";
+import { evaluationQueue, forgetSteps, queueState, queueStep } from "./evaluation-queue.ts";
 import { threads } from "./host.ts";
 import { keyOf } from "./keys.ts";
 import { allocate, hashOf, List } from "./lists.ts";
+import { Move } from "./memo.ts";
+import { isPruned } from "./partial-order-reduction.ts";
 import { State } from "./state.ts";
-import { isCovered, Step, Steps } from "./steps.ts";
+import { Step, Steps } from "./steps.ts";
 
-export { evidence };
+export { evaluationQueue };
 
-/** Records end to end: those that the host gives, and those that it takes. */
+/** Consecutive state records: from the host, and for the host. */
 export const input = new List();
 export const output = new List();
 /** Where the pieces of `output` end. */
 export const ends = new List();
-/** By state of `output`: how it was found. */
+/**
+ * By state of `output`: its parent, the step of that parent, and the packet that the step removed.
+ */
 export const parents = new List();
 export const ordinals = new List();
 export const removals = new List();
-/** What `expand` counted: see `Findings`. */
+/** The counters of `expand`: see `Findings`. */
 export const counts = new List();
 
-/** The keys that one thread has to look up, in two lanes, and whether each is new. */
+/** The keys that one thread has to look up, as two 32-bit halves, and whether each is new. */
 @unmanaged
 class Owner {
   lows: List = new List();
@@ -33,14 +36,14 @@ class Owner {
   answers: List = new List();
 }
 
-/** A successor that waits for its answer. Its record follows. */
+/** A successor whose key is being looked up. Its record follows in memory. */
 @unmanaged
 class Successor {
   parent: i32;
   ordinal: i32;
   generated: i32;
   owner: Owner;
-  /** The place of its key at the owner. */
+  /** The index of its key in the owner's lists. */
   place: i32;
 
   @inline get state(): State {
@@ -53,7 +56,7 @@ const steps = new Steps();
 const owners = new List();
 while (owners.length < threads) owners.push(changetype<i32>(new Owner()));
 
-/** Keys that were given out lately: 2 to this power. Nobody needs to look them up again. */
+/** A cache of 2^RECENT_BITS keys that were sent to their owners, and need no second look-up. */
 const RECENT_BITS = 13;
 const recent = allocate(8 << RECENT_BITS);
 
@@ -70,15 +73,15 @@ export function expand(batch: List): void {
     for (let ordinal = 0; ordinal < steps.count; ordinal++) {
       const step = steps.at(ordinal);
       generated++;
-      const matters = step.slot === LOSS ? NOTHING : Move.of(step.slot).matters;
-      if (matters !== NOTHING) showStep(matters, parent, ordinal, generated);
-      if (isCovered(state, step)) continue;
+      const triggered = step.slot === LOSS ? EMPTY_SET : Move.of(step.slot).triggered;
+      if (triggered !== EMPTY_SET) queueStep(triggered, parent, ordinal, generated);
+      if (isPruned(state, step)) continue;
       const next = changetype<Successor>(batch.reserve(LABEL + roomFor(state, step)));
       next.parent = parent;
       next.ordinal = ordinal;
       next.generated = generated;
-      next.state.follow(state, step.slot, step.removed, step.surroundings);
-      if (giveOut(next)) batch.length += LABEL + next.state.length;
+      next.state.follow(state, step.slot, step.removed, step.auxiliary);
+      if (sendToOwner(next)) batch.length += LABEL + next.state.length;
     }
     at += state.length;
   }
@@ -88,13 +91,13 @@ export function expand(batch: List): void {
   counts.push(congested);
 }
 
-/** The most numbers in the record of what `step` makes of `state`. */
+/** An upper bound on the length of the successor's record. */
 function roomFor(state: State, step: Step): i32 {
   return state.length + (step.slot === LOSS ? 0 : Move.of(step.slot).sentCount);
 }
 
-/** Gives the key of `successor` to its owner. False if that was done lately. */
-function giveOut(successor: Successor): bool {
+/** Sends the key of `successor` to its owner. False if the cache already has it. */
+function sendToOwner(successor: Successor): bool {
   const key = keyOf(successor.state);
   const cached = recent + 8 * usize(hashOf(key, RECENT_BITS));
   if (load<i64>(cached) === key) return false;
@@ -107,13 +110,13 @@ function giveOut(successor: Successor): bool {
   return true;
 }
 
-/** The host threw the last batch away, so what was in it must come out again. */
+/** Clears the caches: the host discarded the last batch, and will expand it again. */
 export function forget(): void {
   memory.fill(recent, 0, 8 << RECENT_BITS);
   forgetSteps();
 }
 
-/** Puts the successors of `batch` that are new into `output`, and shows them to the judge. */
+/** Puts the new successors of `batch` into `output`, and queues them for evaluation. */
 export function keep(batch: List): void {
   let pieceStart = 0;
   for (let at = 0; at < batch.length; ) {
@@ -129,7 +132,7 @@ export function keep(batch: List): void {
     memory.copy(output.extend(length), changetype<usize>(state), 4 * length);
     parents.push(successor.parent);
     ordinals.push(successor.ordinal);
-    showState(state, successor.parent, successor.ordinal, successor.generated);
+    queueState(state, successor.parent, successor.ordinal, successor.generated);
   }
   if (output.length > 0) ends.push(output.length);
 }
@@ -141,7 +144,7 @@ export function listSteps(): void {
   for (let ordinal = 0; ordinal < steps.count; ordinal++) {
     const step = steps.at(ordinal);
     const next = changetype<State>(output.reserve(roomFor(state, step)));
-    next.follow(state, step.slot, step.removed, step.surroundings);
+    next.follow(state, step.slot, step.removed, step.auxiliary);
     output.length += next.length;
     ends.push(output.length);
     removals.push(step.removed === NONE ? NONE : state.packet(step.removed));
@@ -153,7 +156,7 @@ export function identify(): i64 {
   return keyOf(changetype<State>(input.address(0)));
 }
 
-/** The thread that owns the key with this low lane. */
+/** The thread that owns the key with these low 32 bits. */
 export function ownerOf(low: i32): i32 {
   return i32((u64(u32(low)) * u64(threads)) >> 32);
 }

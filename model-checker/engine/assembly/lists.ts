@@ -1,14 +1,14 @@
 /**
- * Numbers in the loop's own memory. Nothing is ever freed, so what a list held before it grew can
- * still be read at the old address.
+ * Lists and hash tables in linear memory. Nothing is freed, so an address that was taken before a
+ * list grew stays readable.
  */
 import { UNKNOWN } from "../layout.ts";
 
-/** Addresses have 32 bits, and would begin again at 4 GiB. */
+/** Addresses have 32 bits, and would wrap around at 4 GiB. */
 const MAX_BYTES: u64 = u64(3) << 30;
 let allocated: u64 = 0;
 
-/** The address of so many zeros. Ends the search with an error where there is no room. */
+/** Allocates zeroed memory. Aborts the search if there is none left. */
 export function allocate(bytes: u64): usize {
   allocated += bytes;
   if (allocated > MAX_BYTES) abort();
@@ -22,7 +22,7 @@ export class List {
   length: i32 = 0;
   private room: i32 = 0;
 
-  /** Where number `i` is. */
+  /** The address of element `i`. */
   @inline address(i: i32): usize {
     if (u32(i) >= u32(this.length)) unreachable();
     return this.start + 4 * usize(i);
@@ -40,14 +40,14 @@ export class List {
     store<i32>(this.extend(1), value);
   }
 
-  /** Makes the list longer by `count` numbers, and gives their address. */
+  /** Appends `count` elements, and returns their address. */
   @inline extend(count: i32): usize {
     const end = this.reserve(count);
     this.length += count;
     return end;
   }
 
-  /** Makes room for `count` numbers behind the end, and gives their address. */
+  /** Reserves `count` elements beyond the end, and returns their address. */
   @inline reserve(count: i32): usize {
     if (this.length + count > this.room) this.grow(count);
     return this.start + 4 * usize(this.length);
@@ -66,73 +66,73 @@ export class List {
   }
 }
 
-/** A place of `Answers`. `question` is 0 while it is free. */
+/** `key` is 0 while the entry is free. */
 @unmanaged
-class Answer {
-  question: u64;
-  answer: i32;
+class Entry {
+  key: u64;
+  value: i32;
 }
 
-/** The answers to one kind of question about two ids: a hash table. */
+/** A hash table that memoises one host function of two ids. */
 @unmanaged
-export class Answers {
+export class PairCache {
   private bits: i32 = 4;
   private size: i32 = 0;
-  private start: usize = allocate(offsetof<Answer>() << 4);
+  private start: usize = allocate(offsetof<Entry>() << 4);
 
-  /** The answer, or `UNKNOWN`. */
+  /** The cached value, or `UNKNOWN`. */
   @inline get(a: i32, b: i32): i32 {
-    const place = this.find(questionOf(a, b));
-    return place.question === 0 ? UNKNOWN : place.answer;
+    const entry = this.find(pairKey(a, b));
+    return entry.key === 0 ? UNKNOWN : entry.value;
   }
 
-  /** Keeps an answer unless it is `UNKNOWN`, and returns it. */
-  keep(a: i32, b: i32, answer: i32): i32 {
-    if (answer === UNKNOWN) return answer;
+  /** Caches `value` unless it is `UNKNOWN`, and returns it. */
+  set(a: i32, b: i32, value: i32): i32 {
+    if (value === UNKNOWN) return value;
     if (3 * ++this.size > 1 << this.bits) this.grow();
-    this.put(questionOf(a, b), answer);
-    return answer;
+    this.put(pairKey(a, b), value);
+    return value;
   }
 
-  @inline private find(question: u64): Answer {
-    let i = hashOf(question, this.bits);
-    let place = answerAt(this.start, i);
-    while (place.question !== question && place.question !== 0) {
+  @inline private find(key: u64): Entry {
+    let i = hashOf(key, this.bits);
+    let entry = entryAt(this.start, i);
+    while (entry.key !== key && entry.key !== 0) {
       i = (i + 1) & ((1 << this.bits) - 1);
-      place = answerAt(this.start, i);
+      entry = entryAt(this.start, i);
     }
-    return place;
+    return entry;
   }
 
-  private put(question: u64, answer: i32): void {
-    const place = this.find(question);
-    place.question = question;
-    place.answer = answer;
+  private put(key: u64, value: i32): void {
+    const entry = this.find(key);
+    entry.key = key;
+    entry.value = value;
   }
 
   private grow(): void {
     const old = this.start;
-    const places = 1 << this.bits++;
-    this.start = allocate(offsetof<Answer>() << this.bits);
-    for (let i = 0; i < places; i++) {
-      const place = answerAt(old, i);
-      if (place.question !== 0) this.put(place.question, place.answer);
+    const capacity = 1 << this.bits++;
+    this.start = allocate(offsetof<Entry>() << this.bits);
+    for (let i = 0; i < capacity; i++) {
+      const entry = entryAt(old, i);
+      if (entry.key !== 0) this.put(entry.key, entry.value);
     }
   }
 }
 
-function questionOf(a: i32, b: i32): u64 {
+function pairKey(a: i32, b: i32): u64 {
   return (u64(u32(a + 1)) << 32) | u64(u32(b));
 }
 
-function answerAt(start: usize, i: i32): Answer {
-  return changetype<Answer>(start + offsetof<Answer>() * usize(i));
+function entryAt(start: usize, i: i32): Entry {
+  return changetype<Entry>(start + offsetof<Entry>() * usize(i));
 }
 
 /** 2^64 divided by the golden ratio (Knuth, volume 3, section 6.4). */
 export const GOLDEN: u64 = (u64(0x9e3779b9) << 32) | 0x7f4a7c15;
 
-/** Spreads keys over numbers of so many bits. */
+/** Fibonacci hashing to `bits` bits. */
 export function hashOf(key: u64, bits: i32): i32 {
   return i32((key * GOLDEN) >> u64(64 - bits));
 }

@@ -1,8 +1,8 @@
-/** A state as a record of numbers, and what a step makes of it. */
+/** A state as a record of numbers, and its successor under a step. */
 import { DROPPED, HEAD, LOSS, NONE } from "../layout.ts";
 import { links, ranks, receivers, sent } from "./columns.ts";
-import { facts, Move } from "./facts.ts";
 import { isDropping, isFifo, isSet, processCount } from "./host.ts";
+import { Move, memo } from "./memo.ts";
 
 /** The head of a record, in the order of `../layout.ts`. Processes and packets follow. */
 @unmanaged
@@ -11,9 +11,8 @@ export class State {
   added: i32;
   countBefore: i32;
   count: i32;
-  surroundings: i32;
+  auxiliary: i32;
 
-  /** Numbers in the record. */
   @inline get length(): i32 {
     return HEAD + processCount + this.count;
   }
@@ -34,26 +33,26 @@ export class State {
     store<i32>(this.part(processCount + place), packet);
   }
 
-  /** The place of `packet`, or `NONE`. */
+  /** The index of `packet`, or `NONE`. */
   @inline placeOf(packet: i32): i32 {
     let place = NONE;
     for (let i = 0; i < this.count; i++) place = select(i, place, this.packet(i) === packet);
     return place;
   }
 
-  /** Whether an equal packet stands before the one at `place`. */
+  /** Whether an equal packet precedes the one at `place`. */
   @inline isCopy(place: i32): bool {
     const packet = this.packet(place);
     for (let i = place - 1; i >= 0; i--) if (this.packet(i) === packet) return true;
     return false;
   }
 
-  /** Writes what `slot` makes of `parent`, whose packet at place `removed` leaves the network. */
-  @inline follow(parent: State, slot: i32, removed: i32, surroundings: i32): void {
+  /** Writes the successor of `parent` under `slot`. The packet at index `removed` is consumed. */
+  @inline follow(parent: State, slot: i32, removed: i32, auxiliary: i32): void {
     this.last = slot;
     this.added = 0;
     this.countBefore = parent.count;
-    this.surroundings = surroundings;
+    this.auxiliary = auxiliary;
     for (let i = 0; i < processCount; i++) store<i32>(this.part(i), parent.process(i));
     let count = 0;
     for (let i = 0; i < parent.count; i++) {
@@ -79,35 +78,35 @@ export class State {
     this.added = this.count - kept;
   }
 
-  /** Drops the packets to which the mover will not react any more. */
+  /** Drops the packets that are dead after `move`: the mover will never react to them. */
   @inline private dropFor(move: Move): void {
     let count = 0;
     for (let i = 0; i < this.count; i++) {
       const packet = this.packet(i);
       this.setPacket(count++, packet);
       if (receivers.at(packet) !== move.mover) continue;
-      count -= i32(facts.onPacket(move.to, packet) === DROPPED);
+      count -= i32(memo.onPacket(move.to, packet) === DROPPED);
     }
     this.count = count;
   }
 
   @inline private isDropped(packet: i32): bool {
     const receiver = receivers.at(packet);
-    return receiver !== NONE && facts.onPacket(this.process(receiver), packet) === DROPPED;
+    return receiver !== NONE && memo.onPacket(this.process(receiver), packet) === DROPPED;
   }
 
   /** The first packet of `link` left, so the others move up. */
   private advance(link: i32): void {
     for (let i = 0; i < this.count; i++) {
       const packet = this.packet(i);
-      if (links.at(packet) === link) this.setPacket(i, facts.atRank(packet, ranks.at(packet) - 1));
+      if (links.at(packet) === link) this.setPacket(i, memo.atRank(packet, ranks.at(packet) - 1));
     }
   }
 
-  /** `packet` behind those of its link. */
+  /** `packet` with the rank of the tail of its link. */
   private queued(packet: i32): i32 {
     let rank = 0;
     for (let i = 0; i < this.count; i++) rank += i32(links.at(this.packet(i)) === links.at(packet));
-    return facts.atRank(packet, rank);
+    return memo.atRank(packet, rank);
   }
 }

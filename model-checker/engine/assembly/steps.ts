@@ -1,9 +1,9 @@
-/** Which steps a state has within the bounds, and which of them a search may skip. */
+/** The steps that are enabled in a state, within the bounds. */
 import { LOSS, NO_CHANGE, NONE } from "../layout.ts";
 import { lists, ranks, receivers, sent, signatures } from "./columns.ts";
-import { facts, Move } from "./facts.ts";
 import { capacity, isFifo, isKept, isSet, losesAbove, mayRepeat, processCount } from "./host.ts";
 import { List } from "./lists.ts";
+import { Move, memo } from "./memo.ts";
 import { State } from "./state.ts";
 
 /** One step of a state. */
@@ -11,12 +11,12 @@ import { State } from "./state.ts";
 export class Step {
   /** The move, or `LOSS`. */
   slot: i32;
-  /** Places among the packets, or `NONE`: of the one that arrives, and of the one that leaves. */
+  /** Packet indexes, or `NONE`: of the one that is delivered, and of the one that is consumed. */
   arrives: i32;
   removed: i32;
-  /** What the step changes around the processes, and what comes of that. */
+  /** The step's change of the auxiliary state, and the resulting auxiliary state. */
   change: i32;
-  surroundings: i32;
+  auxiliary: i32;
 }
 const STEP_LENGTH = i32(offsetof<Step>() / 4);
 
@@ -24,12 +24,12 @@ const STEP_LENGTH = i32(offsetof<Step>() / 4);
 @unmanaged
 export class Steps {
   count: i32 = 0;
-  /** The most messages of any step so far that found no room in the network, or `NONE`. */
+  /** The most messages that a step was disabled for, because the network was full; or `NONE`. */
   mostUnsent: i32 = NONE;
-  /** Whether a step of this state found none. */
+  /** Whether a step of this state was disabled in that way. */
   isCongested: bool = false;
   private all: List = new List();
-  /** A bit for each packet of the state. */
+  /** A Bloom filter of the state's packets. */
   private bits: i32 = 0;
 
   @inline at(ordinal: i32): Step {
@@ -50,7 +50,7 @@ export class Steps {
     const receiver = receivers.at(packet);
     if (receiver === NONE || (isFifo && ranks.at(packet) !== 0)) return;
     if (!isSet && !isFifo && state.isCopy(place)) return;
-    const slot = facts.onPacket(state.process(receiver), packet);
+    const slot = memo.onPacket(state.process(receiver), packet);
     if (slot >= 0) {
       this.offer(state, slot, place, isKept ? NONE : place, Move.of(slot).change);
       if (mayRepeat) this.offer(state, slot, place, NONE, Move.of(slot).changeAgain);
@@ -59,7 +59,7 @@ export class Steps {
   }
 
   @inline private ofProcess(state: State, position: i32): void {
-    const own = facts.own(state.process(position));
+    const own = memo.own(state.process(position));
     for (let i = own + 1, last = own + lists.at(own); i <= last; i++) {
       const slot = lists.at(i);
       const move = Move.of(slot);
@@ -70,9 +70,9 @@ export class Steps {
 
   /** Adds a step, unless the bounds exclude it. */
   @inline private offer(state: State, slot: i32, arrives: i32, removed: i32, change: i32): void {
-    const surroundings = facts.after(state.surroundings, change);
-    if (surroundings < 0) return;
-    // What nobody will react to needs room, too, until it is dropped.
+    const auxiliary = memo.after(state.auxiliary, change);
+    if (auxiliary < 0) return;
+    // A dead message needs room, too, until it is dropped.
     const sentCount = slot === LOSS ? 0 : Move.of(slot).sentCount;
     const excess = state.count - i32(removed !== NONE) + sentCount - capacity;
     if (excess > 0 && (slot === LOSS || excess > this.resent(state, Move.of(slot), removed))) {
@@ -85,7 +85,7 @@ export class Steps {
     step.arrives = arrives;
     step.removed = removed;
     step.change = change;
-    step.surroundings = surroundings;
+    step.auxiliary = auxiliary;
     this.count++;
   }
 
@@ -101,34 +101,13 @@ export class Steps {
   }
 }
 
-/** Whether all that a lie quotes was sent. */
-function canQuote(state: State, lie: Move): bool {
-  const quotes = facts.quotes(lie.quotes);
+/** Whether every message that a Byzantine message quotes was sent. */
+function canQuote(state: State, forgery: Move): bool {
+  const quotes = memo.quotes(forgery.quotes);
   for (let q = quotes + 1; q <= quotes + lists.at(quotes); q++) {
     let i = 0;
     while (i < state.count && signatures.at(state.packet(i)) !== lists.at(q)) i++;
     if (i === state.count) return false;
   }
   return true;
-}
-
-/**
- * Whether the same state is found in another order. The last move led here from a state in which
- * this one was possible, too, and they do not disturb each other. So there this one comes first,
- * and the last one after it. Of all last moves into a state, the greatest is never left out.
- */
-export function isCovered(state: State, step: Step): bool {
-  if (isFifo || state.last < 0 || step.slot === LOSS) return false;
-  const last = Move.of(state.last);
-  const move = Move.of(step.slot);
-  if (move.order >= last.order || move.mover === last.mover || move.quotes !== 0) return false;
-  if (step.change !== NO_CHANGE && (last.change | last.changeAgain) !== NO_CHANGE) return false;
-  if ((move.sentBits & (last.sentBits | last.arrivesBit)) !== 0) return false;
-  if (step.arrives >= state.count - state.added) return false;
-  if ((move.arrivesBit & last.sentBits) !== 0) return false;
-  // There must be room for both in the other order, whatever is dropped in between.
-  const isLastGone = last.arrives !== NONE && !isKept && !mayRepeat;
-  const first = state.countBefore - i32(step.removed !== NONE) + move.sentCount;
-  const second = first - i32(isLastGone) + last.sentCount;
-  return max(first, second) <= capacity;
 }

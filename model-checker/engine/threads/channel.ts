@@ -1,47 +1,47 @@
-/** What threads send each other. */
+/** The messages between the threads of a parallel search. */
 import type { MessagePort, TransferListItem } from "node:worker_threads";
 import type { Findings } from "../loop.ts";
-import type { News, PlanData } from "./facts.ts";
+import type { AuxiliaryDelta, PlanData } from "./table-replica.ts";
 
-/** What passes between every two threads at the end of a turn. */
-export interface Exchange {
+/** Sent from every thread to every other at the end of a round. */
+export interface KeyExchange {
   readonly kind: "exchange";
   /** Keys that the receiver owns. */
   readonly keys: Int32Array<ArrayBuffer>;
-  /** Whether the keys that the receiver sent a turn before are new. */
+  /** Whether the keys that the receiver sent in the previous round are new. */
   readonly answers: Uint8Array<ArrayBuffer>;
 }
 
-/** A portion for the next turn, from the first thread. */
+/** From the coordinator: states to expand in the next round. */
 export interface Batch {
-  readonly kind: "portion";
+  readonly kind: "batch";
   readonly pieces: readonly Int32Array<ArrayBuffer>[];
 }
 
-/** News from the first thread. Each builds on those before, so they are read in their order. */
-export interface TableDelta extends News {
-  readonly kind: "news";
+/** From the coordinator: new table rows. Deltas must be applied in order. */
+export interface TableDelta extends AuxiliaryDelta {
+  readonly kind: "delta";
 }
 
-/** What a turn gave, to the first thread. */
+/** To the coordinator: the findings of a round. */
 export interface Result extends Findings {
   readonly kind: "result";
-  /** Bytes that the set of visited states needs before the next turns. */
+  /** Bytes that the set of visited states needs before the next rounds. */
   readonly bytesToGrow: number;
 }
 
-/** A question to the first thread: what comes of these changes? Before, change. */
-export interface Question {
-  readonly kind: "question";
-  readonly asked: readonly number[];
+/** To the coordinator: pairs of auxiliary state and change whose result the worker lacks. */
+export interface TableRequest {
+  readonly kind: "table-request";
+  readonly missing: readonly number[];
 }
 
-/** The news up to here answer the question. */
-export interface Reply {
-  readonly kind: "reply";
+/** The deltas before this message answer the request. */
+export interface TableReply {
+  readonly kind: "table-reply";
 }
 
-/** What a thread begins with. */
+/** The `workerData` of a worker thread. */
 export interface Start {
   readonly plan: PlanData;
   readonly index: number;
@@ -51,21 +51,21 @@ export interface Start {
 /** The search begins. */
 export interface Ports {
   readonly kind: "ports";
-  /** To the other threads, by index; null for the first, and for the receiver itself. */
+  /** To the other threads, by index; null for the coordinator, and for the receiver itself. */
   readonly ports: readonly (MessagePort | null)[];
-  /** About how many states the receiver knows soon. */
+  /** The expected size of the receiver's visited set. */
   readonly states: number;
 }
 
-/** Keys of the receiver that were found before, or of the sender. */
-export interface Known {
-  readonly kind: "known";
+/** A block of visited keys: for a worker at the start, or from it for a checkpoint. */
+export interface VisitedKeys {
+  readonly kind: "visited-keys";
   readonly keys: Int32Array<ArrayBuffer>;
 }
 
 /** Asks a thread for its next block of keys. The last one is empty. */
-export interface Tell {
-  readonly kind: "tell";
+export interface KeysRequest {
+  readonly kind: "keys-request";
 }
 
 /** The search is over. */
@@ -73,63 +73,62 @@ export interface End {
   readonly kind: "end";
 }
 
-type Parcel =
-  | Exchange
+type ThreadMessage =
+  | KeyExchange
   | Batch
   | TableDelta
   | Result
-  | Question
-  | Reply
+  | TableRequest
+  | TableReply
   | Ports
-  | Known
-  | Tell
+  | VisitedKeys
+  | KeysRequest
   | End;
-/** What a parcel may be. */
-export type Kind = Parcel["kind"];
-/** A parcel of one of these kinds. */
-export type Of<K extends Kind> = Extract<Parcel, { kind: K }>;
+export type Kind = ThreadMessage["kind"];
+/** A message of one of these kinds. */
+export type Of<K extends Kind> = Extract<ThreadMessage, { kind: K }>;
 
 /** A port or a worker. */
 interface Port {
   postMessage(message: unknown, transfer?: readonly TransferListItem[]): void;
-  on(event: "message", listener: (parcel: Parcel) => void): unknown;
+  on(event: "message", listener: (message: ThreadMessage) => void): unknown;
 }
 
-/** Between two threads: parcels of one kind come in the order in which they were sent. */
+/** Between two threads: messages of one kind arrive in the order in which they were sent. */
 export class Channel {
   private readonly port: Port;
-  private readonly parcels: Parcel[] = [];
-  /** Those who wait for a parcel: each looks whether it is theirs. */
+  private readonly inbox: ThreadMessage[] = [];
+  /** Pending calls of `next`. Each checks whether a new message is of its kinds. */
   private waiting: (() => void)[] = [];
   private error: Error | null = null;
 
   constructor(port: Port) {
     this.port = port;
-    port.on("message", (parcel) => {
-      this.parcels.push(parcel);
+    port.on("message", (message) => {
+      this.inbox.push(message);
       this.wake();
     });
   }
 
-  send(parcel: Parcel, transfer: readonly TransferListItem[] = []): void {
-    this.port.postMessage(parcel, transfer);
+  send(message: ThreadMessage, transfer: readonly TransferListItem[] = []): void {
+    this.port.postMessage(message, transfer);
   }
 
   private wake(): void {
     for (const resolve of this.waiting.splice(0)) resolve();
   }
 
-  /** Nothing will come any more. */
+  /** Makes pending and later calls of `next` throw, once no message is left for them. */
   fail(error: Error): void {
     this.error ??= error;
     this.wake();
   }
 
-  /** The next parcel of one of these kinds. */
+  /** The next message of one of these kinds. */
   async next<K extends Kind>(...kinds: readonly K[]): Promise<Of<K>> {
     for (;;) {
-      const at = this.parcels.findIndex(({ kind }) => (kinds as readonly Kind[]).includes(kind));
-      if (at !== -1) return this.parcels.splice(at, 1)[0] as Of<K>;
+      const at = this.inbox.findIndex(({ kind }) => (kinds as readonly Kind[]).includes(kind));
+      if (at !== -1) return this.inbox.splice(at, 1)[0] as Of<K>;
       if (this.error !== null) throw this.error;
       await new Promise<void>((resolve) => {
         this.waiting.push(resolve);

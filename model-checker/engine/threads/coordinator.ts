@@ -1,19 +1,19 @@
-/** A search by several threads, of which this is the first: it gives out portions of each level. */
+/** The coordinator of a parallel search. It splits each depth into batches, and is a worker too. */
 import type { MessagePort, Worker } from "node:worker_threads";
 import type { Block } from "../../search/spill-store.ts";
 import type { Findings, Loop } from "../loop.ts";
 import type { Search } from "../search.ts";
 import type { Task } from "../task.ts";
-import { Channel, type Exchange, type Result, type Start } from "./channel.ts";
-import { dataOf, Reporter } from "./facts.ts";
-import { SearchWorker, TURNS } from "./worker.ts";
+import { Channel, type KeyExchange, type Result, type Start } from "./channel.ts";
+import { DeltaTracker, dataOf } from "./table-replica.ts";
+import { ROUNDS, SearchWorker } from "./worker.ts";
 
-/** Numbers in a portion at most: enough for some milliseconds. */
-const PORTION = 1 << 17;
-/** If states have more steps than this, portions are smaller: all successors wait in memory. */
+/** The largest batch, in numbers: some milliseconds of work. */
+const MAX_BATCH = 1 << 17;
+/** If states have more steps than this, batches are smaller: all successors wait in memory. */
 const MANY_STEPS = 16;
 
-/** Of Node. A browser has one thread for a search. */
+/** Undefined in a browser, where a search has one thread. */
 const threading = globalThis.process?.getBuiltinModule?.("node:worker_threads");
 
 /** How many threads there can be. */
@@ -21,58 +21,58 @@ export function mostThreads(): number {
   return globalThis.process?.getBuiltinModule?.("node:os").availableParallelism() ?? 1;
 }
 
-/** The other threads, as the first one sees them. */
-class Colleague {
-  readonly line: Channel;
-  readonly reporter: Reporter;
+/** The coordinator's handle on a worker thread. */
+class RemoteWorker {
+  readonly channel: Channel;
+  readonly tracker: DeltaTracker;
   readonly started: Promise<void>;
   readonly ended: Promise<void>;
 
   constructor(task: Task, start: Start) {
     const { Worker } = threading as NonNullable<typeof threading>;
-    // The file has another ending in the package.
+    // The file has another extension in the package.
     const [ending] = /\.\w+$/.exec(import.meta.url) as RegExpExecArray;
     const worker: Worker = new Worker(new URL(`./search-thread${ending}`, import.meta.url), {
       workerData: start,
     });
-    this.line = new Channel(worker);
-    this.reporter = new Reporter(task.behaviour);
+    this.channel = new Channel(worker);
+    this.tracker = new DeltaTracker(task.transitions);
     this.started = new Promise((resolve) => worker.once("online", resolve));
     this.ended = new Promise((resolve) => worker.once("exit", () => resolve()));
-    worker.once("error", (error: Error) => this.line.fail(error));
-    worker.once("exit", () => this.line.fail(new Error("a thread of the search ended early")));
+    worker.once("error", (error: Error) => this.channel.fail(error));
+    worker.once("exit", () => this.channel.fail(new Error("a thread of the search ended early")));
   }
 }
 
 /** All threads of a search. */
 export class Coordinator {
-  /** Whether the others can begin, and when. */
+  /** Whether all worker threads are online. */
   isReady = false;
   readonly started: Promise<void>;
-  /** Bytes that are needed before the next turn. */
+  /** Bytes that are needed before the next round. */
   bytesToGrow = 0;
   private readonly task: Task;
   private readonly threads: number;
-  private readonly colleagues: readonly Colleague[];
-  private readonly member: SearchWorker;
+  private readonly remotes: readonly RemoteWorker[];
+  private readonly worker: SearchWorker;
 
   private search: Search | null = null;
-  /** Portions of this thread that are given out, and how many turns since got nothing. */
+  /** This thread's dispatched batches, and how many rounds since had nothing to dispatch. */
   private readonly own: (readonly Int32Array[])[] = [];
   private idle = 0;
   private isEnding = false;
-  private received: readonly Exchange[] = [];
+  private received: readonly KeyExchange[] = [];
 
   constructor(task: Task, threads: number) {
     this.task = task;
     this.threads = threads;
-    this.member = new SearchWorker(task, threads);
+    this.worker = new SearchWorker(task, threads);
     const plan = dataOf(task);
-    this.colleagues = Array.from(
+    this.remotes = Array.from(
       { length: threads - 1 },
-      (_, i) => new Colleague(task, { plan, index: i + 1, threads }),
+      (_, i) => new RemoteWorker(task, { plan, index: i + 1, threads }),
     );
-    this.started = Promise.all(this.colleagues.map(({ started }) => started)).then(() => {
+    this.started = Promise.all(this.remotes.map(({ started }) => started)).then(() => {
       this.isReady = true;
     });
   }
@@ -81,51 +81,51 @@ export class Coordinator {
     return this.search !== null;
   }
 
-  /** Does what is left of `search`, which has found the states of `keys`. */
-  takeOver(search: Search, keys: Iterable<Block>): void {
-    const { threads, member, colleagues } = this;
+  /** Continues `search` in parallel. `keys` are its visited states. */
+  adoptKeys(search: Search, keys: Iterable<Block>): void {
+    const { threads, worker, remotes } = this;
     this.search = search;
     const states = Math.ceil(search.distinct / threads);
-    member.visited.reserve(states);
+    worker.visited.reserve(states);
     const allPorts = this.connect();
-    colleagues.forEach(({ line }, i) => {
+    remotes.forEach(({ channel }, i) => {
       const ports = allPorts[i + 1] as readonly (MessagePort | null)[];
-      line.send(
+      channel.send(
         { kind: "ports", ports, states },
         ports.filter((port) => port !== null),
       );
     });
     for (const block of keys) {
-      const [own, ...others] = divided(block, member.loop, threads);
-      member.visited.addBlock(own as Int32Array);
-      colleagues.forEach(({ line }, i) => {
+      const [own, ...others] = keysByOwner(block, worker.loop, threads);
+      worker.visited.addBlock(own as Int32Array);
+      remotes.forEach(({ channel }, i) => {
         const part = others[i] as Block;
-        line.send({ kind: "known", keys: part }, [part.buffer]);
+        channel.send({ kind: "visited-keys", keys: part }, [part.buffer]);
       });
     }
   }
 
-  /** Finishes what is given out, and hands over all keys. Then only `end` may follow. */
-  async handOver(): Promise<AsyncIterable<Block>> {
+  /** Finishes the dispatched batches, and returns all keys. Only `end` may follow. */
+  async releaseKeys(): Promise<AsyncIterable<Block>> {
     this.isEnding = true;
-    while (this.own.length > 0 && (await this.turn()));
+    while (this.own.length > 0 && (await this.round()));
     return this.keys();
   }
 
   /** The keys of all threads. */
   private async *keys(): AsyncGenerator<Block> {
-    yield* this.member.visited.blocks();
-    for (const { line } of this.colleagues) {
+    yield* this.worker.visited.blocks();
+    for (const { channel } of this.remotes) {
       for (;;) {
-        line.send({ kind: "tell" });
-        const { keys } = await line.next("known");
+        channel.send({ kind: "keys-request" });
+        const { keys } = await channel.next("visited-keys");
         if (keys.length === 0) break;
         yield keys;
       }
     }
   }
 
-  /** Ports between every two of the others, by both indexes. */
+  /** Ports between every two worker threads, by both indexes. */
   private connect(): readonly (readonly (MessagePort | null)[])[] {
     const { threads } = this;
     const ports = Array.from({ length: threads }, () =>
@@ -141,70 +141,70 @@ export class Coordinator {
     return ports;
   }
 
-  /** How many numbers of this depth are still to be given out. */
+  /** How many numbers of this depth are still to be dispatched. */
   private get remaining(): number {
     return this.isEnding ? 0 : (this.search as Search).frontier.remaining;
   }
 
-  /** One turn of everybody; false when the search is over. */
-  async turn(): Promise<boolean> {
-    const { member, colleagues, received } = this;
-    if (this.own.length === 0) this.giveOut();
-    if (this.idle < TURNS - 1) this.giveOut();
-    const exchanges = member.answer(received, member.loop.expand(this.own.shift() ?? []));
-    colleagues.forEach(({ line }, i) => {
-      const exchange = exchanges[i + 1] as Exchange;
-      line.send(exchange, [exchange.keys.buffer, exchange.answers.buffer]);
+  /** One round of all threads; false when the search is over. */
+  async round(): Promise<boolean> {
+    const { worker, remotes, received } = this;
+    if (this.own.length === 0) this.dispatch();
+    if (this.idle < ROUNDS - 1) this.dispatch();
+    const exchanges = worker.answer(received, worker.loop.expand(this.own.shift() ?? []));
+    remotes.forEach(({ channel }, i) => {
+      const exchange = exchanges[i + 1] as KeyExchange;
+      channel.send(exchange, [exchange.keys.buffer, exchange.answers.buffer]);
     });
-    const found = member.keep(received);
+    const found = worker.keep(received);
     const results: Result[] = [];
-    const next = [exchanges[0] as Exchange];
-    for (const colleague of colleagues) {
-      next.push(await this.hear(colleague));
-      results.push(await colleague.line.next("result"));
+    const next = [exchanges[0] as KeyExchange];
+    for (const remote of remotes) {
+      next.push(await this.receive(remote));
+      results.push(await remote.channel.next("result"));
     }
     this.received = next;
-    this.bytesToGrow = results.reduce((sum, it) => sum + it.bytesToGrow, member.bytesToGrow);
-    return this.settle([found, ...results]);
+    this.bytesToGrow = results.reduce((sum, it) => sum + it.bytesToGrow, worker.bytesToGrow);
+    return this.commit([found, ...results]);
   }
 
-  /** Answers the questions of a thread until it is done with the turn. */
-  private async hear({ line, reporter }: Colleague): Promise<Exchange> {
-    const { surroundings } = this.task.behaviour;
+  /** Serves the table requests of a worker until it has finished the round. */
+  private async receive({ channel, tracker }: RemoteWorker): Promise<KeyExchange> {
+    const { auxiliary } = this.task.transitions;
     for (;;) {
-      const parcel = await line.next("exchange", "question");
-      if (parcel.kind === "exchange") return parcel;
-      const { asked } = parcel;
-      for (let i = 0; i < asked.length; i += 2) {
-        surroundings.after(asked[i] as number, asked[i + 1] as number);
+      const message = await channel.next("exchange", "table-request");
+      if (message.kind === "exchange") return message;
+      const { missing } = message;
+      for (let i = 0; i < missing.length; i += 2) {
+        auxiliary.after(missing[i] as number, missing[i + 1] as number);
       }
-      line.send({ kind: "news", ...reporter.news() });
-      line.send({ kind: "reply" });
+      channel.send({ kind: "delta", ...tracker.delta() });
+      channel.send({ kind: "table-reply" });
     }
   }
 
-  /** Gives everybody the next portion of the level. */
-  private giveOut(): void {
+  /** Sends each thread its next batch of this depth. */
+  private dispatch(): void {
     const { frontier, generated, distinct, queue } = this.search as Search;
     const share = Math.min(1, (MANY_STEPS * (distinct - queue + 1)) / generated);
-    const size = Math.ceil(Math.min(PORTION * share, this.remaining / this.threads));
+    const size = Math.ceil(Math.min(MAX_BATCH * share, this.remaining / this.threads));
     if (this.remaining === 0) this.idle += 1;
     this.own.push(frontier.take(size));
-    for (const { line, reporter } of this.colleagues) {
+    for (const { channel, tracker } of this.remotes) {
       const pieces = frontier.take(size);
-      line.send({ kind: "news", ...reporter.news() });
-      line.send(
-        { kind: "portion", pieces },
+      channel.send({ kind: "delta", ...tracker.delta() });
+      channel.send(
+        { kind: "batch", pieces },
         pieces.map(({ buffer }) => buffer),
       );
     }
   }
 
-  /** Takes over what everybody found; false when the search is over. */
-  private settle(found: readonly Findings[]): boolean {
+  /** Commits the findings of all threads; false when the search is over. */
+  private commit(found: readonly Findings[]): boolean {
     const search = this.search as Search;
     for (const findings of found) {
-      search.settle(findings);
+      search.commit(findings);
       if (search.isViolated) return false;
     }
     if (this.own.length > 0 || this.isEnding) return true;
@@ -214,13 +214,13 @@ export class Coordinator {
 
   /** Ends the other threads. */
   async end(): Promise<void> {
-    for (const { line } of this.colleagues) line.send({ kind: "end" });
-    await Promise.all(this.colleagues.map(({ ended }) => ended));
+    for (const { channel } of this.remotes) channel.send({ kind: "end" });
+    await Promise.all(this.remotes.map(({ ended }) => ended));
   }
 }
 
 /** The keys of `block` by owner. */
-function divided(block: Int32Array, loop: Loop, threads: number): readonly Block[] {
+function keysByOwner(block: Int32Array, loop: Loop, threads: number): readonly Block[] {
   const parts = Array.from({ length: threads }, () => new Int32Array(block.length));
   const ends = new Int32Array(threads);
   for (let at = 0; at < block.length; at += 2) {

@@ -1,24 +1,23 @@
 /**
- * What one thread does in a search by several. A level is divided into portions. Each key has an
- * owner: the thread that knows whether it was seen. All threads take their turns together. In each
- * turn, a thread does three things:
+ * One thread's share of a parallel search. The visited set is partitioned: each key has an owner.
+ * All threads run their rounds in lockstep, and in each round a thread:
  *
- * 1. It finds the successors of a portion, and sends their keys to the owners.
- * 2. It looks up the keys that others sent it in the turn before, in the order of the portions.
- * 3. It keeps the states that were found to be new, two turns after their portion.
+ * - expands a batch, and sends the keys of the successors to their owners;
+ * - looks up the keys that it received in the previous round, in the order of the batches;
+ * - keeps the successors that turned out to be new, two rounds after their batch.
  *
- * So nobody waits for an answer, and states are found in the same order as by one thread.
+ * The pipeline hides latency, and finds states in the same order as a sequential search.
  */
 import { VisitedSet } from "../../../tables/visited.ts";
 import { type Findings, type Keys, Loop } from "../loop.ts";
 import { lookUp } from "../search.ts";
 import type { Plan } from "../task.ts";
-import type { Exchange } from "./channel.ts";
+import type { KeyExchange } from "./channel.ts";
 
-/** Keys that come in one turn, more or less. */
+/** An estimate of the keys that arrive in one round. */
 const MOST_KEYS = 1 << 18;
-/** Turns from a portion to its findings. */
-export const TURNS = 3;
+/** The depth of the pipeline: rounds from a batch to its findings. */
+export const ROUNDS = 3;
 
 /** One thread's part of a search. */
 export class SearchWorker {
@@ -27,17 +26,17 @@ export class SearchWorker {
 
   constructor(plan: Plan, threads: number) {
     this.loop = new Loop(plan, threads);
-    // The first turns have nothing to keep.
-    for (let turn = 1; turn < TURNS; turn++) this.loop.expand([]);
+    // The first rounds have nothing to keep.
+    for (let round = 1; round < ROUNDS; round++) this.loop.expand([]);
   }
 
-  /** Bytes that the set of visited states needs before the next turns. */
+  /** Bytes that the set of visited states needs before the next rounds. */
   get bytesToGrow(): number {
     return this.visited.bytesToGrowFor(MOST_KEYS);
   }
 
-  /** What to tell each thread: its part of `keys`, and which of those that it sent are new. */
-  answer(received: readonly Exchange[], keys: readonly Keys[]): readonly Exchange[] {
+  /** The exchange for each thread: its part of `keys`, and which of its earlier keys are new. */
+  answer(received: readonly KeyExchange[], keys: readonly Keys[]): readonly KeyExchange[] {
     const isNew = lookUp(
       this.visited,
       received.map((it) => it.keys),
@@ -47,8 +46,8 @@ export class SearchWorker {
     });
   }
 
-  /** The new states among the successors of two turns ago. */
-  keep(received: readonly Exchange[]): Findings {
+  /** The new states among the successors of two rounds ago. */
+  keep(received: readonly KeyExchange[]): Findings {
     return this.loop.keep(received.map((it) => it.answers));
   }
 }

@@ -1,38 +1,38 @@
 /**
- * The adversary of a simulated cluster: flat data, resolved against what can happen now, so that
- * any data is a schedule and leaving some out gives a smaller one. Beside single actions it has
- * tactics of many actions each, which reach in a few choices what single actions rarely do.
+ * Generates random schedules. A plan is flat data that is resolved against the enabled actions, so
+ * any data is a valid schedule, and shrinking the data shrinks the schedule. Beside single actions
+ * it draws tactics: sequences that reach in a few choices what single actions rarely do.
  */
 import type { ServerId } from "../../../kernel/index.ts";
 import { type Bounds, serverNames } from "../model/bounds.ts";
 import { realKernel } from "../model/kernel.ts";
 import { enabledActions } from "../model/world.ts";
-import { demandLiveness } from "./liveness.ts";
+import { checkLiveness } from "./liveness.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
 import {
-  ask,
-  blows,
-  bounce,
   burst,
   campaigns,
-  canvass,
   change,
+  crashAndRestart,
+  delayResponses,
+  deliverTimeoutNow,
+  deposeLeader,
   elect,
-  handOver,
+  electAndReplicate,
+  leaderFaults,
   leaders,
   leaveBehind,
-  obey,
+  partialElection,
   partition,
-  reign,
+  readTwice,
   sync,
   type Tactic,
-  uprisings,
-  usurp,
-  whisper,
+  takeovers,
+  transferLeadership,
 } from "./tactics.ts";
 
-/** What an adversary draws from: single actions by their names, then tactics of several. */
+/** The kinds of choices: single actions, then tactics. */
 export const tacticNames = [
   "deliver",
   "duplicate",
@@ -54,24 +54,24 @@ export const tacticNames = [
   "campaign",
   "disconnect",
   "elect",
-  "canvass",
-  "reign",
+  "partial-election",
+  "elect-and-replicate",
   "sync",
-  "echo",
+  "sync-twice",
   "burst",
-  "bounce",
+  "crash-restart",
   "partition",
   "heal",
-  "converse",
+  "stabilize",
   "write",
   "change",
   "leave-behind",
   "install",
-  "hand-over",
-  "obey",
-  "whisper",
-  "ask",
-  "usurp",
+  "transfer-and-fault",
+  "timeout-now",
+  "delay-responses",
+  "read-twice",
+  "depose",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -86,11 +86,11 @@ export interface Plan {
   readonly weights: readonly number[];
   /** Each a number for the kind and one for which of that kind, below `CHOICE_RANGE`. */
   readonly choices: readonly (readonly [kind: number, which: number])[];
-  /** From which voter on those are left out without whom the rest must get to work. */
+  /** The offset for `coreOf`: which voters are left out of the first liveness check. */
   readonly core: number;
 }
 
-/** Plays `plan` with `kernel`, then ends all faults and demands that the cluster gets to work. */
+/** Plays `plan` with `kernel`, then ends all faults and checks liveness. */
 export function simulate(plan: Plan, reached?: Set<string>, kernel = realKernel): Simulation {
   const run = startSimulation(plan.bounds, reached, kernel);
   for (const [kind, which] of plan.choices) {
@@ -98,7 +98,7 @@ export function simulate(plan: Plan, reached?: Set<string>, kernel = realKernel)
     const tactics = tacticsFor(run, kindFor(plan.weights, kind));
     tactics[which % tactics.length]?.(run);
   }
-  if (run.violation === null) demandLiveness(run, plan.core);
+  if (run.violation === null) checkLiveness(run, plan.core);
   return run;
 }
 
@@ -120,32 +120,32 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
   switch (kind) {
     case "elect":
       return campaigns(run).flatMap((campaign) =>
-        (bounds.leaseReads ? [true, false] : [true]).map((patient) => elect(campaign, patient)),
+        (bounds.leaseReads ? [true, false] : [true]).map((waits) => elect(campaign, waits)),
       );
-    case "canvass":
-      return campaigns(run).flatMap((it) => [false, true].map((isEchoed) => canvass(it, isEchoed)));
-    case "reign":
-      return campaigns(run).flatMap((it) => [0, 2, 4, 6].map((limit) => reign(it, limit)));
+    case "partial-election":
+      return campaigns(run).flatMap((it) => [false, true].map((b) => partialElection(it, b)));
+    case "elect-and-replicate":
+      return campaigns(run).flatMap((it) => [0, 2, 4, 6].map((n) => electAndReplicate(it, n)));
     case "sync":
-    case "echo":
+    case "sync-twice":
       return pairs(run).flatMap(([leader, other]) =>
-        [1, 2, 3, 4, 6, 40].map((limit) => sync(leader, other, limit, kind === "echo")),
+        [1, 2, 3, 4, 6, 40].map((limit) => sync(leader, other, limit, kind === "sync-twice")),
       );
     case "burst":
       return leaders(run).flatMap((leader) => [2, 3, 5].map((count) => burst(leader, count)));
-    case "bounce":
-      return bounds.crashes === 0 ? [] : names.map(bounce);
+    case "crash-restart":
+      return bounds.crashes === 0 ? [] : names.map(crashAndRestart);
     case "partition":
       return partitions(names);
     case "heal":
       return network.partition === null ? [] : [(now) => act(now, { kind: "heal" })];
-    case "converse":
+    case "stabilize":
       return [8, 40, 200].map((limit) => (now) => stabilize(now, names, () => true, limit));
     case "write":
       return names.map((server) => (now) => stabilize(now, [server], () => false, 8));
     case "change":
       return leaders(run).flatMap((leader) =>
-        [0, 3, 8, 40, null].flatMap((limit) => blows.map((blow) => change(leader, limit, blow))),
+        [0, 3, 8, 40, null].flatMap((limit) => leaderFaults.map((it) => change(leader, limit, it))),
       );
     case "leave-behind":
       return pairs(run).flatMap(([leader, other]) =>
@@ -157,24 +157,26 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
       return enabledActions(run.world)
         .filter((it) => "message" in it && it.message.kind === "install-snapshot-request")
         .map((action) => (now) => act(now, action));
-    case "whisper":
-      return leaders(run).map(whisper);
-    case "obey":
+    case "delay-responses":
+      return leaders(run).map(delayResponses);
+    case "timeout-now":
       return network.messages
         .filter((message) => message.kind === "timeout-now-request")
-        .flatMap((order) => [0, 8, 40].map((limit) => obey(order, limit)));
-    case "hand-over":
+        .flatMap((timeoutNow) => [0, 8, 40].map((limit) => deliverTimeoutNow(timeoutNow, limit)));
+    case "transfer-and-fault":
       return pairs(run).flatMap(([leader, other]) =>
-        [0, 3, 40].flatMap((limit) => blows.map((blow) => handOver(leader, other, limit, blow))),
+        [0, 3, 40].flatMap((limit) =>
+          leaderFaults.map((fault) => transferLeadership(leader, other, limit, fault)),
+        ),
       );
-    case "usurp":
+    case "depose":
       return pairs(run).flatMap(([leader, other]) =>
-        uprisings.map((uprising) => usurp(leader, other, uprising)),
+        takeovers.map((takeover) => deposeLeader(leader, other, takeover)),
       );
-    case "ask":
+    case "read-twice":
       return processes
         .filter((it) => it.kind === "up")
-        .flatMap(({ id }) => [0, 4, 40].map((limit) => ask(id, limit)));
+        .flatMap(({ id }) => [0, 4, 40].map((limit) => readTwice(id, limit)));
     default:
       return enabledActions(run.world)
         .filter((action) => action.kind === kind)

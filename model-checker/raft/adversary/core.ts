@@ -1,7 +1,7 @@
 /**
- * The servers that must get back to work by themselves once faults have ended. During a change of
- * members nobody knows which configuration will win. So they need a majority of each half of every
- * possible configuration (thesis §4.3), and one of them must be able to win an election.
+ * The core: a minimal set of servers that must make progress once faults have ended. During a
+ * membership change it is open which configuration will win. So the core needs a majority of each
+ * half of every possible configuration (thesis §4.3), and one server that can win an election.
  */
 import {
   type Configuration,
@@ -51,8 +51,8 @@ function configurationsAmong(entries: Process["durable"]["entries"]): readonly P
   );
 }
 
-/** Whether `members` hold a majority of each half, in the checker's own words. */
-function canDecide(
+/** Whether `members` hold a majority of each half, computed independently of the kernel. */
+function hasQuorum(
   { voters, outgoingVoters }: Configuration,
   members: readonly ServerId[],
 ): boolean {
@@ -61,19 +61,19 @@ function canDecide(
     .every((half) => half.filter((id) => members.includes(id)).length * 2 > half.length);
 }
 
-/** Whether servers that are no members any more, and do not know it, cannot disturb the others. */
-export function isLeftAlone({ preVote, checkQuorum }: Bounds): boolean {
+/** Whether the settings keep removed servers from disrupting the others (thesis §4.2.3). */
+export function resistsDisruption({ preVote, checkQuorum }: Bounds): boolean {
   return preVote || checkQuorum;
 }
 
-/** Everybody who takes part, or does no harm: members of what may be in force, and strangers. */
+/** The members of any possible configuration, and the other servers if they cannot disrupt. */
 export function participants(world: World): readonly ServerId[] {
   const possible = possibleConfigurations(world);
   const isMember = (id: ServerId): boolean =>
     possible.some(({ voters, outgoingVoters, learners }) =>
       [voters, outgoingVoters, learners].some((part) => part.includes(id)),
     );
-  return serverNames(world.bounds).filter((id) => isLeftAlone(world.bounds) || isMember(id));
+  return serverNames(world.bounds).filter((id) => resistsDisruption(world.bounds) || isMember(id));
 }
 
 /**
@@ -96,7 +96,7 @@ function canElect(world: World, group: readonly ServerId[]): boolean {
       isLogUpToDate(it.state.log, lastIndex(log), lastTerm(log)),
     );
     const voters = granting.map((it) => it.id);
-    return mayCampaign(state, id) && canDecide(configurationOf(state), voters);
+    return mayCampaign(state, id) && hasQuorum(configurationOf(state), voters);
   });
 }
 
@@ -116,7 +116,7 @@ export function coreOf(world: World, offset: number): readonly ServerId[] {
     .map((_, i) => voters[(i + offset) % voters.length] as ServerId)
     .reduce<readonly ServerId[]>((core, id) => {
       const rest = core.filter((other) => other !== id);
-      const isEnough = possible.every((it) => canDecide(it, rest)) && canElect(world, rest);
+      const isEnough = possible.every((it) => hasQuorum(it, rest)) && canElect(world, rest);
       return isEnough ? rest : core;
     }, everybody);
 }

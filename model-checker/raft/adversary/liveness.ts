@@ -1,10 +1,9 @@
 /**
- * The second half of a run: faults end, and the cluster must get to work within a stated number
- * of rounds. First a bare majority by itself, then everybody. Messages arrive, writes complete,
- * and timers fire in a fair and deterministic order: a server's election timeout passes only in
- * a round in which its kernel did not reset the timer. At work: one leader whose configuration
- * is final, everything committed everywhere, nothing handed over, every read answered.
- * Thesis §3.9 (timing and availability).
+ * The liveness phase of a random run: faults end, and the cluster must converge within a stated
+ * number of rounds, first a bare majority and then all servers. Messages arrive, writes complete,
+ * and timers fire in a fair, deterministic order: an election timer fires only in a round in which
+ * the kernel did not reset it. Converged means: one leader whose configuration is final, every
+ * entry committed everywhere, no leadership transfer, every read answered (thesis §3.9).
  */
 import {
   configurationOf,
@@ -22,46 +21,46 @@ import {
 import { entriesOf, type HostRecord, samePrefix } from "../../../spec/index.ts";
 import { type Bounds, readNamed, serverNames } from "../model/bounds.ts";
 import { leaseHolders } from "../model/clocks.ts";
-import { coreOf, isLeftAlone, participants } from "./core.ts";
+import { coreOf, participants, resistsDisruption } from "./core.ts";
 import { act, type Simulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
 
-/** The name under which a cluster that does not get to work is reported. */
+/** The name under which a cluster that does not converge is reported. */
 export const LIVENESS = "Liveness";
 
 const reports = ["snapshot-sent", "snapshot-failed"] as const;
 
-/** More deliveries than this without a timer, and the cluster talks for ever. */
+/** More deliveries than this without a timer count as a message storm. */
 const MAX_DELIVERIES = 5000;
 
-/** The rounds a cluster has to get to work: every server twice first to time out, and some. */
+/** The rounds allowed to converge: two for each server to time out first, and some slack. */
 export function roundsAllowed(bounds: Bounds): number {
   return 2 * serverNames(bounds).length + 8;
 }
 
 /**
- * Demands that a bare majority gets to work, voters left out from `offset` on; that it still works
- * after a change of the members, as if the others were gone for good; and then everybody.
+ * Checks that the core converges; that it does so again after a membership change, as if the other
+ * servers were gone for good; and then that all servers converge.
  */
-export function demandLiveness(run: Simulation, offset: number): void {
+export function checkLiveness(run: Simulation, offset: number): void {
   run.faultsEnd = run.actions.length;
   const report = reports[offset % 2] ?? "snapshot-sent";
   const core = coreOf(run.world, offset);
-  gather(run, core);
-  if (!demandWork(run, core, report)) return;
-  if (askForChange(run, core, offset) && !demandWork(run, core, report)) return;
+  healWithin(run, core);
+  if (!checkConvergence(run, core, report)) return;
+  if (askForChange(run, core, offset) && !checkConvergence(run, core, report)) return;
   const everybody = participants(run.world);
-  gather(run, everybody);
-  demandWork(run, everybody, report);
+  healWithin(run, everybody);
+  checkConvergence(run, everybody, report);
 }
 
-/** Whether `group` gets to work. If not, that is a violation. */
-function demandWork(
+/** Whether `group` converges. If not, records the violation. */
+function checkConvergence(
   run: Simulation,
   group: readonly ServerId[],
   report: (typeof reports)[number],
 ): boolean {
-  const missing = getToWork(run, group, report);
+  const missing = converge(run, group, report);
   if (missing !== null && run.violation === null) {
     const rounds = roundsAllowed(run.world.bounds);
     run.violation = LIVENESS;
@@ -72,8 +71,8 @@ function demandWork(
 
 /**
  * Asks the leader of `group` for another configuration, once it can know that all others are
- * silent. It may refuse. But if it agrees, what was possible before must stay possible. False if no
- * change is left within the bounds.
+ * silent. It may refuse, but if it accepts, the group must stay live. False if the bounds allow no
+ * more changes.
  */
 function askForChange(run: Simulation, group: readonly ServerId[], offset: number): boolean {
   const stage: Stage = { run, group, report: "snapshot-sent", requests: new Map() };
@@ -81,19 +80,19 @@ function askForChange(run: Simulation, group: readonly ServerId[], offset: numbe
   const [leader] = leadersIn(stage);
   if (leader === undefined) return false;
   const { voters } = configurationOf(leader.state);
-  const strangers = serverNames(run.world.bounds).filter((id) => !voters.includes(id));
+  const nonMembers = serverNames(run.world.bounds).filter((id) => !voters.includes(id));
   const smaller = voters.map((gone) => voters.filter((id) => id !== gone));
   const targets = [voters, ...smaller].flatMap((kept) => [
     kept,
-    ...strangers.map((id) => [...kept, id]),
-    [...kept, ...strangers],
+    ...nonMembers.map((id) => [...kept, id]),
+    [...kept, ...nonMembers],
   ]);
   const target = targets[(offset + run.actions.length) % targets.length] ?? voters;
   return act(run, { kind: "configure", server: leader.id, target: target.join() });
 }
 
-/** Ends all faults within `group`, and cuts off everybody else. */
-function gather(run: Simulation, group: readonly ServerId[]): void {
+/** Ends all faults within `group`, and isolates every other server. */
+function healWithin(run: Simulation, group: readonly ServerId[]): void {
   const others = serverNames(run.world.bounds).filter((id) => !group.includes(id));
   const groups = [group, ...others.map((id) => [id])];
   act(run, others.length === 0 ? { kind: "heal" } : { kind: "partition", groups });
@@ -102,11 +101,11 @@ function gather(run: Simulation, group: readonly ServerId[]): void {
   }
 }
 
-/** What of this stage is in the making, by the leadership that it was asked of. */
+/** One convergence attempt. `requests` are by leader and term. */
 interface Stage {
   readonly run: Simulation;
   group: readonly ServerId[];
-  /** What hosts say of every snapshot that they sent. */
+  /** The outcome that hosts report for every snapshot transfer. */
   readonly report: (typeof reports)[number];
   readonly requests: Map<string, Requests>;
 }
@@ -117,8 +116,8 @@ interface Requests {
   readonly reads: readonly string[];
 }
 
-/** What is still missing when the rounds are over, or null. */
-function getToWork(
+/** The condition that is still unmet after the last round, or null. */
+function converge(
   run: Simulation,
   group: readonly ServerId[],
   report: Stage["report"],
@@ -126,7 +125,7 @@ function getToWork(
   const stage: Stage = { run, group, report, requests: new Map() };
   let missing: string | null = "nothing was tried";
   for (let round = 0; round < roundsAllowed(run.world.bounds); round++) {
-    dismiss(stage);
+    isolateRemoved(stage);
     missing = playRound(stage, round) ?? missingIn(stage);
     if (missing === null || run.violation !== null) return null;
   }
@@ -134,19 +133,19 @@ function getToWork(
 }
 
 /**
- * Cuts off who is no member as soon as a leader has made sure of the members, where nothing else
- * keeps those who were removed from disturbing (thesis §4.2.3).
+ * Isolates removed servers once a leader has committed the configuration, if no setting keeps them
+ * from disrupting (thesis §4.2.3).
  */
-function dismiss(stage: Stage): void {
-  if (isLeftAlone(stage.run.world.bounds)) return;
+function isolateRemoved(stage: Stage): void {
+  if (resistsDisruption(stage.run.world.bounds)) return;
   const { leader, members } = membersIn(stage);
   if (leader === undefined || !isSettled(leader.state)) return;
-  // Who leads an earlier term may know members that others have replaced since.
+  // A stale leader may have a configuration that was replaced since.
   if (upIn(stage).some(({ state }) => state.currentTerm > leader.state.currentTerm)) return;
   const group = members.map(({ id }) => id);
   if (group.length === stage.group.length) return;
   stage.group = group;
-  gather(stage.run, group);
+  healWithin(stage.run, group);
 }
 
 /** Whether a leader has committed in its term, and with it the configuration in force. */
@@ -165,10 +164,10 @@ function playRound(stage: Stage, round: number): string | null {
     const isWaiting = state.role.kind === "follower" && state.role.reads.length > 0;
     if (state.role.kind === "leader" || isWaiting) act(run, { kind: "heartbeat", server: id });
   }
-  let noise = quieten(stage);
-  for (const leader of leadersIn(stage)) ask(stage, leader);
-  noise ??= quieten(stage);
-  // The shortest of these timers: it passes before any promise ends, whoever is cut off.
+  let overflow = drain(stage);
+  for (const leader of leadersIn(stage)) submitRequests(stage, leader);
+  overflow ??= drain(stage);
+  // The lease timer is the shortest: it fires before any follower's minimum election timer.
   for (const id of leaseHolders(run.world.processes)) {
     if (!run.timersReset.has(`lease ${id}`)) act(run, { kind: "lease-timeout", server: id });
   }
@@ -178,13 +177,16 @@ function playRound(stage: Stage, round: number): string | null {
     if (isExpired) act(run, { kind: "minimum-timeout", server: id });
   }
   passElectionTimeouts(stage, round);
-  return noise ?? quieten(stage);
+  return overflow ?? drain(stage);
 }
 
-/** Asks a leader that has caught up for a command and, with all who follow it, for reads. */
-function ask({ run, group, requests }: Stage, { id: leader, state, role }: Leading): void {
+/** Submits a command to a leader that has committed its log, and a read to it and each follower. */
+function submitRequests(
+  { run, group, requests }: Stage,
+  { id: leader, state, role }: Leading,
+): void {
   const leadership = `${leader} ${state.currentTerm}`;
-  // A leader commits by itself what it finds: nothing but its own no-op must be needed.
+  // A leader must commit inherited entries by its no-op alone, without a client's command.
   if (requests.has(leadership) || state.commitIndex < lastIndex(state.log)) return;
   if (role.transferTo !== null) return;
   const command = `fresh-${run.actions.length}`;
@@ -208,9 +210,8 @@ function reportSnapshots(stage: Stage): void {
 }
 
 /**
- * Timeouts are random: of those who would campaign one passes first, and each server has its turn
- * to be first. Twice in a row, for who is not told of the others' campaigns learns of their term
- * by the first of its own.
+ * Models randomised timeouts: one candidate times out first, and each server gets its turn. It gets
+ * two rounds in a row, since it may learn the current term only from its first campaign.
  */
 function passElectionTimeouts(stage: Stage, round: number): void {
   const { run, group } = stage;
@@ -227,8 +228,8 @@ function passElectionTimeouts(stage: Stage, round: number): void {
   if (first !== undefined) act(run, { kind: "timeout", server: first });
 }
 
-/** Delivers everything and completes every write; a complaint where that does not end. */
-function quieten({ run, group }: Stage): string | null {
+/** Delivers everything and completes every write; returns an error if that does not end. */
+function drain({ run, group }: Stage): string | null {
   const count = stabilize(run, group, () => true, MAX_DELIVERIES);
   return count < MAX_DELIVERIES ? null : "messages never cease";
 }
@@ -255,7 +256,7 @@ function leadersIn(stage: Stage): readonly Leading[] {
   );
 }
 
-/** The latest leader, those who lead earlier terms, and the members that the former counts on. */
+/** The leader of the highest term, the stale leaders, and the members of its configuration. */
 function membersIn(stage: Stage): {
   readonly leader: Leading | undefined;
   readonly others: readonly Leading[];
@@ -270,11 +271,11 @@ function membersIn(stage: Stage): {
   return { leader, others, members };
 }
 
-/** The first thing that a cluster at work has and this one has not, or null. */
+/** The first condition of convergence that is unmet, or null. */
 function missingIn(stage: Stage): string | null {
   const { leader, others, members } = membersIn(stage);
   if (leader === undefined) return "no leader";
-  // One who leads an earlier term and is no member any more may never learn of it.
+  // A stale leader that was removed may never learn of it.
   const second = others.find(({ id }) => members.some((member) => member.id === id));
   if (second !== undefined) return `two leaders, ${leader.id} and ${second.id}`;
   return (

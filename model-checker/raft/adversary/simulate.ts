@@ -1,7 +1,6 @@
 /**
- * A run of a cluster under evaluation: every action is carried out by the world, and every
- * property that it can have changed is evaluated. Beyond any exhaustive bound, and repeatable:
- * a run is the list of its actions.
+ * One run of a cluster beyond any exhaustive bound. After each action, every property that it can
+ * have changed is evaluated. The list of actions reproduces the run.
  */
 import {
   type Always,
@@ -38,7 +37,7 @@ export interface Simulation {
   readonly timersReset: Set<string>;
   /** The violated property; nothing happens any more. */
   violation: string | null;
-  /** What else there is to say about the violation. */
+  /** Details of the violation. */
   detail: string;
 }
 
@@ -61,7 +60,7 @@ export function startSimulation(
   };
 }
 
-/** Lets `action` happen and evaluates what came of it. False where it cannot happen. */
+/** Performs `action` and evaluates the properties. False if it is disabled. */
 export function act(run: Simulation, action: Action): boolean {
   if (run.violation !== null) return false;
   const before = run.world;
@@ -108,8 +107,8 @@ export function scheduleOf(
 }
 
 /**
- * What `violationOf` says, for a step from a world in which everything held: properties that
- * look at nothing that has changed are left out.
+ * An incremental `violationOf`, for a step from a world in which every property held: it skips the
+ * properties whose arguments did not change.
  */
 export function violationAfter(
   before: World,

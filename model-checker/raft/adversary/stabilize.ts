@@ -1,21 +1,21 @@
-/** Servers left to talk among themselves: the loop that tactics and the liveness phase share. */
+/** Delivers messages within a group of servers, like `stabilize` in etcd/raft's tests. */
 import type { Message, ServerId } from "../../../kernel/index.ts";
 import { isDeliverable } from "../model/network.ts";
 import type { Action, World } from "../model/world.ts";
 import { act, type Simulation } from "./simulate.ts";
 
 /**
- * Delivers the messages that `suit` among `group` in the order of sending, completes their
- * writes when nothing else is left, and stops after `limit` actions. How many there were.
+ * Delivers the messages within `group` that pass `filter`, in the order of sending, and completes
+ * writes when none is left. Stops after `limit` actions, and returns how many it took.
  */
 export function stabilize(
   run: Simulation,
   group: readonly ServerId[],
-  suits: (message: Message) => boolean,
+  filter: (message: Message) => boolean,
   limit: number,
 ): number {
   for (let count = 0; count < limit; count++) {
-    const message = nextMessage(run.world, group, suits);
+    const message = nextMessage(run.world, group, filter);
     const action: Action | null =
       message === undefined ? nextFlush(run.world, group) : { kind: "deliver", message };
     if (action === null || !act(run, action)) return count;
@@ -24,17 +24,17 @@ export function stabilize(
 }
 
 /** The same, but every message that was delivered is still in flight: it may arrive again. */
-export function stabilizeTwice(
+export function stabilizeWithDuplicates(
   run: Simulation,
   group: readonly ServerId[],
-  suits: (message: Message) => boolean,
+  filter: (message: Message) => boolean,
   limit: number,
 ): void {
-  const heard = new Set<Message>();
-  const isNew = (message: Message): boolean => !heard.has(message) && suits(message);
+  const delivered = new Set<Message>();
+  const isNew = (message: Message): boolean => !delivered.has(message) && filter(message);
   for (let count = 0; count < limit; count++) {
     const message = nextMessage(run.world, group, isNew);
-    if (message !== undefined) heard.add(message);
+    if (message !== undefined) delivered.add(message);
     const action: Action | null =
       message === undefined ? nextFlush(run.world, group) : { kind: "duplicate", message };
     if (action === null || !act(run, action)) return;
@@ -45,14 +45,14 @@ export function stabilizeTwice(
 function nextMessage(
   { network, processes }: World,
   group: readonly ServerId[],
-  suits: (message: Message) => boolean,
+  filter: (message: Message) => boolean,
 ): Message | undefined {
   const up = processes.flatMap(({ id, kind }) => (kind === "up" && group.includes(id) ? [id] : []));
   return network.messages.find(
     (candidate, position) =>
       up.includes(candidate.to) &&
       group.includes(candidate.from) &&
-      suits(candidate) &&
+      filter(candidate) &&
       isDeliverable(network, position),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Tactics of many actions each, which reach in one choice of an adversary what single actions
- * rarely do: elections, talks between some, changes of the members, snapshots, handing over.
+ * Tactics: sequences of actions that the adversary draws as one choice, such as an election,
+ * replication between two servers, a membership change, a snapshot or a leadership transfer.
  */
 import {
   configurationOf,
@@ -15,19 +15,19 @@ import {
 import { commandAt, readNamed, serverNames } from "../model/bounds.ts";
 import { leaseHolders } from "../model/clocks.ts";
 import { act, type Simulation } from "./simulate.ts";
-import { stabilize, stabilizeTwice } from "./stabilize.ts";
+import { stabilize, stabilizeWithDuplicates } from "./stabilize.ts";
 
 /** A tactic ready to be played. */
 export type Tactic = (run: Simulation) => void;
 
-/** Enough to come to an end of most things. */
+/** A limit of actions that lets most exchanges finish. */
 const LONG = 60;
 
 function isVoting({ kind }: Message): boolean {
   return kind.includes("vote");
 }
 
-/** The order to campaign is kept for `obey`: it is the more interesting the later it comes. */
+/** TimeoutNow is left for `deliverTimeoutNow`: the later it arrives, the more it tests. */
 function isReplicating(message: Message): boolean {
   return !isVoting(message) && message.kind !== "timeout-now-request";
 }
@@ -44,7 +44,7 @@ export function leaders(run: Simulation): readonly ServerId[] {
   );
 }
 
-/** A candidate, and those who make a quorum of its configuration together with it. */
+/** A candidate, and voters that make a quorum of its configuration together with it. */
 export interface Campaign {
   readonly candidate: ServerId;
   readonly voters: readonly ServerId[];
@@ -69,18 +69,18 @@ export function campaigns(run: Simulation): readonly Campaign[] {
   });
 }
 
-/** What `group` heard of a leader is long ago, as far as clocks allow. */
+/** Expires the minimum election timers of `group`, as far as the clock model allows. */
 function forgetLeader(run: Simulation, group: readonly ServerId[]): void {
   for (const id of group) {
     if (stateOf(run, id)?.leaderContact) act(run, { kind: "minimum-timeout", server: id });
   }
 }
 
-/** The candidate times out, and its campaign is heard by its quorum alone. */
-export function elect({ candidate, voters }: Campaign, isPatient: boolean): Tactic {
+/** The candidate times out, and only its quorum receives its requests. */
+export function elect({ candidate, voters }: Campaign, expiresLeases: boolean): Tactic {
   return (run) => {
     const group = [candidate, ...voters];
-    if (isPatient) {
+    if (expiresLeases) {
       const { processes } = run.world;
       for (const server of leaseHolders(processes)) act(run, { kind: "lease-timeout", server });
     }
@@ -90,18 +90,18 @@ export function elect({ candidate, voters }: Campaign, isPatient: boolean): Tact
   };
 }
 
-/** A campaign that all but one of its quorum misses, and that one may hear twice. */
-export function canvass({ candidate, voters }: Campaign, isEchoed: boolean): Tactic {
+/** A campaign that reaches only one voter, perhaps twice. */
+export function partialElection({ candidate, voters }: Campaign, isDuplicated: boolean): Tactic {
   return (run) => {
     const pair = [candidate, ...voters.slice(-1)];
     act(run, { kind: "timeout", server: candidate });
-    if (isEchoed) stabilizeTwice(run, pair, isVoting, 12);
+    if (isDuplicated) stabilizeWithDuplicates(run, pair, isVoting, 12);
     stabilize(run, pair, isVoting, 12);
   };
 }
 
-/** An election, then a few words with one of those who voted. */
-export function reign(campaign: Campaign, limit: number): Tactic {
+/** An election, then up to `limit` actions of replication to one voter. */
+export function electAndReplicate(campaign: Campaign, limit: number): Tactic {
   return (run) => {
     elect(campaign, true)(run);
     const pair = [campaign.candidate, ...campaign.voters.slice(0, 1)];
@@ -109,16 +109,21 @@ export function reign(campaign: Campaign, limit: number): Tactic {
   };
 }
 
-/** `leader` and one other talk, for a little or until they agree. */
-export function sync(leader: ServerId, other: ServerId, limit: number, isEchoed: boolean): Tactic {
+/** Up to `limit` actions of replication between `leader` and one other server. */
+export function sync(
+  leader: ServerId,
+  other: ServerId,
+  limit: number,
+  isDuplicated: boolean,
+): Tactic {
   return (run) => {
     const pair = [leader, other];
-    const isTalking = run.world.network.messages.some(
+    const hasTraffic = run.world.network.messages.some(
       (message) =>
         isReplicating(message) && pair.includes(message.from) && pair.includes(message.to),
     );
-    if (!isTalking) act(run, { kind: "heartbeat", server: leader });
-    (isEchoed ? stabilizeTwice : stabilize)(run, pair, isReplicating, limit);
+    if (!hasTraffic) act(run, { kind: "heartbeat", server: leader });
+    (isDuplicated ? stabilizeWithDuplicates : stabilize)(run, pair, isReplicating, limit);
   };
 }
 
@@ -132,8 +137,8 @@ export function burst(server: ServerId, count: number): Tactic {
   };
 }
 
-/** A crash and a restart, or a restart of what is down. */
-export function bounce(server: ServerId): Tactic {
+/** A crash and a restart, or only a restart if the server is down. */
+export function crashAndRestart(server: ServerId): Tactic {
   return (run) => {
     act(run, { kind: "crash", server });
     act(run, { kind: "restart", server });
@@ -148,21 +153,21 @@ export function partition(group: readonly ServerId[]): Tactic {
   };
 }
 
-/** What happens to a leader in the middle of something. */
-export const blows = ["none", "crash", "isolate", "time-out"] as const;
-type Blow = (typeof blows)[number];
+/** The faults that may hit a leader at the end of a tactic. */
+export const leaderFaults = ["none", "crash", "isolate", "time-out"] as const;
+type LeaderFault = (typeof leaderFaults)[number];
 
-function strike(run: Simulation, leader: ServerId, blow: Blow): void {
-  if (blow === "crash") act(run, { kind: "crash", server: leader });
-  if (blow === "isolate") partition([leader])(run);
-  if (blow === "time-out") act(run, { kind: "timeout", server: leader });
+function injectFault(run: Simulation, leader: ServerId, fault: LeaderFault): void {
+  if (fault === "crash") act(run, { kind: "crash", server: leader });
+  if (fault === "isolate") partition([leader])(run);
+  if (fault === "time-out") act(run, { kind: "timeout", server: leader });
 }
 
 /**
- * The leader settles, begins the next change of the members, and gets `limit` actions far; where
- * that is null, until it leaves the joint configuration and before anybody hears of it.
+ * The leader replicates its log, begins the next membership change, and runs for `limit` actions.
+ * Null: until it leaves the joint configuration, before any follower learns of that.
  */
-export function change(leader: ServerId, limit: number | null, blow: Blow): Tactic {
+export function change(leader: ServerId, limit: number | null, fault: LeaderFault): Tactic {
   return (run) => {
     const { bounds, environment } = run.world;
     const target = bounds.changes[environment.budget.changes];
@@ -177,7 +182,7 @@ export function change(leader: ServerId, limit: number | null, blow: Blow): Tact
     };
     if (limit !== null) stabilize(run, names, isReplicating, limit);
     else while (isChanging() && stabilize(run, names, isReplicating, 1) > 0);
-    strike(run, leader, blow);
+    injectFault(run, leader, fault);
   };
 }
 
@@ -202,75 +207,81 @@ export function leaveBehind(
   };
 }
 
-/** All hear the leader, but their answers are late. */
-export function whisper(leader: ServerId): Tactic {
+/** A heartbeat reaches all followers, and their responses stay in flight. */
+export function delayResponses(leader: ServerId): Tactic {
   return (run) => {
     act(run, { kind: "heartbeat", server: leader });
     stabilize(run, serverNames(run.world.bounds), ({ from }) => from === leader, LONG);
   };
 }
 
-/** A leader's order to campaign arrives, and all but the leader take part for a while. */
-export function obey(order: Message, limit: number): Tactic {
+/** Delivers a TimeoutNow, and lets all servers but its sender run for a while. */
+export function deliverTimeoutNow(timeoutNow: Message, limit: number): Tactic {
   return (run) => {
-    const rest = serverNames(run.world.bounds).filter((id) => id !== order.from);
-    act(run, { kind: "deliver", message: order });
+    const rest = serverNames(run.world.bounds).filter((id) => id !== timeoutNow.from);
+    act(run, { kind: "deliver", message: timeoutNow });
     stabilize(run, rest, isVoting, LONG);
     stabilize(run, rest, isReplicating, limit);
   };
 }
 
-/** The leader hands over to `peer`, and they get `limit` actions far. */
-export function handOver(leader: ServerId, peer: ServerId, limit: number, blow: Blow): Tactic {
+/** Begins a leadership transfer to `peer`, and runs it for `limit` actions. */
+export function transferLeadership(
+  leader: ServerId,
+  peer: ServerId,
+  limit: number,
+  fault: LeaderFault,
+): Tactic {
   return (run) => {
     act(run, { kind: "transfer", server: leader, peer });
     stabilize(run, [leader, peer], () => true, limit);
-    strike(run, leader, blow);
+    injectFault(run, leader, fault);
   };
 }
 
-/** A read of one server, some talk, and another: in the same batch, the next, or under a lease. */
-export function ask(server: ServerId, limit: number): Tactic {
-  const askOnce = (run: Simulation): void => {
+/** Two reads with replication between: in the same batch, in the next, or under a lease. */
+export function readTwice(server: ServerId, limit: number): Tactic {
+  const readOnce = (run: Simulation): void => {
     const read = readNamed(run.world.environment.budget.reads);
     act(run, { kind: "read", server, read });
   };
   return (run) => {
-    askOnce(run);
+    readOnce(run);
     stabilize(run, serverNames(run.world.bounds), isReplicating, limit);
-    askOnce(run);
+    readOnce(run);
   };
 }
 
-/** How another server comes to lead while the old leader knows nothing of it. */
-export const uprisings = ["election", "restart", "late order", "late answers"] as const;
+/** The ways in which a new leader is elected without the old one noticing. */
+export const takeovers = ["election", "restart", "late TimeoutNow", "late answers"] as const;
 
 /**
- * A leader has made sure of its followers when all others elect `candidate` and commit without it;
- * then a client asks the old leader for a read.
+ * The leader confirms a read. The others elect `candidate` and commit without it. Then the stale
+ * leader gets another read.
  */
-export function usurp(
+export function deposeLeader(
   leader: ServerId,
   candidate: ServerId,
-  uprising: (typeof uprisings)[number],
+  takeover: (typeof takeovers)[number],
 ): Tactic {
   return (run) => {
     const rest = serverNames(run.world.bounds).filter((id) => id !== leader);
-    ask(leader, LONG)(run);
-    if (uprising === "late answers") whisper(leader)(run);
-    if (uprising === "late order") {
+    readTwice(leader, LONG)(run);
+    if (takeover === "late answers") delayResponses(leader)(run);
+    if (takeover === "late TimeoutNow") {
       act(run, { kind: "transfer", server: leader, peer: candidate });
       act(run, { kind: "timeout", server: leader });
-      ask(leader, LONG)(run);
+      readTwice(leader, LONG)(run);
     }
-    if (uprising === "restart") for (const id of rest) bounce(id)(run);
-    const order = run.world.network.messages.find(
+    if (takeover === "restart") for (const id of rest) crashAndRestart(id)(run);
+    const timeoutNow = run.world.network.messages.find(
       ({ kind, to }) => kind === "timeout-now-request" && to === candidate,
     );
-    if (order === undefined) elect({ candidate, voters: rest }, uprising === "late answers")(run);
-    else obey(order, LONG)(run);
+    if (timeoutNow === undefined)
+      elect({ candidate, voters: rest }, takeover === "late answers")(run);
+    else deliverTimeoutNow(timeoutNow, LONG)(run);
     burst(candidate, 1)(run);
     stabilize(run, rest, isReplicating, LONG);
-    ask(leader, 8)(run);
+    readTwice(leader, 8)(run);
   };
 }

@@ -1,13 +1,13 @@
-/** A bug as data: a small change of the kernel's text, and what a check says of it. */
+/** A seeded bug as data: a patch of the kernel's text, and the expected result of a check. */
 import type { SmallBounds } from "./small-bounds.ts";
 
-/** One change of the text. `find` stands in the sources exactly once. */
+/** One change of the text. `find` occurs in the sources exactly once. */
 export interface Change {
   readonly find: string;
   readonly replace: string;
 }
 
-/** Changes of the kernel, or of clients' sessions. What they use of other files is imported. */
+/** Changes of the kernel, or of clients' sessions. Imports are added as needed. */
 export interface Patch extends Change {
   /** Words joined by hyphens: `quorate check --bug NAME`. */
   readonly name: string;
@@ -15,7 +15,7 @@ export interface Patch extends Change {
   readonly also?: readonly Change[];
 }
 
-/** A bug that can be put back. */
+/** A seeded bug. */
 export interface Bug extends Patch {
   /** What is wrong, in a line. */
   readonly about: string;
@@ -27,7 +27,7 @@ export interface Bug extends Patch {
   readonly harms: "safety" | "liveness" | "design";
   /** Why a bug that harms safety is the canary of no scope. */
   readonly outOfReach?: string;
-  /** Projects that had this bug, each with an issue or a commit. Absent: it is our own. */
+  /** Projects that had this bug, each with an issue or a commit. Absent: it was made up here. */
   readonly source?: string;
   /** The bounds in which a check shows it. */
   readonly within: SmallBounds;

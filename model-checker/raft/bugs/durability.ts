@@ -1,4 +1,4 @@
-/** Bugs in what is written, when, and what a restart makes of it (thesis §3.8). */
+/** Bugs in persistence and recovery (thesis §3.8). */
 import type { Bug } from "./bug.ts";
 
 export const durability: readonly Bug[] = [

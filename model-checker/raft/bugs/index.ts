@@ -1,6 +1,6 @@
 /**
- * Seeded bugs, some of which follow a report about another implementation of Raft. Put into this
- * kernel, one at a time, they show that the checks notice them.
+ * The seeded bugs: patches of the kernel that show, one at a time, that the checks can fail. Those
+ * with a `source` are modelled on a bug of another Raft implementation.
  */
 import { FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
 import { CONFORMANCE } from "../conformance/contract.ts";
@@ -61,18 +61,18 @@ export function scopeOf({ name, about, within, breaks }: Bug): Scope {
 export function bugNamed(name: string): Bug {
   const found = bugs.find((bug) => bug.name === name);
   if (found !== undefined) return found;
-  const alike = bugs
-    .map((bug) => ({ bug, likeness: likenessOf(name, bug.name) }))
-    .filter(({ likeness }) => likeness > 0.4)
-    .sort((a, b) => b.likeness - a.likeness)
+  const similar = bugs
+    .map((bug) => ({ bug, similarity: similarityOf(name, bug.name) }))
+    .filter(({ similarity }) => similarity > 0.4)
+    .sort((a, b) => b.similarity - a.similarity)
     .slice(0, 5)
     .map(({ bug }) => `\n  ${bug.name}: ${bug.about}`);
-  const hint = alike.length === 0 ? "" : `; did you mean one of these?${alike.join("")}`;
+  const hint = similar.length === 0 ? "" : `; did you mean one of these?${similar.join("")}`;
   throw new RangeError(`there is no bug "${name}"${hint}`);
 }
 
-/** From 0 to 1: the share of pairs of neighbouring letters that two names have in common. */
-function likenessOf(a: string, b: string): number {
+/** From 0 to 1: the share of bigrams that two names have in common (Dice's coefficient). */
+function similarityOf(a: string, b: string): number {
   const pairsOf = (text: string): readonly string[] =>
     [...text.toLowerCase()].slice(1).map((letter, i) => text[i]?.toLowerCase() + letter);
   const [mine, theirs] = [pairsOf(a), pairsOf(b)];

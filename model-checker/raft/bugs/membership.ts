@@ -1,4 +1,4 @@
-/** Bugs in joint consensus and in who decides while members change (thesis §4). */
+/** Bugs in joint consensus, and in the quorums during a membership change (thesis §4). */
 import type { Bug } from "./bug.ts";
 
 export const membership: readonly Bug[] = [

@@ -8,8 +8,8 @@ const EXPORT = /^export (?:function\*?|const|class) (\w+)/gm;
 const IMPORT = /^import \{([^}]*)\}/gm;
 
 /**
- * The sources with `bug` in them. What a change uses of other files is imported.
- * @throws Error where a text to find does not stand in the sources exactly once.
+ * The sources with `bug` in them. Imports are added as needed.
+ * @throws Error where a text to find does not occur in the sources exactly once.
  */
 export function withBug(sources: Sources, bug: Patch): Sources {
   const result = new Map(sources);
@@ -31,7 +31,7 @@ export function withBug(sources: Sources, bug: Patch): Sources {
   return result;
 }
 
-/** Imports for what `added` uses of other files of its folder, and `text` does not know. */
+/** Imports for the functions of sibling files that `added` calls and `text` lacks. */
 function importsFor(added: string, path: string, text: string, sources: Sources): string {
   const called = new Set(added.match(/(?<![\w.])\w+(?=\()/g));
   const imported = [...text.matchAll(IMPORT)].flatMap(

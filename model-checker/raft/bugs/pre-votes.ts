@@ -1,4 +1,4 @@
-/** Bugs in what keeps a disturbed cluster calm: PreVote and CheckQuorum (thesis §9.6, §6.2). */
+/** Bugs in PreVote and CheckQuorum, which prevent disruptions (thesis §9.6, §6.2). */
 import { FAIR_PROGRESS } from "../../../spec/index.ts";
 import type { Bug } from "./bug.ts";
 

@@ -1,4 +1,4 @@
-/** Bounds that are searched in seconds and show what larger ones would show much later. */
+/** Small bounds, each searched in seconds, in which seeded bugs show. */
 import { type Bounds, defaultBounds } from "../model/bounds.ts";
 
 /** Plain Raft, one entry a message: each set turns on only what it looks at. */

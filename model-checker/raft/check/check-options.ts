@@ -41,20 +41,20 @@ export function optionsOf(request: CheckRequest): CheckOptions {
     ...(from && { from }),
     bounds: { ...defaultBounds, ...request.bounds },
   };
-  const fault = validateCheckOptions(options);
-  if (fault !== null) throw new RangeError(fault);
+  const error = validateCheckOptions(options);
+  if (error !== null) throw new RangeError(error);
   return options;
 }
 
-/** More renamings than those of five servers cost more than they save. */
-const MAX_RENAMINGS = 120;
+/** More permutations than those of five servers cost more than they save. */
+const MAX_PERMUTATIONS = 120;
 
 /** Why these options cannot be checked exhaustively, or null. */
 export function validateCheckOptions(options: CheckOptions): string | null {
   const { bounds, symmetry = true, progress = false, fair = false } = options;
-  const fault = validateBounds(bounds) ?? validateProperties(options);
-  if (fault !== null) return fault;
-  // What these limit is limited by the proposals and the reads in any case.
+  const error = validateBounds(bounds) ?? validateProperties(options);
+  if (error !== null) return error;
+  // These three are finite in any case, through the bounds on proposals and reads.
   const unbounded = Object.entries({ ...bounds, uncommitted: 0, chars: 0, pending: 0 }).find(
     ([, value]) => value === Number.POSITIVE_INFINITY,
   );
@@ -62,8 +62,8 @@ export function validateCheckOptions(options: CheckOptions): string | null {
   if ((progress !== false || fair) && bounds.network === "fifo") {
     return "progress is demanded on an unordered network only: on FIFO links what is lost shows";
   }
-  if (symmetry && permutations(bounds).length > MAX_RENAMINGS) {
-    return `symmetry works for at most ${MAX_RENAMINGS} renamings of servers: turn it off`;
+  if (symmetry && permutations(bounds).length > MAX_PERMUTATIONS) {
+    return `symmetry works for at most ${MAX_PERMUTATIONS} permutations of servers: turn it off`;
   }
   return null;
 }

@@ -3,7 +3,7 @@ import { expectedCollisions } from "../../../tables/visited.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
 import { THROWN } from "../../protocol/reference-model.ts";
 import type { Planned } from "../../protocol-check/plan.ts";
-import { driven, ProtocolSearch } from "../../protocol-check/protocol-search.ts";
+import { ProtocolSearch, runToEnd } from "../../protocol-check/protocol-search.ts";
 import { CheckpointError } from "../../search/checkpoint.ts";
 import { Run } from "../../search/run-search.ts";
 import {
@@ -21,7 +21,6 @@ import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import { realKernel } from "../model/kernel.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import { type PropertySelection, selectedKernel } from "../model/property-selection.ts";
-import { permutations } from "../model/symmetry.ts";
 import { type Action, perform, serverActionOf } from "../model/world.ts";
 import { type Start, startAfter, startOf } from "../trace/prefix.ts";
 import { formatAction } from "../trace/schedule.ts";
@@ -31,15 +30,15 @@ import { KernelContract } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
 
-/** The kernel takes longer than most protocols, above all where each step is compared. */
+/** A kernel step is slower than those of most protocols, above all with the conformance check. */
 const CALLS = { manyStates: 3_000_000, statesPerCall: 100 };
 
 export { validateCheckOptions, validateProperties } from "./check-options.ts";
 
 /**
- * Visits what is within the bounds and evaluates every property of `spec/`. Throws `RangeError` for
- * options that make no sense, or cannot be checked exhaustively, and `ProtocolError` for a kernel
- * that is not deterministic. One that tells servers apart by name is checked without symmetry.
+ * Visits every state within the bounds and evaluates every property of `spec/`. Throws `RangeError`
+ * for options that are invalid or cannot be checked exhaustively, and `ProtocolError` for a kernel
+ * that is not deterministic. One that depends on server names is checked without symmetry.
  */
 export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);
@@ -57,27 +56,27 @@ export async function check(request: CheckRequest): Promise<CheckResult> {
 
 /** A counterexample is replayed, but `exhausted` is worth only as much as the kernel's contract. */
 async function guardedSearch(
-  begun: Start,
+  start: Start,
   options: CheckOptions,
   conformance: Conformance | null,
 ): Promise<CheckResult> {
   const { checkpoint: _, ...others } = options;
-  const contract = begun.world.kernel === realKernel ? null : new KernelContract();
-  const result = await searchFrom(begun, options, conformance, contract);
+  const contract = start.world.kernel === realKernel ? null : new KernelContract();
+  const result = await searchFrom(start, options, conformance, contract);
   if (contract === null || result.verdict !== "exhausted") return result;
-  const breach = await contract.breach(begun.world, result.symmetry);
+  const breach = await contract.breach(start.world, result.symmetry);
   if (breach === null) return result;
   if (!result.symmetry) throw breach;
-  return guardedSearch(begun, { ...others, symmetry: false }, conformance);
+  return guardedSearch(start, { ...others, symmetry: false }, conformance);
 }
 
-/** Where the exploration starts. Throws `RangeError` where the schedule before it has a fault. */
+/** Where the exploration starts. Throws `RangeError` if the prefix is invalid. */
 function begin(options: CheckOptions, conformance: Conformance | null): Start {
   const { bounds, kernel = realKernel, from, properties } = options;
   if (from === undefined) return startOf(bounds, selectedKernel(kernel, properties));
-  const begun = startAfter(from, bounds, kernel, conformance, properties);
-  if ("fault" in begun) throw new RangeError(`line ${begun.line}: ${begun.fault}`);
-  return begun;
+  const start = startAfter(from, bounds, kernel, conformance, properties);
+  if ("fault" in start) throw new RangeError(`line ${start.line}: ${start.fault}`);
+  return start;
 }
 
 /** Loaded only if asked for: it reads the specification, with packages of its own. */
@@ -86,46 +85,47 @@ async function conformanceFor(bounds: Bounds): Promise<Conformance> {
   return loadConformance(bounds);
 }
 
-/** Visits what can follow from `begun`. */
+/** Searches from `start`. */
 async function searchFrom(
-  begun: Start,
+  start: Start,
   options: CheckOptions,
   conformance: Conformance | null,
   contract: KernelContract | null,
 ): Promise<CheckResult> {
   const { bounds, symmetry = true, exact = false, progress = false, fair = false } = options;
   if ((progress !== false || fair) && options.checkpoint !== undefined) {
-    throw new CheckpointError("a search for progress cannot be kept");
+    throw new CheckpointError("a search for progress has no checkpoint");
   }
-  const recovery = progress === false ? null : recoveryOf(begun, options);
-  const { world } = begun;
-  const inevitable = fair ? new FairProgressCheck(world.kernel, bounds, options.maxStates) : null;
+  const { world } = start;
+  const progressCheck = progress ? new ProgressCheck(world.kernel, bounds, options) : null;
+  const fairCheck = fair ? new FairProgressCheck(world.kernel, bounds, options.maxStates) : null;
   const { properties: selection = "all", witnesses = [] } = options;
-  const demands = { ...options, conformance, recovery, inevitable, safety: progress !== "only" };
-  const cluster = clusterProtocol(world, demands) as AnyProtocol;
+  const checks = { ...options, conformance, progressCheck, fairCheck, safety: progress !== "only" };
+  const cluster = clusterProtocol(world, checks) as AnyProtocol;
   const protocol = contract?.recording(cluster) ?? cluster;
   const tuned = { ...options, ...CALLS, isGenerous: true };
   const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
-  const isFull = (): boolean => (recovery?.isFull || inevitable?.isFull) ?? false;
-  if (begun.violation !== null) await search.end();
-  const reason = begun.violation === null ? await driven(search, run, isFull) : null;
+  const isFull = (): boolean => (progressCheck?.isFull || fairCheck?.isFull) ?? false;
+  if (start.violation !== null) await search.end();
+  const reason = start.violation === null ? await runToEnd(search, run, isFull) : null;
   const stoppedBy = isFull() ? "recovery" : reason;
-  const found = begun.violation === null ? search.found() : { property: begun.violation, path: [] };
-  const trace = found && counterexample(begun, found, selection);
+  const found = start.violation === null ? search.found() : { property: start.violation, path: [] };
+  const trace = found && counterexample(start, found, selection);
   if (found !== null && trace === null) {
     if (!search.isReduced) throw new Error("engine and world differ on a violation");
-    // It needs more room in the network than there is. Only a search of every state can tell.
+    // The counterexample needs room for dropped dead messages. Only the full search can decide.
     const { checkpoint: _, ...others } = options;
-    return searchFrom(begun, { ...others, reduce: false }, conformance, contract);
+    return searchFrom(start, { ...others, reduce: false }, conformance, contract);
   }
   const missed = new Set(search.unreached());
   const reached = Object.keys(protocol.sometimes ?? {}).filter((name) => !missed.has(name));
-  const strays = trace?.property === CONFORMANCE ? 1 : 0;
-  const figures = conformance && figuresOf(conformance, missed, search.looksAhead ? strays : null);
+  const failures = trace?.property === CONFORMANCE ? 1 : 0;
+  const figures =
+    conformance && figuresOf(conformance, missed, search.isSpeculative ? failures : null);
   const properties = propertyResults(
     options,
-    new Set([...begun.reached.filter((name) => !witnesses.includes(name)), ...reached]),
+    new Set([...start.reached.filter((name) => !witnesses.includes(name)), ...reached]),
     trace?.property ?? null,
     figures,
   );
@@ -145,39 +145,31 @@ async function searchFrom(
     symmetry,
     isReduced: search.isReduced,
     bounds,
-    prefix: begun.schedule.length,
+    prefix: start.schedule.length,
     selection,
     properties,
     witnesses,
     cutOff: trace === null && stoppedBy === null ? search.cutOff : null,
     unreached: properties.filter((it) => it.result === "unreached").map(({ name }) => name),
     conformance: figures,
-    progress: recovery?.figures ?? null,
+    progress: progressCheck?.figures ?? null,
     trace,
   };
 }
 
-function recoveryOf(
-  { world }: Start,
-  { symmetry = true, exact = false, maxStates }: CheckOptions,
-): ProgressCheck {
-  const group = permutations(world.bounds).slice(0, symmetry ? undefined : 1);
-  return new ProgressCheck(world.kernel, world.bounds, group, exact, maxStates);
-}
-
 /**
- * What was compared with the specification, where the actions `missed` were never taken. If steps
- * were compared that may be in no run, then only `strays` of those that do not conform count.
+ * The conformance figures, given the actions that were `missed`. If unreachable steps were compared
+ * too, only `nonconforming` of the failures count.
  */
 function figuresOf(
   { figures }: Conformance,
   missed: ReadonlySet<string>,
-  strays: number | null,
+  nonconforming: number | null,
 ): ConformanceFigures {
   const isTaken = (name: string): boolean => !missed.has(actionProperty(name));
   return {
     ...figures,
-    transitions: strays === null ? figures.transitions : figures.conforming + strays,
+    transitions: nonconforming === null ? figures.transitions : figures.conforming + nonconforming,
     actionsExercised: figures.actionsExercised.filter(isTaken),
     actionsNeverExercised: [
       ...figures.actionsNeverExercised,
@@ -186,14 +178,14 @@ function figuresOf(
   };
 }
 
-/** The path as a schedule: every action runs once more, in the plain world. Null: it cannot. */
+/** Replays the path in the world, and formats it as a schedule. Null if an action is refused. */
 function counterexample(
-  begun: Start,
+  start: Start,
   { property, path }: NonNullable<ReturnType<ProtocolSearch["found"]>>,
   properties: PropertySelection,
 ): Counterexample | null {
-  let { world } = begun;
-  const schedule = [...begun.schedule];
+  let { world } = start;
+  const schedule = [...start.schedule];
   for (const { action } of path) {
     const inWorld = actionOf(action);
     const outcome = perform(world, inWorld);
@@ -202,7 +194,7 @@ function counterexample(
     world = outcome.world;
   }
   return {
-    bounds: begun.replayBounds,
+    bounds: start.replayBounds,
     property: property.startsWith(THROWN) ? KERNEL_INVARIANTS : propertyOfKey(property),
     ...(properties === "all" ? {} : { properties }),
     schedule,

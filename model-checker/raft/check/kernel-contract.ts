@@ -34,24 +34,24 @@ export class KernelContract {
 
   /** The first step that is not deterministic or, with `symmetry`, depends on names; or null. */
   async breach(world: World, symmetry: boolean): Promise<ProtocolError | null> {
-    // Under this selection a step that throws has an answer, too.
+    // Under this selection a step that throws has a result, too.
     const protocol = clusterProtocol(world, { properties: "end-to-end" }) as AnyProtocol;
-    const [, ...exchanges] = symmetriesOf(protocol, networkBounds(world.bounds), symmetry);
-    const watch = new ContractChecks(protocol, exchanges);
+    const [, ...permutations] = symmetriesOf(protocol, networkBounds(world.bounds), symmetry);
+    const contracts = new ContractChecks(protocol, permutations);
     const isFifo = world.bounds.network === "fifo";
     try {
       for (const call of this.calls) {
-        watch.ask(
+        contracts.invoke(
           {
             title: "the kernel's step",
             call: ({ name, process, event }: Call) => protocol.step(name, process, event),
-            demand: () => {},
-            textOf: (answer, rename) => reactionText(answer, rename, isFifo),
+            validate: () => {},
+            textOf: (result, rename) => reactionText(result, rename, isFifo),
           },
           call,
         );
       }
-      await watch.askAgain();
+      await contracts.recheck();
       return null;
     } catch (error) {
       if (error instanceof ProtocolError) return error;

@@ -1,4 +1,4 @@
-/** What a check says of every property that was asked. */
+/** The result of a check for each property. */
 import { FAIR_PROGRESS, PROGRESS, sometimes } from "../../../spec/index.ts";
 import type { PropertyResult } from "../../search/verdict.ts";
 import {

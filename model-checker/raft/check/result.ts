@@ -1,4 +1,4 @@
-/** What a check answers, as data: printed by the command line, compared by tests. */
+/** The options and the result of a check, as data. */
 
 import type { Checkpoint } from "../../search/checkpoint.ts";
 import type { CheckStatus, PropertyResult, StopReason, Verdict } from "../../search/verdict.ts";
@@ -10,7 +10,7 @@ import type { PropertySelection } from "../model/property-selection.ts";
 import type { Prefix } from "../trace/prefix.ts";
 import type { Counterexample } from "../trace/trace.ts";
 
-/** Why a check of a cluster did; `recovery`: at the limit of its states of recovery. */
+/** Why a check of a cluster ended early. `recovery`: the progress check hit its state limit. */
 export type CheckStopReason = StopReason | "recovery";
 
 /** The outcome of a check. A result without its bounds is not a result. */
@@ -18,25 +18,25 @@ export interface CheckResult {
   readonly verdict: Verdict;
   /** Why not everything was visited, where the verdict is `limit`. */
   readonly stoppedBy: CheckStopReason | null;
-  /** Different states, and, with symmetry, states that differ by more than servers' names. */
+  /** Distinct states; with symmetry, distinct orbits. */
   readonly distinct: number;
-  /** Actions carried out within the bounds, one for every way into a state. */
+  /** Transitions taken, including those into visited states. */
   readonly generated: number;
-  /** Actions on the longest of the shortest ways to any state. */
+  /** The depth of the breadth-first search. */
   readonly depth: number;
   readonly seconds: number;
   /** Calls of `step` and `recover`: each different transition runs the kernel once. */
   readonly kernelCalls: number;
-  /** Different states of single servers. */
+  /** Distinct local states. */
   readonly localStates: number;
-  /** Different transitions of single servers. */
+  /** Distinct local transitions. */
   readonly localTransitions: number;
   /** States that may have been missed because two shared a fingerprint; 0 in exact mode. */
   readonly expectedCollisions: number;
   readonly peakMemoryBytes: number;
   readonly exact: boolean;
   readonly symmetry: boolean;
-  /** Whether something was left out that cannot change any answer: then fewer are counted. */
+  /** Whether the bisimulation quotient was searched. The counts are then of reduced states. */
   readonly isReduced: boolean;
   readonly bounds: Bounds;
   /** Actions of the schedule that the exploration started from; 0: it started at the beginning. */
@@ -52,13 +52,13 @@ export interface CheckResult {
    */
   readonly cutOff: Readonly<Partial<Record<keyof Bounds, number>>> | null;
   /**
-   * What should happen somewhere within such bounds, such as an election, and never did. If this is
-   * not empty, the check is incomplete: make the bounds wider.
+   * The `sometimes` properties and witnesses that were never reached, such as an election. If there
+   * are any, the check is incomplete: widen the bounds.
    */
   readonly unreached: readonly string[];
   /** Against `tla/Raft.tla`; null where that was not asked for. */
   readonly conformance: ConformanceFigures | null;
-  /** What was demanded of recovery; null where Progress was not checked. */
+  /** Null if Progress was not checked. */
   readonly progress: ProgressStatistics | null;
   readonly trace: Counterexample | null;
 }
@@ -66,11 +66,11 @@ export interface CheckResult {
 /** What to check and when to stop. */
 export interface CheckOptions {
   readonly bounds: Bounds;
-  /** What is checked: the real kernel, unless given. */
+  /** The kernel under test. Default: the real one. */
   readonly kernel?: Kernel;
   /**
-   * Start where this schedule ends. What it uses of a budget does not count; of its faults,
-   * `check` throws a `RangeError` that names the line.
+   * Start where this schedule ends. It uses no budget. If it is invalid, `check` throws a
+   * `RangeError` that names the line.
    */
   readonly from?: Prefix;
   /** Which safety properties to evaluate: `all`, unless given. */
@@ -80,7 +80,7 @@ export interface CheckOptions {
    * the steps of `from` do not count.
    */
   readonly witnesses?: readonly string[];
-  /** Know states by themselves, not by a fingerprint: slower, and certain. */
+  /** Compare states exactly, not by fingerprint: slower, and free of hash collisions. */
   readonly exact?: boolean;
   /**
    * Check every transition against `tla/Raft.tla`. Off unless true. A `Conformance` that is given
@@ -93,16 +93,14 @@ export interface CheckOptions {
    */
   readonly progress?: boolean | "only";
   /**
-   * Demand progress in every fair run, for small scopes: `recovery/inevitable.ts` says what that
-   * is. Off unless true.
+   * Demand progress in every fair run, for small scopes: see `docs/progress.md`. Off unless true.
    */
   readonly fair?: boolean;
-  /** Visit one of all states that differ only by servers' names. On unless false. */
+  /** Symmetry reduction over server names. On unless false. */
   readonly symmetry?: boolean;
   /**
-   * Where there are many states, leave out what cannot change any answer: see
-   * `docs/reductions.md`. If false, all are visited and counted. On unless false; `at once`:
-   * however few there are.
+   * Search the bisimulation quotient once there are many states: see `docs/reductions.md`. If
+   * false, all states are visited and counted. On unless false; `at once`: from the start.
    */
   readonly reduce?: boolean | "at once";
   /**
@@ -111,13 +109,13 @@ export interface CheckOptions {
    */
   readonly threads?: number;
   /**
-   * Where a search is kept if it stops early. If one is kept there, the check goes on with it: it
-   * must have had the same options, but for limits and threads.
+   * Saves the search if it stops early. If it holds a saved search, that one resumes: the options
+   * must be the same, except for limits and threads.
    */
   readonly checkpoint?: Checkpoint;
-  /** A folder for the states that wait and for the traces, which then need no memory. */
+  /** A folder for the frontier and the trail, which then need no memory. */
   readonly spill?: string;
-  /** Stop after this many distinct states, or as many states of recovery. */
+  /** Stop after this many distinct states, or as many in the progress check. */
   readonly maxStates?: number;
   readonly maxSeconds?: number;
   readonly maxMemoryBytes?: number;
@@ -127,5 +125,5 @@ export interface CheckOptions {
   readonly signal?: AbortSignal;
 }
 
-/** What a program asks of `check`. A bound that is left out is as in `defaultBounds`. */
+/** The argument of `check`. A bound that is left out is as in `defaultBounds`. */
 export type CheckRequest = Omit<CheckOptions, "bounds"> & { readonly bounds: Partial<Bounds> };

@@ -1,4 +1,4 @@
-/** Which action of `tla/Raft.tla` takes what happens to a server, and with which arguments. */
+/** Maps the events and sends of a server to actions of `tla/Raft.tla`, with their arguments. */
 import {
   type KernelConfig,
   leaseRequestOf,
@@ -14,7 +14,7 @@ import { valueOfPlain } from "../../../tla-checker/values/plain.ts";
 import type { Process, ServerEvent } from "../model/process.ts";
 import type { ServerStep } from "../model/step-process.ts";
 
-/** What the specification permits a server to send whenever it likes, by the message's kind. */
+/** The actions for messages that the specification lets a server send at any time. */
 const PERMITTED: Partial<Record<Message["kind"], string>> = {
   "pre-vote-request": "SendPreVoteRequest",
   "append-entries-request": "SendAppendEntries",
@@ -24,14 +24,14 @@ const PERMITTED: Partial<Record<Message["kind"], string>> = {
   "read-index-request": "SendReadIndexRequest",
 };
 
-/** The actions that permit a send, and do nothing else that others can see. */
+/** The actions that permit a send, and have no other visible effect. */
 export const PERMITTED_SENDS: readonly string[] = Object.values(PERMITTED);
 
 /** How the specification permits a send. */
 export interface Permission {
   /** The action of `Next`. */
   readonly action: string;
-  /** The part of it that says everything of the message, and what that is given. */
+  /** The operator within it that determines the message, and its arguments. */
   readonly part: string;
   readonly given: readonly Value[];
 }
@@ -113,7 +113,7 @@ const HANDLERS: Readonly<Record<Message["kind"], string>> = {
   "read-index-response": "HandleReadIndexResponse",
 };
 
-/** The actions for what is no message. Reports on links change nothing that is specified. */
+/** The actions for other events. Reports on links change no specified variable. */
 const ACTIONS: Readonly<Record<Exclude<ServerEvent["kind"], "message">, readonly string[]>> = {
   "election-timeout": ["CheckQuorum", "GiveUpTransfer", "GiveUpReads", "PreVoteTimeout", "Timeout"],
   "minimum-election-timeout": ["MinimumElectionTimeout"],
@@ -144,12 +144,12 @@ export function actionsFor(event: ServerEvent): readonly string[] {
 }
 
 /**
- * Permitted, never demanded: to step down; and to ask a leader on behalf of a client, which takes
- * a leader to ask.
+ * Actions that may be skipped though enabled: stepping down, and forwarding a read, which needs a
+ * known leader.
  */
 const OPTIONAL: readonly string[] = ["CheckQuorum", "ReadAtFollower"];
 
-/** The actions for the event of a step one of which must be taken where it can be. */
+/** The actions of which the step must take one if it is enabled. */
 export function demandedFor({ config, event, before }: ServerStep): readonly string[] {
   return before.kind === "up" && isRefusable(event, before.state, config)
     ? []
@@ -163,7 +163,7 @@ function pendingAt(role: Role): number {
   return role.reads.waiting.length + (role.reads.round?.reads.length ?? 0);
 }
 
-/** What a server refuses though the specification has no reason to, and tells whoever asked. */
+/** Requests that the kernel may reject explicitly although the specification enables them. */
 function isRefusable(
   event: ServerEvent,
   { leaderContact, role }: State,
@@ -188,7 +188,7 @@ function isRefusable(
   }
 }
 
-/** As far as a leader has something to commit, it takes no more than a limit allows. */
+/** Whether the commands exceed the limit on one command, or on the uncommitted ones. */
 function exceedsLimits(commands: readonly string[], role: Role, config: KernelConfig): boolean {
   let waiting = role.kind === "leader" ? role.uncommittedChars : 0;
   return commands.some(({ length }) => {
@@ -198,7 +198,7 @@ function exceedsLimits(commands: readonly string[], role: Role, config: KernelCo
   });
 }
 
-/** What the actions for an event are given: the handlers find their message by themselves. */
+/** The arguments of the actions for an event. Handlers take their message from `messages`. */
 export function argumentsOf(event: ServerEvent, id: ServerId): readonly Value[] {
   const server = tlaString(id);
   const set = (names: readonly ServerId[]): Value => finiteSet(names.map(tlaString));

@@ -17,7 +17,7 @@ let specification: Promise<Specification> | null = null;
 /**
  * The specification's text, as the package exports it: in a checkout and where it is installed. It
  * is read once.
- * @throws TlaError where it is not as it should be.
+ * @throws TlaError if it is invalid.
  */
 export function readSpecification(): Promise<Specification> {
   specification ??= read();
@@ -36,13 +36,13 @@ export async function loadConformance(bounds: Bounds): Promise<Conformance> {
 }
 
 /**
- * The conformance check for a cluster of `servers` founded with `founding`.
- * @throws TlaError where the specification's text is not as it should be.
+ * The conformance check for a cluster of `servers` with the initial configuration `bootstrap`.
+ * @throws TlaError if the specification is invalid.
  */
 export async function loadConformanceOf(
   servers: readonly ServerId[],
-  founding: Configuration,
+  bootstrap: Configuration,
   kernel: Settings,
 ): Promise<Conformance> {
-  return conformanceOf(await readSpecification(), servers, founding, kernel);
+  return conformanceOf(await readSpecification(), servers, bootstrap, kernel);
 }

@@ -1,6 +1,6 @@
 /**
- * What a checker knows of the conformance check without loading it: reading the specification
- * needs packages that nothing else does.
+ * The interface of the conformance check. It is apart from the implementation, which needs the TLA+
+ * parser and is loaded on demand.
  */
 import { type Bounds, meets } from "../model/bounds.ts";
 import type { ServerStep } from "../model/step-process.ts";
@@ -10,11 +10,11 @@ export const CONFORMANCE = "Conformance To The Specification";
 
 /** A transition that is no step of the specification. */
 export interface ConformanceViolation {
-  /** What the specification was asked: the name of an action. */
+  /** The name of the action that was tried. */
   readonly action: string;
-  /** What happened to which server. */
+  /** The event and its server. */
   readonly event: string;
-  /** Where the part of the action is that is false, and its text; null where no action applies. */
+  /** The text and location of the conjunct that is false; null if no action applies. */
   readonly falsePart: string | null;
   /** The server's variables in TLA+: `name = value`, or `name: before -> after`. */
   readonly abstraction: readonly string[];
@@ -22,11 +22,11 @@ export interface ConformanceViolation {
   readonly sent: readonly string[];
 }
 
-/** What was checked: steps of servers. A write that completes is a step of its own. */
+/** Counts of checked server steps. The completion of a write is a step of its own. */
 export interface ConformanceFigures {
   readonly transitions: number;
   readonly conforming: number;
-  /** Among the conforming: nothing that the specification knows of changed. */
+  /** The conforming steps that changed no specified variable. */
   readonly stutters: number;
   readonly actionsExercised: readonly string[];
   readonly actionsNeverExercised: readonly string[];
@@ -34,7 +34,7 @@ export interface ConformanceFigures {
 
 /** Checks steps one by one, and counts. */
 export interface Conformance {
-  /** null where the specification allows the step. `take` hears of each action that it takes. */
+  /** null where the specification allows the step. `take` gets each action taken. */
   check(step: ServerStep, take?: (action: string) => void): ConformanceViolation | null;
   readonly figures: ConformanceFigures;
 }
@@ -45,8 +45,8 @@ export function firstNonconformance(
   steps: readonly ServerStep[],
 ): ConformanceViolation | null {
   for (const step of steps) {
-    const fault = conformance?.check(step) ?? null;
-    if (fault !== null) return fault;
+    const violation = conformance?.check(step) ?? null;
+    if (violation !== null) return violation;
   }
   return null;
 }
@@ -59,13 +59,13 @@ const hasHeartbeats = (bounds: Bounds): boolean =>
 const hasRivals = ({ servers, terms }: Bounds): boolean => servers > 1 && terms > 1;
 
 const hasTransfers = ({ transfers, servers }: Bounds): boolean => transfers > 0 && servers > 1;
-// Somebody must be behind the snapshot, and be known to be.
+// A follower must be behind the snapshot, and the leader must know it.
 const hasSnapshots = (bounds: Bounds): boolean =>
   bounds.snapshots > 0 &&
   hasPeers(bounds) &&
   (bounds.servers + bounds.learners > 2 || hasRivals(bounds));
 
-/** What must be true of bounds before an action can be taken; one not listed always can. */
+/** The bounds that an action needs to be reachable. Actions not listed need none. */
 const NEEDS: Readonly<Record<string, (bounds: Bounds) => boolean>> = {
   PreVoteTimeout: ({ preVote }) => preVote,
   Timeout: ({ preVote }) => !preVote,
@@ -113,7 +113,7 @@ const NEEDS: Readonly<Record<string, (bounds: Bounds) => boolean>> = {
     hasRivals(bounds) && bounds.log > 1 && (bounds.messages > 2 || bounds.log > 2),
 };
 
-/** What must happen somewhere, for an action of the specification. */
+/** The name of the `sometimes` property that an action is taken. */
 export function actionProperty(action: string): string {
   return `action ${action} of tla/Raft.tla`;
 }
@@ -123,9 +123,9 @@ export function isExercisable(action: string, bounds: Bounds): boolean {
   return NEEDS[action]?.(bounds) ?? true;
 }
 
-/** A fault in a few lines: what happened, what the specification says, what changed. */
-export function nonconformanceLines(fault: ConformanceViolation): readonly string[] {
-  const { action, event, falsePart, abstraction, sent } = fault;
+/** A violation in a few lines: the event, the false conjunct, and the changed variables. */
+export function nonconformanceLines(violation: ConformanceViolation): readonly string[] {
+  const { action, event, falsePart, abstraction, sent } = violation;
   const said =
     falsePart === null
       ? `no action of tla/Raft.tla does this (tried: ${action})`

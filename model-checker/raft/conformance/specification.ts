@@ -1,8 +1,8 @@
 /**
- * Every kernel transition is a step of `tla/Raft.tla`: the action that its event names, then sends
- * that the specification permits, ending in exactly the state and the messages that the kernel
- * produced; or a stutter, where nothing that the specification knows of changes and no action for
- * that event is enabled. Checked by evaluating that text, in process.
+ * Checks that every kernel transition refines `tla/Raft.tla`, by evaluating that text in process. A
+ * transition must be the action for its event, followed by permitted sends, and end in exactly the
+ * kernel's state and messages. Or it must be a stuttering step: no specified variable changes, and
+ * no action for the event is enabled.
  */
 import {
   type Configuration,
@@ -53,10 +53,10 @@ import {
 } from "./actions.ts";
 import type { Conformance, ConformanceFigures, ConformanceViolation } from "./contract.ts";
 
-/** The variables that no server knows: left open, for they follow from the others. */
+/** History variables. They are left unconstrained, since the other variables determine them. */
 const HISTORY = ["leaders", "committed", "reads", "bound"];
 
-/** The variables of `tla/Raft.tla` that are no functions on Server, with nothing in them. */
+/** The variables of `tla/Raft.tla` that are no functions on Server, with their empty values. */
 const GLOBAL: ReadonlyMap<string, Value> = new Map<string, Value>([
   ["messages", emptySet],
   ["leaders", emptySet],
@@ -75,29 +75,29 @@ export interface Specification {
 /** The conformance check for clusters of these bounds. */
 export function conformanceWithin(specification: Specification, bounds: Bounds): Conformance {
   const [name = "n1"] = serverNames(bounds);
-  const [servers, founding] = [serverNames(bounds), bootstrapConfiguration(bounds)];
+  const [servers, bootstrap] = [serverNames(bounds), bootstrapConfiguration(bounds)];
   const usual = kernelConfigOf(bounds, name);
-  if (bounds.settings !== "mixed") return conformanceOf(specification, servers, founding, usual);
+  if (bounds.settings !== "mixed") return conformanceOf(specification, servers, bootstrap, usual);
   // A step depends on the settings of its own server alone.
   const checkerOf = (settings: Settings): StepChecker =>
-    checkerFor(specification.modules, constantsOf(servers, founding, settings));
+    checkerFor(specification.modules, constantsOf(servers, bootstrap, settings));
   return new SpecificationConformance(checkerOf(usual), servers, specification.text, checkerOf);
 }
 
-/** What conformance must know of the kernel's configuration: the same for every server. */
+/** The kernel settings that the specification depends on, equal for all servers. */
 export type Settings = Pick<KernelConfig, "preVote" | "checkQuorum" | "leaseReads">;
 
 /**
- * The conformance check for a cluster of `servers` founded with `founding`.
- * @throws TlaError where the specification's text is not as it should be.
+ * The conformance check for a cluster of `servers` with the initial configuration `bootstrap`.
+ * @throws TlaError if the specification is invalid.
  */
 export function conformanceOf(
   { modules, text }: Specification,
   servers: readonly ServerId[],
-  founding: Configuration,
+  bootstrap: Configuration,
   kernel: Settings,
 ): Conformance {
-  const checker = checkerFor(modules, constantsOf(servers, founding, kernel));
+  const checker = checkerFor(modules, constantsOf(servers, bootstrap, kernel));
   return new SpecificationConformance(checker, servers, text);
 }
 
@@ -116,7 +116,7 @@ function checkerFor(modules: readonly Module[], constants: ModelConfig): StepChe
 
 function constantsOf(
   servers: readonly ServerId[],
-  founding: Configuration,
+  bootstrap: Configuration,
   { preVote, checkQuorum, leaseReads }: Settings,
 ): ModelConfig {
   const names = (ids: readonly ServerId[]): ConfigValue => ({
@@ -130,9 +130,9 @@ function constantsOf(
     Requests: names(["inquiry", "promise"]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
-    Voters: names(founding.voters),
-    OutgoingVoters: names(founding.outgoingVoters),
-    Learners: names(founding.learners),
+    Voters: names(bootstrap.voters),
+    OutgoingVoters: names(bootstrap.outgoingVoters),
+    Learners: names(bootstrap.learners),
     PreVoteEnabled: { kind: "boolean", value: preVote },
     CheckQuorumEnabled: { kind: "boolean", value: checkQuorum },
     LeaseReads: { kind: "boolean", value: leaseReads },
@@ -160,8 +160,8 @@ class SpecificationConformance implements Conformance {
   private readonly messages = new WeakMap<Message, Value>();
   private readonly messagesAt: number;
   private readonly historyAt: readonly number[];
-  /** All variables where every server is down: to what happens to one, others do not matter. */
-  private readonly elsewhere: readonly Value[];
+  /** The variables with every server down. A step of one server does not depend on the others. */
+  private readonly defaults: readonly Value[];
   private readonly exercised = new Set<string>();
   private transitions = 0;
   private conforming = 0;
@@ -183,7 +183,7 @@ class SpecificationConformance implements Conformance {
     const durable = initialDurable(noConfiguration);
     const server = abstractServer({ id: "", state: null, durable, stream: [] }, servers);
     const names = servers.map(tlaString);
-    this.elsewhere = variables.map((name) => {
+    this.defaults = variables.map((name) => {
       const nothing = GLOBAL.get(name);
       if (nothing !== undefined) return nothing;
       const value = valueOfPlain(server[name as keyof AbstractServer]);
@@ -198,12 +198,12 @@ class SpecificationConformance implements Conformance {
   check(step: ServerStep, take?: (action: string) => void): ConformanceViolation | null {
     this.transitions += 1;
     this.checker = this.checkerOf?.(step.config) ?? this.checker;
-    const fault = this.faultOf(step, (action) => {
+    const violation = this.violationOf(step, (action) => {
       this.exercised.add(action);
       take?.(action);
     });
-    if (fault === null) this.conforming += 1;
-    return fault;
+    if (violation === null) this.conforming += 1;
+    return violation;
   }
 
   get figures(): ConformanceFigures {
@@ -217,7 +217,10 @@ class SpecificationConformance implements Conformance {
     };
   }
 
-  private faultOf(step: ServerStep, take: (action: string) => void): ConformanceViolation | null {
+  private violationOf(
+    step: ServerStep,
+    take: (action: string) => void,
+  ): ConformanceViolation | null {
     const { event, before, sent } = step;
     const arrived = event.kind === "message" ? [this.messageValue(event.message)] : [];
     const prescribed = sent.filter((message) => !isPermittedSend(message));
@@ -236,13 +239,10 @@ class SpecificationConformance implements Conformance {
       const isTried = actions.length > 0;
       return this.explain(step, tried, isTried ? [tried, given] : null, from, to);
     }
-    return this.faultOfSends(step, after, take);
+    return this.violationOfSends(step, after, take);
   }
 
-  /**
-   * Whether the specification has something for this event to do here: then a kernel that does
-   * nothing ignores what it must not.
-   */
+  /** Whether the specification demands an action for this event, so that stuttering is wrong. */
   private mustAct(step: ServerStep, given: readonly Value[], from: readonly Value[]): boolean {
     const anything = from.map(() => undefined);
     const demanded = demandedFor(step);
@@ -250,7 +250,7 @@ class SpecificationConformance implements Conformance {
   }
 
   /** The sends that are permitted, each a step of its own from the state after the event. */
-  private faultOfSends(
+  private violationOfSends(
     step: ServerStep,
     process: Process,
     take: (action: string) => void,
@@ -289,23 +289,23 @@ class SpecificationConformance implements Conformance {
       const server = abstractServer(view, this.servers);
       const id = tlaString(process.id);
       state = this.checker.variables.map((name, i) => {
-        const elsewhere = this.elsewhere[i] as Value;
-        if (GLOBAL.has(name) || !(elsewhere instanceof FunctionValue)) return elsewhere;
-        return elsewhere.except(id, valueOfPlain(server[name as keyof AbstractServer]));
+        const defaults = this.defaults[i] as Value;
+        if (GLOBAL.has(name) || !(defaults instanceof FunctionValue)) return defaults;
+        return defaults.except(id, valueOfPlain(server[name as keyof AbstractServer]));
       });
       this.states.set(process, state);
     }
     return state.with(this.messagesAt, messages);
   }
 
-  /** A state as the next one: the history is what the action makes of it. */
+  /** `state` as a next state, with the history variables unconstrained. */
   private open(state: readonly Value[]): PartialState {
     const next: (Value | undefined)[] = state.slice();
     for (const position of this.historyAt) next[position] = undefined;
     return next;
   }
 
-  /** The fault, put into words only for those who read them: `tried` is what is false. */
+  /** The violation, formatted lazily. `tried` is the operator that is false. */
   private explain(
     { event, before, sent }: ServerStep,
     action: string,
@@ -367,7 +367,7 @@ function isStale(message: Message, process: Process): boolean {
   return process.kind === "up" && message.term < process.state.currentTerm;
 }
 
-/** Whether a stutter: nothing that the specification knows of changed, and nothing was sent. */
+/** Whether the step stutters: no specified variable changed, and nothing was sent. */
 function isSame(from: readonly Value[], to: readonly Value[]): boolean {
   return from.every((value, i) => equal(value, to[i] as Value));
 }

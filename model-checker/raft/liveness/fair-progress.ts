@@ -1,56 +1,51 @@
 /**
- * Whether a cluster gets back to work on every fair run once its faults have stopped. `recovery.ts`
- * decides only whether it can.
+ * Liveness under strong fairness: does every fair run of the synchronous cluster reach the goals of
+ * Progress? `progress-check.ts` decides only whether some run does.
  *
- * **Faults stop, and timing is good**, as there. So an election ends before the next timer fires.
- * **A run is fair** if what can happen again and again does: messages arrive, writes complete, and
- * no timer waits for ever. Their order is free otherwise. The last one to fire may be the server
- * that can win, time after time.
+ * In the synchronous period an election ends before the next timer fires. Fairness demands that
+ * messages arrive, writes complete, and no timer waits for ever. The order is otherwise free: the
+ * server that can win may always time out last.
  *
- * A run that leaves the bounds is not judged. So nothing is said of elections beyond the last term.
+ * Runs that leave the bounds are excused, so nothing is said of elections beyond the last term.
  */
+import { packetsIn, processesIn } from "../../engine/task.ts";
 import { type Livelock, LivelockSearch } from "../../search/fair-cycles.ts";
 import type { Bounds } from "../model/bounds.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process } from "../model/process.ts";
-import { permutations } from "../model/symmetry.ts";
-import { CANNOT_RUN, type Happening, SynchronousCluster } from "./synchronous-cluster.ts";
+import { type Happening, SynchronousCluster } from "./synchronous-cluster.ts";
 
 /** The most states that are kept: some gigabytes. */
 const MAX_STATES = 5_000_000;
 
-/** Decides it for state after state. */
+/** Decides fair progress for successive states. */
 export class FairProgressCheck {
   private readonly cluster: SynchronousCluster;
   private readonly search: LivelockSearch<Int32Array, Happening | null>;
 
   constructor(kernel: Kernel, bounds: Bounds, maxStates = MAX_STATES) {
-    // Who is treated fairly depends on names, so no two states are alike.
-    const cluster = new SynchronousCluster(kernel, bounds, permutations(bounds).slice(0, 1));
+    // Fairness constraints name servers, so symmetry reduction would be unsound.
+    const cluster = new SynchronousCluster(kernel, bounds, { symmetry: false });
     this.cluster = cluster;
     this.search = new LivelockSearch(
       {
         steps: (record) => cluster.fairStepsFrom(record),
-        isReached: (record) =>
-          cluster.goals.isComplete(cluster.goals.reachedIn(record, cluster.servers)),
-        encode: (record) => {
-          const packets = cluster.servers + 2;
-          return `${record.subarray(0, packets)} ${record.slice(packets).sort()}`;
-        },
+        isReached: (record) => cluster.goals.isComplete(cluster.goals.reachedIn(record)),
+        encode: (record) =>
+          `${processesIn(cluster.task, record)} ${packetsIn(cluster.task, record).toSorted()}`,
       },
       Math.min(maxStates, MAX_STATES),
     );
   }
 
-  /** No room is left: from now on nothing is found. */
+  /** Whether the state limit was exceeded. Nothing is found afterwards. */
   get isFull(): boolean {
     return this.search.isFull;
   }
 
-  /** What may go on for ever among these servers once faults stop, or null. */
+  /** A fair lasso from these servers that misses the goals, or null. */
   livelockOf(processes: readonly Process[]): Livelock<Int32Array, Happening | null> | null {
-    const running = processes.map((process) => this.cluster.running(process));
-    if (running.includes(CANNOT_RUN)) return { before: [], again: [] };
-    return this.search.from(Int32Array.of(0, ...running, 0));
+    const start = this.cluster.stateOf(processes);
+    return start === null ? { stem: [], cycle: [] } : this.search.from(start);
   }
 }

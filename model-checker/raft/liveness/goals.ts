@@ -1,113 +1,108 @@
-/** The goals of Progress, each evaluated once for each process, or pair of processes, it sees. */
+/** The goals of Progress as bit masks, memoised by process and by pair of processes. */
 import { configurationOf, isMember } from "../../../kernel/index.ts";
-import { type Goal, goals, PROGRESS, quiescence, type RunningServer } from "../../../spec/index.ts";
-import { Int32List } from "../../../tables/growable.ts";
+import { type Goal, goals, quiescence, type RunningServer } from "../../../spec/index.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
+import { HEAD, NONE, UNKNOWN } from "../../engine/layout.ts";
 import { type Bounds, kernelConfigOf, serverNames } from "../model/bounds.ts";
-import type { Process } from "../model/process.ts";
+import type { Up } from "../model/process.ts";
 import { viewOf } from "../model/step-process.ts";
 
-type Over<K extends Goal["over"]> = Extract<Goal, { over: K }>;
-
-const UNKNOWN = -1;
-/** All goals, a bit each. */
-const ALL = (1 << goals.length) - 1;
-const AT_REST = bitsOf((goal) => quiescence.includes(goal));
+const ALL = bitsOf(() => true);
+const QUIESCENT = bitsOf((goal) => quiescence.includes(goal));
 const OF_LEADER = bitsOf((goal) => goal.over === "server-leader");
 
 function bitsOf(isChosen: (goal: Goal) => boolean): number {
   return goals.reduce((bits, goal, bit) => (isChosen(goal) ? bits | (1 << bit) : bits), 0);
 }
 
-/** Remembered verdicts on processes, all of them running. */
+interface Summary {
+  readonly view: RunningServer;
+  readonly term: number;
+  readonly isLeader: boolean;
+  /** By position: whether that server is a member of this server's configuration. */
+  readonly members: readonly boolean[];
+  /** The goals that this server does not refute by itself. */
+  readonly reached: number;
+}
+
+/** Evaluates the goals on the engine's state records. */
 export class Goals {
-  /** By process: its term, and whether it leads. */
-  private readonly terms = new Int32List();
-  private readonly leads = new Int32List();
-  /** By process, the positions of the members of its configuration, a bit each. */
-  private readonly members = new Int32List();
-  private readonly ofServer = new Int32List();
+  private readonly summaries: (Summary | undefined)[] = [];
   private readonly ofPair = new PairTable();
-  private readonly views: RunningServer[] = [];
   private readonly bounds: Bounds;
+  private readonly servers: number;
+  private readonly processOf: (id: number) => Up;
 
-  constructor(bounds: Bounds) {
+  constructor(bounds: Bounds, processOf: (id: number) => Up) {
     this.bounds = bounds;
+    this.servers = serverNames(bounds).length;
+    this.processOf = processOf;
   }
 
-  /** A process was interned; ids come in order. */
-  addProcess(process: Process): void {
-    const { state, ...view } = viewOf(kernelConfigOf(this.bounds, process.id), process);
-    if (state === null) throw new Error(`${PROGRESS} is about running servers`);
-    const server = { ...view, state };
-    this.views.push(server);
-    this.terms.push(state.currentTerm);
-    this.leads.push(state.role.kind === "leader" ? 1 : 0);
-    const configuration = configurationOf(state);
-    const names = serverNames(this.bounds);
-    this.members.push(
-      names.reduce((bits, id, i) => (isMember(configuration, id) ? bits | (1 << i) : bits), 0),
-    );
-    const holds = (goal: Goal): boolean => goal.over === "server" && goal.holds(server);
-    this.ofServer.push(bitsOf(holds) | OF_LEADER);
+  private summaryOf(id: number): Summary {
+    const known = this.summaries[id];
+    if (known !== undefined) return known;
+    const process = this.processOf(id);
+    const { state } = process;
+    const view = { ...viewOf(kernelConfigOf(this.bounds, process.id), process), state };
+    this.summaries[id] = {
+      view,
+      term: state.currentTerm,
+      isLeader: state.role.kind === "leader",
+      members: serverNames(this.bounds).map((name) => isMember(configurationOf(state), name)),
+      reached: bitsOf((goal) => goal.over === "server" && goal.holds(view)) | OF_LEADER,
+    };
+    return this.summaries[id];
   }
 
-  /** Whether that process leads. */
+  private summaryAt(record: Int32Array, position: number): Summary {
+    return this.summaryOf(record[HEAD + position] as number);
+  }
+
   isLeader(process: number): boolean {
-    return this.leads.data[process] === 1;
+    return this.summaryOf(process).isLeader;
   }
 
   /** Whether the server at `position` is a member of the configuration of process `leader`. */
   isMember(position: number, leader: number): boolean {
-    return (((this.members.data[leader] as number) >> position) & 1) === 1;
+    return this.summaryOf(leader).members[position] === true;
   }
 
   /**
-   * The position of the leader of the highest term among the processes of a record, or -1. Nobody
-   * that is no member of its configuration counts: a server that was removed may have any term.
+   * The position of the leader of the highest term, or `NONE`. Only the terms of its members count:
+   * a removed server may have any term.
    */
-  leaderOf(record: Int32Array, servers: number): number {
-    let leader = -1;
-    for (let i = 0; i < servers; i++) {
-      const process = record[1 + i] as number;
-      if (!this.isLeader(process) || this.isBehind(process, record, servers)) continue;
-      const best = leader === -1 ? 0 : (this.terms.data[record[1 + leader] as number] as number);
-      if ((this.terms.data[process] as number) > best) leader = i;
+  leaderOf(record: Int32Array): number {
+    let [leader, highest] = [NONE, 0];
+    for (let position = 0; position < this.servers; position++) {
+      const { isLeader, term, members } = this.summaryAt(record, position);
+      if (!isLeader || term <= highest) continue;
+      if (members.some((isIn, i) => isIn && this.summaryAt(record, i).term > term)) continue;
+      [leader, highest] = [position, term];
     }
     return leader;
   }
 
-  /** Whether a member of the configuration of `leader` is in a later term. */
-  private isBehind(leader: number, record: Int32Array, servers: number): boolean {
-    for (let i = 0; i < servers; i++) {
-      const term = this.terms.data[record[1 + i] as number] as number;
-      if (term > (this.terms.data[leader] as number) && this.isMember(i, leader)) return true;
-    }
-    return false;
-  }
-
-  /** The goals that hold in a record, a bit each. */
-  reachedIn(record: Int32Array, servers: number): number {
-    const position = this.leaderOf(record, servers);
-    const leader = position === -1 ? UNKNOWN : (record[1 + position] as number);
-    let reached = leader === UNKNOWN ? ALL & ~OF_LEADER : ALL;
-    for (let i = 0; i < servers && reached !== 0; i++) {
-      const process = record[1 + i] as number;
-      reached &= this.ofServer.data[process] as number;
-      if (leader === UNKNOWN || (i !== position && !this.isMember(i, leader))) continue;
-      reached &= this.beside(process, leader);
+  /** The goals that hold in a state. */
+  reachedIn(record: Int32Array): number {
+    const position = this.leaderOf(record);
+    const leader = position === NONE ? NONE : (record[HEAD + position] as number);
+    let reached = leader === NONE ? ALL & ~OF_LEADER : ALL;
+    for (let i = 0; i < this.servers && reached !== 0; i++) {
+      reached &= this.summaryAt(record, i).reached;
+      if (leader === NONE || (i !== position && !this.isMember(i, leader))) continue;
+      reached &= this.reachedByPair(record[HEAD + i] as number, leader);
     }
     return reached;
   }
 
-  /** Whether these are all. */
   isComplete(reached: number): boolean {
     return reached === ALL;
   }
 
-  /** Whether these are all that hold of a cluster with nothing left to do. */
-  isAtRest(reached: number): boolean {
-    return (reached & AT_REST) === AT_REST;
+  /** Whether `reached` includes every goal of a cluster without open work. */
+  isQuiescent(reached: number): boolean {
+    return (reached & QUIESCENT) === QUIESCENT;
   }
 
   /** The names of the goals that are not among `reached`. */
@@ -115,14 +110,11 @@ export class Goals {
     return goals.filter((_, bit) => ((reached >> bit) & 1) === 0).map(({ name }) => name);
   }
 
-  private beside(process: number, leader: number): number {
+  private reachedByPair(process: number, leader: number): number {
     const known = this.ofPair.get(process, leader, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const [server, other] = [this.views[process], this.views[leader]] as RunningServer[];
-    const isPair = (goal: Goal): goal is Over<"server-leader"> => goal.over === "server-leader";
-    const reached = bitsOf(
-      (goal) => !isPair(goal) || goal.holds(server as RunningServer, other as RunningServer),
-    );
+    const [server, other] = [this.summaryOf(process).view, this.summaryOf(leader).view];
+    const reached = bitsOf((goal) => goal.over !== "server-leader" || goal.holds(server, other));
     this.ofPair.add(process, leader, reached);
     return reached;
   }

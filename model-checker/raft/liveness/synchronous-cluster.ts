@@ -1,215 +1,225 @@
 /**
- * What happens once faults have stopped: messages and disks are faster than timers, and the leader
- * of the highest term sends its heartbeats in time. `recovery.ts` says why.
+ * The cluster in a synchronous period, as after the global stabilization time (GST): no faults,
+ * messages and disks are faster than timers, and the leader of the highest term sends its
+ * heartbeats in time. It restricts which of the engine's local transitions a state may take.
  */
-import { lastTerm, type State } from "../../../kernel/index.ts";
+import { lastIndex, lastTerm, type Message } from "../../../kernel/index.ts";
+import { reliesOnLease } from "../../../spec/index.ts";
+import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
+import { AUXILIARY, COUNT, HEAD, NO_MOVE, NONE, TO, WIDTH } from "../../engine/layout.ts";
+import type { LocalTransitions } from "../../engine/local-transitions.ts";
+import { packetsIn, processesIn, type Task } from "../../engine/task.ts";
+import { type PlanOptions, planOf } from "../../protocol-check/plan.ts";
 import type { FairStep } from "../../search/fair-cycles.ts";
-import { InternTable } from "../../search/intern-table.ts";
-import { type Bounds, serverNames } from "../model/bounds.ts";
+import { type Bounds, kernelConfigOf } from "../model/bounds.ts";
 import { passesElectionTimer } from "../model/clocks.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../model/process.ts";
-import { type Permutation, renamed } from "../model/symmetry.ts";
+import { stepProcess } from "../model/step-process.ts";
 import { Goals } from "./goals.ts";
-import { Packets } from "./packets.ts";
-import { NO_TRANSITION, RecoveryTransitions } from "./transitions.ts";
+import { recoveryBounds, recoveryProtocol } from "./recovery-protocol.ts";
 
-/** A conversation with more messages than this in flight is not followed. */
+/** States with more messages in flight are not explored. */
 const MAX_IN_FLIGHT = 100;
+/** In place of a process id: the kernel throws on restart. */
+const CANNOT_RUN = -1;
 
-/** One thing that can happen: a transition of a server, to a packet or to itself. */
+/** An enabled move of the server at a position. */
 export interface Edge {
   readonly server: number;
-  readonly transition: number;
-  /** The packet's place in the record, or -1. */
+  readonly slot: number;
+  /** The index in the record of the packet that arrives, or `NONE`. */
   readonly packetAt: number;
 }
 
-/** What happens to the server at a position. */
+/** An event of the server at a position. */
 export interface Happening {
   readonly server: number;
   readonly event: ServerEvent;
 }
 
-/** In place of a process: the kernel throws when it restarts. */
-export const CANNOT_RUN = -1;
-
-/** Steps between records: [environment, processes..., number of packets, packets...]. */
+/** The transition relation on state records (`engine/layout.ts`). */
 export class SynchronousCluster {
-  readonly servers: number;
-  readonly processes: InternTable<Process>;
-  readonly packets: Packets;
+  readonly task: Task;
   readonly goals: Goals;
-  readonly transitions: RecoveryTransitions;
-  /** What runs in place of a process when faults have stopped. */
-  private readonly runningOf = new WeakMap<Process, number>();
+  private readonly transitions: LocalTransitions;
+  private readonly kernel: Kernel;
+  private readonly bounds: Bounds;
+  private readonly servers: number;
+  private readonly auxiliary: number;
+  private readonly restarted = new WeakMap<Process, number>();
 
-  /** `onProcess` is told of every process, in the order of their ids. */
-  constructor(
-    kernel: Kernel,
-    bounds: Bounds,
-    group: readonly Permutation[],
-    onProcess: (process: Process) => void = () => {},
-  ) {
-    this.servers = serverNames(bounds).length;
-    this.goals = new Goals(bounds);
-    this.packets = new Packets(bounds, group);
-    this.processes = new InternTable<Process>("process", group, renamed, (process) => {
-      onProcess(process);
-      this.goals.addProcess(process);
-      this.transitions.addProcess(process);
-    });
-    this.transitions = new RecoveryTransitions(kernel, bounds, this.processes, this.packets);
+  constructor(kernel: Kernel, bounds: Bounds, options: PlanOptions) {
+    this.kernel = kernel;
+    this.bounds = recoveryBounds(bounds);
+    const protocol = recoveryProtocol(kernel, this.bounds) as AnyProtocol;
+    this.task = planOf(protocol, { mergeEqual: true }, options);
+    this.transitions = this.task.transitions;
+    this.servers = this.task.initial.length;
+    this.auxiliary = this.transitions.auxiliary.initial();
+    this.goals = new Goals(bounds, (id) => this.processOf(id));
   }
 
-  /** The process that runs in place of `process`, or `CANNOT_RUN`. */
-  running(process: Process): number {
-    let id = this.runningOf.get(process);
-    if (id === undefined) {
-      const running = this.transitions.running(process);
-      id = running === null ? CANNOT_RUN : this.processes.intern(running);
-      this.runningOf.set(process, id);
-    }
+  /** The state at GST: nothing in flight, all servers up. Null if a restart throws. */
+  stateOf(processes: readonly Process[]): Int32Array | null {
+    const record = new Int32Array(HEAD + this.servers);
+    record[AUXILIARY] = this.auxiliary;
+    for (const [i, process] of processes.entries()) record[HEAD + i] = this.running(process);
+    return record.includes(CANNOT_RUN) ? null : record;
+  }
+
+  private running(process: Process): number {
+    const known = this.restarted.get(process);
+    if (known !== undefined) return known;
+    const { kernel, bounds } = this;
+    const config = kernelConfigOf(bounds, process.id);
+    const { process: up, broken } =
+      process.kind === "up"
+        ? { process, broken: null }
+        : stepProcess(kernel, config, process, { kind: "restart" }, bounds);
+    const id = broken === null ? this.idOf(up) : CANNOT_RUN;
+    this.restarted.set(process, id);
     return id;
   }
 
-  /** Everything that can happen without faults, the likeliest to help first. */
+  private idOf(process: Process): number {
+    return this.transitions.processes.intern({ name: process.id, process });
+  }
+
+  private processOf(id: number): Up {
+    return this.transitions.processes.valueOf(id).process as Up;
+  }
+
+  private inputOf(slot: number): ServerEvent {
+    return (this.transitions.actions[slot] as { readonly input: ServerEvent }).input;
+  }
+
+  private targetOf(slot: number): number {
+    return this.transitions.moves.cells[slot * WIDTH + TO] as number;
+  }
+
+  /** The enabled moves, those likeliest to reach the goals first. */
   edgesFrom(record: Int32Array): readonly Edge[] {
-    const busy = this.busyIn(record);
-    return busy.length > 0 ? busy : this.timersIn(record);
+    const busy = this.writesAndDeliveries(record);
+    return busy.length > 0 ? busy : this.timers(record);
   }
 
   /**
-   * The same steps for fair runs. Null stands for all that the bounds leave out: a reaction to a
-   * message, or a campaign beyond the last term.
+   * The same moves with their fairness constraints. The action null stands for the steps that the
+   * bounds cut off: a delivery, or a campaign beyond the last term.
    */
   *fairStepsFrom(record: Int32Array): Iterable<FairStep<Int32Array, Happening | null>> {
     for (const edge of this.edgesFrom(record)) {
-      const { server, transition, packetAt } = edge;
-      const event = this.transitions.events[transition] as ServerEvent;
-      const what = packetAt === -1 ? event.kind : record[packetAt];
-      // That a snapshot fails is a fault.
-      const duty = event.kind === "snapshot-failed" ? null : `${server} ${what}`;
+      const { server, slot, packetAt } = edge;
+      const packet = record[packetAt];
+      const event = packet === undefined ? this.inputOf(slot) : this.arrivalOf(packet);
+      // A failed snapshot transfer is a fault, so fairness does not demand it.
+      const isFault = event.kind === "snapshot-failed";
+      const constraint = isFault ? null : `${server} ${packet ?? event.kind}`;
       const next = this.after(record, edge);
-      yield { action: { server, event }, duty, next: next && this.inEarliestTerm(next) };
+      yield { action: { server, event }, constraint, next: next && this.inEarliestTerm(next) };
     }
-    if (this.leavesBounds(record)) yield { action: null, duty: "beyond the bounds", next: null };
+    if (this.leavesBounds(record)) yield { action: null, constraint: "cut off", next: null };
+  }
+
+  private arrivalOf(packet: number): ServerEvent {
+    const { message } = this.transitions.network.components.valueOf(packet);
+    return { kind: "message", message: message as Message };
   }
 
   /**
-   * The same situation in the earliest term. The kernel compares terms and counts them up, nothing
-   * else. So a cluster that elects nobody, term after term, is in the same state again.
+   * Shifts the terms of an idle, leaderless cluster down as far as its logs allow. The kernel only
+   * compares and increments terms, so endless elections become a cycle.
    */
   private inEarliestTerm(record: Int32Array): Int32Array {
-    const { servers, transitions } = this;
-    if (record.length > servers + 2) return record;
-    const processes = record.subarray(1, servers + 1);
-    const values = [...processes].map((id) => this.processes.valueOf(id));
-    const states = values.map((process) => (process.kind === "up" ? process.state : null));
-    const isIdle = (state: State | null, i: number): boolean =>
-      state !== null &&
-      state.role.kind !== "leader" &&
-      !transitions.isWriting[processes[i] as number];
-    if (!states.every(isIdle)) return record;
-    const terms = states.map((state) => state?.currentTerm ?? 0);
-    const last = Math.max(...states.map((state) => (state === null ? 0 : lastTerm(state.log))));
-    const fall = Math.min(...terms) - last - 1;
-    if (fall <= 0) return record;
-    const result = record.slice();
-    values.forEach((process, i) => {
-      const id = this.processes.intern(earlier(process as Up, fall));
-      result[1 + i] = id;
+    if (record[COUNT] !== 0) return record;
+    const all = [...processesIn(this.task, record)].map((id) => this.processOf(id));
+    if (all.some((it) => it.state.role.kind === "leader" || it.stream.length > 0)) return record;
+    const lowest = Math.min(...all.map(({ state }) => state.currentTerm));
+    const shift = lowest - Math.max(...all.map(({ state }) => lastTerm(state.log))) - 1;
+    if (shift <= 0) return record;
+    const shifted = all.map(({ state, durable, ...rest }) => {
+      const term = { currentTerm: state.currentTerm - shift };
+      return this.idOf({ ...rest, state: { ...state, ...term }, durable: { ...durable, ...term } });
     });
-    return result;
+    return Int32Array.of(...record.subarray(0, HEAD), ...shifted);
   }
 
   private leavesBounds(record: Int32Array): boolean {
-    const { servers, packets, transitions, goals } = this;
-    for (let packetAt = servers + 2; packetAt < record.length; packetAt++) {
-      const packet = record[packetAt] as number;
-      const process = record[1 + (packets.receivers.data[packet] as number)] as number;
-      if (transitions.onPacket(process, packet) === NO_TRANSITION) return true;
+    const { transitions, task, bounds } = this;
+    for (const packet of packetsIn(task, record)) {
+      const receiver = record[HEAD + (transitions.network.receivers.data[packet] as number)];
+      if (transitions.onPacket(receiver as number, packet) === NO_MOVE) return true;
     }
-    if (goals.leaderOf(record, servers) !== -1) return false;
-    return record.subarray(1, servers + 1).some((process) => transitions.isInLastTerm[process]);
+    const isInLastTerm = (id: number) => this.processOf(id).state.currentTerm >= bounds.terms;
+    return this.goals.leaderOf(record) === NONE && processesIn(task, record).some(isInLastTerm);
   }
 
-  /** Writes and messages: while there are any, no timer fires. */
-  private busyIn(record: Int32Array): readonly Edge[] {
-    const { servers, transitions, packets } = this;
+  private writesAndDeliveries(record: Int32Array): readonly Edge[] {
+    const { servers, transitions } = this;
     const edges: Edge[] = [];
     for (let server = 0; server < servers; server++) {
-      const process = record[1 + server] as number;
-      if (!transitions.isWriting[process]) continue;
-      const own = transitions.onItself(process).find(({ kind }) => kind === "flush");
-      if (own === undefined) continue;
-      edges.push({ server, transition: own.transition, packetAt: -1 });
+      const process = record[HEAD + server] as number;
+      if (this.processOf(process).stream.length === 0) continue;
+      const slot = transitions.own(process).find((it) => this.inputOf(it).kind === "flush");
+      if (slot !== undefined) edges.push({ server, slot, packetAt: NONE });
     }
-    for (let packetAt = servers + 2; packetAt < record.length; packetAt++) {
+    for (let packetAt = HEAD + servers; packetAt < record.length; packetAt++) {
       const packet = record[packetAt] as number;
-      const server = packets.receivers.data[packet] as number;
-      const transition = transitions.onPacket(record[1 + server] as number, packet);
-      if (transition === NO_TRANSITION) continue;
-      edges.push({ server, transition, packetAt });
+      const server = transitions.network.receivers.data[packet] as number;
+      const slot = transitions.onPacket(record[HEAD + server] as number, packet);
+      if (slot !== NO_MOVE) edges.push({ server, slot, packetAt });
     }
     return edges;
   }
 
-  private timersIn(record: Int32Array): readonly Edge[] {
-    const { goals, transitions, servers } = this;
-    const leader = goals.leaderOf(record, servers);
-    const processOf = (server: number): number => record[1 + server] as number;
-    const order = Array.from({ length: servers }, (_, server) => server).sort((a, b) => {
-      if (leader !== -1) return Number(b === leader) - Number(a === leader);
-      const [mine, other] = [processOf(a), processOf(b)];
-      return (transitions.standing[other] as number) - (transitions.standing[mine] as number);
-    });
-    const isAtRest = goals.isAtRest(goals.reachedIn(record, servers));
-    // Which timer was started first is not known here: wait until no lease is left.
-    const isLeasing = order.some((server) => transitions.isLeasing[processOf(server)]);
-    const contests: Edge[] = [];
-    const others: Edge[] = [];
-    const last: Edge[] = [];
+  private timers(record: Int32Array): readonly Edge[] {
+    const { goals, transitions } = this;
+    const leader = goals.leaderOf(record);
+    const idAt = (server: number): number => record[HEAD + server] as number;
+    const all = Array.from({ length: this.servers }, (_, server) => this.processOf(idAt(server)));
+    const order = [...all.keys()].sort((a, b) =>
+      leader === NONE
+        ? bestCandidateFirst(all[a] as Up, all[b] as Up)
+        : Number(b === leader) - Number(a === leader),
+    );
+    const isQuiescent = goals.isQuiescent(goals.reachedIn(record));
+    // The order in which timers started is unknown here, so elections wait until no lease is left.
+    const isLeasing =
+      this.bounds.clocks === "bounded" && all.some(({ state }) => reliesOnLease(state.role));
+    const [elections, others, last]: [Edge[], Edge[], Edge[]] = [[], [], []];
     for (const server of order) {
-      for (const { kind, transition } of transitions.onItself(processOf(server))) {
-        const edge = { server, transition, packetAt: -1 };
-        if (kind === "propose" && !isAtRest) continue;
-        // A leader of the highest term lets nobody's election timers run out.
-        const isContest = passesElectionTimer({ kind });
-        if (isContest && isLeasing) continue;
-        if (!isContest) others.push(edge);
-        else if (leader === -1) contests.push(edge);
-        else if (server === leader && goals.isLeader(transitions.to.data[transition] as number)) {
-          others.push(edge);
-        } else if (!goals.isMember(server, processOf(leader))) last.push(edge);
+      for (const slot of transitions.own(idAt(server))) {
+        const edge = { server, slot, packetAt: NONE };
+        const event = this.inputOf(slot);
+        if (event.kind === "propose" && !isQuiescent) continue;
+        if (!passesElectionTimer(event)) others.push(edge);
+        else if (isLeasing) continue;
+        else if (leader === NONE) elections.push(edge);
+        // The heartbeats of the leader keep the election timers of its members from firing.
+        else if (server === leader && goals.isLeader(this.targetOf(slot))) others.push(edge);
+        else if (!goals.isMember(server, idAt(leader))) last.push(edge);
       }
     }
-    return [...contests, ...others, ...last];
+    return [...elections, ...others, ...last];
   }
 
-  /** The state after `edge`; null where it would be out of hand. */
-  after(record: Int32Array, { server, transition, packetAt }: Edge): Int32Array | null {
-    const { servers, transitions } = this;
-    const inFlight = [...record.subarray(servers + 2)];
-    if (packetAt !== -1) inFlight.splice(packetAt - servers - 2, 1);
-    const end = transitions.sentFrom.data[transition + 1] as number;
-    for (let at = transitions.sentFrom.data[transition] as number; at < end; at++) {
-      const packet = transitions.sent.data[at] as number;
-      if (!inFlight.includes(packet)) inFlight.push(packet);
+  /** The state after `edge`; null if it has too many messages in flight. */
+  after(record: Int32Array, { server, slot, packetAt }: Edge): Int32Array | null {
+    const start = HEAD + this.servers;
+    const next: number[] = [];
+    for (let at = 0; at < record.length; at++) if (at !== packetAt) next.push(record[at] as number);
+    for (const packet of this.transitions.moves.sentBy(slot)) {
+      if (!next.includes(packet, start)) next.push(packet);
     }
-    if (inFlight.length > MAX_IN_FLIGHT) return null;
-    const next = new Int32Array(servers + 2 + inFlight.length);
-    next.set(record.subarray(0, servers + 1));
-    next[1 + server] = transitions.to.data[transition] as number;
-    next[servers + 1] = inFlight.length;
-    next.set(inFlight, servers + 2);
-    return next;
+    next[HEAD + server] = this.targetOf(slot);
+    next[COUNT] = next.length - start;
+    return next.length - start > MAX_IN_FLIGHT ? null : new Int32Array(next);
   }
 }
 
-/** A server that leads no term, as it would be if its term were less by `fall`. */
-function earlier(process: Up, fall: number): Up {
-  const currentTerm = process.state.currentTerm - fall;
-  const { state, durable } = process;
-  return { ...process, state: { ...state, currentTerm }, durable: { ...durable, currentTerm } };
+/** The more up-to-date log comes first, then the higher term. */
+function bestCandidateFirst({ state: a }: Up, { state: b }: Up): number {
+  const byLog = lastTerm(b.log) - lastTerm(a.log) || lastIndex(b.log) - lastIndex(a.log);
+  return byLog || b.currentTerm - a.currentTerm;
 }

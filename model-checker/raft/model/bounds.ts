@@ -33,7 +33,7 @@ export interface Bounds {
   readonly stored: number;
   /** Client proposals in all. */
   readonly proposals: number;
-  /** Whether what clients propose are commands of sessions, with retries. */
+  /** Whether clients propose session commands, with retries. */
   readonly sessions: boolean;
   /** Messages in flight at once. */
   readonly messages: number;
@@ -42,10 +42,9 @@ export interface Bounds {
   /** Snapshots taken in all. */
   readonly snapshots: number;
   /**
-   * Changes of the members, in the order in which they are asked for, each as `VOTERS+LEARNERS`
-   * with commas between names: `n1,n2,n4` or `n1,n2,n3+n4`. With `!` at its end, a change is
-   * forced: then the leader does not ask who has answered lately. So a search of forced changes
-   * sees more.
+   * Membership changes, in the order in which they are asked for, each as `VOTERS+LEARNERS` with
+   * commas between names: `n1,n2,n4` or `n1,n2,n3+n4`. With `!` at its end, a change is forced:
+   * then the leader does not ask who has answered lately. So a search of forced changes sees more.
    */
   readonly changes: readonly string[];
   /** Leadership transfers asked for in all. */
@@ -54,7 +53,7 @@ export interface Bounds {
   readonly reads: number;
   /** Campaigns on request in all. */
   readonly campaigns: number;
-  /** Broken connections that a leader is told of, in all. */
+  /** Broken connections that are reported to a leader, in all. */
   readonly disconnections: number;
   /** Messages delivered twice, in all. */
   readonly duplications: number;
@@ -71,8 +70,8 @@ export interface Bounds {
   /** Leaders answer reads under a lease (`leaseReads` of the kernel). */
   readonly leaseReads: boolean;
   /**
-   * `bounded`: clocks run alike, so what a follower promised outlives the lease that rests on it.
-   * `free`: they do not.
+   * `bounded`: clock drift is bounded, so a follower's promise outlives the lease that rests on it.
+   * `free`: it is not.
    */
   readonly clocks: "bounded" | "free";
   /** Characters of commands that a leader holds uncommitted (`maxUncommittedChars`). */
@@ -150,20 +149,20 @@ export function validateBounds(bounds: Bounds): string | null {
     if (!Object.hasOwn(defaultBounds, name)) {
       return `there is no bound "${name}"; there are ${Object.keys(defaultBounds).join(", ")}`;
     }
-    const range = rangeBeside(name as keyof Bounds, value);
+    const range = expectedRange(name as keyof Bounds, value);
     if (range !== null) return `${name} must be ${range}, not ${value}`;
   }
   if (bounds.commands === Number.POSITIVE_INFINITY) return "commands must be a whole number";
   if (serverNames(bounds).length > 9) return "at most 9 servers, learners and joining together";
   for (const text of bounds.changes) {
-    const fault = validateChange(bounds, text);
-    if (fault !== null) return `changes: "${text}" ${fault}`;
+    const error = validateChange(bounds, text);
+    if (error !== null) return `changes: "${text}" ${error}`;
   }
   return null;
 }
 
-/** What the bound `name` must be, where `value` is not that; else null. */
-function rangeBeside(name: keyof Bounds, value: unknown): string | null {
+/** The expected range of the bound `name` if `value` is outside it; else null. */
+function expectedRange(name: keyof Bounds, value: unknown): string | null {
   const usual = defaultBounds[name];
   if (typeof usual === "number") {
     const minimum = POSITIVE.includes(name) ? 1 : 0;
@@ -177,15 +176,15 @@ function rangeBeside(name: keyof Bounds, value: unknown): string | null {
   return choices.includes(value) ? null : choices.join(" or ");
 }
 
-/** What is wrong with `text` as a change of the members, after its name; or null. */
+/** Why `text` is no valid membership change, as the rest of a sentence; or null. */
 export function validateChange(bounds: Bounds, text: string): string | null {
   const { voters, learners } = targetOf(text);
-  const stranger = [...voters, ...learners].find((id) => !serverNames(bounds).includes(id));
-  if (stranger !== undefined) return `names "${stranger}", which is no server`;
+  const missing = [...voters, ...learners].find((id) => !serverNames(bounds).includes(id));
+  if (missing !== undefined) return `names "${missing}", which is no server`;
   return validateConfiguration({ voters, outgoingVoters: [], learners });
 }
 
-/** What a change asks for: `n1,n2+n3` is the voters n1 and n2 and the learner n3. */
+/** Parses a change: `n1,n2+n3` is the voters n1 and n2 and the learner n3. */
 export function targetOf(
   text: string,
 ): Pick<Configuration, "voters" | "learners"> & { readonly force?: true } {
@@ -207,7 +206,7 @@ export function serverNames({ servers, learners, joining }: Bounds): readonly Se
   return Array.from({ length: count }, (_, position) => `n${position + 1}`);
 }
 
-/** The configuration the cluster is founded with. */
+/** The configuration with which the cluster is bootstrapped. */
 export function bootstrapConfiguration(bounds: Bounds): Configuration {
   const names = serverNames(bounds);
   return {
@@ -217,14 +216,14 @@ export function bootstrapConfiguration(bounds: Bounds): Configuration {
   };
 }
 
-/** What a server has stored at first. */
+/** The initial durable state of a server. */
 export function bootstrapDurable(bounds: Bounds, id: ServerId): Durable {
-  const founding = bootstrapConfiguration(bounds);
-  if (!isMember(founding, id)) return initialDurable(noConfiguration);
+  const bootstrap = bootstrapConfiguration(bounds);
+  if (!isMember(bootstrap, id)) return initialDurable(noConfiguration);
   const entries = Array.from({ length: bounds.stored }, (_, i): Entry => {
     return { index: i + 1, term: 1, payload: { kind: "no-op" } };
   });
-  return { ...initialDurable(founding), currentTerm: entries.length > 0 ? 1 : 0, entries };
+  return { ...initialDurable(bootstrap), currentTerm: entries.length > 0 ? 1 : 0, entries };
 }
 
 /** The kernel configuration of one server. */
@@ -246,7 +245,7 @@ export function kernelConfigOf(bounds: Bounds, id: ServerId): KernelConfig {
 /** A minimum election timeout that outlasts a lease, and one that does not. */
 export const [LONG_TIMEOUT, SHORT_TIMEOUT] = [2, 1];
 
-/** What a server runs with after `restart-other`. */
+/** A server's settings after `restart-other`. */
 export function otherSettings(config: KernelConfig): KernelConfig {
   return {
     ...config,
@@ -256,7 +255,7 @@ export function otherSettings(config: KernelConfig): KernelConfig {
   };
 }
 
-/** What the changes do where each follows the one before it. */
+/** The kinds of the membership changes, if each follows the one before it. */
 function kindsOfChanges(bounds: Bounds): readonly KindOfChange[] {
   const targets = [bootstrapConfiguration(bounds), ...bounds.changes.map(targetOf)];
   return targets.slice(1).flatMap(({ voters, learners }, i): readonly KindOfChange[] => {
@@ -324,8 +323,8 @@ export function batchAt(bounds: Bounds, n: number, size: number): readonly strin
 }
 
 /**
- * Clients that hear no answer and try again: the latest command, then an older one; and, where two
- * sessions is the most, one whose session has expired.
+ * Clients that get no response and retry: the latest command, then an older one; and, with at most
+ * two sessions, one whose session has expired.
  */
 const SESSION_COMMANDS: readonly string[] = [
   openSession,

@@ -1,4 +1,4 @@
-/** One text for worlds that behave alike. */
+/** One text for equivalent worlds. */
 import { encode } from "../../search/canonical.ts";
 import type { World } from "./world.ts";
 

@@ -1,9 +1,9 @@
 /**
- * What reliable clocks rule out, in a world without time. A lease timer runs for less than the
+ * The model of bounded clock drift, in a world without time. A lease timer runs for less than the
  * minimum election timeout, by more than clocks can drift apart meanwhile. This is the only
  * assumption about clocks (thesis §6.4.1). So while a lease timer runs, no election timer that was
- * started after it can fire, on any server. Everything else may happen: earlier election timers
- * and the lease timer itself may fire at any moment.
+ * started after it can fire, on any server. Everything else may happen: earlier election timers and
+ * the lease timer itself may fire at any moment.
  *
  * This leaves out no real run. Steps are one sequence, so it is clear which timer was started
  * first. Only the timers that start when a server hears its leader, or restarts, count here. A
@@ -26,7 +26,7 @@ export interface RunningLease {
   readonly bound: readonly ServerId[];
 }
 
-/** What a server does with the timers of leases, and of the promises they rest on. */
+/** A step's effect on lease timers, and on the election timers that leases rest on. */
 export type ClockObservation =
   | { readonly kind: "lease-started" | "lease-over"; readonly id: ServerId }
   | { readonly kind: "minimum-election-started" | "timers-shortened"; readonly id: ServerId };
@@ -46,8 +46,8 @@ function outlastLease(effects: readonly Effect[]): boolean {
 }
 
 /**
- * What a step with these effects did to clocks. A lease timer that has fired binds nobody, even if
- * the leader still believes in its lease.
+ * The clock observations of a step. A lease timer that has fired binds nobody, even if the leader
+ * still believes in its lease.
  */
 export function clockObservations(
   before: Process,
@@ -91,7 +91,7 @@ function withServer(servers: readonly ServerId[], id: ServerId): readonly Server
   return servers.includes(id) ? servers : [...servers, id].sort();
 }
 
-/** The leaders whose lease timer runs, and matters to them. */
+/** The leaders whose lease timer runs, and who rely on it. */
 export function leaseHolders(processes: readonly Process[]): readonly ServerId[] {
   return processes.filter(hasLease).map(({ id }) => id);
 }
@@ -101,7 +101,7 @@ export function passesElectionTimer({ kind }: Pick<ServerEvent, "kind">): boolea
   return kind === "election-timeout" || kind === "minimum-election-timeout";
 }
 
-/** Whether clocks that run alike rule out that an election timer of `id` passes now. */
+/** Whether bounded drift rules out that an election timer of `id` fires now. */
 export function isBound(leases: readonly RunningLease[], id: ServerId): boolean {
   return leases.some(({ bound }) => bound.includes(id));
 }

@@ -1,5 +1,5 @@
 /**
- * The cluster world as a plain model: the oracle that the engine must agree with. Nothing is
+ * The cluster world as a reference model: the oracle that the engine must agree with. Nothing is
  * interned, cached or summed: a state's canonical text is its identity.
  */
 
@@ -25,9 +25,8 @@ export interface Visit {
 }
 
 /**
- * The model of all behaviours within `bounds`, from `first` on. With `symmetry`, states that
- * differ only by the names of servers count as one, by trying every renaming that leaves `first`
- * alone.
+ * The model of all behaviours within `bounds`, from `first` on. With `symmetry`, states that differ
+ * only by the names of servers count as one, by trying every permutation that fixes `first`.
  */
 export function clusterModel(
   bounds: Bounds,

@@ -1,6 +1,6 @@
 /**
- * A cluster of real kernels as a protocol, for the engine that knows no Raft. Budgets are part of
- * the history: what a server does by itself is seen, and cannot happen where nothing is left.
+ * A cluster of real kernels as a `Protocol` for the general engine. Budgets are part of the history
+ * variable: an input emits a fact, which disables the step if its budget is used up.
  */
 import type { Message, ServerId } from "../../../kernel/index.ts";
 import {
@@ -40,15 +40,15 @@ import { exceeds, type PossibleEvent, possibleEvents } from "./possible-events.t
 import type { Process, ServerEvent } from "./process.ts";
 import { type PropertySelection, selectedProperties } from "./property-selection.ts";
 import { type ServerOutcome, stepProcess, viewOf } from "./step-process.ts";
-import { interchangeable, renamed } from "./symmetry.ts";
+import { renamed, symmetrySetsOf } from "./symmetry.ts";
 import type { World } from "./world.ts";
 
-/** What the history keeps of a step, and what it may rule out. */
+/** The facts that a step emits. The last two can disable it. */
 type Fact =
   | Observation
   /** A budget is used, at `ordinal` if not null. */
   | { readonly kind: "spent"; readonly item: keyof Budget; readonly ordinal: number | null }
-  /** An election timer of this server passes, where clocks run alike. */
+  /** An election timer of this server fires, under bounded clock drift. */
   | { readonly kind: "timer-passed"; readonly id: ServerId };
 
 type ClusterProperty = Property<Process, Message, PossibleEvent, Fact, Environment, LogView>;
@@ -57,23 +57,23 @@ type ClusterStep = TakenStep<Process, Message, PossibleEvent, Fact>;
 /** Servers as processes, events as their inputs. */
 export type ClusterProtocol = Protocol<Process, Message, PossibleEvent, Fact, Environment, LogView>;
 
-/** What properties over steps see of one. */
+/** The `detail` of a step, for step properties. */
 interface Detail extends Pick<ServerOutcome, "steps" | "broken"> {
-  /** Whether the specification does not allow it. */
-  readonly strays: boolean;
+  /** Whether the step violates conformance. */
+  readonly isNonconforming: boolean;
   /** The actions of the specification that it takes. */
   readonly actions: ReadonlySet<string>;
 }
 
-/** What to ask of a cluster. */
-export interface Demands {
+/** The checks that become properties of the protocol. */
+export interface ClusterChecks {
   /** Every step must be one of `tla/Raft.tla`. */
   readonly conformance?: Conformance | null;
-  /** From every state, the servers must be able to get back to work. */
-  readonly recovery?: ProgressCheck | null;
-  /** From every state, they must get there in every fair run. */
-  readonly inevitable?: FairProgressCheck | null;
-  /** Whether to ask the safety properties. They are, unless false. */
+  /** Progress must be possible from every state. */
+  readonly progressCheck?: ProgressCheck | null;
+  /** Every fair run must make progress. */
+  readonly fairCheck?: FairProgressCheck | null;
+  /** Whether to evaluate the safety properties. Default: true. */
   readonly safety?: boolean;
   readonly properties?: PropertySelection | undefined;
   /** Names of situations to look for, whatever the bounds. */
@@ -83,7 +83,7 @@ export interface Demands {
 /** A `sometimes` of end-to-end checks, where a throw violates nothing but hides what follows. */
 export const KERNEL_THROWS = "the kernel throws";
 
-/** Stands between the name of a property and the number of a further clause. */
+/** Separates the name of a property from the number of a further clause. */
 const CLAUSE = "\0";
 
 /** The name of the property that has `key` in the protocol. */
@@ -94,15 +94,15 @@ export function propertyOfKey(key: string): string {
 /** The cluster from `world` on. */
 export function clusterProtocol(
   { kernel, bounds, processes, network, environment }: World,
-  demands: Demands = {},
+  checks: ClusterChecks = {},
 ): ClusterProtocol {
-  const { conformance = null, recovery = null, inevitable = null, safety = true } = demands;
-  const { properties, witnesses = [] } = demands;
+  const { conformance = null, progressCheck = null, fairCheck = null, safety = true } = checks;
+  const { properties, witnesses = [] } = checks;
   const isEndToEnd = properties === "end-to-end";
   const names = serverNames(bounds);
   const configs = new Map(names.map((name) => [name, kernelConfigOf(bounds, name)]));
   const configOf = (id: ServerId) => configs.get(id) ?? kernelConfigOf(bounds, id);
-  const see = (process: Process): ServerView => viewOf(configOf(process.id), process);
+  const viewOfProcess = (process: Process): ServerView => viewOf(configOf(process.id), process);
   return {
     processes: Object.fromEntries(processes.map((process) => [process.id, process])),
     packets: network.messages.map((message) => ({ from: message.from, to: message.to, message })),
@@ -127,49 +127,54 @@ export function clusterProtocol(
     history: { initial: environment, after: (it, fact) => after(it, fact, bounds) },
     always: {
       ...named(safety ? selectedProperties(properties) : [], (property) =>
-        alwaysOf(property, see, kernel),
+        alwaysOf(property, viewOfProcess, kernel),
       ),
       ...(conformance === null ? {} : { [CONFORMANCE]: conforming }),
-      ...(recovery === null
+      ...(progressCheck === null
         ? {}
-        : { [PROGRESS]: recovering((all) => recovery.isPossible(all), names) }),
-      ...(inevitable === null
+        : { [PROGRESS]: overAllServers((all) => progressCheck.isPossible(all), names) }),
+      ...(fairCheck === null
         ? {}
-        : { [FAIR_PROGRESS]: recovering((all) => inevitable.livelockOf(all) === null, names) }),
+        : { [FAIR_PROGRESS]: overAllServers((all) => fairCheck.livelockOf(all) === null, names) }),
     },
     sometimes: {
       ...named(
-        // What the bounds rule out would only tell processes apart.
+        // A property that the bounds make unreachable would only refine the bisimulation.
         [
           ...new Set([
             ...sometimes.filter(({ needs }) => meets(bounds, needs)),
             ...situations.filter(({ name }) => witnesses.includes(name)),
           ]),
         ],
-        (property) => sometimesOf(property, see),
+        (property) => sometimesOf(property, viewOfProcess),
       ),
       ...(conformance === null ? {} : exercised(conformance, bounds)),
       ...(isEndToEnd ? { [KERNEL_THROWS]: throwing } : {}),
     },
-    view: (_name, process) => logViewOf(see(process)),
-    alike: interchangeable(bounds).map((positions) => positions.map((i) => names[i] as ServerId)),
+    view: (_name, process) => logViewOf(viewOfProcess(process)),
+    symmetry: symmetrySetsOf(bounds),
     rename: renamed,
   };
 }
 
-/** The bounds that are not the cluster's own. */
+/** The bounds that the engine enforces: those of the network. */
 export function networkBounds(bounds: Bounds): ProtocolBounds {
   const { network, messages, duplications, loss } = bounds;
   const mergeEqual = network !== "fifo";
-  return { network: mergeEqual ? "once" : "fifo", mergeEqual, messages, duplications, loss };
+  return {
+    network: mergeEqual ? "unordered-non-duplicating" : "fifo",
+    mergeEqual,
+    messages,
+    duplications,
+    loss,
+  };
 }
 
-/** What happens to the server. */
 export function eventOf(event: ProtocolEvent<Message, PossibleEvent>): ServerEvent {
   return event.kind === "input" ? event.input.event : { kind: "message", message: event.message };
 }
 
-/** What must be possible for an event to happen: it comes first. */
+/** The facts that guard an input. They precede its observations. */
 function costOf(
   { event, spends, ordinal }: PossibleEvent,
   id: ServerId,
@@ -188,15 +193,20 @@ function detailOf(
 ): Detail {
   const actions = new Set<string>();
   const take = (action: string) => actions.add(action);
-  const strays = serverSteps.some((step) => (conformance?.check(step, take) ?? null) !== null);
-  return { steps, broken, strays, actions };
+  const isNonconforming = serverSteps.some(
+    (step) => (conformance?.check(step, take) ?? null) !== null,
+  );
+  return { steps, broken, isNonconforming, actions };
 }
 
-const conforming: ClusterProperty = { over: "step", holds: (step) => !seenIn(step).strays };
+const conforming: ClusterProperty = {
+  over: "step",
+  holds: (step) => !detailIn(step).isNonconforming,
+};
 
-const throwing: ClusterProperty = { over: "step", holds: (step) => seenIn(step).broken !== null };
+const throwing: ClusterProperty = { over: "step", holds: (step) => detailIn(step).broken !== null };
 
-function recovering(
+function overAllServers(
   isRight: (processes: readonly Process[]) => boolean,
   names: readonly ServerId[],
 ): ClusterProperty {
@@ -217,7 +227,7 @@ function exercised(
       .filter((name) => isExercisable(name, bounds))
       .map((name) => [
         actionProperty(name),
-        { over: "step", holds: (step) => seenIn(step).actions.has(name) },
+        { over: "step", holds: (step) => detailIn(step).actions.has(name) },
       ]),
   );
 }
@@ -240,23 +250,23 @@ function named<T extends { readonly name: string }>(
   return Object.fromEntries(properties.map((it, i) => [keyOf(it, i), translate(it)]));
 }
 
-function seenIn({ detail }: ClusterStep): Detail {
+function detailIn({ detail }: ClusterStep): Detail {
   return detail as Detail;
 }
 
 function alwaysOf(
   property: Always,
-  see: (process: Process) => ServerView,
+  viewOfProcess: (process: Process) => ServerView,
   { withSessions }: Kernel,
 ): ClusterProperty {
   switch (property.over) {
     case "step":
       return {
         over: "step",
-        holds: (step) => seenIn(step).steps.every((it) => property.holds(it)),
+        holds: (step) => detailIn(step).steps.every((it) => property.holds(it)),
       };
     case "server":
-      return { over: "process", holds: (process) => property.holds(see(process)) };
+      return { over: "process", holds: (process) => property.holds(viewOfProcess(process)) };
     case "pair":
       return { over: "pair", holds: (one, other) => property.holds(one.log, other.log) };
     case "history":
@@ -279,7 +289,10 @@ function committedOf({ founding, committed }: CommittedHistory): CommittedHistor
   return { founding, committed };
 }
 
-function sometimesOf(property: Situation, see: (process: Process) => ServerView): ClusterProperty {
+function sometimesOf(
+  property: Situation,
+  viewOfProcess: (process: Process) => ServerView,
+): ClusterProperty {
   if (property.over === "pair") {
     return { over: "pair", holds: (one, other) => property.reached(one.log, other.log) };
   }
@@ -292,9 +305,9 @@ function sometimesOf(property: Situation, see: (process: Process) => ServerView)
   return {
     over: "step",
     holds: (step) => {
-      if (property.over === "step") return seenIn(step).steps.some((it) => property.reached(it));
+      if (property.over === "step") return detailIn(step).steps.some((it) => property.reached(it));
       if (property.over !== eventOf(step.event).kind) return false;
-      return property.reached(see(property.over === "crash" ? step.before : step.next));
+      return property.reached(viewOfProcess(property.over === "crash" ? step.before : step.next));
     },
   };
 }

@@ -1,14 +1,13 @@
 /**
- * What surrounds the servers: how much of the fault budget is used, and the history that
- * properties look at. A pure fold of what servers can be seen to do, so it is small and two
- * ways to the same observations agree.
+ * The auxiliary state of a cluster: the used budgets, and the history that properties read. It is a
+ * pure fold of the servers' observations, so it is small, and equal for equal observations.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import type { CommittedEntry, History, ReadRecord } from "../../../spec/index.ts";
 import { type Bounds, bootstrapConfiguration } from "./bounds.ts";
 import { type ClockObservation, leasesAfter, type RunningLease } from "./clocks.ts";
 
-/** Something a server does that history records. */
+/** An observable effect of a step. */
 export type Observation =
   | { readonly kind: "elected"; readonly id: ServerId; readonly term: Term }
   /** A server in `term` newly knows these entries to be committed. */
@@ -19,10 +18,10 @@ export type Observation =
   | { readonly kind: "read-rejected"; readonly read: string }
   | ClockObservation;
 
-/** What of it the history keeps: all but clocks. */
+/** The observations that the history records: all but those of clocks. */
 export type HistoryObservation = Exclude<Observation, ClockObservation>;
 
-/** The budgets, each a count of what was used. */
+/** The used part of each budget. */
 export interface Budget {
   readonly crashes: number;
   readonly proposals: number;
@@ -55,7 +54,6 @@ const NOTHING_USED: Budget = {
   disconnections: 0,
 };
 
-/** Before anything happened. */
 export function initialEnvironment(bounds: Bounds): Environment {
   const founding = bootstrapConfiguration(bounds);
   const history = { founding, leaders: [], committed: [], reads: [] };
@@ -110,7 +108,7 @@ export function historyAfter(history: History, observation: HistoryObservation):
   }
 }
 
-/** The first to commit at an index decides what is committed there; who differs violates. */
+/** The first commit at an index defines the entry there. A server that differs violates safety. */
 function withCommitted(
   before: readonly CommittedEntry[],
   { entries, term }: Extract<Observation, { kind: "committed" }>,
@@ -135,7 +133,7 @@ type ReadObservation = Extract<
   { kind: "read-asked" | "read-ready" | "read-rejected" }
 >;
 
-/** What matters of a read is what was committed when it was asked, and then how it ended. */
+/** Records the commit index at which a read was asked for, and then its outcome. */
 function withRead({ reads, committed }: History, observation: ReadObservation): History["reads"] {
   const { read } = observation;
   if (observation.kind === "read-asked") {

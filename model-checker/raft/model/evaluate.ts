@@ -1,6 +1,6 @@
 /**
- * The properties, evaluated naively: everything, on every step, nothing remembered. Simulator,
- * scripts, replay and oracle use this; the engine remembers verdicts and must agree with it.
+ * The properties of a cluster, evaluated without a cache. Random runs, scripts, replay and the
+ * oracle use this. The engine memoises, and must agree with it.
  */
 import type { ServerId } from "../../../kernel/index.ts";
 import {
@@ -33,34 +33,45 @@ export function viewsOf(world: World): readonly ServerView[] {
   });
 }
 
-/** Answers for one view of a property, and for the servers that the view is of. */
-type Judge = <Over extends keyof Views>(
+/** Evaluates a property on one view, which is of `servers`. */
+type Evaluate = <Over extends keyof Views>(
   property: AlwaysOver<Over>,
   servers: readonly ServerId[],
   ...view: Views[Over]
 ) => boolean;
 
-/** Whether `property` holds in the outcome of a step, with `judge` to say so of each view. */
-function holdsIn(property: Always, { world, steps, server }: WorldStep, judge: Judge): boolean {
+/** Whether `property` holds in the outcome of a step, with `evaluate` applied to each view. */
+function holdsIn(
+  property: Always,
+  { world, steps, server }: WorldStep,
+  evaluate: Evaluate,
+): boolean {
   const { history } = world.environment;
   const views = property.over === "step" || property.over === "history" ? [] : viewsOf(world);
   switch (property.over) {
     case "step":
-      return steps.every((step) => judge(property, [step.config.id], step));
+      return steps.every((step) => evaluate(property, [step.config.id], step));
     case "history":
-      return judge(property, server === null ? [] : [server], history, world.kernel.withSessions);
+      return evaluate(
+        property,
+        server === null ? [] : [server],
+        history,
+        world.kernel.withSessions,
+      );
     case "server":
-      return views.every((view) => judge(property, [view.id], view));
+      return views.every((view) => evaluate(property, [view.id], view));
     case "pair": {
       const logs = views.map((view) => ({ id: view.id, log: logViewOf(view).log }));
       return logs.every((a, i) =>
-        logs.toSpliced(i, 1).every((b) => judge(property, [a.id, b.id], a.log, b.log)),
+        logs.toSpliced(i, 1).every((b) => evaluate(property, [a.id, b.id], a.log, b.log)),
       );
     }
     case "server-history":
-      return views.every((view) => judge(property, [view.id], logViewOf(view), history));
+      return views.every((view) => evaluate(property, [view.id], logViewOf(view), history));
     case "quorum-history": {
-      const holders = views.filter((view) => judge(property, [view.id], logViewOf(view), history));
+      const holders = views.filter((view) =>
+        evaluate(property, [view.id], logViewOf(view), history),
+      );
       return isMajorityOfCommitted(
         history,
         holders.map(({ id }) => id),
@@ -72,23 +83,23 @@ function holdsIn(property: Always, { world, steps, server }: WorldStep, judge: J
 /** The first property that the step into this world, or the world itself, violates, or null. */
 export function violationOf(outcome: WorldStep, properties = always): Always["name"] | null {
   if (outcome.broken !== null) return KERNEL_INVARIANTS;
-  const verdict: Judge = (property, _, ...view) => property.holds(...view);
+  const verdict: Evaluate = (property, _, ...view) => property.holds(...view);
   return properties.find((property) => !holdsIn(property, outcome, verdict))?.name ?? null;
 }
 
 /**
- * Why the last step of `run` violates `property`. The run is all that happened since the cluster
- * was founded: it tells when things were done.
+ * Why the last step of `run` violates `property`. The run begins at the initial state, so that the
+ * explanation can refer to earlier steps.
  */
 export function witnessIn(property: Always, run: readonly WorldStep[]): Witness | null {
   const outcome = run.at(-1);
   const found: { readonly reason: Reason; readonly servers: readonly ServerId[] }[] = [];
-  const ask: Judge = (property, servers, ...view) => {
+  const explain: Evaluate = (property, servers, ...view) => {
     const reason = property.why(...view);
     if (reason !== null) found.push({ reason, servers });
     return reason === null;
   };
-  if (outcome === undefined || holdsIn(property, outcome, ask)) return null;
+  if (outcome === undefined || holdsIn(property, outcome, explain)) return null;
   const [first] = found;
   if (first === undefined) return null;
   // Where a majority must hold something, the sentence is about all who do not.

@@ -1,4 +1,4 @@
-/** The kernel that the servers of a world run: the real one, or one with a bug put back. */
+/** The kernel that the servers of a world run: the real one, or one with a seeded bug. */
 import { durableAfter, initialDurable, recover, step } from "../../../kernel/index.ts";
 import { withSessions } from "../../../state-machine/index.ts";
 
@@ -6,9 +6,9 @@ import { withSessions } from "../../../state-machine/index.ts";
 export interface Kernel {
   readonly step: typeof step;
   readonly recover: typeof recover;
-  /** What a new server has stored. */
+  /** The durable state of a new server. */
   readonly initialDurable: typeof initialDurable;
-  /** What a host has stored after a write. */
+  /** The durable state after a write. */
   readonly durableAfter: typeof durableAfter;
   /** The sessions of clients, which every replica keeps around its state machine. */
   readonly withSessions: typeof withSessions;

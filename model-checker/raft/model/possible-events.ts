@@ -1,6 +1,6 @@
 /**
- * What may happen to one server by itself within given bounds: the one list that world and engine
- * enumerate, in a fixed order.
+ * The local events that are enabled at one server within the bounds. World and engine enumerate
+ * this one list, in a fixed order.
  */
 import {
   baseIndex,
@@ -30,7 +30,7 @@ import type { Kernel } from "./kernel.ts";
 import type { Process, ServerEvent, Up } from "./process.ts";
 import { settingsOf } from "./step-process.ts";
 
-/** An event, and what of the budget it uses. */
+/** An event, and the budget that it uses. */
 export interface PossibleEvent {
   readonly event: ServerEvent;
   readonly spends: keyof Budget | null;
@@ -46,7 +46,7 @@ function paid(event: ServerEvent, spends: keyof Budget): PossibleEvent {
   return { event, spends, ordinal: null };
 }
 
-/** One event for each place that the budget of `spends` can be at, or for where it is. */
+/** One event for each count that the budget `spends` can have, or for its current count. */
 function numbered(
   { bounds, budget }: Limits,
   spends: keyof Budget,
@@ -125,7 +125,7 @@ function mayTimeOut(kernel: Kernel, config: KernelConfig, state: State, bounds: 
   if (mayCampaign(state, config.id)) return currentTerm < bounds.terms;
   if (role.kind === "follower" && role.reads.length > 0) return true;
   const timeout = { kind: "election-timeout" } as const;
-  // Such a server forgets its leader, which changes nothing else. Whatever more it does is a fault.
+  // Such a server forgets its leader, which changes nothing else. Whatever more it does is a bug.
   return !isIgnored(kernel, config, { ...state, leaderId: null }, timeout);
 }
 
@@ -185,14 +185,14 @@ function mayRead({ role, leaderId }: State): boolean {
   return role.kind === "leader" || (role.kind === "follower" && leaderId !== null);
 }
 
-/** What a leader's host may report of its peers. */
+/** The reports on peers that a leader's host may give. */
 function reports(kernel: Kernel, process: Up, bounds: Bounds): readonly PossibleEvent[] {
   const { state, host, id } = process;
   if (state.role.kind !== "leader") return [];
   const config = settingsOf(kernelConfigOf(bounds, id), process);
   const late = lateTransfers(state).filter((it) => !isAmong(awaitedTransfers(state), it));
   const isTaken = (event: Event): boolean => !isIgnored(kernel, config, state, event);
-  // A peer that gets a snapshot is only of interest if the kernel reacts, which is a fault.
+  // A peer that gets a snapshot is only of interest if the kernel reacts, which is a bug.
   const matters = ({ id: peer, mode }: Peer): boolean =>
     mode === "replicate" || (mode === "snapshot" && isTaken({ kind: "peer-unreachable", peer }));
   const disconnections = bounds.disconnections > 0 ? state.role.peers.filter(matters) : [];
@@ -224,7 +224,7 @@ function lateTransfers({ role, log, currentTerm: term }: State): readonly Snapsh
   ]);
 }
 
-/** What the process exceeds of `bounds`, or null. */
+/** The bound that the process exceeds, or null. */
 export function exceeds(process: Process, bounds: Bounds): "log" | "terms" | null {
   if (process.kind === "down") return null;
   if (lastIndex(process.state.log) > bounds.log) return "log";

@@ -1,7 +1,6 @@
 /** Progress of one world: whether its servers can reach every goal once faults stop. */
 import { goals } from "../../../spec/index.ts";
 import { ProgressCheck } from "../liveness/progress-check.ts";
-import { permutations } from "./symmetry.ts";
 import type { World } from "./world.ts";
 
 /**
@@ -9,15 +8,14 @@ import type { World } from "./world.ts";
  * it can. An empty list: each can be reached, and never all at once.
  */
 export function missingGoals({ kernel, bounds, processes }: World): readonly string[] | null {
-  const recovery = new ProgressCheck(kernel, bounds, permutations(bounds).slice(0, 1), false);
-  return recovery.missingFrom(processes);
+  return new ProgressCheck(kernel, bounds, { symmetry: false }).missingFrom(processes);
 }
 
-/** What is assumed where progress is demanded. */
+/** The assumption of Progress, as counterexamples state it. */
 export const FAULTS_STOP =
   "Faults stop here: what is in flight is lost, and servers that are down restart.";
 
-/** What cannot be reached, in a few lines. */
+/** The unreachable goals, in a few lines. */
 export function missingLines(missing: readonly string[]): readonly string[] {
   if (missing.length === 0)
     return [FAULTS_STOP, "Each goal can be reached, and never all at once."];

@@ -1,6 +1,6 @@
 /**
- * What one event does to one server of the world. Pure, and the only place that calls the kernel,
- * so simulator, oracle and engine mean the same by a step.
+ * The step of one server with its disk. It is pure, and the only caller of the kernel, so random
+ * runs, oracle and engine share one semantics.
  */
 import {
   baseIndex,
@@ -41,7 +41,7 @@ export interface ServerStep {
   readonly sent: readonly Message[];
 }
 
-/** What came of it. */
+/** The result of an event. */
 export interface ServerOutcome {
   readonly process: Process;
   readonly sent: readonly Message[];
@@ -49,11 +49,11 @@ export interface ServerOutcome {
   readonly observations: readonly Observation[];
   /** Every call of the kernel, in order: with synchronous storage a write completes at once. */
   readonly steps: readonly KernelStep[];
-  /** What the kernel threw, if it did: always a violation. */
+  /** The message of the kernel's exception, if it threw: always a violation. */
   readonly broken: string | null;
 }
 
-/** A server that starts with `durable`, and what its kernel asks for first. */
+/** A server that starts with `durable`, and the effects of its recovery. */
 export function start(
   kernel: Kernel,
   config: KernelConfig,
@@ -77,7 +77,7 @@ export function viewOf(usual: KernelConfig, process: Process): ServerView {
   return { id, config, state, host, durable };
 }
 
-/** A local step in the making. */
+/** A local step under construction. */
 interface Draft {
   process: Process;
   readonly kernel: Kernel;
@@ -91,7 +91,7 @@ interface Draft {
   readonly steps: KernelStep[];
 }
 
-/** Lets `event` happen to `process`. Total: what the kernel throws is in the outcome. */
+/** Applies `event` to `process`. Total: an exception of the kernel is part of the outcome. */
 export function stepProcess(
   kernel: Kernel,
   usual: KernelConfig,
@@ -201,14 +201,14 @@ function observeClocks(
   if (hasClocks) observations.push(...clockObservations(before, process, effects, event));
 }
 
-/** What an effect puts on the network: here a snapshot's bytes take no time. */
+/** The send of an effect, or null. A snapshot's bytes take no time here. */
 function sendOf(effect: Effect): SendEffect | null {
   if (effect.kind === "send") return effect;
   if (effect.kind !== "send-snapshot") return null;
   return { kind: "send", message: effect.message, early: true };
 }
 
-/** The write in draft completes: what waited for it leaves, and the kernel is told. */
+/** Completes the write in progress, releases the sends behind it, and tells the kernel. */
 function flush(draft: Draft): void {
   const { process, kernel } = draft;
   const write = process.kind === "up" ? process.stream[0] : undefined;
@@ -225,8 +225,8 @@ function flush(draft: Draft): void {
 }
 
 /**
- * The stream with the sends between two writes sorted by receiver: they leave together, so only
- * the order on each link can be seen, and states that behave alike must be equal.
+ * The stream with the sends between two writes sorted by receiver: they leave together, so only the
+ * order on each link can be seen, and equivalent states must be equal.
  */
 export function inCanonicalOrder(stream: Up["stream"]): Up["stream"] {
   const result: (PersistEffect | SendEffect)[] = [];
@@ -247,7 +247,7 @@ export function inCanonicalOrder(stream: Up["stream"]): Up["stream"] {
   return result;
 }
 
-/** What the history records of a step. */
+/** The observations of a kernel step. */
 function observationsOf(step: KernelStep): readonly HistoryObservation[] {
   const { config, before, event, after, effects } = step;
   const observations: HistoryObservation[] = [];
@@ -270,8 +270,8 @@ function observationsOf(step: KernelStep): readonly HistoryObservation[] {
 }
 
 /**
- * The history after a step of the kernel. With it the properties of `quorate/spec` judge a cluster
- * that you run yourself. Begin with `{ founding, leaders: [], committed: [], reads: [] }`.
+ * The history after a step of the kernel. With it the properties of `quorate/spec` can check a
+ * cluster that you run yourself. Begin with `{ founding, leaders: [], committed: [], reads: [] }`.
  */
 export function historyAfterStep(history: History, step: KernelStep): History {
   return observationsOf(step).reduce(historyAfter, history);

@@ -1,65 +1,27 @@
 /**
- * Symmetry over server names. Renaming the servers of a cluster gives a cluster that behaves
- * alike, since the kernel never orders names by rule; so one of each orbit needs a visit.
+ * Symmetry over server names. The kernel never orders names, so permuting the servers of a cluster
+ * gives an equivalent cluster, and one state of each orbit is enough.
  */
 import type { ServerId } from "../../../kernel/index.ts";
+import { namePermutations, type Permutation, permutationOf } from "../../protocol/symmetry.ts";
 import { type Bounds, bootstrapConfiguration, serverNames, targetOf } from "./bounds.ts";
 import type { Up } from "./process.ts";
 import { inCanonicalOrder } from "./step-process.ts";
 
-/** A renaming: the server at position i is renamed to the one at `to[i]`. */
-export interface Permutation {
-  readonly to: readonly number[];
-  readonly names: ReadonlyMap<ServerId, ServerId>;
-}
+export type { Permutation };
 
-function arrangements(positions: readonly number[]): readonly (readonly number[])[] {
-  if (positions.length === 0) return [[]];
-  return positions.flatMap((first) =>
-    arrangements(positions.filter((position) => position !== first)).map((rest) => [
-      first,
-      ...rest,
-    ]),
-  );
-}
-
-/**
- * The positions of servers that may change places: those with the same part in the founding
- * configuration and in every change that is asked for.
- */
-export function interchangeable(bounds: Bounds): readonly (readonly number[])[] {
+/** Sets of servers with equal roles in the bootstrap configuration and in every change. */
+export function symmetrySetsOf(bounds: Bounds): readonly (readonly ServerId[])[] {
   const configurations = [bootstrapConfiguration(bounds), ...bounds.changes.map(targetOf)];
-  const classes = new Map<string, number[]>();
-  serverNames(bounds).forEach((name, position) => {
-    const part = configurations.map(({ voters, learners }) =>
-      voters.includes(name) ? "voter" : learners.includes(name) ? "learner" : "stranger",
-    );
-    classes.set(part.join(), [...(classes.get(part.join()) ?? []), position]);
-  });
-  return [...classes.values()];
+  const rolesOf = (name: ServerId): string =>
+    configurations.map((it) => [it.voters.includes(name), it.learners.includes(name)]).join();
+  return [...Map.groupBy(serverNames(bounds), rolesOf).values()];
 }
 
-/** All renamings among servers that may change places; the identity comes first. */
+/** All permutations within the symmetry sets; the identity comes first. */
 export function permutations(bounds: Bounds): readonly Permutation[] {
   const names = serverNames(bounds);
-  const identity = names.map((_, position) => position);
-  const all = interchangeable(bounds).reduce<readonly (readonly number[])[]>(
-    (results, positions) =>
-      results.flatMap((result) =>
-        arrangements(positions).map((images) => {
-          const to = [...result];
-          positions.forEach((position, i) => {
-            to[position] = images[i] ?? position;
-          });
-          return to;
-        }),
-      ),
-    [identity],
-  );
-  return all.map((to) => {
-    const pairs = names.map((name, i): [ServerId, ServerId] => [name, names[to[i] ?? i] ?? name]);
-    return { to, names: new Map(pairs) };
-  });
+  return namePermutations(symmetrySetsOf(bounds)).map((it) => permutationOf(it, names));
 }
 
 function byName(a: unknown, b: unknown): number {

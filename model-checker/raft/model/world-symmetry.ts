@@ -1,4 +1,4 @@
-/** Symmetry of whole worlds: what renaming the servers leaves as it is. */
+/** Permutations of whole worlds. */
 import { canonicalWorld } from "./canonical-world.ts";
 import { type Permutation, permutations, renamed } from "./symmetry.ts";
 import type { World } from "./world.ts";
@@ -14,8 +14,8 @@ export function renamedWorld(world: World, names: Permutation["names"]): World {
 }
 
 /**
- * The renamings that leave `world` alone, the identity first: a group. What can follow from
- * `world` is symmetric under these and no others; before anything happened, they are all.
+ * The stabilizer of `world`, the identity first. The runs from `world` are symmetric under these
+ * permutations only. For the initial world they are all.
  */
 export function symmetriesOf(world: World): readonly Permutation[] {
   const text = canonicalWorld(world);

@@ -43,7 +43,7 @@ import { type ServerStep, start, stepProcess } from "./step-process.ts";
 
 /** A cluster at one moment. `configs` and `processes` are in the order of the servers' names. */
 export interface World {
-  /** What the servers run. All else is plain data. */
+  /** The code under test. All other fields are plain data. */
   readonly kernel: Kernel;
   readonly bounds: Bounds;
   readonly configs: readonly KernelConfig[];
@@ -52,7 +52,7 @@ export interface World {
   readonly environment: Environment;
 }
 
-/** What happens to one server by itself, in the words of the schedule syntax. */
+/** A local action of one server, named as in the schedule syntax. */
 export type ServerAction = { readonly server: ServerId } & (
   | { readonly kind: Exclude<(typeof PLAIN_ACTIONS)[number], "snapshot"> }
   /** A snapshot up to `lastIndex`, or of all that the server knows to be committed. */
@@ -66,7 +66,7 @@ export type ServerAction = { readonly server: ServerId } & (
   | (SnapshotTransfer & { readonly kind: "snapshot-sent" | "snapshot-failed" })
 );
 
-/** The local actions that say nothing but the server they happen to. */
+/** The local actions whose only argument is the server. */
 export const PLAIN_ACTIONS = [
   "timeout",
   "minimum-timeout",
@@ -80,20 +80,20 @@ export const PLAIN_ACTIONS = [
   "snapshot",
 ] as const;
 
-/** What happens to a message in flight. `duplicate` delivers a copy and leaves the message. */
+/** An action on a message in flight. `duplicate` delivers a copy and leaves the message. */
 export interface MessageAction {
   readonly kind: "deliver" | "duplicate" | "drop";
   readonly message: Message;
 }
 
-/** One thing that can happen to a world. */
+/** The label of a transition of a world. */
 export type Action =
   | ServerAction
   | MessageAction
   | { readonly kind: "partition"; readonly groups: readonly (readonly ServerId[])[] }
   | { readonly kind: "heal" };
 
-/** What came of an action. */
+/** The result of an action. */
 export interface WorldStep {
   readonly world: World;
   /** The server it happened to, if one. */
@@ -101,7 +101,7 @@ export interface WorldStep {
   readonly sent: readonly Message[];
   readonly serverSteps: readonly ServerStep[];
   readonly steps: readonly KernelStep[];
-  /** What the kernel threw, if it did. */
+  /** The message of the kernel's exception, if it threw. */
   readonly broken: string | null;
 }
 
@@ -112,7 +112,7 @@ export interface Refusal {
   readonly outOfBounds: boolean;
 }
 
-/** What a local action is to the server it happens to, in `process`. */
+/** The event that a local action gives to `process`. */
 export function serverEventOf(action: ServerAction, process: Process): ServerEvent {
   switch (action.kind) {
     case "timeout":
@@ -183,7 +183,7 @@ export function serverActionOf(event: ServerEvent, server: ServerId): ServerActi
   }
 }
 
-/** What of the budget a local action uses. */
+/** The budget that a local action uses. */
 const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
   crash: "crashes",
   propose: "proposals",
@@ -196,7 +196,7 @@ const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
   disconnect: "disconnections",
 };
 
-/** The cluster before anything happened; its servers run `kernel`. */
+/** The initial state of a cluster whose servers run `kernel`. */
 export function initialWorld(bounds: Bounds, kernel = realKernel): World {
   const configs = serverNames(bounds).map((id) => kernelConfigOf(bounds, id));
   return {
@@ -217,9 +217,9 @@ export function positionOf(world: World, id: ServerId): number {
 }
 
 /**
- * Everything that can happen now within the bounds, except what would send too much or grow a
- * log too long, which only `perform` can tell. In a fixed order: messages in the order of
- * sending, then servers by name. Partitions are for scripts: loss covers them.
+ * The actions enabled within the bounds, including those that would overfill the network or a log,
+ * which only `perform` can tell. The order is fixed: messages in the order of sending, then servers
+ * by name. Partitions are for scripts: loss covers them.
  */
 export function enabledActions(world: World): readonly Action[] {
   const { bounds, network, processes, environment } = world;
@@ -247,7 +247,7 @@ function refuse(refused: string, outOfBounds = false): Refusal {
   return { refused, outOfBounds };
 }
 
-/** Lets `action` happen, or says why it cannot. */
+/** Performs `action`, or says why it is disabled. */
 export function perform(world: World, action: Action): WorldStep | Refusal {
   switch (action.kind) {
     case "partition":
@@ -264,7 +264,7 @@ export function perform(world: World, action: Action): WorldStep | Refusal {
   }
 }
 
-/** A step in which no server takes part; also how a world stands before anything happened. */
+/** A step in which no server takes part; also used for the initial state. */
 export function environmentStep(world: World): WorldStep {
   return { world, server: null, sent: [], serverSteps: [], steps: [], broken: null };
 }
@@ -338,8 +338,8 @@ function stepServer(world: World, id: ServerId, event: ServerEvent): WorldStep |
   const position = positionOf(world, id);
   const [config, process] = [configs[position], processes[position]];
   if (config === undefined || process === undefined) return refuse(`there is no server ${id}`);
-  const fault = impossible(config, process, event);
-  if (fault !== null) return refuse(fault);
+  const reason = impossible(config, process, event);
+  if (reason !== null) return refuse(reason);
   const outcome = stepProcess(kernel, config, process, event, bounds);
   const { sent, serverSteps, steps, broken } = outcome;
   const excess = exceeds(outcome.process, bounds);

@@ -46,7 +46,7 @@ export function lassoFrom(world: World): Lasso | null {
     before = outcome.world;
     return step;
   };
-  const [stem, cycle] = [livelock.before.map(play), livelock.again.map(play)];
+  const [stem, cycle] = [livelock.stem.map(play), livelock.cycle.map(play)];
   return { stem, cycle, once: stem, forever: cycle };
 }
 

@@ -37,7 +37,7 @@ describe("quorate check FILE.ts", () => {
     const { code, stdout } = await quorate(["check", PAXOS, "--crashes", "1", "--json"]);
     expect(JSON.parse(stdout)).toMatchObject({
       file: PAXOS,
-      bounds: { network: "again", crashes: 1 },
+      bounds: { network: "unordered-duplicating", crashes: 1 },
       verdict: "exhausted",
       violation: null,
     });
@@ -79,7 +79,7 @@ describe("quorate check FILE.ts", () => {
     [
       counter(1).replace('["add"]', "nothing"),
       [],
-      /\.mjs:1: inputs of a, asked with process 0: nothing is not defined/,
+      /\.mjs:1: inputs of a, called with process 0: nothing is not defined/,
     ],
     ["export const protocl = {};", [], /exports no protocol: export const protocol/],
     ["export const protocol = { processes: {} };", [], /protocol.step is missing/],

@@ -1,7 +1,7 @@
 /**
  * The engine against its oracle. The engine interns, caches, sums and skips; the oracle keeps
  * every state as text in a Set. Both must find the same number of states, the same number of
- * ways into them, and the same depth, on scopes that between them turn everything on.
+ * transitions, and the same depth, on scopes that between them turn everything on.
  */
 import { describe, expect, test, vi } from "vitest";
 import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
@@ -104,7 +104,7 @@ describe("the engine agrees with the oracle", () => {
   }
 });
 
-/** Beyond the oracle's patience, exact identity is the second opinion. */
+/** These are too large for the oracle, so exact identity is the reference. */
 describe("fingerprints agree with exact identity", () => {
   const larger: Readonly<Record<string, Partial<Bounds>>> = {
     "everything on": { heartbeats: true, crashes: 1 },
@@ -125,8 +125,8 @@ describe("fingerprints agree with exact identity", () => {
   }
 });
 
-/** The kernel is correct, so a bug is put back to see what is said of it. */
-describe("engine and oracle find the same shortest way to a violation", () => {
+/** The kernel is correct, so violations come from seeded bugs. */
+describe("engine and oracle find equally short counterexamples", () => {
   const bugs: readonly (readonly [string, string, Partial<Bounds>])[] = [
     ["vote-twice", "a step", { ...plain, messages: 4 }],
     ["vote-twice", "a step, on FIFO links", { ...plain, messages: 4, network: "fifo" }],
@@ -146,7 +146,7 @@ describe("engine and oracle find the same shortest way to a violation", () => {
   });
 });
 
-test("symmetry divides the states by at most the number of renamings", async () => {
+test("symmetry divides the states by at most the number of permutations", async () => {
   const bounds = { ...least, heartbeats: true };
   const all = await check({ bounds, symmetry: false });
   const orbits = await check({ bounds, symmetry: true });
@@ -182,7 +182,7 @@ describe("a check that does not finish says why", () => {
     expect(result.stoppedBy).toBe("memory");
   });
 
-  test("when interrupted, and progress is told until then", async () => {
+  test("when interrupted, and progress is reported until then", async () => {
     const controller = new AbortController();
     const told: number[] = [];
     const result = await check({
@@ -201,7 +201,7 @@ describe("a check that does not finish says why", () => {
 });
 
 describe("what is reported", () => {
-  test("a demanded behaviour that the bounds hide is unreached", async () => {
+  test("a `sometimes` property that the bounds hide is unreached", async () => {
     const result = await check({ bounds: { ...least, messages: 1 } });
     expect(result.verdict).toBe("exhausted");
     expect(result.unreached).toContain("leader elected");
@@ -239,7 +239,7 @@ describe("bounds that cannot be exhausted are refused", () => {
     [{ servers: 8, learners: 2 }, false, "at most 9 servers, learners and joining together"],
     [{ changes: ["n1,n9"] }, false, 'changes: "n1,n9" names "n9", which is no server'],
     [{ changes: ["+n1"] }, false, 'changes: "+n1" there are no voters'],
-    [{ servers: 6 }, true, "symmetry works for at most 120 renamings of servers: turn it off"],
+    [{ servers: 6 }, true, "symmetry works for at most 120 permutations of servers: turn it off"],
   ];
   for (const [change, symmetry, fault] of refused) {
     test(fault, async () => {

@@ -1,4 +1,4 @@
-/** What engine and oracle say of a kernel with a bug: whichever is asked, the answer is the same. */
+/** The violations that engine and oracle find in a kernel with a bug, for comparison. */
 
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../../model-checker/raft/model/bounds.ts";
@@ -38,7 +38,7 @@ function isReplayed(kernel: Kernel, { bounds, schedule, property }: Counterexamp
   return false;
 }
 
-/** What the engine finds first, in every way that it can search. */
+/** The first violation that the engine finds, in each of its modes. */
 async function engineOpinions(
   kernel: Kernel,
   bounds: Bounds,
@@ -46,7 +46,7 @@ async function engineOpinions(
   isRight: (trace: Counterexample) => boolean,
 ): Promise<readonly Opinion[]> {
   const result: Opinion[] = [];
-  // Of writes that complete later there is too much local behaviour to know it all.
+  // Asynchronous storage has too many local transitions to precompute.
   const reduce = bounds.storage === "asynchronous" ? true : ("at once" as const);
   const switches = [false, true].flatMap((symmetry) =>
     [false, true].flatMap((exact) => [

@@ -42,20 +42,28 @@ function abd(cap: number): Protocol<Process, Message> {
       return process.phase === 1 ? begin(2, tag + 1) : { next: { phase: 3, tag } };
     },
     always: { "tags are small": { over: "process", holds: ({ tag }) => tag <= WRITERS.length } },
-    alike: [SERVERS],
+    symmetry: [SERVERS],
   };
 }
 
 const OPTIONS = { threads: 1, maxStates: 400_000 };
 
 test("without a cap, a note says that reductions are off and names the tag", async () => {
-  const { isReduced, notes } = await checkProtocol(abd(Infinity), { network: "again" }, OPTIONS);
+  const { isReduced, notes } = await checkProtocol(
+    abd(Infinity),
+    { network: "unordered-duplicating" },
+    OPTIONS,
+  );
   expect(isReduced).toBe(false);
   expect(notes.join("\n")).toMatch(/^Reductions are off: .* processes\.\w\.tag reaches \d+/m);
 });
 
 test("with a cap that no run reaches, they are on", async () => {
-  const { isReduced, notes } = await checkProtocol(abd(3), { network: "again" }, OPTIONS);
+  const { isReduced, notes } = await checkProtocol(
+    abd(3),
+    { network: "unordered-duplicating" },
+    OPTIONS,
+  );
   expect(isReduced).toBe(true);
   expect(notes.join()).not.toContain("Reductions are off");
 });

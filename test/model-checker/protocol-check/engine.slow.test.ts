@@ -48,7 +48,7 @@ test("every combination of switches agrees with the oracle", async () => {
   expect(seen.violated).toBeGreaterThan(50);
 });
 
-test("where messages pile up, no violation of a bounded network is verified away", async () => {
+test("where messages pile up, every violation on a bounded network is still found", async () => {
   const seen = { covered: 0, violated: 0 };
   const alone = randomProtocol.filter(({ draw }) => draw.count === 1);
   const agrees = async ({ protocol }: { readonly protocol: RandomProtocol }): Promise<void> => {
@@ -80,7 +80,7 @@ test("several threads find the same as one, in the same order", async () => {
           threadsFrom: 0,
         });
         verdicts.add(together.verdict);
-        // Threads look ahead, so they may tell of steps that are in no run.
+        // A parallel search precomputes steps, so its notes may mention unreachable ones.
         const same = { seconds: 0, notes: [] };
         expect({ ...together, ...same }).toEqual({ ...alone, ...same });
       },
@@ -92,7 +92,7 @@ test("several threads find the same as one, in the same order", async () => {
 
 const MERGED = { mergeEqual: true };
 
-/** Counters that hurry each other, and are seen at it. There are thousands of states at a depth. */
+/** Counters that increment each other, with a history. There are thousands of states at a depth. */
 const counters = (most: number): Protocol<number, "hurry", string, string, readonly string[]> => ({
   processes: { a: 0, b: 0, c: 0, d: 0 },
   inputs: (_name, count) => (count < 9 ? ["tick"] : []),
@@ -138,14 +138,14 @@ const tallies: Protocol<number, never, string, string, Readonly<Record<string, n
   always: { "a ticks three times": { over: "history", holds: ({ a = 0 }) => a <= 3 } },
 };
 
-// A depth takes several turns here, and every thread meets new histories in each of them.
+// A depth takes several rounds here, and every thread meets new histories in each of them.
 test.each([2, 3])("%i threads lose no step while they learn of new histories", async (threads) => {
   const result = await checkProtocol(tallies, {}, { reduce: false, threads, threadsFrom: 0 });
   const counts = { distinct: 4 ** 10, generated: 1 + 10 * 3 * 4 ** 9 };
   expect(result).toMatchObject({ verdict: "exhausted", ...counts });
 });
 
-/** Keeps a search in memory. */
+/** A checkpoint in memory. */
 class Kept implements Checkpoint {
   isUsed = false;
   private blocks: Int32Array<ArrayBuffer>[] = [];
@@ -167,35 +167,38 @@ test.each([
   ["exhausted", 99, 0],
   ["exhausted", 99, 20_000],
   ["violated", 34, 0],
-])("a search that stops again and again ends the same: %s", async (verdict, most, threadsFrom) => {
-  const options = { symmetry: false, reduce: false, threadsFrom } as const;
-  const whole = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
-  expect(whole.verdict).toBe(verdict);
-  const checkpoint = new Kept();
-  let stops = 0;
-  for (let maxStates = 40_000; ; maxStates += 40_000) {
-    // Other threads may go on with it, with a disk or without.
-    const disk = stops % 2 === 0 ? { spill: tmpdir() } : {};
-    const limits = { threads: 1 + (stops % 3), maxStates, checkpoint, ...disk };
-    const part = await checkProtocol(counters(most), MERGED, { ...options, ...limits });
-    if (part.verdict === "limit") {
-      stops += 1;
-      continue;
+])(
+  "a search that is resumed repeatedly has the same result: %s",
+  async (verdict, most, threadsFrom) => {
+    const options = { symmetry: false, reduce: false, threadsFrom } as const;
+    const whole = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
+    expect(whole.verdict).toBe(verdict);
+    const checkpoint = new Kept();
+    let stops = 0;
+    for (let maxStates = 40_000; ; maxStates += 40_000) {
+      // Other threads may go on with it, with a disk or without.
+      const disk = stops % 2 === 0 ? { spill: tmpdir() } : {};
+      const limits = { threads: 1 + (stops % 3), maxStates, checkpoint, ...disk };
+      const part = await checkProtocol(counters(most), MERGED, { ...options, ...limits });
+      if (part.verdict === "limit") {
+        stops += 1;
+        continue;
+      }
+      expect({ ...part, seconds: 0 }).toEqual({ ...whole, seconds: 0 });
+      break;
     }
-    expect({ ...part, seconds: 0 }).toEqual({ ...whole, seconds: 0 });
-    break;
-  }
-  expect(stops).toBeGreaterThan(2);
-});
+    expect(stops).toBeGreaterThan(2);
+  },
+);
 
-test("a search does not go on with options that give its moves other ids", async () => {
+test("a search does not resume with options that give its moves other ids", async () => {
   const options = { threads: 1, maxStates: 50_000, checkpoint: new Kept() };
   await checkProtocol(tallies, {}, { ...options, reduce: "at once" });
   const other = checkProtocol(tallies, {}, { ...options, reduce: true, maxStates: 500_000 });
   await expect(other).rejects.toThrow("another protocol or other options");
 });
 
-test("a view that throws for a process of no run changes no result", async () => {
+test("a view that throws for an unreachable local state changes no result", async () => {
   // Only if the one message arrived twice would `b` be 2.
   const protocol: Protocol<number, string, string> = {
     processes: { a: 0, b: 0, c: 0 },

@@ -1,4 +1,4 @@
-/** The network `once` is a multiset, unless the bounds ask for a set. */
+/** The non-duplicating network is a multiset, unless the bounds ask for a set. */
 import { describe, expect, test } from "vitest";
 import { checkProtocol, type Protocol } from "../../../model-checker/index.ts";
 
@@ -25,15 +25,18 @@ describe.each([false, "at once"] as const)("with reduce: %s", (reduce) => {
     expect(await checkProtocol(shop(1, 3, 3), {}, { reduce })).toMatchObject(VERIFIED);
   });
 
-  test.each(["once", "fifo"] as const)("equal initial messages arrive on %s", async (network) => {
-    const packets = Array(2).fill({ from: "shop", ...debit });
-    const { violation } = await checkProtocol(
-      { ...shop(0, 0, 1), packets },
-      { network },
-      { reduce },
-    );
-    expect(violation?.steps).toHaveLength(2);
-  });
+  test.each(["unordered-non-duplicating", "fifo"] as const)(
+    "equal initial messages arrive on %s",
+    async (network) => {
+      const packets = Array(2).fill({ from: "shop", ...debit });
+      const { violation } = await checkProtocol(
+        { ...shop(0, 0, 1), packets },
+        { network },
+        { reduce },
+      );
+      expect(violation?.steps).toHaveLength(2);
+    },
+  );
 });
 
 test("each copy takes room in the network", async () => {
@@ -76,7 +79,7 @@ describe("where retries pile up without end", () => {
     expect((await checkProtocol(retrying("debit", 29))).violation?.steps).toHaveLength(60);
   });
 
-  test("a protocol that counts on single delivery is not decided, and the search ends", async () => {
+  test("a protocol that relies on at-most-once delivery is not decided, and the search ends", async () => {
     const result = await checkProtocol(retrying("receipt", 1));
     expect(result).toMatchObject({ verdict: "limit", stoppedBy: "unbounded" });
     expect(result.notes.join()).toContain("limit bounds.messages");

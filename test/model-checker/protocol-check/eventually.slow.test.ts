@@ -1,4 +1,4 @@
-/** What every fair run of a protocol comes to: the engine against the plain model. */
+/** Liveness of random protocols: the engine against the reference model. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
@@ -10,11 +10,11 @@ import { explore } from "../../../model-checker/search/reference-search.ts";
 import { completed } from "../../../model-checker/search/slices.ts";
 import { randomProtocol } from "./random-protocol.ts";
 
-/** More takes the plain model too long. */
+/** More takes the reference model too long. */
 const MAX_STATES = 1500;
 
-test("what must come about is decided as in the plain model", async () => {
-  const seen = { endless: 0, fine: 0 };
+test("`eventually` is decided as in the reference model", async () => {
+  const seen = { lasso: 0, fine: 0 };
   await fc.assert(
     fc.asyncProperty(randomProtocol, fc.nat(2), async ({ protocol, bounds }, mode) => {
       const rule = { over: "process", holds: (it: { mode: number }) => it.mode === mode } as const;
@@ -41,29 +41,30 @@ test("what must come about is decided as in the plain model", async () => {
           for (const [action, next] of model.steps(visit)) {
             const text = encode(action);
             taken.add(text);
-            yield { action: text, duty: duties.has(text) ? text : null, next };
+            yield { action: text, constraint: duties.has(text) ? text : null, next };
           }
-          for (const duty of duties) if (!taken.has(duty)) yield { action: "", duty, next: null };
+          for (const constraint of duties)
+            if (!taken.has(constraint)) yield { action: "", constraint, next: null };
         },
-        // Not `violated`: that also tells of a step that throws, which says nothing of the goal.
+        // Not `violated`: that also reports a step that throws, which says nothing of the goal.
         isReached: ({ state }) =>
           Object.values(state.processes).every((it) => rule.holds(it as never)),
         isRecurrent: true,
         encode: (visit) => model.encode?.(visit) ?? "",
       });
       const isEndless = search.from(model.initial[0] as (typeof model.initial)[number]) !== null;
-      seen[isEndless ? "endless" : "fine"] += 1;
+      seen[isEndless ? "lasso" : "fine"] += 1;
       const together = {
         over: "processes",
         holds: (all: object) => Object.values(all).every(rule.holds),
       };
-      const { endless } = completed(
+      const { lasso } = completed(
         checkLiveness({ ...asked, always: {}, eventually: { together } } as never, bounds),
       );
-      expect(endless !== null).toBe(isEndless);
+      expect(lasso !== null).toBe(isEndless);
     }),
     { numRuns: 400 },
   );
-  expect(seen.endless).toBeGreaterThan(30);
+  expect(seen.lasso).toBeGreaterThan(30);
   expect(seen.fine).toBeGreaterThan(30);
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
 import { checkProtocol } from "../../../model-checker/protocol-check/check-protocol.ts";
 
-// A search for states needs one order of independent steps. A search for loops needs every step.
+// The partial-order reduction keeps every state, but a search for cycles needs every step.
 // A hash chooses that order, so the test tries several protocols.
 test.each([1, 2, 3, 4, 5, 6])("counters that get stuck at %i never finish", async (stuck) => {
   const counters: Protocol<number, never> = {

@@ -9,28 +9,31 @@ function counters(count: number, most: number): Protocol<number, string> {
     inputs: (_, n) => (n < most ? ["up"] : []),
     step: (_, n) => ({ next: n + 1 }),
     always: { small: { over: "process", holds: (n) => n <= most } },
-    alike: [names],
+    symmetry: [names],
   };
 }
 
-test.each(["seconds", "interrupted"])("a slice of eight alike processes ends: %s", async (why) => {
-  const controller = new AbortController();
-  // Each new local state is encoded under 40,320 renamings, and one state has thousands of steps.
-  const inputs = Array.from({ length: 5000 }, (_, i) => String(i));
-  const protocol: Protocol<number, string> = {
-    ...counters(8, 5000),
-    inputs: () => {
-      controller.abort();
-      return inputs;
-    },
-    step: (_, n, event) => ({ next: event.kind === "input" ? Number(event.input) : n }),
-  };
-  const limit = why === "seconds" ? { maxSeconds: 1 } : { signal: controller.signal };
-  const result = await checkProtocol(protocol, {}, limit);
-  expect(result).toMatchObject({ verdict: "limit", stoppedBy: why, violation: null });
-});
+test.each(["seconds", "interrupted"])(
+  "a slice of eight symmetric processes ends: %s",
+  async (why) => {
+    const controller = new AbortController();
+    // Each new local state is encoded under 40,320 permutations, and one state has thousands of steps.
+    const inputs = Array.from({ length: 5000 }, (_, i) => String(i));
+    const protocol: Protocol<number, string> = {
+      ...counters(8, 5000),
+      inputs: () => {
+        controller.abort();
+        return inputs;
+      },
+      step: (_, n, event) => ({ next: event.kind === "input" ? Number(event.input) : n }),
+    };
+    const limit = why === "seconds" ? { maxSeconds: 1 } : { signal: controller.signal };
+    const result = await checkProtocol(protocol, {}, limit);
+    expect(result).toMatchObject({ verdict: "limit", stoppedBy: why, violation: null });
+  },
+);
 
-test("twelve alike processes are checked under a part of their symmetry", async () => {
+test("twelve symmetric processes are checked under a subgroup", async () => {
   const result = await checkProtocol(counters(12, 1));
   expect(result).toMatchObject({ verdict: "exhausted", gaps: [] });
   expect(result.distinct).toBeLessThan(2 ** 12);

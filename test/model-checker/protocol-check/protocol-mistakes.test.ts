@@ -31,21 +31,36 @@ function wrong(parts: object): Counting {
 }
 
 it("the protocol without a mistake is verified", async () => {
-  const found = await checkProtocol(right, { network: "again" });
+  const found = await checkProtocol(right, { network: "unordered-duplicating" });
   expect(found).toMatchObject({ verdict: "exhausted", gaps: [], notes: [] });
 });
 
 describe("is refused, and says where", () => {
   it.each<[string, object, ProtocolBounds, string]>([
-    ["a liar who does not exist", {}, { liars: ["c"] }, "bounds.liars: there is no process c"],
-    ["a liar without lies", {}, { liars: ["a"] }, "protocol.lies must say what a liar may send"],
-    ["alike names that do not exist", { alike: [["a", "bb"]] }, {}, "there is no process bb"],
-    ["alike without groups", { alike: ["a", "b"] }, {}, "protocol.alike[0]: expected a list"],
+    [
+      "an unknown Byzantine process",
+      {},
+      { byzantine: ["c"] },
+      "bounds.byzantine: there is no process c",
+    ],
+    [
+      "a Byzantine process without messages",
+      {},
+      { byzantine: ["a"] },
+      "needs protocol.byzantineMessages",
+    ],
+    ["unknown symmetric names", { symmetry: [["a", "bb"]] }, {}, "there is no process bb"],
+    ["a flat symmetry", { symmetry: ["a", "b"] }, {}, "protocol.symmetry[0]: expected a list"],
     ["an unknown bound", {}, { crashs: 1 } as ProtocolBounds, "bounds: there is no crashs"],
-    ["an unknown network", {}, { network: "onse" } as never, 'bounds.network: expected one of "ag'],
+    ["an unknown network", {}, { network: "onse" } as never, 'bounds.network: expected one of "un'],
     ["a limit that is no number", {}, { inputs: { add: "1" } } as never, "bounds.inputs.add: exp"],
     ["an unknown part", { restarts: () => 0 }, {}, "protocol: there is no restarts"],
-    ["a rule over nothing", { always: { x: { over: "proces" } } }, {}, "protocol.always.x.over: e"],
+    [
+      "a property over nothing",
+      { always: { x: { over: "proces" } } },
+      {},
+      "protocol.always.x.over: e",
+    ],
     ["no process", { processes: {} }, {}, "there is no process"],
     ["a Map", { processes: { a: { n: new Map() } } }, {}, "protocol.processes.a.n is a Map"],
   ])("%s", async (_, parts, bounds, message) => {
@@ -56,14 +71,14 @@ describe("is refused, and says where", () => {
     [
       "inputs that are a text",
       { inputs: () => "add" },
-      "inputs of a, asked with process {n: 0}: e",
+      "inputs of a, called with process {n: 0}: e",
     ],
     [
-      "a rule without an answer",
+      "a property without a result",
       { always: { x: { over: "process", holds() {} } } },
       'always "x" o',
     ],
-    ["a restart without an answer", { restart() {} }, "restart of a, asked with process {n: 0}: "],
+    ["a restart without a result", { restart() {} }, "restart of a, called with process {n: 0}: "],
   ])("%s", async (_, parts, message) => {
     await expect(checkProtocol(wrong(parts), { crashes: 1 })).rejects.toThrow(message);
   });
@@ -75,16 +90,20 @@ describe("a step that is not pure is refused", () => {
   const { step } = right;
   it.each<[string, (name: string, process: { n: number }) => unknown, string]>([
     ["changes the process", (_, process) => ({ next: process, n: process.n++ }), "changes what it"],
-    ["draws lots", ({ length }) => ({ next: { n: length * Math.random() } }), "in different ways"],
-    ["reads a clock", () => ({ next: { n: Date.now() } }), "in different ways"],
-    ["counts outside", () => ({ next: { n: calls++ } }), "in different ways"],
     [
-      "hears of others through a variable",
+      "uses Math.random",
+      ({ length }) => ({ next: { n: length * Math.random() } }),
+      "not deterministic",
+    ],
+    ["reads a clock", () => ({ next: { n: Date.now() } }), "not deterministic"],
+    ["counts outside", () => ({ next: { n: calls++ } }), "not deterministic"],
+    [
+      "shares a variable with others",
       (name, { n }) => {
         if (name === "a") last = n;
         return { next: { n: n + 1, last } };
       },
-      "in different ways",
+      "not deterministic",
     ],
   ])("%s", async (_, answer, message) => {
     const impure = wrong({
@@ -107,27 +126,30 @@ describe("a step that is not pure is refused", () => {
   });
 });
 
-describe("processes that are not alike are refused", () => {
-  const alike = [["a", "b"]];
-  const silent = { step: (_: string, { n }: Counter) => ({ next: add(n) }), alike };
+describe("processes that are not symmetric are refused", () => {
+  const symmetry = [["a", "b"]];
+  const silent = { step: (_: string, { n }: Counter) => ({ next: add(n) }), symmetry };
   it.each<[string, object]>([
     ["a step", { step: (name: string, { n }: Counter) => ({ next: add(name < "b" ? n : 0) }) }],
     [
       "inputs",
       { inputs: (name: string, { n }: Counter) => (name === "a" && n < 3 ? ["add"] : []) },
     ],
-    ["a rule", { always: { x: { over: "process", holds: (_: Counter, it: string) => it < "b" } } }],
+    [
+      "a property",
+      { always: { x: { over: "process", holds: (_: Counter, it: string) => it < "b" } } },
+    ],
   ])("because of %s", async (_, parts) => {
     const check = checkProtocol(wrong({ ...silent, ...parts }));
-    await expect(check).rejects.toThrow("protocol.alike says that a and b may change places");
+    await expect(check).rejects.toThrow("protocol.symmetry says that a and b are interchangeable");
   });
 });
 
 it.each([
   ["a", {}],
   ["b", {}],
-  ["a and b", { alike: [["a", "b"]] }],
-])("a rule over pairs is asked in both orders, when %s may count", async (names, more) => {
+  ["a and b", { symmetry: [["a", "b"]] }],
+])("a property over pairs is evaluated in both orders, when %s may count", async (names, more) => {
   const protocol = wrong({
     inputs: (name: string, { n }: Counter) => (names.includes(name) && n === 0 ? ["add"] : []),
     step: (_: string, { n }: Counter) => ({ next: add(n) }),
@@ -143,10 +165,10 @@ describe("what was not checked is a gap", () => {
     ["there is no room", {}, { messages: 0 }, "a step cannot happen that sends 1"],
     ["a limit is for no input", {}, { inputs: { goo: 1 } }, "bounds.inputs limits goo"],
     [
-      "a rule is asked of nothing",
+      "a property is never evaluated",
       { processes: { a: { n: 0 } }, always: { x: { over: "pair", holds: () => true } } },
       {},
-      '"x" was asked of nothing',
+      '"x" was never evaluated',
     ],
   ])("if %s", async (_, parts, bounds, gap) => {
     const { gaps } = await checkProtocol(wrong(parts), bounds);
@@ -169,7 +191,7 @@ describe("what was not checked is a gap", () => {
     },
   );
 
-  it("and a note says where step answers null, and what grows", async () => {
+  it("and a note says where step returns null, and what grows", async () => {
     const endless = wrong({ inputs: () => ["add"], always: {} });
     const stopped = await checkProtocol(endless, {}, { maxStates: 5000 });
     expect(stopped.notes.join()).toMatch(/[ab]\.n is \d+ by now: if it grows for ever/);
@@ -190,7 +212,7 @@ it("a counterexample shows what is sent, and what arrives again", async () => {
         : { next: { n: n + 6 } },
     always: limited,
   });
-  const { violation } = await checkProtocol(echo, { network: "again" });
+  const { violation } = await checkProtocol(echo, { network: "unordered-duplicating" });
   expect(formatCounterexample(echo, violation?.steps ?? [])).toEqual([
     "1. a: ask                      -> n: 1; sends hello to b",
     "2. b gets from a: hello        -> n: 6",

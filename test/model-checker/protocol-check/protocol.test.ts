@@ -1,4 +1,4 @@
-/** What surrounds the processes of a protocol: its meaning, on protocols of a few lines. */
+/** The semantics of Byzantine processes, and the validation of field names. */
 import { describe, expect, it } from "vitest";
 import {
   type ByzantineMessage,
@@ -14,7 +14,7 @@ const court = (quotes: ByzantineMessage<string>["quotes"]): Protocol<string, str
     if (event.kind === "message") return { next: "convinced" };
     return { next: "done", sent: [{ to: "liar", message: "I saw it" }] };
   },
-  lies: () => [{ to: "judge", message: "see?", ...(quotes && { quotes }) }],
+  byzantineMessages: () => [{ to: "judge", message: "see?", ...(quotes && { quotes }) }],
   always: {
     "the judge is convinced only of what was signed": {
       over: "all",
@@ -24,23 +24,23 @@ const court = (quotes: ByzantineMessage<string>["quotes"]): Protocol<string, str
   sometimes: { convinced: { over: "process", holds: (state) => state === "convinced" } },
 });
 
-describe("a liar", () => {
-  const bounds = { network: "again", liars: ["liar"] } as const;
+describe("a Byzantine process", () => {
+  const bounds = { network: "unordered-duplicating", byzantine: ["liar"] } as const;
   const quotes = [{ from: "witness", message: "I saw it" }];
 
-  it("shows what others signed, once they have, even if they sent it to the liar alone", async () => {
+  it("relays a signed message once it was sent, even if only to itself", async () => {
     const found = await checkProtocol(court(quotes), bounds);
     expect(found).toMatchObject({ verdict: "exhausted", distinct: 3, unreached: [] });
   });
 
-  it("says at any time what needs no signature but its own", async () => {
+  it("sends a message without quotes at any time", async () => {
     const found = await checkProtocol(court(undefined), bounds);
     expect(found.violation?.steps).toHaveLength(1);
   });
 
-  it("quotes nothing where the network forgets what was sent", async () => {
-    const check = checkProtocol(court(quotes), { ...bounds, network: "once" });
-    await expect(check).rejects.toThrow('lies that quote need the network "again", not "once"');
+  it("may quote only on a duplicating network", async () => {
+    const check = checkProtocol(court(quotes), { ...bounds, network: "unordered-non-duplicating" });
+    await expect(check).rejects.toThrow('quotes need the network "unordered-duplicating"');
   });
 });
 

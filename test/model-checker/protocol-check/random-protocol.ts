@@ -22,7 +22,7 @@ const NAMES = ["a", "b", "c"];
 const MESSAGES = ["ask", "answer", "tell"] as const;
 const INPUTS = ["tick", "work"];
 
-/** What a process does about one event in one mode. */
+/** The reaction of a process to one event in one mode. */
 const reaction = fc.record({
   kind: fc.constantFrom(
     "step",
@@ -111,7 +111,7 @@ function propertyOf(
 
 const drawn = fc.record({
   count: fc.integer({ min: 1, max: 3 }),
-  isAlike: fc.boolean(),
+  isSymmetric: fc.boolean(),
   hasView: fc.boolean(),
   hasHistory: fc.boolean(),
   survives: fc.boolean(),
@@ -120,7 +120,12 @@ const drawn = fc.record({
   always: property,
   sometimes: fc.array(property, { maxLength: 3 }),
   bounds: fc.record({
-    network: fc.constantFrom("again", "once", "once", "fifo"),
+    network: fc.constantFrom(
+      "unordered-duplicating",
+      "unordered-non-duplicating",
+      "unordered-non-duplicating",
+      "fifo",
+    ),
     messages: fc.integer({ min: 1, max: 3 }),
     mergeEqual: fc.boolean(),
     isFull: fc.boolean(),
@@ -128,14 +133,19 @@ const drawn = fc.record({
     duplications: fc.nat(1),
     crashes: fc.nat(1),
     inputs: fc.integer({ min: 1, max: 2 }),
-    hasLiar: fc.boolean(),
+    hasByzantine: fc.boolean(),
     quotes: fc.boolean(),
   }),
 });
 type Drawn = typeof drawn extends fc.Arbitrary<infer T> ? T : never;
 
 function isOpenMultiset({ bounds }: Drawn): boolean {
-  return bounds.network === "once" && !bounds.mergeEqual && !bounds.isFull && !bounds.hasLiar;
+  return (
+    bounds.network === "unordered-non-duplicating" &&
+    !bounds.mergeEqual &&
+    !bounds.isFull &&
+    !bounds.hasByzantine
+  );
 }
 
 function stepOf(
@@ -147,7 +157,7 @@ function stepOf(
 ): Draft | null {
   const text = event.kind === "input" ? event.input : event.message;
   const what = [...MESSAGES, ...INPUTS].indexOf(text);
-  const role = draw.isAlike ? 0 : names.indexOf(name);
+  const role = draw.isSymmetric ? 0 : names.indexOf(name);
   const made = draw.reactions[(role * 5 + what) * MODES + process.mode] as DrawnReaction;
   if (made.kind === "ignore") return { next: process };
   if (made.kind === "refuse") return null;
@@ -171,17 +181,18 @@ function stepOf(
 
 function protocolOf(draw: Drawn): { protocol: RandomProtocol; bounds: ProtocolBounds } {
   const names = NAMES.slice(0, draw.count);
-  const { isFull, hasLiar, quotes: _, inputs, messages, ...rest } = draw.bounds;
+  const { isFull, hasByzantine, quotes: _, inputs, messages, ...rest } = draw.bounds;
   const properties = [draw.always, ...draw.sometimes];
   const hasHistory = draw.hasHistory || properties.some(({ over }) => over === "history");
   const protocol: RandomProtocol = {
     processes: Object.fromEntries(names.map((name) => [name, { mode: 0, heard: null }])),
     inputs: (_name, { mode }) => (mode === 1 ? ["tick"] : INPUTS),
     step: (name, process, event) => stepOf(draw, names, name, process, event),
-    lies: (name) =>
+    byzantineMessages: (name) =>
       names.map((to) => {
-        // Only where nothing is forgotten can a lie quote what others sent.
-        if (!draw.bounds.quotes || draw.bounds.network !== "again") return { to, message: "tell" };
+        // Only on a duplicating network can a Byzantine message quote others.
+        if (!draw.bounds.quotes || draw.bounds.network !== "unordered-duplicating")
+          return { to, message: "tell" };
         const honest = names.filter((it) => it !== name);
         return { to, message: "tell", quotes: honest.map((from) => ({ from, message: "ask" })) };
       }),
@@ -189,7 +200,7 @@ function protocolOf(draw: Drawn): { protocol: RandomProtocol; bounds: ProtocolBo
     sometimes: Object.fromEntries(
       draw.sometimes.map((it, i) => [`${i}: ${it.over}`, propertyOf(it, true)]),
     ),
-    ...(draw.isAlike ? { alike: [names] } : {}),
+    ...(draw.isSymmetric ? { symmetry: [names] } : {}),
     ...(draw.hasBegun
       ? { packets: [{ from: "a", to: names.at(-1) as string, message: "ask" }] }
       : {}),
@@ -209,7 +220,9 @@ function protocolOf(draw: Drawn): { protocol: RandomProtocol; bounds: ProtocolBo
   };
   const isUnbounded =
     isOpenMultiset(draw) ||
-    (!isFull && (rest.network === "again" || (rest.network === "once" && rest.mergeEqual)));
+    (!isFull &&
+      (rest.network === "unordered-duplicating" ||
+        (rest.network === "unordered-non-duplicating" && rest.mergeEqual)));
   return {
     protocol,
     bounds: {
@@ -217,7 +230,7 @@ function protocolOf(draw: Drawn): { protocol: RandomProtocol; bounds: ProtocolBo
       mergeEqual: rest.mergeEqual && rest.network !== "fifo",
       inputs: { tick: inputs, work: 1 },
       ...(isUnbounded ? {} : { messages }),
-      ...(hasLiar && names.length > 1 ? { liars: [names.at(-1) as string] } : {}),
+      ...(hasByzantine && names.length > 1 ? { byzantine: [names.at(-1) as string] } : {}),
     },
   };
 }

@@ -1,4 +1,4 @@
-/** A search goes on from a checkpoint only if the states in it satisfy today's rules. */
+/** A checkpoint resumes only if its states satisfy the current properties. */
 import { expect, test } from "vitest";
 import { checkProtocol, type Protocol, type ProtocolBounds } from "../../../model-checker/index.ts";
 import type { Checkpoint } from "../../../model-checker/search/checkpoint.ts";
@@ -24,7 +24,7 @@ const finite = (protocol: Counters): Counters => ({
   step: (name, n, event) => (event.kind === "input" ? protocol.step(name, n, event) : { next: n }),
 });
 
-/** Stops `protocol` after a part of its states, and returns the blocks that it kept. */
+/** Stops `protocol` after a part of its states, and returns the blocks of its checkpoint. */
 async function kept(protocol: Counters, from: Int32Array[] = [], maxStates = 4000) {
   const blocks: Int32Array[] = [];
   const checkpoint = { ...reading(from), write: (it: Int32Array) => void blocks.push(it.slice()) };
@@ -45,7 +45,7 @@ function resumed(protocol: Counters, blocks: readonly Int32Array[], bounds: Prot
 
 const healthy = counters(never(99, 99));
 
-test("the same rules go on to the result of a whole search", async () => {
+test("with the same properties, the result is that of an uninterrupted search", async () => {
   const whole = await checkProtocol(finite(healthy), {}, OPTIONS);
   expect(await resumed(healthy, await kept(healthy))).toEqual({
     ...whole,
@@ -53,13 +53,13 @@ test("the same rules go on to the result of a whole search", async () => {
   });
 });
 
-test("a rule that a kept state violates is refused, also after two stops", async () => {
+test("a property that a saved state violates is refused, also after two stops", async () => {
   const stricter = counters({ over: "all", holds: ({ a, b, c }) => a !== 9 || b !== 8 || c !== 7 });
   const blocks = await kept(healthy, await kept(healthy), 9000);
   await expect(resumed(stricter, blocks)).rejects.toThrow('one of its states violates "rule"');
 });
 
-test("a rule that only a later state violates gives its counterexample", async () => {
+test("a property that only a later state violates gives its counterexample", async () => {
   const { violation } = await resumed(counters(never(24, 24)), await kept(healthy));
   expect(violation?.steps).toHaveLength(48);
 });
@@ -78,7 +78,7 @@ test("other bounds are refused", async () => {
   );
 });
 
-test("a checkpoint of version 1 goes on, and its result says what was not checked", async () => {
+test("a checkpoint of version 1 resumes, and its result says what was not checked", async () => {
   // Version 1 is version 2 without the two blocks of its header.
   const first = (await kept(healthy)).slice(2);
   for (const blocks of [first, await kept(healthy, first, 9000)]) {

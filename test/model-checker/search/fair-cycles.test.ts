@@ -19,7 +19,7 @@ const graphs: fc.Arbitrary<Graph> = fc.array(
   fc.array(
     fc.record({
       action: fc.constant("go"),
-      duty: fc.option(fc.constantFrom("a", "b", "c")),
+      constraint: fc.option(fc.constantFrom("a", "b", "c")),
       next: fc.option(fc.nat(STATES - 1), { freq: 8 }),
     }),
     { maxLength: 3 },
@@ -38,7 +38,7 @@ function search(graph: Graph, isRecurrent = false) {
   });
 }
 
-/** What a step that changes something leads to. */
+/** The targets of the steps that do not stutter. */
 function stepsOf(graph: Graph, state: number): readonly FairStep<number, string>[] {
   return (graph[state] ?? []).filter(({ next }) => next !== state);
 }
@@ -48,7 +48,7 @@ function isFairFor(graph: Graph, states: readonly number[]): boolean {
   const isInside = ({ next }: FairStep<number, string>): boolean =>
     next !== null && states.includes(next);
   const all = states.flatMap((state) => stepsOf(graph, state));
-  const taken = all.filter(isInside).map(({ duty }) => duty);
+  const taken = all.filter(isInside).map(({ constraint }) => constraint);
   const reachable = (from: number): ReadonlySet<number> => {
     const found = new Set([from]);
     for (const state of found) {
@@ -58,7 +58,7 @@ function isFairFor(graph: Graph, states: readonly number[]): boolean {
   };
   return (
     states.every((state) => reachable(state).size === states.length) &&
-    all.every(({ duty }) => duty === null || taken.includes(duty))
+    all.every(({ constraint }) => constraint === null || taken.includes(constraint))
   );
 }
 
@@ -87,21 +87,21 @@ describe("a search for livelocks", () => {
     );
   });
 
-  it("shows a run that can happen, never gets there, and is fair", () => {
+  it("returns a lasso that is a run, misses the goal, and is fair", () => {
     fc.assert(
       fc.property(graphs, (graph) => {
         const livelock = search(graph).from(0);
         fc.pre(livelock !== null);
-        const { before, again } = livelock as NonNullable<typeof livelock>;
-        const start = before.at(-1)?.state ?? 0;
+        const { stem, cycle } = livelock as NonNullable<typeof livelock>;
+        const start = stem.at(-1)?.state ?? 0;
         let at = 0;
-        for (const { state } of [...before, ...again]) {
+        for (const { state } of [...stem, ...cycle]) {
           expect(stepsOf(graph, at).map(({ next }) => next)).toContain(state);
           expect(state).not.toBe(GOAL);
           at = state;
         }
         expect(at).toBe(start);
-        expect(isFairFor(graph, [...new Set([start, ...again.map(({ state }) => state)])])).toBe(
+        expect(isFairFor(graph, [...new Set([start, ...cycle.map(({ state }) => state)])])).toBe(
           true,
         );
       }),
@@ -109,8 +109,8 @@ describe("a search for livelocks", () => {
     );
   });
 
-  it("remembers from where all is well, and gives up where there is no room", () => {
-    const line: Graph = [1, 2, 3, 4].map((next) => [{ action: "go", duty: "a", next }]);
+  it("remembers live states, and gives up at its state limit", () => {
+    const line: Graph = [1, 2, 3, 4].map((next) => [{ action: "go", constraint: "a", next }]);
     const found = search(line);
     expect(found.from(1)).toBeNull();
     expect(found.from(0)).toBeNull();
@@ -145,7 +145,7 @@ describe("a cluster whose pre-votes block votes", () => {
     expect(run && lassoLines(run)[1]).toMatch(/^Then this, for ever: timeout n1; /);
   });
 
-  it("is shown in two charts: what happens once, and what happens for ever", async () => {
+  it("is shown in two charts: the stem and the cycle", async () => {
     const trace = { property: FAIR_PROGRESS, bounds, actions: [] };
     const replayed = replay(trace, await kernelWith(bug));
     if (!replayed.ok) throw new Error(replayed.why);
@@ -159,7 +159,7 @@ describe("a cluster whose pre-votes block votes", () => {
     expect(replay(trace)).toMatchObject({ ok: false });
   });
 
-  it("is no cluster of the right kernel", () => {
+  it("has no livelock under the real kernel", () => {
     expect(lassoFrom(initialWorld(bounds))).toBeNull();
   });
 });

@@ -1,11 +1,11 @@
 /** Keys and images that follow from those of another value, against the renamed values themselves. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { renamed, renamings } from "../../../model-checker/protocol/symmetry.ts";
+import { namePermutations, renamed } from "../../../model-checker/protocol/symmetry.ts";
 import { encode, keyOf } from "../../../model-checker/search/canonical.ts";
 import { InternTable } from "../../../model-checker/search/intern-table.ts";
 
-const group = renamings([[..."abc"], [..."xy"]]).map((names) => ({ names }));
+const group = namePermutations([[..."abc"], [..."xy"]]).map((names) => ({ names }));
 const someNames = fc.array(fc.constantFrom(..."abcxyz"), { maxLength: 4 });
 
 test("an image of an image is the value renamed twice, and has its keys", () => {

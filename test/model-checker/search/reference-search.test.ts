@@ -18,7 +18,7 @@ describe("explore", () => {
     expect([verdict, distinct, generated, depth]).toEqual(["exhausted", 12, 25, 5]);
   });
 
-  it("shows the fewest steps to a violation, with the states on the way", () => {
+  it("returns a shortest counterexample, with its states", () => {
     const violation = ({ hour }: { hour: number }) => (hour === 7 ? "seven" : null);
     expect(explore({ ...clock, violation }).violation).toEqual({
       property: "seven",
@@ -36,7 +36,7 @@ describe("explore", () => {
     expect(explore({ ...clock, violation }).violation?.property).toBe("midnight");
   });
 
-  it("names what never happened", () => {
+  it("names the `sometimes` properties that were not reached", () => {
     const sometimes = {
       "it is noon": ({ hour }: { hour: number }) => hour === 0,
       "it strikes thirteen": ({ hour }: { hour: number }) => hour === 13,

@@ -14,46 +14,46 @@ import { file, quorate } from "../../cli/run.ts";
 const folder = (): string => dirname(file("any"));
 
 function shelfOnDisk(): SpillStore {
-  const shelf = new SpillStore(folder());
-  onTestFinished(() => shelf.close());
-  return shelf;
+  const store = new SpillStore(folder());
+  onTestFinished(() => store.close());
+  return store;
 }
 
-test("a shelf gives every block back from the disk, in any order", () => {
-  const shelf = shelfOnDisk();
+test("a spill store gives every block back from the disk, in any order", () => {
+  const store = shelfOnDisk();
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.int32Array(), fc.nat()), { size: "medium" }), (acts) => {
       const kept: (readonly [SpilledBlock, Block])[] = [];
       for (const act of acts) {
-        if (typeof act !== "number") kept.push([shelf.put(act.slice()), act]);
+        if (typeof act !== "number") kept.push([store.put(act.slice()), act]);
         const taken = typeof act === "number" ? kept.splice(act % kept.length, 1) : [];
-        for (const [shelved, block] of taken) {
-          expect(shelved).not.toBeInstanceOf(Int32Array);
-          expect(shelf.take(shelved)).toEqual(block);
+        for (const [spilled, block] of taken) {
+          expect(spilled).not.toBeInstanceOf(Int32Array);
+          expect(store.take(spilled)).toEqual(block);
         }
       }
     }),
   );
 });
 
-test("a shelf uses free places again, and leaves no file in its folder", () => {
+test("a spill store reuses freed space, and leaves no file in its folder", () => {
   const before = readdirSync(folder());
-  const shelf = shelfOnDisk();
-  shelf.take(shelf.put(new Int32Array(100)));
-  expect(shelf.put(new Int32Array(128))).toEqual({ start: 0, length: 128 });
+  const store = shelfOnDisk();
+  store.take(store.put(new Int32Array(100)));
+  expect(store.put(new Int32Array(128))).toEqual({ start: 0, length: 128 });
   expect(readdirSync(folder())).toEqual(before);
 });
 
 test("a full disk loses no block", () => {
-  const shelf = shelfOnDisk();
+  const store = shelfOnDisk();
   const write = vi.spyOn(process.getBuiltinModule("node:fs"), "writeSync");
   write.mockReturnValueOnce(4).mockImplementationOnce(() => {
     throw new Error("ENOSPC");
   });
   const blocks = [Int32Array.of(1, 2), Int32Array.of(3, 4), Int32Array.of(5, 6)];
-  const kept = blocks.map((block) => shelf.put(block));
+  const kept = blocks.map((block) => store.put(block));
   write.mockRestore();
-  expect([...shelf.readAll(kept)]).toEqual(blocks);
+  expect([...store.readAll(kept)]).toEqual(blocks);
 });
 
 test("a long trail comes back from the disk, with numbers that do not fit a byte", () => {

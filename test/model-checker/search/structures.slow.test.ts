@@ -1,5 +1,4 @@
-/** The engine's data structures, each against the plain thing it stands for. */
-import { createHash } from "node:crypto";
+/** The engine's data structures, each against a simple reference. */
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -18,30 +17,18 @@ import {
   type World,
 } from "../../../model-checker/raft/model/world.ts";
 import { encode, keyOf } from "../../../model-checker/search/canonical.ts";
-import { sha256 } from "../../../model-checker/search/sha256.ts";
 import { SpillStore } from "../../../model-checker/search/spill-store.ts";
 import { Trail } from "../../../model-checker/search/trail.ts";
 import { Int32List } from "../../../tables/growable.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
+import { randomNumbers } from "../../../tables/random-numbers.ts";
 import { expectedCollisions, VisitedSet } from "../../../tables/visited.ts";
 
-/** Numbers that look random and never change. */
-function pseudoRandom(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (Math.imul(state, 1664525) + 1013904223) | 0;
-    return (state ^ (state >>> 13)) | 0;
-  };
+/** Random 32-bit integers. */
+function randomWords(seed: number): () => number {
+  const random = randomNumbers(seed);
+  return () => (random() * 2 ** 32) | 0;
 }
-
-test("a browser's SHA-256 is that of Node", () => {
-  fc.assert(
-    fc.property(fc.string({ unit: "binary", maxLength: 300 }), (text) => {
-      const words = [...sha256(text)].map((word) => (word >>> 0).toString(16).padStart(8, "0"));
-      expect(words.join("")).toBe(createHash("sha256").update(text).digest("hex"));
-    }),
-  );
-});
 
 describe("growing arrays keep what was pushed", () => {
   test("Int32List", () => {
@@ -131,7 +118,7 @@ describe("VisitedSet is a set of keys", () => {
   test("it grows and forgets nothing", () => {
     const visited = new VisitedSet();
     const plain = new Set<string>();
-    const next = pseudoRandom(1);
+    const next = randomWords(1);
     const bytes = visited.bytes;
     const keys: (readonly [number, number])[] = [[0, 0]];
     for (let i = 0; i < 150_000; i++) keys.push([next() % 500, next() % 700]);
@@ -148,11 +135,11 @@ describe("VisitedSet is a set of keys", () => {
     }
   });
 
-  test("large tables grow in place, by what they asked for", () => {
+  test("large tables grow in place, by the bytes that they announced", () => {
     const visited = new VisitedSet();
     const keys = 4_000_000;
-    const lows = Int32Array.from({ length: keys }, pseudoRandom(1));
-    const highs = Int32Array.from({ length: keys }, pseudoRandom(2));
+    const lows = Int32Array.from({ length: keys }, randomWords(1));
+    const highs = Int32Array.from({ length: keys }, randomWords(2));
     const isNew = new Uint8Array(keys);
     for (let from = 0; from < keys; from += 10_000) {
       const [before, asked] = [visited.bytes, visited.bytesToGrowFor(10_000)];
@@ -280,7 +267,7 @@ describe.each(Object.entries(clusters))("renaming servers: %s", (_, bounds) => {
   const group = permutations(bounds);
   const renaming = fc.constantFrom(...group);
 
-  test("the renamings are a group, the identity first", () => {
+  test("the permutations are a group, the identity first", () => {
     const known = new Set(group.map(({ to }) => to.join()));
     expect(known.size).toBe(group.length);
     expect(group[0]?.to).toEqual(group[0]?.to.map((__, i) => i));
@@ -308,7 +295,7 @@ describe.each(Object.entries(clusters))("renaming servers: %s", (_, bounds) => {
     );
   });
 
-  test("a step and a renaming commute", () => {
+  test("a step and a permutation commute", () => {
     fc.assert(
       fc.property(picks, renaming, (run, it) => {
         for (const [world, action] of runOf(bounds, run)) {

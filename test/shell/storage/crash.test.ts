@@ -16,7 +16,8 @@ import {
 } from "../../../kernel/index.ts";
 import { conformanceFounding } from "../../../shell/storage/conformance.ts";
 import { inspectStorage, type StorageOptions } from "../../../shell/storage/index.ts";
-import { chance, randomWrites } from "../../../shell/storage/random-writes.ts";
+import { randomWrites } from "../../../shell/storage/random-writes.ts";
+import { randomIntegers } from "../../../tables/random-numbers.ts";
 import { type Image, imageOf, spliced, startOn, zeroed } from "./images.ts";
 import { FAST, newFolder, newOptions, using } from "./places.ts";
 
@@ -187,7 +188,7 @@ describe("a crash within a write leaves what was before it or what is after it",
     const moment = moments[checkpoint];
     if (moment === undefined) throw new Error("no write made a checkpoint");
     const options = { ...newOptions(), directory: join(newFolder(FAST), "crashed") };
-    const below = chance(7);
+    const below = randomIntegers(7);
     const [old, fresh] = [moment.before[DB], moment.after[DB]] as [Buffer, Buffer];
     for (let i = 0; i < 8; i++) {
       const mixed = Buffer.from(fresh.subarray(0, below(2) === 0 ? fresh.length : old.length));

@@ -11,7 +11,7 @@ export const customScope: Scope = {
 };
 
 /**
- * Bounds whose local behaviour is known to be small, so that the command reduces them at once. A
+ * Bounds whose local transitions are known to be few, so that the command reduces them at once. A
  * checkpoint resumes only if its search is reduced at the same moment, so none may leave this list.
  */
 export const reducibleBounds: readonly Bounds[] = [

@@ -21,8 +21,8 @@ export interface Scope {
   /** So is progress in every fair run. */
   readonly fair?: boolean;
   /**
-   * Few calls of the kernel tell all that single servers can do, so it pays to leave out states.
-   * Elsewhere it takes longer than to visit every state.
+   * The local transitions are few, so the bisimulation quotient pays at once. Elsewhere its
+   * computation takes longer than the full search.
    */
   readonly isReducible?: boolean;
   /** Left out where all scopes are checked. */

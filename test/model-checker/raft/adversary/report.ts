@@ -8,7 +8,7 @@ import type { Violation } from "./run.ts";
 
 const FOLDER = ".tmp";
 
-/** The text of a violation as a trace file; that nothing happens is no property of a state. */
+/** The text of a violation as a trace file; liveness is no property of a state. */
 export function traceText(violation: Violation): string {
   const { property, detail } = violation;
   const trace = traceOf(violation);
@@ -22,7 +22,7 @@ export function report(violation: Violation, name: string): string {
   mkdirSync(FOLDER, { recursive: true });
   const file = join(FOLDER, `${name}.trace`);
   writeFileSync(file, traceText(violation));
-  // That nothing gets done is no property of a state: the simulation has its own words for it.
+  // Liveness is no property of a state: the simulation has its own message for it.
   const replayed = property === LIVENESS ? null : replay(traceOf(violation));
   const why = (replayed?.ok && replayed.explanation?.sentence) || detail;
   return [

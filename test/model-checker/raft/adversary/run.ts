@@ -10,7 +10,7 @@ import {
   simulate,
   tacticNames,
 } from "../../../../model-checker/raft/adversary/adversary.ts";
-import { demandLiveness, LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
+import { checkLiveness, LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
 import {
   act,
   type Simulation,
@@ -38,7 +38,7 @@ export interface AttackOptions {
   readonly servers?: readonly number[];
   /** Tactics in one run, at most. */
   readonly tactics?: number;
-  /** Time to make a failing plan smaller, and then to leave out single actions; 10 unless given. */
+  /** Time to shrink a failing plan, and then to leave out single actions; 10 unless given. */
   readonly shrinkSeconds?: number;
 }
 
@@ -56,7 +56,7 @@ export interface Attack {
   /** Runs and steps until the violation was found, or in all. */
   readonly runs: number;
   readonly steps: number;
-  /** Seconds until then, before the schedule was made shorter. */
+  /** Seconds until then, before shrinking. */
   readonly seconds: number;
   /** The "sometimes" properties reached, by name. */
   readonly reached: ReadonlySet<string>;
@@ -90,24 +90,24 @@ const WEIGHTS: Readonly<Record<(typeof tacticNames)[number], number>> = {
   campaign: 2,
   disconnect: 2,
   elect: 5,
-  canvass: 3,
-  reign: 8,
+  "partial-election": 3,
+  "elect-and-replicate": 8,
   sync: 8,
-  echo: 6,
+  "sync-twice": 6,
   burst: 4,
-  bounce: 2,
+  "crash-restart": 2,
   partition: 1,
   heal: 1,
-  converse: 1,
+  stabilize: 1,
   write: 2,
   change: 8,
   "leave-behind": 4,
   install: 2,
-  "hand-over": 3,
-  obey: 3,
-  whisper: 2,
-  ask: 3,
-  usurp: 2,
+  "transfer-and-fault": 3,
+  "timeout-now": 3,
+  "delay-responses": 2,
+  "read-twice": 3,
+  depose: 2,
 };
 
 /** Most changes of the members in one run. */
@@ -118,7 +118,7 @@ const part = fc.constantFrom("same", "same", "same", "voter", "voter", "learner"
 type Part = "same" | "voter" | "learner" | "absent";
 
 /**
- * The changes of the members that `edits` make of the founding configuration, one after another.
+ * The changes of the members that `edits` make of the bootstrap configuration, one after another.
  * Every second is forced.
  */
 function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonly string[] {
@@ -130,7 +130,7 @@ function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonl
     const names = serverNames(bounds);
     const next = names.filter(isIn("voter", voters));
     learners = names.filter(isIn("learner", learners));
-    // Somebody must decide.
+    // A configuration needs a voter.
     if (next.length > 0) voters = next;
     else learners = learners.filter((id) => !voters.includes(id));
     const force = position % 2 === 0 ? "!" : "";
@@ -225,7 +225,7 @@ export function attack(options: AttackOptions): Attack {
     return false;
   };
   const property = fc.property(planArbitrary(options), passes);
-  // By batches, so that time limits new runs only: what was found in time is still made smaller.
+  // By batches, so that time limits new runs only: a failure that was found in time is still shrunk.
   const { seconds: limit = UNBOUNDED } = options;
   for (let batch = 0; failure === null && runs < options.runs && elapsed() < limit; batch++) {
     const numRuns = Math.min(BATCH, options.runs - runs);
@@ -240,7 +240,7 @@ export function attack(options: AttackOptions): Attack {
   };
 }
 
-/** The violation by as few actions as can be found in a while. */
+/** Shrinks the violation, within a time limit. */
 function shortened({ plan, run }: Failure, kernel: Kernel, seconds: number): Violation {
   const { bounds, core } = plan;
   let best = run;
@@ -248,7 +248,7 @@ function shortened({ plan, run }: Failure, kernel: Kernel, seconds: number): Vio
     const again = startSimulation(bounds, undefined, kernel);
     for (const action of actions) act(again, action);
     const kept = [...again.actions];
-    if (run.violation === LIVENESS) demandLiveness(again, core);
+    if (run.violation === LIVENESS) checkLiveness(again, core);
     if (again.violation !== run.violation) return null;
     if (again.actions.length <= best.actions.length) best = again;
     return kept;

@@ -19,7 +19,7 @@ const RARE: readonly string[] = [
 const NOT_TRIED: readonly string[] = ["batch taken"];
 
 describe("adversarial schedules", () => {
-  it.each([3, 5, 7])("%i voters break nothing, do everything, and recover", (voters) => {
+  it.each([3, 5, 7])("%i voters violate nothing, reach every situation, and converge", (voters) => {
     const { violation, reached } = attack({ runs: RUNS, seed: SEED, servers: [voters] });
 
     if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));

@@ -9,7 +9,7 @@ import { attack } from "./run.ts";
 
 const RUNS = Number(process.env["QUORATE_RUNS"] ?? 50);
 
-it.each([3, 5, 7])("%i voters break nothing and recover", (voters) => {
+it.each([3, 5, 7])("%i voters violate nothing and converge", (voters) => {
   const { violation } = attack({ runs: RUNS, seed: SEED, servers: [voters] });
   if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
 });

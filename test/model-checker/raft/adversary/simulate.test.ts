@@ -94,7 +94,7 @@ describe("a run", () => {
     fc.assert(fc.property(plans, replays), { seed: 2, numRuns: 5 });
   });
 
-  it("that ends with a cluster unable to work is a violation", () => {
+  it("that does not converge is a violation", () => {
     const plan = { bounds: { ...wide, proposals: 0 }, weights: [], choices: [], core: 0 };
     expect(simulate(plan)).toMatchObject({ violation: LIVENESS, faultsEnd: 0 });
   });

@@ -18,7 +18,7 @@ import {
   type Conformance,
 } from "../../../../model-checker/raft/conformance/contract.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
-import { randomNumbers } from "../../../random-numbers.ts";
+import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { busyWorkload, transitionsOf } from "./journals.ts";
 import { mutated } from "./mutate-step.ts";
 import { WORKLOADS } from "./workloads.ts";

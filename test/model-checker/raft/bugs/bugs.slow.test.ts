@@ -1,4 +1,4 @@
-/** The checks notice every known bug but those that are marked, and nothing in the right kernel. */
+/** The checks notice every known bug but those that are marked, and nothing in the real kernel. */
 import { describe, expect, it } from "vitest";
 import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
 import { smallBounds } from "../../../../model-checker/raft/bugs/small-bounds.ts";
@@ -6,7 +6,7 @@ import { check } from "../../../../model-checker/raft/check/check.ts";
 import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate.ts";
 import { optionsFor, shownBy } from "./shown.ts";
 
-/** What a check of the right kernel may cost: a violation would show in far fewer states. */
+/** What a check of the real kernel may cost: a violation would show in far fewer states. */
 const MAX_STATES = 1_000_000;
 
 const caught = bugs.filter(({ breaks }) => breaks !== null);
@@ -39,7 +39,7 @@ describe("the check of a bug", () => {
   );
 });
 
-describe("the check of the right kernel", () => {
+describe("the check of the real kernel", () => {
   it.each(Object.entries(smallBounds))("finds nothing within: %s", async (_, bounds) => {
     const { trace } = await check({ bounds, maxStates: MAX_STATES });
     expect(trace).toBeNull();

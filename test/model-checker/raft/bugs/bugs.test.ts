@@ -27,7 +27,7 @@ describe("a bug", () => {
 });
 
 describe("the bugs", () => {
-  it("have names of their own, made of words", () => {
+  it("have unique names of hyphenated words", () => {
     const names = bugs.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     expect(names.filter((name) => !/^[a-z0-9]+(-[a-z0-9]+)+$/.test(name))).toEqual([]);
@@ -40,7 +40,7 @@ describe("the bugs", () => {
     expect(unknown.map(({ name, breaks }) => `${name}: ${breaks}`)).toEqual([]);
   });
 
-  it("are found by their names, or by something like them", () => {
+  it("are found by their names, or by similar ones", () => {
     expect(bugNamed("figure-8").breaks).toBe("Leader Completeness");
     expect(() => bugNamed("figure8")).toThrow(/^there is no bug "figure8"; .*\n {2}figure-8: /);
     expect(() => bugNamed("vote twice")).toThrow("\n  vote-twice: a server votes twice in a term");
@@ -75,7 +75,7 @@ describe("putting a bug into the sources", () => {
     );
   });
 
-  it("leaves the right kernel alone", async () => {
+  it("leaves the real kernel alone", async () => {
     const broken = await kernelWith(bugNamed("quorum-too-small"));
     expect(broken.step).not.toBe(realKernel.step);
     expect(String(broken.step)).toBe(String(realKernel.step));

@@ -1,5 +1,5 @@
 /**
- * The harm that bugs of membership come to. The checks notice them early, by properties that say
+ * The end-to-end harm of membership bugs. The checks notice them early, by properties that say
  * how members must change. Each trace of `harm/` goes on until a committed entry is lost or two
  * servers lead one term: so those properties ask for no more than safety needs.
  */
@@ -64,7 +64,7 @@ describe.each(names)("the trace of %s", (name) => {
     expect(harmIn(trace, kernel)).toEqual({ property, line: actions.at(-1)?.line });
   });
 
-  it("does no harm to the right kernel", () => {
+  it("does no harm to the real kernel", () => {
     expect(harmIn(trace, realKernel)).toBeNull();
   });
 });

@@ -49,7 +49,7 @@ test("a restart that reads what a step wrote outside is refused", async () => {
     step,
     restart: () => disk,
   });
-  await expect(checkProtocol(protocol, { crashes: 1 })).rejects.toThrow("in different ways");
+  await expect(checkProtocol(protocol, { crashes: 1 })).rejects.toThrow("not deterministic");
 });
 
 test.each<[object, string]>([
@@ -84,7 +84,7 @@ test("minus zero is a state of its own", async () => {
 test("a budget that names a process breaks its symmetry", async () => {
   const protocol = changed({
     inputs: (name: string, n: number) => (n < 3 ? [name] : []),
-    alike: [["a", "b"]],
+    symmetry: [["a", "b"]],
   });
   for (const inputs of [{ a: 1 }, { b: 1 }]) {
     const [on, off] = await Promise.all(
@@ -102,7 +102,7 @@ test("an input may have a name that every object inherits", async () => {
   expect(await limited({ toString: 2 })).toMatchObject(VERIFIED);
 });
 
-test("a rule over steps sees a crash, and can exempt it", async () => {
+test("a step property sees a crash, and can exempt it", async () => {
   const growing = (isExempt: boolean): typeof counter => ({
     ...counter,
     always: {
@@ -216,7 +216,7 @@ describe("check", () => {
     expect((await check({ bounds, kernel })).verdict).toBe("violated");
   });
 
-  test("keeps the symmetry reduction for a kernel that treats servers alike", async () => {
+  test("keeps the symmetry reduction for a kernel that is symmetric", async () => {
     const result = await check({ bounds, kernel: filtered((event) => event) });
     expect(result).toMatchObject({ verdict: "exhausted", symmetry: true });
   });

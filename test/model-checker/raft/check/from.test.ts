@@ -24,7 +24,7 @@ import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { formatAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { digestOfWorld, formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { explore } from "../../../../model-checker/search/reference-search.ts";
-import { randomNumbers } from "../../../random-numbers.ts";
+import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { SEED } from "../../../tools/seed.ts";
 
 const least: Bounds = {
@@ -85,7 +85,7 @@ describe("engine and oracle agree on what follows", () => {
 });
 
 describe("where it starts", () => {
-  test("only the renamings that leave the start alone are a symmetry", () => {
+  test("the symmetry group is the stabilizer of the start", () => {
     const bounds = { ...least, servers: 3, learners: 2 };
     const count = (lines: readonly string[]): number =>
       symmetriesOf(started(lines, bounds).world).length;
@@ -175,7 +175,7 @@ describe("a saved trace leads where it led", () => {
   });
 });
 
-describe("a schedule with a fault is refused at its line", () => {
+describe("an invalid schedule is refused at its line", () => {
   const faults: readonly (readonly [readonly string[], Partial<Bounds>, number, RegExp])[] = [
     [["# an unknown word", "elect n1"], {}, 2, /^unknown action "elect"/],
     [["timeout n1", "", "deliver n1 n4 x"], {}, 3, /^no x#1 is in flight from n1 to n4/],

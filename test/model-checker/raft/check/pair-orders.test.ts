@@ -1,4 +1,4 @@
-/** Log Matching is not symmetric, so every evaluator must ask a rule over pairs in both orders. */
+/** Log Matching is not symmetric, so every evaluator must try a pair property in both orders. */
 import { describe, expect, it } from "vitest";
 import type { AnyProtocol } from "../../../../model-checker/engine/auxiliary-state.ts";
 import { checkProtocol } from "../../../../model-checker/index.ts";

@@ -1,10 +1,10 @@
 /**
- * Progress, decided plainly: every state that a search meets, every way on from all of
+ * The oracle for Progress: every state that a search meets, every continuation from all of
  * them, every order of messages, and then backward from the goals until nothing is added. Worlds
  * are whole and known by their text.
  */
 import { configurationOf, isMember } from "../../../../kernel/index.ts";
-import { recoveryBounds } from "../../../../model-checker/raft/liveness/transitions.ts";
+import { recoveryBounds } from "../../../../model-checker/raft/liveness/recovery-protocol.ts";
 import type { Bounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { clusterModel } from "../../../../model-checker/raft/model/cluster-model.ts";
 import { viewsOf } from "../../../../model-checker/raft/model/evaluate.ts";
@@ -28,7 +28,7 @@ import {
   type RunningServer,
 } from "../../../../spec/index.ts";
 
-/** What needs a fault or a client; the new command is proposed apart. */
+/** Actions that need a fault or a client; the new command is proposed separately. */
 const FAULTS_AND_WISHES: readonly Action["kind"][] = [
   "drop",
   "duplicate",

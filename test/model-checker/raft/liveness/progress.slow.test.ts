@@ -1,6 +1,6 @@
 /**
  * Progress: the engine, which decides each state when it meets it, against an oracle that builds
- * the whole graph and works backward; then kernels that cannot get on, which both must find.
+ * the whole graph and works backward; then kernels that get stuck, which both must find.
  */
 import { describe, expect, test } from "vitest";
 import type { Patch } from "../../../../model-checker/raft/bugs/bug.ts";
@@ -67,7 +67,7 @@ describe("the engine agrees with the oracle", () => {
   }
 });
 
-describe("the kernel gets back to work in every fair run", () => {
+describe("the kernel makes progress in every fair run", () => {
   const larger: Readonly<Record<string, Partial<Bounds>>> = {
     "three servers, two terms": { ...plain, servers: 3, terms: 2, messages: 3 },
     "three servers and pre-votes": { servers: 3, messages: 4 },
@@ -78,7 +78,7 @@ describe("the kernel gets back to work in every fair run", () => {
   });
 });
 
-/** What is asked of a state without its messages is asked of it with them, too. */
+/** Progress of a state without its messages implies progress with them. */
 describe("where what is in flight arrives, instead of being lost", () => {
   for (const name of ["everything on", "loss and duplicates", "asynchronous storage, a crash"]) {
     test(name, () => {
@@ -90,7 +90,7 @@ describe("where what is in flight arrives, instead of being lost", () => {
   }
 });
 
-describe("a kernel that cannot get on is found by the shortest way there", () => {
+describe("a kernel that gets stuck has a shortest counterexample", () => {
   const bugs: readonly (readonly [string, string, Partial<Bounds>, number])[] = [
     ["pre-vote-granted-in-old-term", "from the start", { checkQuorum: false }, 0],
     ["lost-entries-not-resent", "after one loss", plain, 3],
@@ -121,7 +121,7 @@ describe("a kernel that cannot get on is found by the shortest way there", () =>
       { ...plain, servers: 3, terms: 2, log: 3, messages: 3, proposals: 1 },
     ],
   ];
-  test.each(beyond)("%s, with %s: all ways of the engine agree", async (name, _, change) => {
+  test.each(beyond)("%s, with %s: all modes of the engine agree", async (name, _, change) => {
     const kernel = await kernelWith(bugNamed(name));
     const opinions = await opinionsOnProgress(kernel, { ...least, ...change }, false);
     expect(opinions.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
@@ -199,7 +199,7 @@ describe("of one world", () => {
 });
 
 describe("what is reported", () => {
-  test("of how many states it was demanded, and of how many that was no demand", async () => {
+  test("the number of checked states, and of the quiescent ones among them", async () => {
     const bounds = { ...least, ...plain, servers: 3, messages: 4, heartbeats: true };
     const { progress, properties } = await check({ bounds, progress: true });
     expect(progress?.atRest).toBeGreaterThan(0);
@@ -216,7 +216,7 @@ describe("what is reported", () => {
     expect(always).toEqual([{ name: PROGRESS, kind: "always", result: "holds" }]);
   });
 
-  test("a limit of states is one of recovery too", async () => {
+  test("the state limit applies to the progress check too", async () => {
     const bounds = { ...least, ...plain };
     const all = await check({ bounds, progress: true });
     const { distinct, progress } = all;

@@ -1,4 +1,4 @@
-/** Under leases, too, the engine visits what the plain explorer visits. */
+/** Under leases, too, the engine visits what the reference search visits. */
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";

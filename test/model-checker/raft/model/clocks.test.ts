@@ -39,7 +39,7 @@ function run(bounds: Bounds, lines: readonly string[]): { world: World; refused:
 }
 
 describe("reads under leases", () => {
-  test("are linearizable where clocks run alike", async () => {
+  test("are linearizable under bounded clock drift", async () => {
     const { verdict, distinct } = await check({ bounds: small });
     expect({ verdict, distinct }).toEqual({ verdict: "exhausted", distinct: 236_675 });
   });
@@ -49,13 +49,13 @@ describe("reads under leases", () => {
     expect(verdict).toBe("violated");
     expect(trace?.property).toBe(readsAreLinearizable.name);
     expect(distinct).toBeLessThan(100_000);
-    // Clocks that run alike forbid just this: an election timer that passes under the lease.
+    // Bounded drift forbids just this: an election timer that fires under the lease.
     const { refused } = run(small, trace?.schedule ?? []);
     expect(refused).toMatch(/^(minimum-)?timeout n\d: clocks/);
   });
 });
 
-describe("while a lease timer runs, no election timer that was started later passes", () => {
+describe("while a lease timer runs, no election timer that was started later fires", () => {
   const heard = ["timeout n1", "deliver n1 n2 request-vote", "deliver n2 n1 request-vote-response"];
   const committed = ["deliver n1 n2 append-entries", "deliver n2 n1 append-entries-accepted"];
   const start = ["minimum-timeout n2", "minimum-timeout n3", ...heard, ...committed];

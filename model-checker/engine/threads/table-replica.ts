@@ -1,43 +1,43 @@
 /**
- * What a thread knows: copies of all tables. Only the first thread can ask the protocol. Others
- * meet surroundings that are new, and ask it for them.
+ * A worker's replica of the tables. Only the coordinator can call the protocol, so a worker that
+ * meets a new auxiliary state requests the missing rows.
  */
 import { Int32List } from "../../../tables/growable.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
-import type { Column, Facts, KeyedBy } from "../facts.ts";
 import { UNKNOWN } from "../layout.ts";
 import type { LocalTransitions } from "../local-transitions.ts";
+import type { Column, KeyedBy, LoopTables } from "../loop-tables.ts";
 import { Moves, type MovesData } from "../moves.ts";
 import type { Plan, Task } from "../task.ts";
 
-/** Surroundings that one thread knows and another does not. */
-export interface News {
+/** Rows of the auxiliary tables that a worker does not have yet. */
+export interface AuxiliaryDelta {
   readonly keys: Int32Array;
   readonly histories: Int32Array;
-  /** What comes of a change: before, change, after. */
+  /** Triples: before, change, after. */
   readonly changes: Int32Array;
 }
 
-/** All that a thread is told before it begins. */
+/** A plan in a form that can be cloned to a worker. */
 export interface PlanData extends Pick<Plan, "rules" | "group" | "isReduced" | "initial"> {
   readonly moves: MovesData;
   readonly processKeys: Column;
   readonly packetKeys: Column;
-  readonly packets: Pick<Facts["network"], "receivers" | "links" | "ranks" | "signatures">;
-  readonly looks: Column;
-  readonly quotes: Facts["quotes"];
+  readonly packets: Pick<LoopTables["network"], "receivers" | "links" | "ranks" | "signatures">;
+  readonly projections: Column;
+  readonly quotes: LoopTables["quotes"];
 }
 
-/** What another thread needs for `task`, of which all moves are known. */
-export function dataOf({ behaviour, moves, rules, group, isReduced, initial }: Task): PlanData {
-  const { components, receivers, links, ranks, signatures } = behaviour.network;
+/** The data of `task`, all of whose moves must be known. */
+export function dataOf({ transitions, moves, rules, group, isReduced, initial }: Task): PlanData {
+  const { components, receivers, links, ranks, signatures } = transitions.network;
   return {
     moves: moves.data(),
     processKeys: moves.processes.keys,
     packetKeys: components.keys,
     packets: { receivers, links, ranks, signatures },
-    looks: behaviour.looks,
-    quotes: behaviour.quotes,
+    projections: transitions.projections,
+    quotes: transitions.quotes,
     rules,
     group,
     isReduced,
@@ -45,48 +45,48 @@ export function dataOf({ behaviour, moves, rules, group, isReduced, initial }: T
   };
 }
 
-/** Tells one thread of surroundings, each once. */
-export class Reporter {
-  private readonly behaviour: LocalTransitions;
+/** Tracks which auxiliary rows one worker has been sent. */
+export class DeltaTracker {
+  private readonly transitions: LocalTransitions;
   private keys = 0;
   private histories = 0;
   private changes = 0;
 
-  constructor(behaviour: LocalTransitions) {
-    this.behaviour = behaviour;
+  constructor(transitions: LocalTransitions) {
+    this.transitions = transitions;
   }
 
-  /** What is new since the last call. */
-  news(): News {
-    const { components, historyOf, known } = this.behaviour.surroundings;
-    const news = {
+  /** The rows added since the last call. */
+  delta(): AuxiliaryDelta {
+    const { components, historyOf, known } = this.transitions.auxiliary;
+    const delta = {
       keys: components.keys.toArray(this.keys),
       histories: historyOf.toArray(this.histories),
       changes: known.toArray(this.changes),
     };
-    this.keys += news.keys.length;
-    this.histories += news.histories.length;
-    this.changes += news.changes.length;
-    return news;
+    this.keys += delta.keys.length;
+    this.histories += delta.histories.length;
+    this.changes += delta.changes.length;
+    return delta;
   }
 }
 
-/** Nobody renames values here: only an exact search does, and it has one thread. */
+/** Only an exact search permutes values, and it has one thread. */
 function image(): never {
   throw new Error("a thread has no values");
 }
 const keyed = (keys: Column): KeyedBy => ({ keys, image });
 
-/** Surroundings, as far as this thread was told. */
-class KnownSurroundings {
+/** The auxiliary tables, as far as this worker has received them. */
+class AuxiliaryReplica {
   readonly historyOf = new Int32List();
   private readonly keys = new Int32List();
   readonly components = keyed(this.keys);
   private readonly next = new PairTable();
-  /** What was met and is not known: before, change. */
-  readonly asked: number[] = [];
+  /** Look-ups that failed, as pairs: before, change. */
+  readonly missing: number[] = [];
 
-  learn({ keys, histories, changes }: News): void {
+  apply({ keys, histories, changes }: AuxiliaryDelta): void {
     for (const key of keys) this.keys.push(key);
     for (const history of histories) this.historyOf.push(history);
     for (let i = 0; i < changes.length; i += 3) {
@@ -95,29 +95,29 @@ class KnownSurroundings {
     }
   }
 
-  after(surroundings: number, change: number): number {
-    const known = this.next.get(surroundings, change, UNKNOWN);
-    if (known === UNKNOWN) this.asked.push(surroundings, change);
+  after(auxiliary: number, change: number): number {
+    const known = this.next.get(auxiliary, change, UNKNOWN);
+    if (known === UNKNOWN) this.missing.push(auxiliary, change);
     return known;
   }
 }
 
-/** The plan of a thread, with what it has to ask. */
+/** The plan of a worker. */
 export interface ThreadPlan extends Plan {
-  readonly behaviour: Facts & { readonly surroundings: KnownSurroundings };
+  readonly transitions: LoopTables & { readonly auxiliary: AuxiliaryReplica };
 }
 
-/** What `data` stands for. */
+/** The inverse of `dataOf`. */
 export function planFrom(data: PlanData): ThreadPlan {
   const network = { ...data.packets, components: keyed(data.packetKeys), atRank: image };
   const unmet = (): never => {
     throw new Error("a thread met a move that is not known");
   };
   return {
-    behaviour: {
+    transitions: {
       network,
-      surroundings: new KnownSurroundings(),
-      looks: data.looks,
+      auxiliary: new AuxiliaryReplica(),
+      projections: data.projections,
       quotes: data.quotes,
       onPacket: unmet,
       own: unmet,

@@ -1,1 +1,0 @@
-export { randomNumbers } from "../tables/random-numbers.ts";
