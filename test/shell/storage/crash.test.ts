@@ -153,7 +153,13 @@ it("a crash while a snapshot is stored leaves the earlier one", async () => {
 
 describe("a crash within a write leaves what was before it or what is after it", () => {
   it.each([1, 2])("votes, entries, cuts and snapshots: seed %i", async (seed) => {
-    const next = randomWrites(seed);
+    const draw = randomWrites(seed);
+    // A write that changes nothing has no two states to tell apart.
+    const next = (durable: Durable): PersistEffect => {
+      const write = draw(durable);
+      const isIdle = JSON.stringify(durableAfter(durable, write)) === JSON.stringify(durable);
+      return isIdle ? next(durable) : write;
+    };
     const moments = await momentsOf(next, 8);
     const counts = moments.map(countStarts);
     expect(counts.every(([before]) => before > 0)).toBe(true);
