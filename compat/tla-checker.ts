@@ -1,6 +1,7 @@
 /** The package entry `quorate/tla-checker`: its exports, and their deprecated names. */
-export * from "../tla-checker/index.ts";
+
 export type {
   /** @deprecated Use `MonitoredGoal`. */
   MonitoredGoal as LastingGoal,
 } from "../tla-checker/index.ts";
+export * from "../tla-checker/index.ts";
