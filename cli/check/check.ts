@@ -42,7 +42,10 @@ import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
 import { runCanaries } from "./run-canaries.ts";
 import { type Checker, runCheck, type Settings } from "./run-check.ts";
 import { runProtocolCheck } from "./run-protocol-check.ts";
+import { runUnbounded } from "./run-unbounded.ts";
+import { runUnboundedProtocol } from "./run-unbounded-protocol.ts";
 import { bugGiven, kernelFor, printBugs } from "./seeded-bugs.ts";
+import { unboundedFlags, unboundedMode } from "./unbounded-flags.ts";
 
 /** The memory that one of the largest scopes needs. */
 const BYTES_PER_SCOPE = 2 * 2 ** 30;
@@ -88,6 +91,7 @@ const parameters = {
     "end-to-end: no step rules, conformance or kernel assertions",
   ),
   canaries: switchFlag("canaries", "Check that each canary (seeded bug) of the scope is caught"),
+  ...unboundedFlags,
   bounds: boundFlags,
   all: switchFlag("all", "Check every scope but the large ones, several at once"),
   from: textFlag(
@@ -298,11 +302,15 @@ function assertSpillable(folder: string): void {
 async function run({ scope, ...given }: Given, canColor: boolean): Promise<void> {
   if (given.spill !== undefined) assertSpillable(given.spill);
   const named = Option.getOrNull(scope);
+  const mode = unboundedMode(given);
   if (typeof named === "string") {
-    return runProtocolCheck(protocolSettings(named, given, canColor));
+    const { unbounded: _, certificate: __, verifyCertificate: ___, ...others } = given;
+    const settings = protocolSettings(named, others, canColor);
+    return mode === null ? runProtocolCheck(settings) : runUnboundedProtocol(mode, settings);
   }
   const input = { ...given, scope: Option.fromNullishOr(named) };
   if (input.bug === "") printBugs(input.json);
+  else if (mode !== null) await runUnbounded(mode, await settingsFor(input, canColor));
   else if (input.canaries) await runCanaries({ ...input, tasks: canaryTasks(input) });
   else if (input.all) await runAll(input, canColor);
   else await runCheck(check, await settingsFor(input, canColor));
@@ -316,6 +324,10 @@ export const command = Command.make("check", parameters, (input) =>
   ),
   Command.withExamples([
     { command: "quorate check", description: "The main check, in seconds" },
+    {
+      command: "quorate check --unbounded --certificate invariant.json",
+      description: "The same for any number of messages and crashes",
+    },
     { command: "quorate check --canaries", description: "The seeded bugs that it must catch" },
     {
       command: "quorate check figure-8 --bug figure-8 --properties end-to-end",

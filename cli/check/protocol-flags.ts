@@ -29,7 +29,8 @@ const BOUNDS: readonly (keyof Bounds)[] = ["messages", "duplications", "crashes"
 /** The flags that go with a file, for people. */
 export const PROTOCOL_FLAGS =
   "--crashes, --messages, --duplications, --no-symmetry, --no-reduce, --exact, --threads, " +
-  "--spill, --max-states, --max-seconds, --max-memory, --json and --quiet";
+  "--spill, --max-states, --max-seconds, --max-memory, --unbounded, --certificate, " +
+  "--verify-certificate, --json and --quiet";
 
 /** The options that Raft and other protocols share. */
 export function searchOptions(

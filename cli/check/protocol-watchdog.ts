@@ -4,6 +4,7 @@ import { progressLine } from "../common/progress.ts";
 import type { ProgressHandle } from "../common/with-progress.ts";
 import { Worker, WorkerExited } from "../common/workers.ts";
 import type { ProtocolOutcome, ProtocolProgress, ProtocolRequest } from "./protocol-worker.ts";
+import { boxesLine } from "./unbounded-report.ts";
 
 /** A function that runs for so many seconds counts as hanging. Loading the file may take longer. */
 const HANG_SECONDS = 3;
@@ -23,6 +24,7 @@ export async function checkWithWatchdog(
   const functions = new Map<number, string>();
   const onProgress = (it: ProtocolProgress): void => {
     if ("name" in it) functions.set(it.number, it.name);
+    else if (request.mode !== null) show(boxesLine(it.status));
     else show(`${progressLine(it.status)}  ${it.status.hint ?? ""}`.trimEnd());
   };
   const refusal = (why: string): UsageError => new UsageError(`${request.file}: ${why}`);

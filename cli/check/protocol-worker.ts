@@ -7,25 +7,40 @@ import {
   checkProtocol,
   type ProtocolResult,
 } from "../../model-checker/protocol-check/check-protocol.ts";
+import {
+  checkProtocolUnbounded,
+  type UnboundedProtocolResult,
+  verifyProtocolCertificate,
+} from "../../model-checker/protocol-check/check-unbounded.ts";
 import type {
   ProtocolOptions,
   ProtocolStatus,
 } from "../../model-checker/protocol-check/options.ts";
+import type { CheckStatus } from "../../model-checker/search/verdict.ts";
+import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { answerRequests } from "../common/workers.ts";
 import { loadProtocol, locatedIn } from "./protocol-file.ts";
+import type { UnboundedMode } from "./unbounded-flags.ts";
+
+type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
 
 export interface ProtocolRequest {
   readonly file: string;
   /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: Omit<ProtocolOptions, "signal" | "onProgress" | "onCall">;
+  /** Null: the bounded search. */
+  readonly mode: UnboundedMode | null;
   /** In shared memory: the number of the running function or 0, a count of calls, a stop flag. */
   readonly running: Int32Array;
 }
 
 export interface ProtocolOutcome {
   readonly bounds: ProtocolBounds;
-  readonly result: ProtocolResult<unknown, unknown, unknown, unknown>;
+  readonly result:
+    | AnyResult
+    | UnboundedProtocolResult<unknown, unknown, unknown, unknown>
+    | CertificateResult;
   readonly counterexample: readonly string[];
   readonly hasSymmetry: boolean;
 }
@@ -36,7 +51,7 @@ export type ProtocolProgress =
   | { readonly number: number; readonly name: string };
 
 async function check(
-  { file, bounds: given, options, running }: ProtocolRequest,
+  { file, bounds: given, options, mode, running }: ProtocolRequest,
   signal: AbortSignal,
   send: (progress: ProtocolProgress) => void,
 ): Promise<ProtocolOutcome> {
@@ -59,13 +74,18 @@ async function check(
   const { protocol, bounds: own } = await loadProtocol(file);
   onCall(null);
   const bounds = { ...own, ...given };
-  const result = await checkProtocol(protocol, bounds, {
-    ...options,
+  const hooks = {
     signal: controller.signal,
     onCall,
-    onProgress: (status) => send({ status }),
-  });
-  const { violation } = result;
+    onProgress: (status: CheckStatus) => send({ status: { hint: null, ...status } }),
+  };
+  const { reduce: _, exact: __, ...limits } = options;
+  const result = await (mode === null
+    ? checkProtocol(protocol, bounds, { ...options, ...hooks })
+    : mode.kind === "search"
+      ? checkProtocolUnbounded(protocol, bounds, { ...limits, ...hooks })
+      : verifyProtocolCertificate(protocol, bounds, mode.certificate, { ...limits, ...hooks }));
+  const violation = "violation" in result ? result.violation : null;
   const counterexample = violation === null ? [] : counterexampleLines(file, protocol, violation);
   return {
     bounds,
@@ -79,7 +99,7 @@ async function check(
 function counterexampleLines(
   file: string,
   protocol: AnyProtocol,
-  { steps, again }: NonNullable<ProtocolOutcome["result"]["violation"]>,
+  { steps, again }: NonNullable<AnyResult["violation"]>,
 ): readonly string[] {
   const thrown: string[] = [];
   const step: AnyProtocol["step"] = (...question) => {

@@ -59,18 +59,11 @@ export async function runCheck(check: Checker, settings: Settings): Promise<void
   process.exitCode = signalCode ?? exitCodeOf(result);
   const hint = checkpointFile?.finish(result) ?? null;
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
-  if (shrunk !== null && svgFile !== null) {
-    const { steps, violation, explanation } = shrunk.replayed;
-    writeUserFile(svgFile, pictureOf(steps, violation, explanation));
-  }
   const shown = { ...result, trace: shrunk?.trace ?? null };
   printReport(settings, {
     data: () => ({ bug: settings.bug?.name ?? null, ...shown }),
     verdict: verdictSentence(shown, settings.bug !== null),
-    lines: () => [
-      ...humanLines(shown, shrunk?.replayed ?? null, settings),
-      ...(hint ? [hint] : []),
-    ],
+    lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
   });
 }
 
@@ -90,12 +83,12 @@ interface Shrunk {
 }
 
 /**
- * Shrinks and replays a counterexample, and saves it with the digest of each state.
+ * Shrinks and replays a counterexample, saves it with the digest of each state, and draws it.
  * @throws Error if it does not replay: engine and reference model disagree.
  */
-async function shrinkAndSave(
+export async function shrinkAndSave(
   counterexample: Counterexample,
-  { options: { kernel }, bug, traceFile }: Settings,
+  { options: { kernel }, bug, traceFile, svgFile }: Settings,
 ): Promise<Shrunk> {
   const conformance = await conformanceOf(counterexample);
   const short = shrink(counterexample, kernel, conformance);
@@ -109,28 +102,40 @@ async function shrinkAndSave(
   if (traceFile !== null) writeUserFile(traceFile, formatTrace(traceOf(saved, digests)));
   const { explanation } = replayed;
   if (explanation === null) throw new Error("a counterexample violates something");
+  if (svgFile !== null) {
+    writeUserFile(svgFile, pictureOf(replayed.steps, replayed.violation, explanation));
+  }
   return { trace: { ...short, explanation }, replayed };
 }
 
 function humanLines(
   result: CheckResult,
-  replayed: Replayed | null,
-  { bug, canColor, verbose, traceFile }: Settings,
+  shrunk: Shrunk | null,
+  settings: Settings,
 ): readonly string[] {
-  const terminal = screen(canColor);
-  const about = bug === null ? [] : bugLines(bug);
-  const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: terminal };
-  const report = [...about, ...reportLines(result, style)];
+  const { bug, canColor, verbose } = settings;
+  const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: screen(canColor) };
   const details = ["", ...detailLines(result, style)];
-  if (replayed === null) return [...report, ...details];
-  const schedule = replayed.steps.map(({ text }) => text);
-  const link = linkTo({ bounds: result.bounds, ...(bug && { bug: bug.name }), schedule });
+  return [
+    ...(bug === null ? [] : bugLines(bug)),
+    ...reportLines(result, style),
+    ...(shrunk === null ? details : counterexampleReport(shrunk, details, settings)),
+  ];
+}
+
+/** The chart of a counterexample, `details`, and how to see it again. */
+export function counterexampleReport(
+  { replayed, trace: { schedule } }: Shrunk,
+  details: readonly string[],
+  { bug, canColor, verbose, traceFile, options }: Settings,
+): readonly string[] {
+  const link = linkTo({ bounds: options.bounds, ...(bug && { bug: bug.name }), schedule });
   const end =
     traceFile === null
       ? "To save this counterexample and replay it, add --trace FILE."
       : `reproduce: npx quorate replay ${quoted(traceFile)}`;
-  const chart = counterexampleLines(replayed, terminal, verbose);
-  return [...report, "", ...chart, ...details, end, exploreLine(traceFile ?? link)];
+  const chart = counterexampleLines(replayed, screen(canColor), verbose);
+  return ["", ...chart, ...details, end, exploreLine(traceFile ?? link)];
 }
 
 /** How to see a run in the browser: by its file, or by its address. */

@@ -10,8 +10,9 @@ import { duration, statesText } from "../common/progress.ts";
 import { type OutputSettings, paintVerdict, printReport } from "../common/report.ts";
 import { withProgress } from "../common/with-progress.ts";
 import { checkWithWatchdog } from "./protocol-watchdog.ts";
-import type { ProtocolRequest } from "./protocol-worker.ts";
+import type { ProtocolOutcome, ProtocolRequest } from "./protocol-worker.ts";
 import { CHECK_STOPPED } from "./report.ts";
+import type { UnboundedMode } from "./unbounded-flags.ts";
 
 type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
 
@@ -28,15 +29,10 @@ export interface ProtocolSettings extends OutputSettings {
  * @throws UsageError if the file cannot be loaded, exports none, or its protocol is invalid.
  */
 export async function runProtocolCheck(settings: ProtocolSettings): Promise<void> {
-  const { file, quiet, options } = settings;
-  const { bounds, result, counterexample, hasSymmetry, signalCode } = await withProgress(
-    quiet,
-    async ({ signal, exitCode, show }) => {
-      const request = { file, bounds: settings.bounds, options };
-      const outcome = await checkWithWatchdog(request, { signal, show });
-      const isStopped = outcome.result.stoppedBy === "interrupted";
-      return { ...outcome, signalCode: isStopped ? exitCode() : null };
-    },
+  const { file, options } = settings;
+  const { bounds, result, counterexample, hasSymmetry, signalCode } = await inWorker<AnyResult>(
+    settings,
+    null,
   );
   process.exitCode = signalCode ?? exitCodeOf(result);
   const verdict = sentenceOf(result);
@@ -51,6 +47,20 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<void
       "",
       figuresOf(result, hasSymmetry && options.symmetry !== false),
     ],
+  });
+}
+
+/** Runs a check with a progress line. `mode` decides which, and so the type of the result. */
+export function inWorker<Result extends ProtocolOutcome["result"]>(
+  { file, bounds, options, quiet }: ProtocolSettings,
+  mode: UnboundedMode | null,
+): Promise<
+  Omit<ProtocolOutcome, "result"> & { readonly result: Result; readonly signalCode: number | null }
+> {
+  return withProgress(quiet, async ({ signal, exitCode, show }) => {
+    const outcome = await checkWithWatchdog({ file, bounds, options, mode }, { signal, show });
+    const signalCode = outcome.result.stoppedBy === "interrupted" ? exitCode() : null;
+    return { ...outcome, result: outcome.result as Result, signalCode };
   });
 }
 
@@ -99,14 +109,14 @@ function networkText(bounds: ProtocolBounds): string {
     : `messages arrive in any order, ${mayLose ? "once or never" : "and none is lost"}`;
 }
 
-function boundsText(bounds: ProtocolBounds): string {
+export function boundsText(bounds: ProtocolBounds): string {
   const { messages, duplications, crashes = 0, inputs = {}, byzantine = [] } = bounds;
   return [
     networkText(bounds),
     ...(bounds.mergeEqual === true ? ["equal messages in flight count as one"] : []),
     ...(messages === undefined ? [] : [`at most ${counted(messages, "message")} in flight`]),
     ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
-    counted(crashes, "crash", "crashes"),
+    Number.isFinite(crashes) ? counted(crashes, "crash", "crashes") : "unlimited crashes",
     ...Object.entries(inputs).map(([input, limit]) => `${input}: ${limit}`),
     ...(byzantine.length === 0 ? [] : [`Byzantine: ${byzantine.join(", ")}`]),
   ].join("; ");

@@ -37,8 +37,8 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   check: {
     ...INTERRUPTED,
     0: "every state within the bounds was visited, and every property holds",
-    1: 'a property is violated, or a "sometimes" property was not reached',
-    3: LIMIT,
+    1: 'a property is violated, or a "sometimes" property was not reached, or a certificate is rejected',
+    3: `${LIMIT}, or --unbounded is inconclusive`,
   },
   replay: {
     0: "the trace replays exactly and violates nothing",

@@ -97,7 +97,8 @@ export class AuxiliaryStates {
   }
 
   private limitOf(item: string): number | undefined {
-    if (item === CRASHES) return this.bounds.crashes ?? 0;
+    const { crashes = 0 } = this.bounds;
+    if (item === CRASHES) return crashes === Number.POSITIVE_INFINITY ? undefined : crashes;
     if (item === DUPLICATIONS) return this.bounds.duplications ?? 0;
     return countOf(this.bounds.inputs, item);
   }

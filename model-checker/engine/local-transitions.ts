@@ -9,6 +9,7 @@ import type {
 } from "../protocol/protocol.ts";
 import { crashStep, kindOf, mergesEqual, THROWN } from "../protocol/reference-model.ts";
 import { type Permutation, renamed } from "../protocol/symmetry.ts";
+import { isEqual } from "../search/canonical.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
 import { type AnyProtocol, AuxiliaryStates, CRASHES } from "./auxiliary-state.ts";
 import { NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
@@ -192,8 +193,10 @@ export class LocalTransitions {
       });
     }
     if (step === null) return NO_MOVE;
-    const isSame = Object.is(step.next, before);
-    const to = isSame ? from : this.processes.intern({ name, process: step.next });
+    // Most deliveries change nothing, and a comparison is cheaper than an encoding.
+    const to = isEqual(step.next, before)
+      ? from
+      : this.processes.intern({ name, process: step.next });
     const change = auxiliary.changeOf(pays, name, step.seen ?? []);
     const triggered = evaluator.ofStep({ ...step, name, before, event });
     const sent = this.packetsOf(name, step.sent ?? []);

@@ -46,6 +46,7 @@ export class PropertyEvaluator {
   private readonly projectionIds = new Tuples();
   private readonly members: (readonly number[])[] = [];
   private readonly isSeen: boolean[] = [];
+  private noted: Set<number> | null = null;
   private readonly views = new Interned<unknown>();
   private readonly thrown = new Map<string, number>();
 
@@ -195,7 +196,22 @@ export class PropertyEvaluator {
   /** Records that `set` was triggered. Returns the violated property, or null. */
   note(set: number): string | null {
     this.isSeen[set] = true;
+    this.noted?.add(set);
     return this.violations[set] as string | null;
+  }
+
+  /** The sets that are triggered while `evaluate` runs. */
+  notedDuring(evaluate: () => void): readonly number[] {
+    const noted = new Set<number>();
+    this.noted = noted;
+    evaluate();
+    this.noted = null;
+    return [...noted];
+  }
+
+  /** The names of the properties in `set`. */
+  namesIn(set: number): readonly string[] {
+    return (this.members[set] ?? []).flatMap((index) => this.properties[index]?.name ?? []);
   }
 
   /** Records the properties that were triggered before a checkpoint. */

@@ -25,20 +25,10 @@ export function remarksOn(
   search: CheckedSearch,
   stoppedBy: ProtocolStopReason | null,
 ): Remarks {
-  const { properties, protocol, inputs, stepCounts, ruledOut } = checked;
   const { mostUnsent, reductionNote } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
-  const unevaluated = Object.keys(protocol.always).filter(
-    (name) => !properties.evaluated.has(name),
-  );
-  const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
-  const refused = [...stepCounts].filter(([, { refusals }]) => refusals > 0);
-  const all = { ...protocol.always, ...protocol.sometimes, ...protocol.eventually };
   const gaps = [
-    ...(Object.keys(all).length === 0 ? ["there is no property"] : []),
-    ...(search.generated === 1 ? ["nothing ever happens"] : []),
-    ...unevaluated.map((name) => `"${name}" was never evaluated`),
-    ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
+    ...gapsIn(checked, bounds, search.generated === 1),
     ...(search.trustsCheckpoint
       ? ["the checkpoint is of an earlier release, so its states were not evaluated again"]
       : []),
@@ -46,16 +36,10 @@ export function remarksOn(
       ? [`a step cannot happen that sends ${mostUnsent}: bounds.messages is ${messages}`]
       : []),
   ];
-  const kinds = refused.map(([kind, { steps }]) => (steps === 0 ? `${kind} (always)` : kind));
   return {
     gaps: stoppedBy === null ? gaps : [],
     notes: [
-      ...(kinds.length > 0
-        ? [`Beyond the search, because step returns null: ${listed(kinds)}`]
-        : []),
-      ...(ruledOut.size > 0
-        ? [`Beyond the search, because history.after returns null: ${listed([...ruledOut])}`]
-        : []),
+      ...refusalNotes(checked),
       // A search that ended before it knew all local transitions has not missed them.
       ...(reductionNote === null || (search.isClosing && stoppedBy === null)
         ? []
@@ -70,6 +54,37 @@ export function remarksOn(
       ...(stoppedBy === null ? [] : notesOnStop(checked, bounds, search)),
     ],
   };
+}
+
+/** Signs of a vacuous check. `isStuck`: no step is possible at all. */
+export function gapsIn(
+  { properties, protocol, inputs }: CheckedProtocol,
+  bounds: ProtocolBounds,
+  isStuck: boolean,
+): readonly string[] {
+  const unevaluated = Object.keys(protocol.always).filter(
+    (name) => !properties.evaluated.has(name),
+  );
+  const unknown = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
+  const all = { ...protocol.always, ...protocol.sometimes, ...protocol.eventually };
+  return [
+    ...(Object.keys(all).length === 0 ? ["there is no property"] : []),
+    ...(isStuck ? ["nothing ever happens"] : []),
+    ...unevaluated.map((name) => `"${name}" was never evaluated`),
+    ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
+  ];
+}
+
+/** The steps that the protocol itself kept out of the search. */
+export function refusalNotes({ stepCounts, ruledOut }: CheckedProtocol): readonly string[] {
+  const refused = [...stepCounts].filter(([, { refusals }]) => refusals > 0);
+  const kinds = refused.map(([kind, { steps }]) => (steps === 0 ? `${kind} (always)` : kind));
+  return [
+    ...(kinds.length > 0 ? [`Beyond the search, because step returns null: ${listed(kinds)}`] : []),
+    ...(ruledOut.size > 0
+      ? [`Beyond the search, because history.after returns null: ${listed([...ruledOut])}`]
+      : []),
+  ];
 }
 
 /** What a search with infinitely many states can say. */

@@ -59,6 +59,26 @@ export function encode(value: unknown): string {
   return `{${text}}`;
 }
 
+/** Whether `encode` would give one text. It skips the parts that both share. */
+export function isEqual(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a) && Array.isArray(b)) {
+    for (let i = 0; i < a.length; i++) if (!isEqual(a[i], b[i])) return false;
+    return a.length === b.length;
+  }
+  if (Object.getPrototypeOf(a) !== Object.prototype) return false;
+  if (Object.getPrototypeOf(b) !== Object.prototype) return false;
+  let extra = 0;
+  for (const name in a) {
+    if (!Object.hasOwn(b, name) || !isEqual(a[name as keyof object], b[name as keyof object]))
+      return false;
+    extra++;
+  }
+  for (const _ in b) extra--;
+  return extra === 0;
+}
+
 const texts = new WeakMap<object, string>();
 
 /** `encode(value)`, cached by object, for values that are compared repeatedly. */

@@ -18,6 +18,8 @@ export class InternTable<T> {
   readonly values: T[] = [];
   /** Key of `id` under permutation `r`: entries 2 * (id * group.length + r) and the next. */
   readonly keys = new Int32List();
+  /** Set it to false before a search that reads no keys: they cost a hash for each permutation. */
+  hasKeys = true;
   private readonly ids = new Map<string, number>();
   private readonly images = new Int32List();
   /** By id: an earlier value of which it is an image, and under which permutation. */
@@ -56,7 +58,7 @@ export class InternTable<T> {
     const known = this.ids.get(text);
     if (known !== undefined) return known;
     // Calls that may throw come first: the search may go on, and all tables must have equal ids.
-    const keys = this.group.map((_, r) => keyUnder(r, text));
+    const keys = this.group.map((_, r): Key => (this.hasKeys ? keyUnder(r, text) : [0, 0]));
     this.onNew(value);
     const id = this.values.push(value) - 1;
     this.ids.set(text, id);

@@ -10,8 +10,11 @@ const TURN_SECONDS = 0.1;
 /** Memory left free for the rest of the machine, to keep clear of the OOM killer. */
 const SPARE_BYTES = 2 ** 28;
 
+/** How far a search has come. */
+export type Counts = Omit<CheckStatus, "seconds" | "memoryBytes">;
+
 /** A search that goes on in slices. */
-export interface Searching extends Omit<CheckStatus, "seconds" | "memoryBytes"> {
+export interface Searching extends Counts {
   /** Expands about `count` states; false when the search is over. */
   expandSome(count: number): boolean | Promise<boolean>;
   /** Bytes needed before `states` more are expanded. */
@@ -63,7 +66,7 @@ export class Run {
   /** Runs `work`, which finds no more states for `search`, until it ends or a limit stops it. */
   async finish<T>(
     work: Generator<void, T>,
-    search: Searching,
+    search: Counts,
   ): Promise<{ readonly value: T } | { readonly stoppedBy: StopReason }> {
     for (;;) {
       const slice = work.next();
@@ -73,7 +76,7 @@ export class Run {
     }
   }
 
-  private async poll(search: Searching, moreBytes: number): Promise<StopReason | null> {
+  private async poll(search: Counts, moreBytes: number): Promise<StopReason | null> {
     const { limits, seconds } = this;
     if (seconds < this.turn && moreBytes === 0) return null;
     this.turn = seconds + TURN_SECONDS;

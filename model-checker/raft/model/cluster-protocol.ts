@@ -65,6 +65,14 @@ interface Detail extends Pick<ServerOutcome, "steps" | "broken"> {
   readonly actions: ReadonlySet<string>;
 }
 
+/** The detail of a step in which the kernel takes no part. */
+export const NO_KERNEL_STEP: Detail = {
+  steps: [],
+  broken: null,
+  isNonconforming: false,
+  actions: new Set(),
+};
+
 /** The checks that become properties of the protocol. */
 export interface ClusterChecks {
   /** Every step must be one of `tla/Raft.tla`. */

@@ -1,0 +1,126 @@
+/** Safety of any protocol for any number of messages, duplicates, losses and crashes. */
+import { demandNames } from "../../state-machine/known-names.ts";
+import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
+import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
+import { referenceModel } from "../protocol/reference-model.ts";
+import { type Limits, Run } from "../search/run-search.ts";
+import type { Certificate } from "../unbounded/certificate-format.ts";
+import { decide, type UnboundedOutcome } from "../unbounded/decide.ts";
+import type { Partitioning } from "../unbounded/partitioning.ts";
+import { type CertificateResult, runVerification } from "../unbounded/run-verification.ts";
+import type { AnyAction } from "../unbounded/shrink-run.ts";
+import type { ProtocolResult } from "./check-protocol.ts";
+import { CheckedProtocol } from "./checked-protocol.ts";
+import { planOf, replayed } from "./plan.ts";
+import { gapsIn, refusalNotes } from "./remarks.ts";
+import { validateProtocol } from "./validate-protocol.ts";
+
+/** How to check, and when to stop. `maxStates` counts boxes. */
+export interface UnboundedOptions<Process, Message> extends Limits {
+  readonly symmetry?: boolean;
+  /** Without it, no local states are merged. After a false alarm the search drops it. */
+  readonly partitioning?: Partitioning<Process, Message>;
+  /** Called with the name of each function before the call, and with null after it. */
+  readonly onCall?: (what: string | null) => void;
+}
+
+/** The outcome of `checkProtocolUnbounded`. */
+export interface UnboundedProtocolResult<Process, Message, Input = string, History = null>
+  extends UnboundedOutcome,
+    Pick<ProtocolResult<Process, Message, Input, History>, "violation" | "gaps" | "notes"> {}
+
+const OPTIONS: Readonly<Record<keyof UnboundedOptions<never, never>, true>> = {
+  symmetry: true,
+  partitioning: true,
+  onCall: true,
+  maxStates: true,
+  maxSeconds: true,
+  maxMemoryBytes: true,
+  onProgress: true,
+  signal: true,
+};
+
+/** Each refines the one before. The last keeps all states apart, so its alarms are real. */
+const REFINEMENTS: readonly Partitioning<unknown, unknown>[] = [
+  { phaseOf: (process) => process, isTracked: () => false },
+  { phaseOf: (process) => process, isTracked: () => true },
+];
+
+/**
+ * Checks `always` on the network `unordered-duplicating`, whatever `bounds` say of the network, and
+ * with any number of crashes if they allow one. `bounds.inputs` still limits inputs.
+ * @throws ProtocolError as `checkProtocol` does.
+ */
+export async function checkProtocolUnbounded<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  givenBounds: ProtocolBounds = {},
+  options: UnboundedOptions<P, M> = {},
+): Promise<UnboundedProtocolResult<P, M, I, H>> {
+  demandNames("options", options, OPTIONS);
+  const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
+  const own = options.partitioning as Partitioning<unknown, unknown> | undefined;
+  const [coarsest, ...finer] = [...(own === undefined ? [] : [own]), ...REFINEMENTS];
+  const run = new Run(options);
+  const task = planOf(checked.protocol, bounds, options);
+  const witnesses = Object.keys(checked.protocol.sometimes ?? {});
+  const confirm = (actions: readonly AnyAction[]): ReturnType<typeof replayed> => {
+    const model = referenceModel(checked.protocol, bounds, false);
+    const plan = actions.map((action) => ({ action, packets: [] }));
+    return replayed(model, plan);
+  };
+  const attempt = (partitioning = coarsest as Partitioning<unknown, unknown>) =>
+    decide({ task, partitioning, witnesses, confirm, isRun: () => true }, run, options);
+  let decided = await attempt();
+  for (const partitioning of finer) {
+    if (decided.verdict === "inconclusive") decided = await attempt(partitioning);
+  }
+  const { trace, ...outcome } = decided;
+  const malformed = trace && checked.contracts.malformed.get(trace.property);
+  if (malformed) throw malformed;
+  await checked.contracts.recheck();
+  const { always } = checked.protocol;
+  const gaps = [
+    ...(Object.keys(always).length === 0 ? ["there is no safety property"] : []),
+    ...gapsIn(checked, bounds, outcome.localTransitions === 0),
+  ];
+  const liveness = Object.keys(checked.protocol.eventually ?? {});
+  return {
+    ...outcome,
+    violation: trace as UnboundedProtocolResult<P, M, I, H>["violation"],
+    gaps: outcome.verdict === "verified" ? gaps : [],
+    notes: [
+      ...(trace === null ? refusalNotes(checked) : []),
+      ...liveness.map((name) => `"${name}" was not checked: liveness needs the bounded search`),
+    ],
+  };
+}
+
+/** Whether `certificate` proves what `checkProtocolUnbounded` claims of `always`. */
+export async function verifyProtocolCertificate<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  givenBounds: ProtocolBounds,
+  certificate: Certificate,
+  options: Omit<UnboundedOptions<P, M>, "partitioning"> = {},
+): Promise<CertificateResult> {
+  demandNames("options", options, OPTIONS);
+  const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
+  const result = await runVerification(checked.protocol, bounds, certificate, options);
+  if (result.verdict === "accepted") await checked.contracts.recheck();
+  return result;
+}
+
+/** The protocol under contract checks, and its bounds without those that the search lifts. */
+function validated(
+  protocol: AnyProtocol,
+  givenBounds: ProtocolBounds,
+  options: Pick<UnboundedOptions<never, never>, "symmetry" | "onCall">,
+): { readonly checked: CheckedProtocol; readonly bounds: ProtocolBounds } {
+  const [given, normal] = [normalizeBounds(givenBounds), normalizeProtocol(protocol)];
+  validateProtocol(normal, given);
+  const { loss: _, duplications: __, mergeEqual: ___, messages: ____, ...kept } = given;
+  const finite = { ...kept, network: "unordered-duplicating" } as const;
+  const checked = new CheckedProtocol(normal, finite, options);
+  const crashes = (given.crashes ?? 0) > 0 ? Number.POSITIVE_INFINITY : 0;
+  return { checked, bounds: { ...finite, crashes } };
+}

@@ -1,0 +1,41 @@
+/** What an unbounded check of a cluster claims: the search and the verifier both start here. */
+import type { Conformance } from "../conformance/contract.ts";
+import type { Bounds } from "../model/bounds.ts";
+import { type ClusterProtocol, clusterProtocol } from "../model/cluster-protocol.ts";
+import { realKernel } from "../model/kernel.ts";
+import { selectedKernel } from "../model/property-selection.ts";
+import { type Start, startAfter, startOf } from "../trace/prefix.ts";
+import { optionsOf } from "./check-options.ts";
+import type { CheckOptions, CheckRequest } from "./result.ts";
+
+/** A cluster from a start, with the properties that it must keep. */
+export interface Claim {
+  readonly options: CheckOptions;
+  /** As asked for, but on an unordered network, which covers FIFO links. */
+  readonly bounds: Bounds;
+  readonly start: Start;
+  readonly conformance: Conformance | null;
+  readonly protocol: ClusterProtocol;
+}
+
+const BOUNDED_ONLY = ["progress", "fair", "exact", "checkpoint", "spill"] as const;
+
+/** @throws RangeError if `request` makes no sense, or needs the bounded search. */
+export async function claimOf(request: CheckRequest): Promise<Claim> {
+  const options = optionsOf(request);
+  const other = BOUNDED_ONLY.find((name) => options[name]);
+  if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
+  const { kernel = realKernel, from, properties, conform = false, witnesses } = options;
+  const bounds: Bounds = { ...options.bounds, network: "unordered" };
+  const conformance =
+    conform === true
+      ? await (await import("../conformance/conformance.ts")).loadConformance(bounds)
+      : conform || null;
+  const start =
+    from === undefined
+      ? startOf(bounds, selectedKernel(kernel, properties))
+      : startAfter(from, bounds, kernel, conformance, properties);
+  if ("fault" in start) throw new RangeError(`line ${start.line}: ${start.fault}`);
+  const protocol = clusterProtocol(start.world, { conformance, properties, witnesses });
+  return { options, bounds, start, conformance, protocol };
+}
