@@ -1,6 +1,6 @@
 /** Runs the unbounded check of a user's protocol, or the verifier of its certificate. */
 import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
-import type { UnboundedProtocolResult } from "../../model-checker/protocol-check/check-unbounded.ts";
+import type { UnboundedProtocolResult } from "../../model-checker/protocol-check/index.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";
 import { paintVerdict, printReport } from "../common/report.ts";
@@ -22,7 +22,9 @@ interface Summary {
   readonly lines: readonly string[];
 }
 
-/** Sets the exit code. @throws UsageError if the file cannot be loaded, or its protocol is invalid. */
+/**
+ * Sets the exit code. @throws UsageError if the file cannot be loaded, or its protocol is invalid.
+ */
 export async function runUnboundedProtocol(
   mode: UnboundedMode,
   settings: ProtocolSettings,

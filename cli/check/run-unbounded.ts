@@ -124,6 +124,6 @@ function coverageLines(result: UnboundedResult, { canColor }: Settings): readonl
 function checkedLine(about: Pick<UnboundedResult, "selection" | "conformance">): string {
   const properties = about.selection === "all" ? "all safety" : "the end-to-end";
   return about.conformance
-    ? `Checked ${properties} properties, and every step against tla/Raft.tla. Not checked: liveness.`
-    : `Checked ${properties} properties. Not checked: conformance with tla/Raft.tla, and liveness.`;
+    ? `Checked ${properties} properties and every step against tla/Raft.tla, but not liveness.`
+    : `Checked ${properties} properties, but neither conformance with tla/Raft.tla nor liveness.`;
 }

@@ -33,7 +33,7 @@ export function unboundedVerdict(outcome: UnboundedOutcome, details: Details): V
   const { violation, gaps, properties = "every property", hasBug = false } = details;
   if (verdict === "violated")
     return { sentence: `Violated: ${violation}`, exitCode: EXIT.violated };
-  const unconfirmed = `the abstraction admits a violation of ${alarm}, but no concrete run was found`;
+  const unconfirmed = `the abstraction violates ${alarm}, but no concrete run was found`;
   if (verdict === "inconclusive") {
     return { sentence: `Inconclusive: ${unconfirmed}`, exitCode: EXIT.limit };
   }

@@ -37,7 +37,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   check: {
     ...INTERRUPTED,
     0: "every state within the bounds was visited, and every property holds",
-    1: 'a property is violated, or a "sometimes" property was not reached, or a certificate is rejected',
+    1: 'a property is violated, a "sometimes" property is unreached, or a certificate is rejected',
     3: `${LIMIT}, or --unbounded is inconclusive`,
   },
   replay: {

@@ -1,8 +1,8 @@
 /**
  * Abstract interpretation of a protocol on a monotonic network. The domain is a partitioned
- * Cartesian abstraction: a *box* has one auxiliary state, and for each process a set of local states
- * and a set of packets. It stands for every combination of those states, with any of the packets in
- * flight any number of times. At the fixed point the boxes are an inductive invariant.
+ * Cartesian abstraction: a *box* has one auxiliary state, and for each process a set of local
+ * states and a set of packets. It stands for every combination of those states, with any of the
+ * packets in flight any number of times. At the fixed point the boxes are an inductive invariant.
  */
 import { Tuples } from "../../tables/tuples.ts";
 import type { Permutation } from "../protocol/symmetry.ts";

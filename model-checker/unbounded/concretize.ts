@@ -1,7 +1,7 @@
 /**
- * Looks for a concrete run to an abstract finding: an alarm, or a witness. It is a best-first search
- * of the exact semantics, directed by the distance in the abstract graph. States that bring nothing
- * new go last, as in the width-based search of planning (Lipovetzky and Geffner, 2017).
+ * Looks for a concrete run to an abstract finding: an alarm, or a witness. It is a best-first
+ * search of the exact semantics, directed by the distance in the abstract graph. States that bring
+ * nothing new go last, as in the width-based search of planning (Lipovetzky and Geffner, 2017).
  */
 import { Tuples } from "../../tables/tuples.ts";
 import { EMPTY_SET, IMPOSSIBLE } from "../engine/layout.ts";

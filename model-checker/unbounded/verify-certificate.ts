@@ -5,7 +5,7 @@
  * 2. Every step from a box satisfies the step properties, and ends in a box.
  * 3. Every state of a box satisfies the other properties.
  *
- * It calls the protocol's own functions, and trusts nothing of the certificate or of the search. The
+ * It calls the protocol's own functions, and trusts nothing of the certificate or the search. The
  * network is monotonic, and crashes are unlimited if `bounds` allow one. A certificate that uses a
  * permutation other than the identity also rests on the protocol's declared symmetry.
  */
@@ -260,7 +260,7 @@ class Verifier {
 
 type Change = readonly [budget: string | null, name: string, facts: readonly unknown[]];
 
-/** Whether `outer` has all packets of `inner`, and all local states but those of process `except`. */
+/** Whether `outer` has all packets and local states of `inner`, leaving out process `except`. */
 function contains(outer: Box, inner: Box, except: number): boolean {
   return (
     inner.states.every((set, i) => i === except || isSubset(set, at(outer.states, i))) &&

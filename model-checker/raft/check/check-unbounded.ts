@@ -123,7 +123,9 @@ function worldActions(run: readonly AnyAction[]): readonly Action[] {
   });
 }
 
-/** The run up to its first violation in the reference semantics, within the bounds that it needs. */
+/**
+ * The run up to its first violation in the reference semantics, within the bounds that it needs.
+ */
 function counterexampleOf(claim: Claim, run: readonly AnyAction[]): Counterexample | null {
   const { start, conformance, options } = claim;
   const { properties = "all" } = options;

@@ -48,7 +48,7 @@ describe("check --unbounded", () => {
     } as never as UnboundedOutcome;
     const verdict = unboundedVerdict(outcome, { violation: null, hasCrashes: true, gaps: [] });
     expect(verdict).toEqual({
-      sentence: expect.stringMatching(/^Inconclusive: .* of P/),
+      sentence: expect.stringMatching(/^Inconclusive: .* violates P/),
       exitCode: 3,
     });
   });
