@@ -3,9 +3,9 @@
 import { LocalCluster } from "quorate/shell";
 import { SnapshotError, type StateMachine } from "quorate/state-machine";
 
-/** Money moves. `null` is the world outside. The name makes sure that a retry is recorded once. */
+/** Money moves. `null` is the world outside. The name is an idempotency key. */
 interface Transfer {
-  /** Its place in the log, the same on every server. There are other entries in between. */
+  /** Its log index, the same on every server. There are other entries in between. */
   readonly index: number;
   readonly name: string;
   readonly from: string | null;
@@ -64,7 +64,7 @@ const show = (balances: Balances): string =>
   [...balances].map(([account, amount]) => `${account} ${amount}`).join(", ");
 
 let names = 0;
-/** The place of each transfer in the log, as the client learned it. */
+/** The log index of each transfer, as the client learned it. */
 const indexes: number[] = [];
 async function transfer(from: string | null, to: string | null, amount: number): Promise<void> {
   const command = JSON.stringify({ name: `t${++names}`, from, to, amount });

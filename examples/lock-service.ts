@@ -4,20 +4,20 @@ import { LocalCluster } from "quorate/shell";
 import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-machine";
 
 /**
- * The first in the queue owns the lock. Each owner gets a higher token. What the lock protects
- * refuses lower tokens, so an owner who does not know that the lock was lost does no harm.
+ * The first in the queue owns the lock. Each owner gets a higher fencing token. The protected
+ * resource refuses lower tokens, so an owner that has lost the lock unawares does no harm.
  */
 interface Lock {
   readonly queue: readonly string[];
   readonly token: number;
 }
 interface Locks {
-  /** One counter for all locks, so that it can leap when a backup is restored. */
+  /** One counter for all locks, so that it can jump when a backup is restored. */
   readonly lastToken: number;
   readonly byName: Readonly<Record<string, Lock>>;
 }
 
-/** Sending a command twice does no harm, so a client may retry when it gets no answer. */
+/** Commands are idempotent, so a client may retry when it gets no answer. */
 interface Command {
   readonly kind: "acquire" | "release";
   readonly lock: string;
@@ -68,7 +68,7 @@ function ask(kind: Command["kind"], owner: string): Promise<Response> {
   return cluster.propose(JSON.stringify(command), { repeatable: true });
 }
 
-/** What the lock protects. It refuses a token that is lower than one that it has seen. */
+/** The protected resource. It refuses a fencing token below the highest that it has seen. */
 let highest = 0;
 function print(owner: string, token: number): void {
   const isOld = token < highest;

@@ -2,11 +2,11 @@
 import { type SimulateOptions, SimulationError, simulate } from "quorate/simulator";
 import { SnapshotError, type StateMachine } from "quorate/state-machine";
 
-/** What each user may still send, and when that was counted. */
+/** The token bucket of each user, and when it was last filled. */
 type Buckets = Readonly<Record<string, { readonly tokens: number; readonly at: number }>>;
 
 /** A user may send three requests at once, and one more each second. */
-const MOST = 3;
+const BURST = 3;
 
 /**
  * A command such as `ann 1500` is a request of Ann at 1500 ms. The response says if it is allowed.
@@ -17,9 +17,9 @@ function limiterWith(later: (now: number, before: number) => number) {
     initial: {},
     apply: (buckets, command) => {
       const [user = "", time] = command.split(" ");
-      const { tokens, at } = buckets[user] ?? { tokens: MOST, at: 0 };
+      const { tokens, at } = buckets[user] ?? { tokens: BURST, at: 0 };
       const now = later(Number(time), at);
-      const filled = Math.min(MOST, tokens + (now - at) / 1000);
+      const filled = Math.min(BURST, tokens + (now - at) / 1000);
       const isAllowed = filled >= 1;
       const left = isAllowed ? filled - 1 : filled;
       return { state: { ...buckets, [user]: { tokens: left, at: now } }, response: isAllowed };
@@ -58,7 +58,7 @@ function failureOf(limiter: StateMachine<Buckets, boolean>): SimulationError | n
 const trusting = limiterWith((now) => now);
 const failure = failureOf(trusting);
 console.log(`the first limiter: ${failure?.rule}`);
-// To read the whole story: console.log(failure?.message)
+// To read the whole trace: console.log(failure?.message)
 
 const fixed = limiterWith((now, before) => Math.max(now, before));
 console.log(`the second limiter: ${failureOf(fixed)?.rule ?? "nothing is found in 100 clusters"}`);

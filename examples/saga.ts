@@ -62,7 +62,7 @@ const sagaMachine: StateMachine<Sagas, Saga> = {
   },
 };
 
-/** The booking services. They know each request by its name and carry it out once. */
+/** The booking services. A request's name is its idempotency key. */
 const heard = new Map<string, Outcome>();
 function carryOut(action: "book" | "cancel", trip: string, what: string): Outcome {
   const name = `${action} ${trip} ${what}`;

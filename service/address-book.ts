@@ -1,4 +1,4 @@
-/** Keeps the stored addresses right, so that servers and clients find all others. */
+/** Maintains the replicated address book, by which servers and clients find each other. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
@@ -10,23 +10,23 @@ import { type Address, addressCommand } from "./machines/cluster.ts";
 const INTERVAL = "500 millis";
 
 /**
- * Makes a leader add founders that are missing, and remove servers that were removed: one that led
- * until then could not do it.
+ * The leader adds missing bootstrap members, and deletes removed servers: a leader that removed
+ * itself could not delete its own address.
  */
-export function keepBook(
+export function maintainAddressBook(
   server: KeyValueServer,
-  told: ReadonlyMap<ServerId, Address>,
+  configured: ReadonlyMap<ServerId, Address>,
   isRemoved: (id: ServerId) => boolean,
 ): Effect.Effect<void> {
-  const look = Effect.gen(function* () {
+  const check = Effect.gen(function* () {
     const { role, configuration } = yield* server.status;
     if (role !== "leader") return;
     const { addresses } = yield* server.stale;
-    const missing = [...told].filter(
+    const missing = [...configured].filter(
       ([id]) => !addresses.has(id) && configuration.voters.includes(id),
     );
     for (const [id, address] of missing) {
-      // Meanwhile the server itself may have said where it is.
+      // Meanwhile the server itself may have announced its address.
       if (!(yield* server.stale).addresses.has(id))
         yield* server.propose(addressCommand(id, address));
     }
@@ -36,20 +36,20 @@ export function keepBook(
     for (const id of gone) yield* server.propose(addressCommand(id, null));
   });
   // After a failure the next leader tries again.
-  return Effect.ignore(look).pipe(Effect.repeat(Schedule.spaced(INTERVAL)), Effect.asVoid);
+  return Effect.ignore(check).pipe(Effect.repeat(Schedule.spaced(INTERVAL)), Effect.asVoid);
 }
 
 /**
- * A member tells the leader once where it is, because nobody knows that better. It may have moved
+ * A member announces its own address to the leader once. It may have moved
  * while it was down. Then the leader cannot reach it yet, so it asks all others who leads.
  */
-export function announcePlace(
+export function announceAddress(
   server: KeyValueServer,
-  told: ReadonlyMap<ServerId, Address>,
+  configured: ReadonlyMap<ServerId, Address>,
   peers: typeof PeerRequests.Service,
 ): Effect.Effect<void> {
   const { id } = server;
-  const own = told.get(id);
+  const own = configured.get(id);
   const attempt = Effect.gen(function* () {
     const { role, configuration, removedAt } = yield* server.status;
     if (own === undefined || removedAt !== null) return true;
@@ -77,12 +77,12 @@ export function announcePlace(
     return listed?.peer !== own.peer || listed.client !== own.client;
   });
   return Effect.flatMap(server.status, ({ configuration }) => {
-    // Whoever adds a new server says where it is.
+    // The request that adds a new server carries its address.
     if (!isMember(configuration, id)) return Effect.void;
     return attempt.pipe(
       Effect.orElseSucceed(() => false),
       Effect.repeat({ schedule: Schedule.spaced(INTERVAL), until: (isDone) => isDone }),
-      // At the same moment a leader may have filled the book with the address that it was told.
+      // At the same moment a leader may have filled the book with its own configured address.
       Effect.andThen(Effect.delay(isOverwritten, INTERVAL)),
       Effect.repeat({ while: (again) => again, times: 5 }),
       Effect.asVoid,

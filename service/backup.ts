@@ -1,5 +1,5 @@
 /**
- * A backup as the API sends it: a line of JSON that says what it is of, then the snapshot of the
+ * A backup as the API sends it: a header line of JSON, then the snapshot of the
  * keys. Sessions are left out, because they belong to clients of the cluster that was backed up.
  *
  *     {"format":"quorate backup 1","cluster":"books","index":7,"term":2,"configuration":{...},...}
@@ -7,9 +7,9 @@
  */
 import { open, readFile } from "node:fs/promises";
 import type { Snapshot } from "../kernel/index.ts";
+import { messageOf } from "../shell/driver/error-message.ts";
 import { Replica, restored } from "../shell/driver/replica.ts";
 import type { Status } from "../shell/driver/server.ts";
-import { saidBy } from "../shell/driver/thrown.ts";
 import { type Backup, restoreBackup, restoreContents } from "../shell/storage/backup.ts";
 import { fail, storageError } from "../shell/storage/errors.ts";
 import type { Stored } from "../shell/storage/inspect.ts";
@@ -102,7 +102,7 @@ export async function restoreServiceBackup(
   try {
     backup = snapshotOfBackup(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch (error) {
-    const what = `it is no whole response of GET /v1/backup: ${saidBy(error)}`;
+    const what = `it is no whole response of GET /v1/backup: ${messageOf(error)}`;
     fail(file, what, "use another backup");
   }
   return restoreContents(file, backup, options);

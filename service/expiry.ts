@@ -5,23 +5,23 @@ import type { LogFunction } from "../shell/driver/log.ts";
 import { chainExpiry } from "../shell/transport/certificates.ts";
 
 const DAY = 86_400_000;
-/** From so many days on, a server warns. */
+/** A server warns this many days before the expiry. */
 const SOON = 30;
 
 /** The certificates of a server, as PEM. */
-export interface Shown {
+export interface Certificates {
   readonly peer: { readonly cert: string; readonly ca?: string } | null;
   readonly client: { readonly cert: string } | null;
 }
 
 /** When the first of them or of their authorities expires, in milliseconds; null without any. */
-export function expiryOf({ peer, client }: Shown): number | null {
+export function expiryOf({ peer, client }: Certificates): number | null {
   const own = [peer, client].flatMap((it) => it?.cert ?? []);
   if (own.length === 0) return null;
   return Math.min(...own.map((pem) => chainExpiry(pem, peer?.ca)));
 }
 
-/** What to say of a certificate that expires at `at`; null if there is time. */
+/** The warning for a certificate that expires at `at`; null if it is too early. */
 export function expiryWarning(at: number | null, now: number): string | null {
   if (at === null || at - now > SOON * DAY) return null;
   const date = new Date(at).toISOString().slice(0, 16).replace("T", " ");
@@ -31,10 +31,10 @@ export function expiryWarning(at: number | null, now: number): string | null {
 }
 
 /** Warns every day, once a certificate expires soon. */
-export function watchExpiry(expiry: () => number | null, tell: LogFunction): Effect.Effect<void> {
-  const look = Effect.sync(() => {
+export function watchExpiry(expiry: () => number | null, log: LogFunction): Effect.Effect<void> {
+  const check = Effect.sync(() => {
     const warning = expiryWarning(expiry(), Date.now());
-    if (warning !== null) tell("warn", "certificate-expires", warning, { at: expiry() });
+    if (warning !== null) log("warn", "certificate-expires", warning, { at: expiry() });
   });
-  return look.pipe(Effect.repeat(Schedule.spaced(DAY)), Effect.asVoid);
+  return check.pipe(Effect.repeat(Schedule.spaced(DAY)), Effect.asVoid);
 }

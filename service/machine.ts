@@ -7,7 +7,7 @@ import {
   keyValueMachine,
 } from "./machines/key-value.ts";
 
-/** Open client sessions at most. It must never change, because old logs depend on it. */
+/** The maximum number of open sessions. It must never change: old logs depend on it. */
 const MAX_SESSIONS = 10_000;
 
 /** The machine that every server of the service runs. */

@@ -1,4 +1,4 @@
-/** Keeps the latest events of a server, for people who look at it from outside. */
+/** Keeps the latest log events of a server, for the API. */
 import type { LogFields, Logger, LogLevel } from "../shell/driver/log.ts";
 
 /** An event, as the log has it. */
@@ -12,7 +12,6 @@ export interface RecentEvent {
 
 const MAX_EVENTS = 50;
 
-/** The latest events, oldest first. */
 export class RecentEvents {
   #events: readonly RecentEvent[] = [];
 
@@ -20,7 +19,7 @@ export class RecentEvents {
     return this.#events;
   }
 
-  /** Tells `logger` everything, and keeps the latest. */
+  /** Wraps `logger`, and records each event. */
   before(logger: Logger): Logger {
     const at =
       (level: LogLevel) =>

@@ -2,10 +2,12 @@
  * One server of the replicated key-value service: storage, transport and API around the kernel that
  * the model checker checks.
  */
+
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import type { Configuration, ServerId } from "../kernel/index.ts";
+import { memberOf } from "../shell/driver/deprecated-members.ts";
 import { transferLeadership } from "../shell/driver/leadership-transfer.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/driver/log.ts";
 import { makeServer } from "../shell/driver/make-server.ts";
@@ -27,7 +29,7 @@ import {
   TransportStatus,
   tcpTransport,
 } from "../shell/transport/index.ts";
-import { announcePlace, keepBook } from "./address-book.ts";
+import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
 import { Durations } from "./api/durations.ts";
 import {
@@ -56,7 +58,7 @@ export interface ServiceOptions {
   /** The cluster's name. Servers and data of other clusters are refused. */
   readonly cluster: string;
   readonly dataDir: string;
-  /** The addresses of the founders. A server that joins may be given any members. */
+  /** The addresses of the bootstrap members. A server that joins may be given any members. */
   readonly members: ReadonlyMap<ServerId, Address>;
   /** The server is not a member yet, and waits to be added. */
   readonly join: boolean;
@@ -68,7 +70,7 @@ export interface ServiceOptions {
   /** The directory of the journal, for an audit; null for none. */
   readonly journalDir: string | null;
   readonly timing?: Partial<Timing>;
-  /** Is told what happens. */
+  /** Receives the log. */
   readonly logger?: Logger;
   readonly api: Omit<
     ApiOptions,
@@ -104,8 +106,8 @@ export interface ServiceCertificates {
 }
 
 /**
- * Runs a server until the scope closes. A leader hands over first. Fails if the storage cannot be
- * trusted, or if the server cannot listen. Throws RangeError for bad options.
+ * Runs a server until the scope closes. A leader first transfers leadership. Fails if the storage
+ * cannot be trusted, or if the server cannot listen. Throws RangeError for bad options.
  */
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it wires all parts of a server together
 export const runService = Effect.fnUntraced(function* (
@@ -114,6 +116,7 @@ export const runService = Effect.fnUntraced(function* (
   const { id, cluster, members, journalDir } = options;
   const writes = new Durations();
   const events = new RecentEvents();
+  const logger = events.before(options.logger ?? processLogger);
   const context = yield* Layer.build(
     Layer.mergeAll(
       journalDir === null
@@ -126,7 +129,7 @@ export const runService = Effect.fnUntraced(function* (
             directory: options.dataDir,
             cluster,
             server: id,
-            founding: foundingOf(options),
+            founding: bootstrapConfigurationOf(options),
           }),
           (storage) => timedStorage(storage, writes),
         ),
@@ -143,10 +146,10 @@ export const runService = Effect.fnUntraced(function* (
   const run = Effect.gen(function* () {
     const transport = yield* Transport;
     let known: ReadonlyMap<ServerId, Address> | null = null;
-    const heed = ({ addresses }: ClusterState<KeyValueState>): void => {
+    const updatePeers = ({ addresses }: ClusterState<KeyValueState>): void => {
       if (addresses === known) return;
       known = addresses;
-      transport.setPeers(placesOf(id, members, addresses));
+      transport.setPeers(peerAddressesOf(id, members, addresses));
     };
     const server: ServiceServer = yield* makeServer({
       id,
@@ -155,19 +158,21 @@ export const runService = Effect.fnUntraced(function* (
       kernel: { leaseReads: options.leaseReads },
       ...(options.timing === undefined ? {} : { timing: options.timing }),
       ignoresUnknownCommands: true,
-      onApplied: heed,
-      logger: events.before(options.logger ?? processLogger),
+      onApplied: updatePeers,
+      logger,
     });
     // The snapshot at which it starts may have addresses already.
-    heed(yield* server.stale);
+    updatePeers(yield* server.stale);
     const { counters } = yield* TransportStatus;
-    const isRemoved = (yield* Storage).acquaintances?.isRemoved ?? (() => false);
+    const isRemoved = memberOf(yield* Storage, "peerRegistry")?.isRemoved ?? (() => false);
     const peers = yield* PeerRequests;
-    yield* Effect.forkScoped(keepBook(server, members, isRemoved));
-    yield* Effect.forkScoped(announcePlace(server, members, peers));
-    let shown: ServiceCertificates = { peer: options.peerTls, client: options.api.tls ?? null };
-    const expiry = (): number | null => expiryOf(shown);
-    const logger = events.before(options.logger ?? processLogger);
+    yield* Effect.forkScoped(maintainAddressBook(server, members, isRemoved));
+    yield* Effect.forkScoped(announceAddress(server, members, peers));
+    let certificates: ServiceCertificates = {
+      peer: options.peerTls,
+      client: options.api.tls ?? null,
+    };
+    const expiry = (): number | null => expiryOf(certificates);
     yield* Effect.forkScoped(watchExpiry(expiry, logFunctionOf(id, logger)));
     const api = yield* serveApi({
       ...options.api,
@@ -185,7 +190,7 @@ export const runService = Effect.fnUntraced(function* (
     const replace = replacing(yield* TransportCertificates, api);
     const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
       Effect.map(replace({ peer, client }), () => {
-        shown = { peer: peer ?? shown.peer, client: client ?? shown.client };
+        certificates = { peer: peer ?? certificates.peer, client: client ?? certificates.client };
         const warning = expiryWarning(expiry(), Date.now());
         if (warning !== null) logFunctionOf(id, logger)("warn", "certificate-expires", warning);
       });
@@ -211,12 +216,12 @@ function replacing(
   });
 }
 
-/** Adds to an error whom the certificate is for. */
+/** Prefixes an error with the purpose of the certificate. */
 function named(whom: string): (error: { readonly message: string }) => TransportError {
   return ({ message }) => new TransportError({ message: `for ${whom}: ${message}` });
 }
 
-function foundingOf({ join, members }: ServiceOptions): Configuration {
+function bootstrapConfigurationOf({ join, members }: ServiceOptions): Configuration {
   return { voters: join ? [] : [...members.keys()], outgoingVoters: [], learners: [] };
 }
 
@@ -225,21 +230,21 @@ function peersOf(addresses: ReadonlyMap<ServerId, Address>): ReadonlyMap<ServerI
 }
 
 /**
- * Where to look for each server: where the address book says, and where this server was told. All
- * of them may have moved, and then no leader could correct the book.
+ * The addresses to dial: that of the address book, and the configured one. All servers may have
+ * moved, and then no leader could correct the book.
  */
-function placesOf(
+function peerAddressesOf(
   own: ServerId,
-  told: ReadonlyMap<ServerId, Address>,
+  configured: ReadonlyMap<ServerId, Address>,
   book: ReadonlyMap<ServerId, Address>,
 ): ReadonlyMap<ServerId, string> {
-  const places = new Map(peersOf(new Map([...told, ...book])));
-  for (const [id, { peer }] of told) {
-    const other = places.get(id) as string;
-    // Nobody knows better than a server itself where it listens.
-    if (other !== peer) places.set(id, id === own ? peer : `${other},${peer}`);
+  const addresses = new Map(peersOf(new Map([...configured, ...book])));
+  for (const [id, { peer }] of configured) {
+    const other = addresses.get(id) as string;
+    // For this server itself, the configured address wins.
+    if (other !== peer) addresses.set(id, id === own ? peer : `${other},${peer}`);
   }
-  return places;
+  return addresses;
 }
 
 /** The server, with the counters of its transport. */

@@ -1,23 +1,22 @@
 /**
- * Do all replicas agree? It watches the state machine of every server. The first server that
- * applies an entry says what the entry does, and all others must do the same (thesis Figure 3.2,
- * State Machine Safety).
+ * Checks State Machine Safety (thesis Figure 3.2). The first server that applies an entry defines
+ * its result, and all others must get the same.
  */
 import type { LogIndex, ServerId } from "../kernel/index.ts";
 import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
-import { besideEachOther, orderOf } from "./format.ts";
+import { commandTextOf, diffExcerpts } from "./format.ts";
 
-/** Something that must not happen, and did. */
+/** A violation of a checked property. */
 export interface Finding {
-  /** The rule that is broken, in a few words. */
+  /** The name of the property. */
   readonly rule: string;
   readonly what: string;
   /** What there is to compare, such as the states of two servers. */
   readonly details: readonly string[];
 }
 
-/** What a command did. */
+/** The result of applying a command. */
 export interface Step<S, R> {
   readonly index: LogIndex;
   readonly command: string;
@@ -37,7 +36,6 @@ export class Agreement<S, R> {
   readonly #byIndex = new Map<LogIndex, Step<S, R>>();
   /** The commands that took effect, in the order of the log. */
   readonly steps: Step<S, R>[] = [];
-  /** Called for each new step. */
   onStep: (step: Step<S, R>) => void = () => {};
 
   constructor(find: (finding: Finding) => void, show: (state: S) => string) {
@@ -45,7 +43,7 @@ export class Agreement<S, R> {
     this.#show = show;
   }
 
-  /** The machine of server `id`, which must do what those of the others do. */
+  /** Wraps the machine of server `id`, to compare its results with those of the others. */
   watched(id: ServerId, machine: StateMachine<S, R>): StateMachine<S, R> {
     return {
       initial: machine.initial,
@@ -61,7 +59,6 @@ export class Agreement<S, R> {
     };
   }
 
-  /** The step at `index`, if a server has applied it. */
   at(index: LogIndex): Step<S, R> | undefined {
     return this.#byIndex.get(index);
   }
@@ -72,7 +69,7 @@ export class Agreement<S, R> {
     if (first !== undefined) return this.#compare(first, step);
     const last = this.steps.at(-1);
     if (last !== undefined && last.index > index) {
-      const what = `${by} applies ${orderOf(command)} as entry ${index}`;
+      const what = `${by} applies ${commandTextOf(command)} as entry ${index}`;
       return this.#disagree(`${what}, which is no command on ${last.by}`, last, step);
     }
     this.#byIndex.set(index, step);
@@ -83,10 +80,10 @@ export class Agreement<S, R> {
   #compare(a: Step<S, R>, b: Step<S, R>): void {
     const entry = `entry ${a.index}`;
     if (a.command !== b.command) {
-      const [one, other] = [a, b].map(({ command }) => orderOf(command));
+      const [one, other] = [a, b].map(({ command }) => commandTextOf(command));
       return this.#disagree(`${entry} is ${one} on ${a.by}, and ${other} on ${b.by}`, a, b);
     }
-    const command = orderOf(a.command);
+    const command = commandTextOf(a.command);
     if (a.text !== b.text) {
       return this.#disagree(`${a.by} and ${b.by} differ after ${entry}, ${command}`, a, b);
     }
@@ -107,7 +104,7 @@ export class Agreement<S, R> {
     const shown = [a, b].map(({ state }) => this.#show(state));
     const isVisible = shown[0] !== shown[1] || a.text === b.text;
     const [left = "", right = ""] = isVisible ? shown : [a.text, b.text];
-    const [one, other] = besideEachOther(left, right);
+    const [one, other] = diffExcerpts(left, right);
     const details = [`${a.by}: ${one}`, `${b.by}: ${other}`];
     this.#find({ rule: "Replicas Agree", what, details });
   }

@@ -1,10 +1,10 @@
 /**
- * A client as it should be: it opens a session, sends one command at a time, and sends it again
- * until a server answers. Thanks to the session, the command counts once (thesis §6.3).
+ * A correct client: it opens a session, sends one command at a time, and retries until a server
+ * answers. The session makes the command take effect once (thesis §6.3).
  */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../kernel/index.ts";
-import type { Ask } from "../shell/driver/requests.ts";
+import type { ServerRequest } from "../shell/driver/requests.ts";
 import type { RequestError } from "../shell/driver/server.ts";
 import {
   openSession,
@@ -26,29 +26,27 @@ export interface Operation {
   answer: { readonly at: number; readonly text: string } | null;
 }
 
-type SessionAsk<S> = Ask<Sessions<S>, SessionResponse<string>>;
+type SessionRequest<S> = ServerRequest<Sessions<S>, SessionResponse<string>>;
 
-/** What is between the clients and the servers. */
-export interface Surroundings<S> {
+/** The clock, the network and the history, as a client sees them. */
+export interface ClientEnvironment<S> {
   readonly now: () => number;
   readonly servers: readonly ServerId[];
   readonly after: (milliseconds: number, act: () => void) => void;
-  /** Lets `act` happen when a message has arrived. It may be lost. */
-  readonly travel: (act: () => void) => void;
-  /** Gives a request to a server. Returns false if it is down. */
-  readonly ask: (server: ServerId, ask: SessionAsk<S>) => boolean;
-  /** The text of a state that was read. */
+  /** Calls `act` when a message arrives, which it may never do. */
+  readonly transmit: (act: () => void) => void;
+  /** Returns a request to a server. Returns false if it is down. */
+  readonly ask: (server: ServerId, request: SessionRequest<S>) => boolean;
   readonly textOf: (state: Sessions<S>) => string;
-  /** Takes note of an operation that begins. */
+  /** Records the invocation of an operation. */
   readonly begins: (operation: Operation) => void;
   readonly answered: (operation: Operation) => void;
   readonly retries: () => void;
 }
 
 /** How long a client waits for an answer before it asks another server, in milliseconds. */
-const PATIENCE = 200;
-/** How long it waits after a refusal. */
-const PAUSE = 25;
+const TIMEOUT_MS = 200;
+const RETRY_DELAY_MS = 25;
 
 type Outcome =
   | { readonly value: Sessions<unknown> | SessionResponse<string> }
@@ -56,55 +54,55 @@ type Outcome =
 
 export class Client<S> {
   readonly #name: string;
-  readonly #around: Surroundings<S>;
-  readonly #orders: ClientOperation[];
+  readonly #environment: ClientEnvironment<S>;
+  readonly #pending: ClientOperation[];
   #session = 0;
   #sequence = 0;
   /** The server to ask, as a position. */
   #server: number;
-  /** Counts the requests, to know an answer that comes too late. */
+  /** Numbers the attempts, to recognise late answers. */
   #attempt = 0;
-  /** What it waits for; null when it opens its session or has nothing to do. */
+  /** The pending operation; null while the client opens its session or is idle. */
   #operation: Operation | null = null;
 
   constructor(
     name: string,
     server: number,
-    orders: readonly ClientOperation[],
-    around: Surroundings<S>,
+    operations: readonly ClientOperation[],
+    environment: ClientEnvironment<S>,
   ) {
     this.#name = name;
     this.#server = server;
-    this.#orders = [...orders];
-    this.#around = around;
-    if (orders.length > 0) this.#send();
+    this.#pending = [...operations];
+    this.#environment = environment;
+    if (operations.length > 0) this.#send();
   }
 
   get isDone(): boolean {
-    return this.#orders.length === 0 && this.#operation === null;
+    return this.#pending.length === 0 && this.#operation === null;
   }
 
   #next(): void {
-    const order = this.#orders[0];
+    const planned = this.#pending[0];
     this.#operation = null;
-    if (order === undefined) return;
-    const wait = order.at - this.#around.now();
-    if (wait > 0) return this.#around.after(wait, () => this.#next());
-    this.#orders.shift();
-    const { command } = order;
+    if (planned === undefined) return;
+    const wait = planned.at - this.#environment.now();
+    if (wait > 0) return this.#environment.after(wait, () => this.#next());
+    this.#pending.shift();
+    const { command } = planned;
     const entry =
       command === null ? null : sessionCommand(this.#session, ++this.#sequence, command);
     // Any server answers reads, and one that is cut off must not answer from memory.
-    if (entry === null) this.#server = order.at;
-    const invoked = this.#around.now();
+    if (entry === null) this.#server = planned.at;
+    const invoked = this.#environment.now();
     this.#operation = { client: this.#name, command, entry, invoked, answer: null };
-    this.#around.begins(this.#operation);
+    this.#environment.begins(this.#operation);
     this.#send();
   }
 
   #send(): void {
     const attempt = ++this.#attempt;
-    const { servers, travel, after, ask, textOf } = this.#around;
+    const { servers, transmit, after, ask, textOf } = this.#environment;
     const server = servers[this.#server % servers.length] as ServerId;
     const operation = this.#operation;
     const take = (outcome: Effect.Effect<unknown, RequestError>): void => {
@@ -117,25 +115,26 @@ export class Client<S> {
       // The state is read now, not when the answer arrives.
       const isRead = "value" in result && operation?.command === null;
       const text = isRead ? textOf(result.value as Sessions<S>) : "";
-      travel(() => this.#receive(attempt, operation, result, text));
+      transmit(() => this.#receive(attempt, operation, result, text));
     };
-    travel(() => {
+    transmit(() => {
       const request =
         operation?.entry === null
           ? ({ kind: "read", answer: take } as const)
           : ({ kind: "propose", command: operation?.entry ?? openSession, answer: take } as const);
-      if (!ask(server, request)) travel(() => this.#retry(attempt, this.#server + 1, PAUSE));
+      if (!ask(server, request))
+        transmit(() => this.#retry(attempt, this.#server + 1, RETRY_DELAY_MS));
     });
-    after(PATIENCE, () => this.#retry(attempt, this.#server + 1, 0));
+    after(TIMEOUT_MS, () => this.#retry(attempt, this.#server + 1, 0));
   }
 
   #retry(attempt: number, server: number, pause: number): void {
     if (attempt !== this.#attempt) return;
     this.#server = server;
     const next = ++this.#attempt;
-    this.#around.after(pause, () => {
+    this.#environment.after(pause, () => {
       if (next !== this.#attempt) return;
-      this.#around.retries();
+      this.#environment.retries();
       this.#send();
     });
   }
@@ -145,22 +144,23 @@ export class Client<S> {
     if (operation !== this.#operation || operation?.answer) return;
     if ("error" in outcome) {
       const { error } = outcome;
-      const leader = "leaderId" in error ? this.#around.servers.indexOf(error.leaderId ?? "") : -1;
-      return this.#retry(attempt, leader === -1 ? this.#server + 1 : leader, PAUSE);
+      const leader =
+        "leaderId" in error ? this.#environment.servers.indexOf(error.leaderId ?? "") : -1;
+      return this.#retry(attempt, leader === -1 ? this.#server + 1 : leader, RETRY_DELAY_MS);
     }
     if (operation === null) {
       const response = outcome.value as SessionResponse<string>;
       if (response.kind !== "opened" || this.#session > 0) return;
       this.#session = response.client;
     } else if (operation.command === null) {
-      operation.answer = { at: this.#around.now(), text };
+      operation.answer = { at: this.#environment.now(), text };
     } else {
       const response = outcome.value as SessionResponse<string>;
       const said = response.kind === "answered" ? response.response : textOfRefusal(response);
-      operation.answer = { at: this.#around.now(), text: said };
+      operation.answer = { at: this.#environment.now(), text: said };
     }
     this.#attempt++;
-    if (operation !== null) this.#around.answered(operation);
+    if (operation !== null) this.#environment.answered(operation);
     this.#next();
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Real drivers in a world that a schedule rules. The schedule decides when a message arrives, is
- * lost or comes twice, when a write becomes durable, who crashes, and how time passes. Nothing
- * happens by itself, so the same schedule always gives the same run.
+ * Real drivers on simulated disks, clocks and a simulated network. The caller's schedule decides
+ * when a message is delivered, lost or duplicated, when a write becomes durable, who crashes, and
+ * how time passes. So the same schedule always gives the same run.
  */
 import {
   type Durable,
@@ -71,9 +71,8 @@ export interface InFlight {
 export type CrashKind = "kept" | "lost" | "torn";
 
 export interface ClusterOptions<S, R> {
-  /** The machine of a server. */
   readonly machineOf: (id: ServerId) => StateMachine<S, R>;
-  /** A state as text, for people. */
+  /** A state as text, for display. */
   readonly show?: (state: S) => string;
   readonly servers: number;
   /** Servers that are no members at first. */
@@ -90,7 +89,7 @@ export interface ClusterOptions<S, R> {
   readonly journalOf?: (id: ServerId) => typeof Journal.Service;
 }
 
-/** How many writes a disk without sync acknowledges before they are really on the disk. */
+/** How many writes a disk without fsync acknowledges before they are really on the disk. */
 const CACHED_WRITES = 8;
 
 const keyOf = ({ lastIndex, lastTerm }: Snapshot): string => `${lastIndex}-${lastTerm}`;
@@ -103,11 +102,10 @@ export class Cluster<S, R> {
   network: InFlight[] = [];
   /** Milliseconds since the start. */
   now = 0;
-  /** A number from 0 up to 1. */
   readonly random: () => number;
   /** What the servers applied, as far as they agree. */
   readonly agreement: Agreement<S, R>;
-  /** What must not happen, and did. */
+  /** The violations so far. */
   readonly findings: Finding[] = [];
 
   constructor(options: ClusterOptions<S, R>) {
@@ -142,7 +140,6 @@ export class Cluster<S, R> {
     for (const server of this.servers) this.start(server);
   }
 
-  /** Notes something that must not happen. */
   protected find(rule: string, what: string): void {
     this.findings.push({ rule, what, details: [] });
   }
@@ -275,7 +272,6 @@ export class Cluster<S, R> {
     server.suspended ??= { since: this.now, inputs: [] };
   }
 
-  /** Lets a suspended server go on. */
   resume(server: Server<S, R>): void {
     const { suspended } = server;
     if (suspended === undefined) return;
@@ -290,7 +286,7 @@ export class Cluster<S, R> {
     server.clock = { since: this.now, local: this.timeOf(server), rate };
   }
 
-  /** Lets something happen to a server. One that is down ignores it. */
+  /** Delivers inputs to a server. One that is down ignores them. */
   input(server: Server<S, R>, ...inputs: Input<S, R>[]): void {
     const { driver, suspended } = server;
     if (driver !== null && suspended !== undefined) return void suspended.inputs.push(...inputs);
@@ -314,15 +310,15 @@ export class Cluster<S, R> {
       const state = this.#restored(server, message.snapshot, data);
       this.input(server, { kind: "snapshot-received", message, restored: state });
     });
-    this.#tellSender(flight, "snapshot-sent");
+    this.#notifySender(flight, "snapshot-sent");
   }
 
-  /** Lets a message get lost. The sender of a snapshot learns of it. */
+  /** Drops a message. The sender of a snapshot is notified. */
   lose(flight: InFlight): void {
-    if (flight.data !== null) this.#tellSender(flight, "snapshot-failed");
+    if (flight.data !== null) this.#notifySender(flight, "snapshot-failed");
   }
 
-  #tellSender({ message }: InFlight, kind: "snapshot-sent" | "snapshot-failed"): void {
+  #notifySender({ message }: InFlight, kind: "snapshot-sent" | "snapshot-failed"): void {
     const sender = this.serverNamed(message.from);
     if (message.kind !== "install-snapshot-request") return;
     const event = { kind, ...transferOf(message) };

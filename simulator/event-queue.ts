@@ -1,10 +1,9 @@
-/** What is going to happen in virtual time. Things of the same time happen in the order of `at`. */
+/** Future events in virtual time. Events of the same time run in insertion order. */
 export class EventQueue {
   now = 0;
-  /** The next thing is the last. */
+  /** Sorted by descending time. */
   readonly #items: { readonly time: number; readonly act: () => void }[] = [];
 
-  /** Lets `act` happen `milliseconds` from now. */
   after(milliseconds: number, act: () => void): void {
     const time = this.now + Math.max(0, Math.ceil(milliseconds));
     let at = this.#items.length;
@@ -12,12 +11,11 @@ export class EventQueue {
     this.#items.splice(at, 0, { time, act });
   }
 
-  /** When the next thing happens. */
+  /** The time of the next event. */
   get next(): number {
     return this.#items.at(-1)?.time ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Takes the next thing. */
   take(): () => void {
     return this.#items.pop()?.act ?? (() => {});
   }

@@ -1,17 +1,17 @@
-/** A failure as a short story: what is wrong, what led to it, and how to see it again. */
+/** The report of a failed run: the violation, the trace, and the replay token. */
 import type { Finding } from "./agreement.ts";
 import { type Plan, tokenOf } from "./plan.ts";
 import type { Line, Run } from "./run.ts";
 
-/** Characters of a line at most, because some states are large. */
-const MOST_CHARS = 300;
-/** The last lines of a story that are shown. */
-const MOST_LINES = 40;
+/** Longer lines are truncated, because some states are large. */
+const MAX_CHARS = 300;
+/** Only the end of a longer trace is shown. */
+const MAX_LINES = 40;
 
-/** Thrown when a simulation finds something that must not happen. The message tells the story. */
+/** Thrown when a simulation finds a violation. The message has the trace. */
 export class SimulationError extends Error {
   override readonly name = "SimulationError";
-  /** The rule that is broken, such as `Replicas Agree`. */
+  /** The violated property, such as `Replicas Agree`. */
   readonly rule: string;
   /** Runs the same again: `simulate(machine, { ...options, replay })`. */
   readonly replay: string;
@@ -26,7 +26,7 @@ export class SimulationError extends Error {
     repeat = "simulate(machine, OPTIONS)",
   ) {
     const replay = tokenOf(plan);
-    const story = storyOf(finding, run, plan, notes).join("\n");
+    const story = reportLines(finding, run, plan, notes).join("\n");
     const call = repeat.replace("OPTIONS", `{ ...options, replay: "${replay}" }`);
     super(`${story}\n\nSee it again:\n  ${call}`);
     this.#story = story;
@@ -40,13 +40,13 @@ export class SimulationError extends Error {
   }
 }
 
-function storyOf(
+function reportLines(
   { rule, what, details }: Finding,
   { lines }: Run,
   { servers }: Plan,
   notes: readonly string[],
 ): readonly string[] {
-  const shown = lines.slice(-MOST_LINES);
+  const shown = lines.slice(-MAX_LINES);
   const left = lines.length - shown.length;
   return [
     `${rule}: ${what}`,
@@ -59,6 +59,6 @@ function storyOf(
 }
 
 function lineOf({ at, text }: Line): string {
-  const short = text.length > MOST_CHARS ? `${text.slice(0, MOST_CHARS)} ...` : text;
+  const short = text.length > MAX_CHARS ? `${text.slice(0, MAX_CHARS)} ...` : text;
   return `  ${String(at).padStart(6)} ms  ${short}`;
 }

@@ -1,15 +1,14 @@
 /**
- * Simulated clusters as a property of fast-check, which makes a failing run shorter by its own
- * means.
+ * Simulated clusters as a property of fast-check, which shrinks a failing run.
  *
  *     fc.assert(clusterProperty(machine, { commands: fc.constantFrom("up", "down") }));
  * @module quorate/simulator/fast-check
  */
 import * as fc from "fast-check";
 import type { StateMachine } from "../state-machine/index.ts";
-import { demandNames } from "../state-machine/known-names.ts";
+import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { SimulationError } from "./failure.ts";
-import { type ClusterOptions, COMMON, demandSubject, settingsOf } from "./options.ts";
+import { assertSimulatable, type ClusterOptions, COMMON, settingsOf } from "./options.ts";
 import {
   CLOCK_JUMPS,
   type ClientOperation,
@@ -40,9 +39,9 @@ export interface PropertyOptions<S, R>
 /** Milliseconds in which a run begins its commands and faults, for each command. */
 const PACE = 60;
 
-/** Runs of a cluster as plain data: who sends which command when, and what goes wrong. */
+/** Runs of a cluster as plain data: the client operations and the faults. */
 export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
-  demandNames("the plans of clusters", options, COMMON);
+  assertKnownOptions("the plans of clusters", options, COMMON);
   const { commands, replay } = options;
   if (replay !== undefined) return fc.constant(readable(planOf(replay)));
   const { servers, clients, length, faults } = settingsOf(options);
@@ -51,7 +50,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
     throw new RangeError(`commands: expected an arbitrary of fast-check, such as ${example}`);
   }
   const at = fc.nat(length * PACE);
-  const order = fc.record({
+  const operation = fc.record({
     at,
     client: fc.nat(clients - 1),
     command: fc.option(commands, { freq: 3 }),
@@ -62,7 +61,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
     lasts: fc.integer({ min: 20, max: LONGEST_FAULT }),
     pick: fc.nat(1000),
   });
-  const leap = fc.record({ at, by: fc.constantFrom(...CLOCK_JUMPS) });
+  const jump = fc.record({ at, by: fc.constantFrom(...CLOCK_JUMPS) });
   const size = { size: "max" } as const;
   const count = faults.length === 0 ? 0 : Math.ceil((length * PACE) / 200);
   return fc
@@ -70,13 +69,13 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
       seed: fc.nat(),
       servers: fc.constant(servers),
       leases: fc.boolean(),
-      orders: fc.array(order, { maxLength: length, ...size }),
+      orders: fc.array(operation, { maxLength: length, ...size }),
       faults: fc.array(fault, { maxLength: count, ...size }),
-      leaps: fc.array(leap, { maxLength: 3 }),
+      jumps: fc.array(jump, { maxLength: 3 }),
     })
-    .map(({ orders, faults, leaps, ...rest }) => {
+    .map(({ orders, faults, jumps, ...rest }) => {
       const written = orders.map(({ at, client, command }): ClientOperation => {
-        const text = typeof command === "function" ? command(clientTime(leaps, at)) : command;
+        const text = typeof command === "function" ? command(clientTime(jumps, at)) : command;
         return { at, client, command: text === null ? null : checked(text) };
       });
       return readable({ ...rest, orders: byTime(written), faults: byTime(faults) });
@@ -91,11 +90,11 @@ export function clusterProperty<S, R>(
   machine: StateMachine<S, R>,
   options: PropertyOptions<S, R>,
 ): fc.IPropertyWithHooks<[Plan]> {
-  demandNames("clusterProperty", options, COMMON);
-  const subject = { ...options, machine };
-  demandSubject(subject);
+  assertKnownOptions("clusterProperty", options, COMMON);
+  const system = { ...options, machine };
+  assertSimulatable(system);
   return fc.property(clusterPlans(options), (plan) => {
-    const run = runPlan(subject, plan);
+    const run = runPlan(system, plan);
     if (run.finding === null) return;
     const repeat = "fc.assert(clusterProperty(machine, OPTIONS))";
     throw new SimulationError(run.finding, run, plan, [], repeat);

@@ -1,10 +1,10 @@
-/** The faults of a plan while they last: what they do to messages, writes and clocks. */
+/** The effects of the active faults on messages and writes. */
 import type { ServerId } from "../kernel/index.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import type { Fault, FaultKind } from "./plan.ts";
 
 /** A fault that has begun, and the server that it hits. */
-export interface Active {
+export interface ActiveFault {
   readonly fault: Fault;
   readonly server: ServerId;
 }
@@ -17,16 +17,16 @@ const LATENCY = 4;
 const LONG_LATENCY = 300;
 const WRITE = 3;
 const SLOW_WRITE = { least: 50, most: 400 };
-/** The share of messages that are lost, or repeated. */
-const SHARE = 0.3;
+/** The probability that a message is lost, or duplicated. */
+const PROBABILITY = 0.3;
 
 export class FaultInjector {
   readonly #seed: number;
   readonly #ids: readonly ServerId[];
   readonly #count: (name: string) => void;
-  readonly #active = new Set<Active>();
-  /** Chance for each link and disk by itself, so that one fault less changes little else. */
-  readonly #chances = new Map<string, () => number>();
+  readonly #active = new Set<ActiveFault>();
+  /** One PRNG for each link and disk, so that removing a fault changes little else. */
+  readonly #prngs = new Map<string, () => number>();
 
   constructor(seed: number, ids: readonly ServerId[], count: (name: string) => void) {
     this.#seed = seed;
@@ -34,44 +34,43 @@ export class FaultInjector {
     this.#count = count;
   }
 
-  begin(active: Active): void {
+  begin(active: ActiveFault): void {
     this.#active.add(active);
   }
 
   /** Ends a fault. Returns false if it has ended already. */
-  end(active: Active): boolean {
+  end(active: ActiveFault): boolean {
     return this.#active.delete(active);
   }
 
-  get isCalm(): boolean {
+  get isIdle(): boolean {
     return this.#active.size === 0;
   }
 
-  /** Whether a fault has begun, and not ended. */
-  isOn(active: Active): boolean {
+  isOn(active: ActiveFault): boolean {
     return this.#active.has(active);
   }
 
   /** The fault of `kind` that hits `server` now. */
-  find(kind: FaultKind, server?: ServerId): Active | undefined {
+  find(kind: FaultKind, server?: ServerId): ActiveFault | undefined {
     for (const it of this.#active) {
       if (it.fault.kind === kind && (server === undefined || it.server === server)) return it;
     }
     return undefined;
   }
 
-  /** Chance for what has this name. */
-  chance(name: string): () => number {
-    const known = this.#chances.get(name);
+  /** The PRNG of this name. */
+  prng(name: string): () => number {
+    const known = this.#prngs.get(name);
     if (known !== undefined) return known;
     const seed = [...name].reduce((hash, it) => Math.imul(hash, 31) + it.charCodeAt(0), this.#seed);
     const made = randomNumbers(seed);
-    this.#chances.set(name, made);
+    this.#prngs.set(name, made);
     return made;
   }
 
   /** On which side of a partition a server is. */
-  sideOf({ fault, server }: Active, id: ServerId): boolean {
+  sideOf({ fault, server }: ActiveFault, id: ServerId): boolean {
     // Half of the partitions cut off one server alone.
     if ((fault.pick >> 1) % 2 === 0) return id === server;
     const sides = this.#ids.map((_, at) => ((fault.pick >> (at + 2)) & 1) === 1);
@@ -79,7 +78,6 @@ export class FaultInjector {
     return sides[this.#ids.indexOf(id)] as boolean;
   }
 
-  /** Whether a partition keeps two servers apart. */
   #isCut(from: ServerId, to: ServerId): boolean {
     for (const active of this.#active) {
       if (active.fault.kind !== "partition") continue;
@@ -90,14 +88,14 @@ export class FaultInjector {
 
   /** When copies of a message arrive, in milliseconds from now. None if it is lost. */
   arrivals(from: string, to: string): readonly number[] {
-    const random = this.chance(`${from}>${to}`);
-    const [fate, first, second] = [random(), random(), random()];
+    const random = this.prng(`${from}>${to}`);
+    const [roll, first, second] = [random(), random(), random()];
     if (this.#isCut(from, to)) return this.#counted("messages cut off", []);
-    if (this.find("message-loss") && fate < SHARE) return this.#counted("messages lost", []);
+    if (this.find("message-loss") && roll < PROBABILITY) return this.#counted("messages lost", []);
     const isSlow = this.find("message-delay") !== undefined;
     if (isSlow) this.#count("messages delayed");
     const latency = (share: number): number => 1 + share * (isSlow ? LONG_LATENCY : LATENCY);
-    if (!this.find("message-repeat") || fate > SHARE) return [latency(first)];
+    if (!this.find("message-repeat") || roll > PROBABILITY) return [latency(first)];
     return this.#counted("messages repeated", [latency(first), latency(second) + LATENCY]);
   }
 
@@ -108,7 +106,7 @@ export class FaultInjector {
 
   /** How long a server's disk takes for a write, in milliseconds. */
   writeTime(id: ServerId): number {
-    const share = this.chance(`disk of ${id}`)();
+    const share = this.prng(`disk of ${id}`)();
     if (!this.find("slow-disk", id)) return 1 + share * WRITE;
     this.#count("slow writes");
     return SLOW_WRITE.least + share * (SLOW_WRITE.most - SLOW_WRITE.least);

@@ -1,13 +1,13 @@
-/** Lets the faults of a plan begin and end: what they do to servers, and to the members. */
+/** Starts and ends the faults of a plan: crashes, clock drift, restarts and membership changes. */
 
 import type { Cluster, CrashKind, Server } from "./cluster.ts";
 import type { EventQueue } from "./event-queue.ts";
-import type { Active, FaultInjector } from "./fault-injector.ts";
+import type { ActiveFault, FaultInjector } from "./fault-injector.ts";
 import type { Fault } from "./plan.ts";
 
 /** How long to wait before a leader is asked again to change the members. */
 const PAUSE = 100;
-/** How much faster or slower than time a clock runs that drifts. */
+/** The relative error of a drifting clock. */
 const DRIFT = 0.2;
 
 /** A server with these settings would elect another leader while a lease still runs. */
@@ -19,33 +19,32 @@ const OTHER_SETTINGS = {
 /** What a crash leaves of the write in flight. */
 const CRASHES = { crash: "kept", "lost-write": "lost", "torn-write": "torn" } as const;
 
-/** What faults happen to, and who takes note of them. */
-export interface Stage<S, R> {
+export interface FaultContext<S, R> {
   readonly cluster: Cluster<S, R>;
-  readonly agenda: EventQueue;
-  readonly weather: FaultInjector;
+  readonly events: EventQueue;
+  readonly injector: FaultInjector;
   readonly count: (name: string) => void;
-  readonly tell: (text: string) => void;
+  readonly trace: (text: string) => void;
 }
 
 export class Faults<S, R> {
   readonly #cluster: Cluster<S, R>;
-  readonly #agenda: EventQueue;
-  readonly #weather: FaultInjector;
+  readonly #events: EventQueue;
+  readonly #injector: FaultInjector;
   readonly #count: (name: string) => void;
-  readonly #tell: (text: string) => void;
+  readonly #trace: (text: string) => void;
 
-  constructor({ cluster, agenda, weather, count, tell }: Stage<S, R>) {
+  constructor({ cluster, events, injector, count, trace }: FaultContext<S, R>) {
     this.#cluster = cluster;
-    this.#agenda = agenda;
-    this.#weather = weather;
+    this.#events = events;
+    this.#injector = injector;
     this.#count = count;
-    this.#tell = tell;
+    this.#trace = trace;
   }
 
   /** Ends a server at once, unless the fault is over: then nobody would start it again. */
-  crash(server: Server<S, R>, active: Active): void {
-    if (server.driver === null || !this.#weather.isOn(active)) return;
+  crash(server: Server<S, R>, active: ActiveFault): void {
+    if (server.driver === null || !this.#injector.isOn(active)) return;
     const kind: CrashKind = CRASHES[active.fault.kind as keyof typeof CRASHES];
     this.#cluster.crash(server, kind);
     const what = {
@@ -54,7 +53,7 @@ export class Faults<S, R> {
       torn: "loses its power in the middle of a write",
     };
     this.#count({ kept: "crashes", lost: "writes lost", torn: "writes torn" }[kind]);
-    this.#tell(`${server.id} ${what[kind]}`);
+    this.#trace(`${server.id} ${what[kind]}`);
   }
 
   /** Which server a fault hits. Half of the faults hit the leader, which has most to lose. */
@@ -69,14 +68,14 @@ export class Faults<S, R> {
     const server = this.#targetOf(fault);
     const active = { fault, server: server.id };
     const { kind, pick, lasts } = fault;
-    this.#weather.begin(active);
-    this.#agenda.after(lasts, () => this.#end(active));
+    this.#injector.begin(active);
+    this.#events.after(lasts, () => this.#end(active));
     if (kind === "crash") this.crash(server, active);
     else if (kind === "clock-drift") {
       const rate = (pick >> 4) % 2 === 0 ? 1 - DRIFT : 1 + DRIFT;
       this.#cluster.setClockRate(server, rate);
       this.#count("clocks drifting");
-      this.#tell(`the clock of ${server.id} runs at ${rate} times its speed for ${lasts} ms`);
+      this.#trace(`the clock of ${server.id} runs at ${rate} times its speed for ${lasts} ms`);
     } else if (kind === "member-change") this.#changeMembers(active);
     else if (kind === "leader-change") this.#transfer(fault);
     else if (kind === "settings-change") {
@@ -85,24 +84,25 @@ export class Faults<S, R> {
     } else if (kind === "suspend") {
       this.#cluster.suspend(server);
       this.#count("suspends");
-      this.#tell(`the machine of ${server.id} sleeps for ${lasts} ms`);
+      this.#trace(`the machine of ${server.id} sleeps for ${lasts} ms`);
     } else if (kind === "partition") {
       const side = this.#cluster.servers
         .map(({ id }) => id)
-        .filter((id) => this.#weather.sideOf(active, id));
+        .filter((id) => this.#injector.sideOf(active, id));
       this.#count("partitions");
-      this.#tell(`the network cuts off ${side.join(" and ")} for ${lasts} ms`);
-    } else if (kind === "slow-disk") this.#tell(`the disk of ${server.id} is slow for ${lasts} ms`);
-    else if (kind === "message-loss") this.#tell(`messages are lost for ${lasts} ms`);
-    else if (kind === "message-delay") this.#tell(`messages overtake each other for ${lasts} ms`);
-    else if (kind === "message-repeat") this.#tell(`messages arrive twice for ${lasts} ms`);
+      this.#trace(`the network cuts off ${side.join(" and ")} for ${lasts} ms`);
+    } else if (kind === "slow-disk")
+      this.#trace(`the disk of ${server.id} is slow for ${lasts} ms`);
+    else if (kind === "message-loss") this.#trace(`messages are lost for ${lasts} ms`);
+    else if (kind === "message-delay") this.#trace(`messages overtake each other for ${lasts} ms`);
+    else if (kind === "message-repeat") this.#trace(`messages arrive twice for ${lasts} ms`);
   }
 
-  #end(active: Active): void {
-    this.#weather.end(active);
+  #end(active: ActiveFault): void {
+    this.#injector.end(active);
     const { kind } = active.fault;
     const server = this.#cluster.serverNamed(active.server) as Server<S, R>;
-    if (kind === "clock-drift" && !this.#weather.find(kind, server.id)) {
+    if (kind === "clock-drift" && !this.#injector.find(kind, server.id)) {
       this.#cluster.setClockRate(server, 1);
     }
     if (kind === "suspend") this.#cluster.resume(server);
@@ -111,11 +111,11 @@ export class Faults<S, R> {
         if (other.settings) this.#restart(other, undefined);
     }
     const isDown = Object.keys(CRASHES).some((it) => {
-      return this.#weather.find(it as keyof typeof CRASHES, server.id);
+      return this.#injector.find(it as keyof typeof CRASHES, server.id);
     });
     if (server.driver !== null || isDown) return;
     this.#cluster.start(server);
-    this.#tell(`${server.id} starts again`);
+    this.#trace(`${server.id} starts again`);
   }
 
   /** Restarts a server with `settings`. One that is down has them when it is back. */
@@ -125,20 +125,20 @@ export class Faults<S, R> {
     this.#cluster.crash(server, "kept");
     this.#cluster.start(server);
     this.#count("settings changed");
-    this.#tell(`${server.id} restarts with ${settings ? "other" : "its usual"} settings`);
+    this.#trace(`${server.id} restarts with ${settings ? "other" : "its usual"} settings`);
   }
 
   /**
    * Asks the leader for other members until it agrees, or the fault ends. Half of the changes are
    * forced: the leader does not ask whether the new members are there.
    */
-  #changeMembers(active: Active): void {
+  #changeMembers(active: ActiveFault): void {
     const { pick } = active.fault;
     const force = pick % 2 === 0;
     const voters = this.#cluster.servers
       .map(({ id }) => id)
       .filter((_, at) => ((pick >> (at + 1)) & 1) === 1);
-    if (voters.length < 2 || this.#weather.find("member-change", active.server) !== active) return;
+    if (voters.length < 2 || this.#injector.find("member-change", active.server) !== active) return;
     const leader = this.#cluster.leader();
     const members = leader?.driver?.status.configuration;
     if (leader !== undefined && members !== undefined) {
@@ -149,13 +149,13 @@ export class Faults<S, R> {
         force || joining.length === 0
           ? { voters, learners: [], force }
           : { voters: members.voters, learners: [...members.learners, ...joining] };
-      const ask = { kind: "propose-configuration", ...next, answer: () => {} } as const;
-      this.#cluster.input(leader, { kind: "ask", ask });
+      const request = { kind: "propose-configuration", ...next, answer: () => {} } as const;
+      this.#cluster.input(leader, { kind: "request", request });
     }
-    this.#agenda.after(PAUSE, () => this.#changeMembers(active));
+    this.#events.after(PAUSE, () => this.#changeMembers(active));
   }
 
-  /** Asks the leader to hand leadership to another voter. */
+  /** Requests a leadership transfer to another voter. */
   #transfer({ pick }: Fault): void {
     const leader = this.#cluster.leader();
     const { voters = [] } = leader?.driver?.status.configuration ?? {};
@@ -163,8 +163,8 @@ export class Faults<S, R> {
     const to = others[pick % others.length];
     if (leader === undefined || to === undefined) return;
     this.#count("leadership transfers");
-    this.#tell(`${leader.id} is asked to hand leadership to ${to}`);
-    const ask = { kind: "transfer-leadership", to, answer: () => {} } as const;
-    this.#cluster.input(leader, { kind: "ask", ask });
+    this.#trace(`${leader.id} is asked to hand leadership to ${to}`);
+    const request = { kind: "transfer-leadership", to, answer: () => {} } as const;
+    this.#cluster.input(leader, { kind: "request", request });
   }
 }

@@ -1,8 +1,8 @@
-/** Commands and states as text, for people. */
+/** Commands and states as text, for display. */
 import { inspect } from "node:util";
 
 /** Longer texts are shown around their first difference only. */
-const MOST_CHARS = 400;
+const MAX_CHARS = 400;
 const CONTEXT = 100;
 
 /** A command in quotes, unless it has quotes of its own, as JSON does. */
@@ -11,24 +11,23 @@ export function quoted(command: string): string {
 }
 
 /** The command of an entry, as its client wrote it: sessions add two numbers. */
-export function orderOf(entry: string): string {
+export function commandTextOf(entry: string): string {
   return quoted(entry.replace(/^session \d+ \d+ /, ""));
 }
 
-/** A state as text. */
 export function shown(state: unknown): string {
   const inOneLine = { compact: true, breakLength: Number.POSITIVE_INFINITY };
   return inspect(state, { ...inOneLine, depth: 8, maxArrayLength: null });
 }
 
 /** Two texts to compare. If they are long, only the part where they begin to differ. */
-export function besideEachOther(a: string, b: string): readonly [string, string] {
-  if (Math.max(a.length, b.length) <= MOST_CHARS) return [a, b];
+export function diffExcerpts(a: string, b: string): readonly [string, string] {
+  if (Math.max(a.length, b.length) <= MAX_CHARS) return [a, b];
   let at = 0;
   while (at < a.length && a[at] === b[at]) at++;
   const start = Math.max(0, at - CONTEXT);
   const part = (text: string): string => {
-    const end = start + MOST_CHARS;
+    const end = start + MAX_CHARS;
     const before = start > 0 ? "... " : "";
     return `${before}${text.slice(start, end)}${text.length > end ? " ..." : ""}`;
   };

@@ -1,10 +1,10 @@
 /**
- * Did the clients see one machine? The log says in which order the commands took effect, so no
- * search is needed: each answer must fit that order, and the order must fit the times.
+ * Checks that the clients' history is linearizable. The log gives the order of the commands, so no
+ * search is needed: each answer must fit that order, and the order must fit real time.
  */
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
-import { besideEachOther, quoted } from "./format.ts";
+import { diffExcerpts, quoted } from "./format.ts";
 
 /** An operation that took effect after the first `at` commands of the log. */
 interface Placed {
@@ -20,11 +20,11 @@ export interface History<S, R> {
   readonly initial: string;
   /** The response of the machine to a command of a client. */
   readonly responseOf: (step: Step<S, R>) => string;
-  /** What a client read, for people. */
+  /** What a client read, for display. */
   readonly show: (text: string) => string;
 }
 
-/** The first answer that no single machine can have given, or null. */
+/** The first answer that is not linearizable, or null. */
 export function findClientAnomaly<S, R>(history: History<S, R>): Finding | null {
   const { operations, steps, initial } = history;
   const positions = new Map<string, number>();
@@ -39,8 +39,8 @@ export function findClientAnomaly<S, R>(history: History<S, R>): Finding | null 
     const floor = earlier.toSorted((a, b) => b.at - a.at)[0] ?? null;
     const result =
       operation.entry === null
-        ? placeOfRead(history, operation, states, floor)
-        : placeOfCommand(history, operation, positions.get(operation.entry), floor);
+        ? positionOfRead(history, operation, states, floor)
+        : positionOfCommand(history, operation, positions.get(operation.entry), floor);
     if (typeof result !== "number") return result;
     placed.push({ operation, at: result });
   }
@@ -51,11 +51,11 @@ function endOf({ answer }: Operation): number {
   return answer?.at ?? Number.POSITIVE_INFINITY;
 }
 
-function finding(rule: string, what: string, ...details: readonly string[]): Finding {
+function violation(rule: string, what: string, ...details: readonly string[]): Finding {
   return { rule, what, details };
 }
 
-function placeOfCommand<S, R>(
+function positionOfCommand<S, R>(
   { steps, responseOf }: History<S, R>,
   { client, command, answer }: Operation,
   at: number | undefined,
@@ -63,19 +63,19 @@ function placeOfCommand<S, R>(
 ): number | Finding {
   const said = `${client} was answered ${answer?.text} to ${quoted(command ?? "")}`;
   if (at === undefined) {
-    return finding("Nothing Acknowledged Is Lost", `${said}, but no server has that command`);
+    return violation("Nothing Acknowledged Is Lost", `${said}, but no server has that command`);
   }
   const response = responseOf(steps[at - 1] as Step<S, R>);
   if (response !== answer?.text) {
-    return finding("Linearizability", `${said}, but the machine answered ${response}`);
+    return violation("Linearizability", `${said}, but the machine answered ${response}`);
   }
   if (floor === null || floor.at < at) return at;
   const what = `${said}. It took effect before ${named(floor)}, which had ended before it began`;
-  return finding("Linearizability", what);
+  return violation("Linearizability", what);
 }
 
-/** The earliest place in the log where the state was as it was read. */
-function placeOfRead<S, R>(
+/** The earliest log position where the state was as it was read. */
+function positionOfRead<S, R>(
   { show }: History<S, R>,
   { client, invoked, answer }: Operation,
   states: readonly string[],
@@ -86,9 +86,9 @@ function placeOfRead<S, R>(
   if (at !== -1) return at;
   const isOld = states.includes(answer?.text ?? "");
   const kind = isOld ? "an old state" : "a state that never was";
-  const [read, then] = besideEachOther(show(answer?.text ?? ""), show(states[first] as string));
+  const [read, then] = diffExcerpts(show(answer?.text ?? ""), show(states[first] as string));
   const since = floor === null ? "" : `: ${named(floor)} had ended before`;
-  return finding(
+  return violation(
     "Linearizability",
     `${client} read ${kind} at ${invoked} ms${since}`,
     `read: ${read}`,
@@ -109,7 +109,7 @@ function readOfFuture(placed: readonly Placed[]): Finding | null {
     });
     if (later === undefined) continue;
     const what = `${named(read)} shows ${named(later)}, which began after the read had ended`;
-    return finding("Linearizability", what);
+    return violation("Linearizability", what);
   }
   return null;
 }

@@ -1,9 +1,9 @@
-/** The options that all simulations have, and what is wrong with them. */
+/** The options common to all simulations, and their validation. */
 import { validateMachine } from "../state-machine/contract.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
-/** What there is in each cluster, and what may go wrong. */
+/** The size of each cluster and its workload, and the faults to inject. */
 export interface ClusterOptions {
   /** How many servers there are at first: 3. */
   readonly servers?: number;
@@ -11,7 +11,7 @@ export interface ClusterOptions {
   readonly clients?: number;
   /** How many commands and reads there are in a run: 40. */
   readonly length?: number;
-  /** What may go wrong: names of `faultKinds`. Default: everything. */
+  /** The faults to inject: names of `faultKinds`. Default: everything. */
   readonly faults?: readonly (FaultKind | (string & {}))[];
   /** The token that a failure printed: only that run is made, exactly as it was. */
   readonly replay?: string | undefined;
@@ -38,9 +38,9 @@ export const COMMON: Readonly<
 /** The options with their defaults. Throws RangeError for what makes no sense. */
 export function settingsOf(options: ClusterOptions) {
   const { servers = 3, clients = 3, length = 40, faults = allFaults } = options;
-  demandWhole("servers", servers, 1);
-  demandWhole("clients", clients, 1);
-  demandWhole("length", length, 1);
+  assertInteger("servers", servers, 1);
+  assertInteger("clients", clients, 1);
+  assertInteger("length", length, 1);
   if (!Array.isArray(faults)) throw new RangeError('faults: expected a list, such as ["crash"]');
   const unknown = faults.find((it) => !allFaults.includes(it));
   if (unknown !== undefined) {
@@ -49,15 +49,19 @@ export function settingsOf(options: ClusterOptions) {
   return { servers, clients, length, faults: faults as readonly FaultKind[] };
 }
 
-export function demandWhole(name: string, value: number, least: number): void {
+export function assertInteger(name: string, value: number, least: number): void {
   if (Number.isSafeInteger(value) && value >= least) return;
   throw new RangeError(`${name}: ${String(value)} is not a whole number from ${least}`);
 }
 
 /** Throws TypeError if the machine, the invariant or the model cannot be simulated. */
-export function demandSubject<S, R>({ machine, invariant, model }: SystemUnderTest<S, R>): void {
-  const fault = validateMachine(machine);
-  if (fault !== null) throw new TypeError(fault);
+export function assertSimulatable<S, R>({
+  machine,
+  invariant,
+  model,
+}: SystemUnderTest<S, R>): void {
+  const error = validateMachine(machine);
+  if (error !== null) throw new TypeError(error);
   const { initial } = machine;
   if (
     typeof initial === "object" &&

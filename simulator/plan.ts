@@ -1,12 +1,12 @@
 /**
- * A plan says all that a run depends on besides the machine: who sends which command when, and what
- * goes wrong. It is plain data, so that it can be made shorter, and travels as one token.
+ * A plan holds all that a run depends on besides the machine: the client operations and the faults.
+ * It is plain data, so that it can be shrunk, and serialised as a replay token.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { pure } from "../state-machine/outside.ts";
+import { callPure } from "../state-machine/purity.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 
-/** What can go wrong, and what it means. */
+/** The kinds of faults, with their descriptions. */
 export const faultKinds = {
   crash: "the process of a server ends, and starts again later",
   "lost-write": "the power of a server fails: a write that is not durable yet is gone",
@@ -25,7 +25,6 @@ export const faultKinds = {
 
 export type FaultKind = keyof typeof faultKinds;
 
-/** All kinds of faults. */
 export const allFaults = Object.keys(faultKinds) as readonly FaultKind[];
 
 /** One fault, which begins and ends. */
@@ -39,7 +38,7 @@ export interface Fault {
   readonly pick: number;
 }
 
-/** What a client wants. It waits until its earlier orders are done. */
+/** One request of a client. It starts once the client's earlier operations are done. */
 export interface ClientOperation {
   readonly at: number;
   readonly client: number;
@@ -64,19 +63,19 @@ export interface Plan {
  */
 export type Commands = readonly string[] | ((random: () => number, now: number) => string);
 
-/** Much time that passes for clients at once, so that timeouts of minutes and days happen. */
+/** A jump of the clients' clock, so that timeouts of minutes and days expire. */
 export interface ClockJump {
   readonly at: number;
   readonly by: number;
 }
 
 const [SECOND, MINUTE, DAY] = [1000, 60_000, 86_400_000];
-/** How far time can leap, in milliseconds. */
+/** The sizes of clock jumps, in milliseconds. */
 export const CLOCK_JUMPS = [SECOND, 10 * SECOND, MINUTE, 10 * MINUTE, 60 * MINUTE, DAY, 30 * DAY];
 
 /** The time of clients, `at` milliseconds after the start. */
-export function clientTime(leaps: readonly ClockJump[], at: number): number {
-  return leaps.reduce((time, leap) => time + (leap.at <= at ? leap.by : 0), at);
+export function clientTime(jumps: readonly ClockJump[], at: number): number {
+  return jumps.reduce((time, jump) => time + (jump.at <= at ? jump.by : 0), at);
 }
 
 export interface PlanSettings {
@@ -88,17 +87,17 @@ export interface PlanSettings {
   readonly faults: readonly FaultKind[];
 }
 
-/** Milliseconds between two orders, on average. Each run has one of these. */
+/** Milliseconds between two operations, on average. Each run has one of these. */
 const PACES = [10, 30, 60];
 /** Milliseconds until there is a leader, about. */
 const START = 600;
 /** The longest fault, in milliseconds. */
 export const LONGEST_FAULT = 1500;
 /**
- * Faults that do more harm together. Half of the runs have one of these scenes: a leader is cut off
- * and does not know of the next one, or the members change meanwhile.
+ * Faults that do more harm together. Half of the runs have one of these scenarios: a leader is cut
+ * off and does not know of the next one, or the members change meanwhile.
  */
-const SCENES: readonly (readonly FaultKind[])[] = [
+const SCENARIOS: readonly (readonly FaultKind[])[] = [
   ["partition"],
   ["partition", "leader-change"],
   ["partition", "clock-drift"],
@@ -108,16 +107,16 @@ const SCENES: readonly (readonly FaultKind[])[] = [
 ];
 /** The longest command that a kernel accepts, less what a session adds. */
 const MAX_COMMAND_CHARS = 1_000_000;
-/** How many orders there are for a read. With leases, more of them are reads. */
-const ORDERS_A_READ = { always: 3, leased: 2 };
+/** One in this many operations is a read. */
+const OPERATIONS_PER_READ = { always: 3, leased: 2 };
 /**
- * Milliseconds from the rush in which half of all things begin. Clients are busy before the faults,
- * because a leader only holds a lease if it was read lately.
+ * Milliseconds around the burst, in which half of all operations and faults begin. Clients are busy
+ * before the faults, because a leader only holds a lease if it was read lately.
  */
-const RUSH = { orders: [-300, 1200], faults: [0, 150] } as const;
+const BURST = { orders: [-300, 1200], faults: [0, 150] } as const;
 
-/** Half of the runs have some leaps. They have chance of their own, which changes nothing else. */
-function drawLeaps(seed: number, span: number): readonly ClockJump[] {
+/** Half of the runs have clock jumps. A separate PRNG leaves the other draws unchanged. */
+function drawClockJumps(seed: number, span: number): readonly ClockJump[] {
   const random = randomNumbers(~seed);
   const below = (end: number): number => Math.floor(random() * end);
   const count = random() < 0.5 ? 0 : 1 + below(3);
@@ -127,26 +126,25 @@ function drawLeaps(seed: number, span: number): readonly ClockJump[] {
 }
 
 /** The faults that threaten leases most. */
-const AGAINST_LEASES: readonly FaultKind[] = ["settings-change", "suspend"];
+const LEASE_FAULTS: readonly FaultKind[] = ["settings-change", "suspend"];
 
-/** One of them hits half of the runs at the time `at`. They too have chance of their own. */
-function drawAgainstLeases(
-  seed: number,
-  at: number,
-  faults: readonly FaultKind[],
-): readonly Fault[] {
+/** One of them hits half of the runs at the time `at`. It also has a separate PRNG. */
+function drawLeaseFault(seed: number, at: number, faults: readonly FaultKind[]): readonly Fault[] {
   const random = randomNumbers(seed ^ 0x5bd1e995);
   const below = (end: number): number => Math.floor(random() * end);
-  const kinds = AGAINST_LEASES.filter((kind) => faults.includes(kind));
+  const kinds = LEASE_FAULTS.filter((kind) => faults.includes(kind));
   const kind = kinds[below(2 * kinds.length)];
   if (kind === undefined) return [];
   // An even number chooses the leader.
   return [{ kind, at: at + below(40), lasts: LONGEST_FAULT - below(500), pick: 2 * below(500) }];
 }
 
-/** What a client sends at `time`. */
-function made(commands: Exclude<Commands, readonly string[]>, random: () => number, time: number) {
-  return pure(
+function generateCommand(
+  commands: Exclude<Commands, readonly string[]>,
+  random: () => number,
+  time: number,
+) {
+  return callPure(
     () => commands(random, time),
     (used) => {
       const instead =
@@ -165,37 +163,37 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const span = START + length * one(PACES);
   const leases = random() < 0.5;
   // Many bugs show only if several faults meet, and clients are busy then.
-  const rush = START + below(span - START);
+  const burst = START + below(span - START);
   const moment = ([first, last]: readonly [number, number]): number =>
-    random() < 0.5 ? rush + first + below(last - first) : below(span);
-  const leaps = drawLeaps(seed, span);
-  const times = Array.from({ length }, () => moment(RUSH.orders)).sort((a, b) => a - b);
+    random() < 0.5 ? burst + first + below(last - first) : below(span);
+  const jumps = drawClockJumps(seed, span);
+  const times = Array.from({ length }, () => moment(BURST.orders)).sort((a, b) => a - b);
   const orders = times.map((at): ClientOperation => {
     const client = below(clients);
-    if (below(ORDERS_A_READ[leases ? "leased" : "always"]) === 0) {
+    if (below(OPERATIONS_PER_READ[leases ? "leased" : "always"]) === 0) {
       return { at, client, command: null };
     }
     const command =
       typeof commands === "function"
-        ? made(commands, random, clientTime(leaps, at))
+        ? generateCommand(commands, random, clientTime(jumps, at))
         : one(commands);
     return { at, client, command: checked(command) };
   });
-  // Some kinds are left out of each run, so that the others show what they do alone.
-  const kinds = faults.filter((kind) => !AGAINST_LEASES.includes(kind) && random() < 0.5);
+  // Swarm testing: each run omits some kinds, so that the others also occur alone.
+  const kinds = faults.filter((kind) => !LEASE_FAULTS.includes(kind) && random() < 0.5);
   const count = kinds.length === 0 ? 0 : below(Math.ceil(span / 200) + 2);
   const drawn = Array.from({ length: count }, (): Fault => {
     const lasts = 20 + below(LONGEST_FAULT);
-    return { kind: one(kinds), at: moment(RUSH.faults), lasts, pick: below(1000) };
+    return { kind: one(kinds), at: moment(BURST.faults), lasts, pick: below(1000) };
   });
-  const scenes = SCENES.filter((scene) => scene.every((kind) => faults.includes(kind)));
-  const scene = scenes.length === 0 || random() < 0.5 ? [] : one(scenes);
-  const together = scene.map((kind): Fault => {
+  const scenarios = SCENARIOS.filter((scenario) => scenario.every((kind) => faults.includes(kind)));
+  const scenario = scenarios.length === 0 || random() < 0.5 ? [] : one(scenarios);
+  const together = scenario.map((kind): Fault => {
     const lasts = LONGEST_FAULT - below(500);
     // An even number chooses the leader.
-    return { kind, at: rush + below(40), lasts, pick: 2 * below(500) };
+    return { kind, at: burst + below(40), lasts, pick: 2 * below(500) };
   });
-  const all = [...drawn, ...together, ...drawAgainstLeases(seed, rush, faults)].sort(
+  const all = [...drawn, ...together, ...drawLeaseFault(seed, burst, faults)].sort(
     (a, b) => a.at - b.at,
   );
   return { seed, servers, leases, orders, faults: all };
@@ -217,7 +215,7 @@ export function checked(command: string): string {
 /** Tokens of another format begin with another character. */
 const FORMAT = "1";
 
-/** The plan as one word. */
+/** The replay token of a plan. */
 export function tokenOf({ seed, servers, leases, orders, faults }: Plan): string {
   const data = [
     seed,

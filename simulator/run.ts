@@ -6,19 +6,19 @@ import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../kernel/index.ts";
 import type { Journal } from "../shell/driver/services.ts";
 import type { SessionResponse, Sessions } from "../state-machine/index.ts";
-import { watching } from "../state-machine/outside.ts";
+import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
 import { Client, type Operation } from "./client.ts";
 import { Cluster, type Server } from "./cluster.ts";
 import { EventQueue } from "./event-queue.ts";
-import { Examination, faultAlone } from "./examination.ts";
 import { type Counts, FaultInjector } from "./fault-injector.ts";
 import { Faults } from "./faults.ts";
 import { shown } from "./format.ts";
+import { checkWithoutCluster, MachineChecker } from "./machine-checker.ts";
 import type { Plan } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
-/** Something that happened, for people. */
+/** A line of the trace. */
 export interface Line {
   readonly at: number;
   readonly text: string;
@@ -26,11 +26,11 @@ export interface Line {
 
 /** How a run ended. */
 export interface Run {
-  /** What must not happen, and did; null if all is well. */
+  /** The violation; null if there is none. */
   readonly finding: Finding | null;
   /** Equal for equal runs, in any process. */
   readonly hash: string;
-  /** How often what happened, faults above all. */
+  /** The number of events of each kind, faults above all. */
   readonly counts: Counts;
   readonly lines: readonly Line[];
   /** How long it took in virtual time. */
@@ -49,7 +49,7 @@ const PAUSE = 100;
 /** Milliseconds. With clocks that drift, a slow leader's lease still ends before others vote. */
 const LEASE = 250;
 
-/** A cluster that tells of each step of its kernels. */
+/** A cluster that reports each step of its kernels. */
 class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
   onStep: (server: Outer<S>, step: Journaled) => void = () => {};
 
@@ -58,37 +58,37 @@ class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
   }
 }
 
-/** Runs `plan`, until something is found or all work is done. */
-export function runPlan<S, R>(subject: SystemUnderTest<S, R>, given: Plan): Run {
-  const { machine } = subject;
+/** Runs `plan` until a violation is found or all work is done. */
+export function runPlan<S, R>(system: SystemUnderTest<S, R>, given: Plan): Run {
+  const { machine } = system;
   // The leader refuses some commands before they are in the log.
   const orders = given.orders.filter(({ command }) => {
     return command === null || (machine.check?.(command) ?? null) === null;
   });
   const plan = { ...given, orders };
   const commands = plan.orders.flatMap(({ command }) => (command === null ? [] : [command]));
-  const finding = faultAlone(subject, commands);
+  const finding = checkWithoutCluster(system, commands);
   if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
-  return watching(() => runCluster(subject, plan));
+  return withPurityChecks(() => runCluster(system, plan));
 }
 
-function runCluster<S, R>(subject: SystemUnderTest<S, R>, plan: Plan): Run {
+function runCluster<S, R>(system: SystemUnderTest<S, R>, plan: Plan): Run {
   // Every refusal of a request is an error, and most of its cost is the stack that nobody reads.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return new Running(subject, plan).run();
+    return new SimulationRun(system, plan).run();
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
 
-class Running<S, R> {
-  readonly #subject: SystemUnderTest<S, R>;
+class SimulationRun<S, R> {
+  readonly #system: SystemUnderTest<S, R>;
   readonly #plan: Plan;
-  readonly #agenda = new EventQueue();
-  readonly #weather: FaultInjector;
-  readonly #examination: Examination<S, R>;
+  readonly #events = new EventQueue();
+  readonly #injector: FaultInjector;
+  readonly #checker: MachineChecker<S, R>;
   readonly #cluster: ObservedCluster<S>;
   readonly #faults: Faults<Sessions<S>, SessionResponse<string>>;
   readonly #ids: readonly ServerId[];
@@ -96,65 +96,65 @@ class Running<S, R> {
   readonly #hash = createHash("sha256");
   readonly #counts: Counts = {};
   readonly #lines: Line[] = [];
-  /** Writes and snapshots that the agenda knows of. */
+  /** Writes and snapshots whose completion is in the event queue. */
   readonly #scheduled = new WeakSet<object>();
   readonly #findings: Finding[] = [];
   #clients: readonly Client<S>[] = [];
   #leader = "";
 
-  constructor(subject: SystemUnderTest<S, R>, plan: Plan) {
-    this.#subject = subject;
+  constructor(system: SystemUnderTest<S, R>, plan: Plan) {
+    this.#system = system;
     this.#plan = plan;
     this.#ids = Array.from({ length: plan.servers + 1 }, (_, at) => `n${at + 1}`);
-    this.#weather = new FaultInjector(plan.seed, this.#ids, (name) => this.#count(name));
-    this.#examination = new Examination(subject, (it) => this.#findings.push(it));
-    const { kernel, timing } = subject.bugs ?? {};
+    this.#injector = new FaultInjector(plan.seed, this.#ids, (name) => this.#count(name));
+    this.#checker = new MachineChecker(system, (it) => this.#findings.push(it));
+    const { kernel, timing } = system.bugs ?? {};
     this.#cluster = new ObservedCluster({
-      machineOf: () => this.#examination.machineForServer(),
+      machineOf: () => this.#checker.machineForServer(),
       show: ({ machine }) => shown(machine),
       servers: plan.servers,
       joining: 1,
       seed: plan.seed,
       kernel: { leaseReads: plan.leases },
-      diskBugs: subject.bugs ?? {},
+      diskBugs: system.bugs ?? {},
       timing: { leaseDuration: LEASE, ...timing },
       ...(kernel === undefined ? {} : { code: kernel }),
     });
     this.#faults = new Faults({
       cluster: this.#cluster,
-      agenda: this.#agenda,
-      weather: this.#weather,
+      events: this.#events,
+      injector: this.#injector,
       count: (name) => this.#count(name),
-      tell: (text) => this.#tell(text),
+      trace: (text) => this.#trace(text),
     });
     this.#cluster.onStep = (server, step) => this.#observe(server, step);
     this.#cluster.agreement.onStep = (step) => {
       this.#hash.update(step.text);
-      this.#examination.check(step);
+      this.#checker.check(step);
     };
   }
 
   run(): Run {
     const { orders, faults } = this.#plan;
-    const machine = this.#examination.machineForServer();
-    this.#examination.begin(machine);
+    const machine = this.#checker.machineForServer();
+    this.#checker.begin(machine);
     if (this.#findings.length === 0) {
-      for (const fault of faults) this.#agenda.after(fault.at, () => this.#faults.begin(fault));
+      for (const fault of faults) this.#events.after(fault.at, () => this.#faults.begin(fault));
       const clients = new Set(orders.map(({ client }) => client));
       this.#clients = [...clients].sort((a, b) => a - b).map((at) => this.#client(at));
       const end = Math.max(0, ...faults.map(({ at, lasts }) => at + lasts), orders.at(-1)?.at ?? 0);
-      while (!this.#isOver(end)) this.#proceed();
+      while (!this.#isOver(end)) this.#advance();
     }
-    if (this.#finding === null) this.#examination.end(this.#operations, machine);
+    if (this.#finding === null) this.#checker.end(this.#operations, machine);
     for (const { client, command, answer } of this.#operations) {
-      if (answer === null) this.#tell(`${client} ${command ?? "reads"} -> no answer yet`);
+      if (answer === null) this.#trace(`${client} ${command ?? "reads"} -> no answer yet`);
     }
     return {
       finding: this.#finding,
       hash: this.#hash.digest("hex").slice(0, 16),
       counts: this.#counts,
       lines: this.#lines,
-      milliseconds: this.#agenda.now,
+      milliseconds: this.#events.now,
     };
   }
 
@@ -166,16 +166,16 @@ class Running<S, R> {
     this.#counts[name] = (this.#counts[name] ?? 0) + 1;
   }
 
-  #tell(text: string): void {
-    this.#lines.push({ at: this.#agenda.now, text });
+  #trace(text: string): void {
+    this.#lines.push({ at: this.#events.now, text });
   }
 
-  /** Whether something was found, or all faults have ended and all work is done. */
+  /** Whether a violation was found, or all faults have ended and all work is done. */
   #isOver(end: number): boolean {
     if (this.#finding !== null) return true;
-    const { now } = this.#agenda;
+    const { now } = this.#events;
     if (now < end) return false;
-    if (this.#weather.isCalm && this.#clients.every((it) => it.isDone) && this.#hasCaughtUp()) {
+    if (this.#injector.isIdle && this.#clients.every((it) => it.isDone) && this.#hasCaughtUp()) {
       return true;
     }
     if (now < end + TIME_TO_RECOVER) return false;
@@ -200,38 +200,38 @@ class Running<S, R> {
     });
   }
 
-  /** Lets the next thing happen: one of the agenda, or a timer of a server. */
-  #proceed(): void {
-    const { now, next } = this.#agenda;
+  /** Advances time to the next queued event or server timer, and runs it. */
+  #advance(): void {
+    const { now, next } = this.#events;
     let [time, waking]: [number, Outer<S> | null] = [next, null];
     for (const server of this.#cluster.servers) {
       const { driver, clock } = server;
       if (driver === null || server.suspended) continue;
       const local = this.#cluster.timeOf(server);
       // Rounded up, so that the timer has run out by then.
-      const wait = Math.max(1, Math.ceil((driver.nextLook(local) - local) / clock.rate));
+      const wait = Math.max(1, Math.ceil((driver.nextDeadline(local) - local) / clock.rate));
       if (now + wait < time) [time, waking] = [now + wait, server];
     }
-    this.#agenda.now = this.#cluster.now = time;
-    if (waking === null) this.#agenda.take()();
+    this.#events.now = this.#cluster.now = time;
+    if (waking === null) this.#events.take()();
     else this.#cluster.input(waking, { kind: "wake" });
-    this.#settle();
+    this.#scheduleEffects();
   }
 
-  /** Puts on the agenda what the servers have begun: messages, writes and snapshots. */
-  #settle(): void {
+  /** Schedules the messages, writes and snapshots that the servers have begun. */
+  #scheduleEffects(): void {
     for (const flight of this.#cluster.network.splice(0)) {
       const { from, to } = flight.message;
-      const arrivals = this.#weather.arrivals(from, to);
-      for (const time of arrivals) this.#agenda.after(time, () => this.#cluster.deliver(flight));
-      if (arrivals.length === 0) this.#agenda.after(PAUSE, () => this.#cluster.lose(flight));
+      const arrivals = this.#injector.arrivals(from, to);
+      for (const time of arrivals) this.#events.after(time, () => this.#cluster.deliver(flight));
+      if (arrivals.length === 0) this.#events.after(PAUSE, () => this.#cluster.lose(flight));
     }
     for (const server of this.#cluster.servers) {
       const { writing, saving } = server;
       if (writing !== null && !this.#scheduled.has(writing)) this.#write(server, writing);
       if (saving === null || this.#scheduled.has(saving)) continue;
       this.#scheduled.add(saving);
-      this.#agenda.after(SNAPSHOT_TIME, () => {
+      this.#events.after(SNAPSHOT_TIME, () => {
         if (server.saving !== saving) return;
         this.#count("snapshots taken");
         this.#cluster.completeSnapshot(server);
@@ -242,60 +242,59 @@ class Running<S, R> {
       leader === undefined ? "" : `${leader.id} leads term ${leader.driver?.status.term}`;
     if (name !== "" && name !== this.#leader) {
       this.#count("elections");
-      this.#tell(name);
+      this.#trace(name);
       this.#leader = name;
     }
   }
 
   #write(server: Outer<S>, writing: NonNullable<Outer<S>["writing"]>): void {
     this.#scheduled.add(writing);
-    const time = this.#weather.writeTime(server.id);
+    const time = this.#injector.writeTime(server.id);
     for (const kind of ["lost-write", "torn-write"] as const) {
-      const active = this.#weather.find(kind, server.id);
+      const active = this.#injector.find(kind, server.id);
       if (active === undefined) continue;
-      this.#agenda.after(time / 2, () => {
+      this.#events.after(time / 2, () => {
         if (server.writing === writing) this.#faults.crash(server, active);
       });
     }
-    const patience = this.#subject.bugs?.writePatience ?? Number.POSITIVE_INFINITY;
-    this.#agenda.after(Math.min(time, patience), () => {
+    const timeout = this.#system.bugs?.writePatience ?? Number.POSITIVE_INFINITY;
+    this.#events.after(Math.min(time, timeout), () => {
       if (server.writing !== writing) return;
-      if (time <= patience) return this.#cluster.completeWrite(server);
+      if (time <= timeout) return this.#cluster.completeWrite(server);
       server.writing = null;
       this.#cluster.input(server, { kind: "written" });
     });
   }
 
-  /** Takes note of a step of a kernel. */
   #observe({ id }: Outer<S>, [event, state, effects]: Journaled): void {
-    this.#hash.update(`${this.#agenda.now} ${id} ${JSON.stringify(event)}\n`);
+    this.#hash.update(`${this.#events.now} ${id} ${JSON.stringify(event)}\n`);
     for (const effect of effects) {
       if (effect.kind !== "install-snapshot") continue;
       this.#count("snapshots installed");
-      this.#tell(`${id} installs a snapshot of entry ${effect.snapshot.lastIndex}`);
+      this.#trace(`${id} installs a snapshot of entry ${effect.snapshot.lastIndex}`);
     }
     if (event.kind !== "propose-configuration" || !effects.some(({ kind }) => kind === "persist")) {
       return;
     }
     this.#count("changes of members");
-    this.#tell(`${id} changes the members to ${configurationOf(state).voters.join(", ")}`);
+    this.#trace(`${id} changes the members to ${configurationOf(state).voters.join(", ")}`);
   }
 
   #client(at: number): Client<S> {
     const name = `c${at + 1}`;
-    const machine = this.#examination.machineForServer();
+    const machine = this.#checker.machineForServer();
     const orders = this.#plan.orders.filter(({ client }) => client === at);
     return new Client(name, at, orders, {
-      now: () => this.#agenda.now,
+      now: () => this.#events.now,
       servers: this.#ids,
-      after: (milliseconds, act) => this.#agenda.after(milliseconds, act),
-      travel: (act) => {
-        for (const time of this.#weather.arrivals(name, name)) this.#agenda.after(time, act);
+      after: (milliseconds, act) => this.#events.after(milliseconds, act),
+      transmit: (act) => {
+        for (const time of this.#injector.arrivals(name, name)) this.#events.after(time, act);
       },
-      ask: (id, ask) => {
+      ask: (id, request) => {
         const server = this.#cluster.serverNamed(id) as Outer<S>;
         if (server.driver === null) return false;
-        this.#cluster.input(server, { kind: "ask", ask });
+        this.#cluster.input(server, { kind: "request", request });
         return true;
       },
       textOf: (state) => machine.snapshot(state),
@@ -304,7 +303,7 @@ class Running<S, R> {
         this.#count(command === null ? "reads" : "commands");
         const text = answer?.text ?? "";
         const read = (): string => `reads ${shown(machine.restore(text).machine)}`;
-        this.#tell(`${name} ${command === null ? read() : `${command} -> ${text}`}`);
+        this.#trace(`${name} ${command === null ? read() : `${command} -> ${text}`}`);
       },
       retries: () => this.#count("requests sent again"),
     });

@@ -1,9 +1,9 @@
-/** Finds the few orders and faults that a failure needs. */
+/** Shrinks a failing plan to the operations and faults that the failure needs. */
 import type { Plan } from "./plan.ts";
 
-/** How many shorter plans are tried at most. */
+/** The maximum number of candidates. */
 const ATTEMPTS = 400;
-/** Other chances for a plan that does not fail without one part: what is left may still do. */
+/** Other seeds to try if a candidate passes: it may still fail with other timing. */
 const SEEDS = [1, 2, 3];
 
 /** How much happens in a plan, in words. */
@@ -13,32 +13,32 @@ export function sizeOf({ orders, faults }: Plan): string {
   return `${counted(orders.length, "command")} and ${counted(faults.length, "fault")}`;
 }
 
-/** A plan that still fails, without the orders and faults that it can do without. */
+/** A smaller plan that still fails. */
 export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
   let best = plan;
   let attempts = 0;
-  const tried = (shorter: Plan): boolean => {
+  const tried = (smaller: Plan): boolean => {
     attempts++;
-    if (!fails(shorter)) return false;
-    best = shorter;
+    if (!fails(smaller)) return false;
+    best = smaller;
     return true;
   };
-  /** Leaves out `size` neighbours at a time. Returns whether that made the plan shorter. */
+  /** Removes `size` consecutive items at a time. Returns whether the plan has shrunk. */
   const prune = (part: "orders" | "faults", size: number): boolean => {
     const before = best[part].length;
     for (let at = 0; at < best[part].length && attempts < ATTEMPTS; ) {
-      const shorter = { ...best, [part]: best[part].toSpliced(at, size) };
+      const smaller = { ...best, [part]: best[part].toSpliced(at, size) };
       const seeds = size === 1 ? SEEDS : [];
-      const isEnough = tried(shorter) || seeds.some((seed) => tried({ ...shorter, seed }));
+      const isEnough = tried(smaller) || seeds.some((seed) => tried({ ...smaller, seed }));
       if (!isEnough) at += size;
     }
     return best[part].length < before;
   };
-  for (let isShorter = true; isShorter && attempts < ATTEMPTS; ) {
-    isShorter = false;
+  for (let hasShrunk = true; hasShrunk && attempts < ATTEMPTS; ) {
+    hasShrunk = false;
     for (const part of ["faults", "orders"] as const) {
       for (let size = best[part].length; size >= 1; size = Math.floor(size / 2)) {
-        isShorter = prune(part, size) || isShorter;
+        hasShrunk = prune(part, size) || hasShrunk;
       }
     }
   }

@@ -1,11 +1,17 @@
-/** `simulate`: many runs of a cluster with your own state machine, and the story of a failure. */
+/** `simulate`: many runs of a cluster with your own state machine, and a shrunk failure. */
 import type { StateMachine } from "../state-machine/index.ts";
-import { demandNames } from "../state-machine/known-names.ts";
-import { watching } from "../state-machine/outside.ts";
+import { assertKnownOptions } from "../state-machine/known-options.ts";
+import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
 import { SimulationError } from "./failure.ts";
 import type { Counts } from "./fault-injector.ts";
-import { type ClusterOptions, COMMON, demandSubject, demandWhole, settingsOf } from "./options.ts";
+import {
+  assertInteger,
+  assertSimulatable,
+  type ClusterOptions,
+  COMMON,
+  settingsOf,
+} from "./options.ts";
 import { type Commands, drawPlan, type Plan, planOf } from "./plan.ts";
 import { type Run, runPlan } from "./run.ts";
 import { shrink, sizeOf } from "./shrink.ts";
@@ -16,7 +22,7 @@ export interface SimulateOptions<S, R>
     Omit<SystemUnderTest<S, R>, "machine"> {
   /**
    * The commands to choose from, or a function that makes one. `now` is the client's time in
-   * milliseconds, for commands that contain a time. Now and then it leaps by minutes or days.
+   * milliseconds, for commands that contain a time. Now and then it jumps by minutes or days.
    */
   readonly commands: Commands;
   /** The same seed gives the same runs. Default: another one each time. */
@@ -33,7 +39,7 @@ export interface Simulation {
   readonly checked: string;
   /** The same seed and machine give the same hash, in any process. */
   readonly hash: string;
-  /** How often what happened: commands, elections, and each kind of fault. */
+  /** The number of commands, elections, and faults of each kind. */
   readonly counts: Counts;
   /** The virtual time of all runs. */
   readonly milliseconds: number;
@@ -53,12 +59,12 @@ export function simulate<S, R>(
   options: SimulateOptions<S, R>,
 ): Simulation {
   try {
-    demandNames("simulate", options, { ...COMMON, seed: true, runs: true });
-    const subject = { ...options, machine };
-    demandSubject(subject);
+    assertKnownOptions("simulate", options, { ...COMMON, seed: true, runs: true });
+    const system = { ...options, machine };
+    assertSimulatable(system);
     const { replay } = options;
-    return watching(() => {
-      return replay === undefined ? simulated(subject, options) : replayed(subject, planOf(replay));
+    return withPurityChecks(() => {
+      return replay === undefined ? simulated(system, options) : replayed(system, planOf(replay));
     });
   } catch (error) {
     // Test runners show the line at the top of the stack: that of the user.
@@ -68,27 +74,27 @@ export function simulate<S, R>(
 }
 
 function simulated<S, R>(
-  subject: SystemUnderTest<S, R>,
+  system: SystemUnderTest<S, R>,
   options: SimulateOptions<S, R>,
 ): Simulation {
   const { seed = Math.floor(Math.random() * 2 ** 31), runs = 100, commands } = options;
-  demandWhole("seed", seed, 0);
-  demandWhole("runs", runs, 1);
-  demandCommands(commands);
+  assertInteger("seed", seed, 0);
+  assertInteger("runs", runs, 1);
+  assertCommands(commands);
   const settings = { ...settingsOf(options), commands };
   const counts: Record<string, number> = {};
   let [milliseconds, hash] = [0, ""];
   for (let at = 0; at < runs; at++) {
     const plan = drawPlan(settings, (Math.imul(seed, SEED_STRIDE) + at) | 0);
-    const run = runPlan(subject, plan);
-    if (run.finding !== null) throw explained(subject, plan, run, run.finding);
+    const run = runPlan(system, plan);
+    if (run.finding !== null) throw shrunkError(system, plan, run, run.finding);
     for (const [name, count] of Object.entries(run.counts)) {
       counts[name] = (counts[name] ?? 0) + count;
     }
     milliseconds += run.milliseconds;
     hash = hashAfter(hash, run.hash);
   }
-  return { seed, runs, checked: checkedOf(subject), hash, counts, milliseconds };
+  return { seed, runs, checked: checkedOf(system), hash, counts, milliseconds };
 }
 
 function checkedOf<S, R>({ invariant, model }: SystemUnderTest<S, R>): string {
@@ -98,7 +104,7 @@ function checkedOf<S, R>({ invariant, model }: SystemUnderTest<S, R>): string {
   return `only ${common}: an invariant or a model would say what your machine must do`;
 }
 
-function demandCommands(commands: unknown): void {
+function assertCommands(commands: unknown): void {
   if (typeof commands === "function" || (Array.isArray(commands) && commands.length > 0)) return;
   const isArbitrary = typeof (commands as { generate?: unknown } | null)?.generate === "function";
   const advice = isArbitrary ? ". Arbitraries are for `clusterProperty`" : "";
@@ -115,30 +121,30 @@ function hashAfter(hash: string, next: string): string {
     .padStart(16, "0");
 }
 
-function replayed<S, R>(subject: SystemUnderTest<S, R>, plan: Plan): Simulation {
-  const run = runPlan(subject, plan);
+function replayed<S, R>(system: SystemUnderTest<S, R>, plan: Plan): Simulation {
+  const run = runPlan(system, plan);
   if (run.finding !== null) throw new SimulationError(run.finding, run, plan);
   const { hash, counts, milliseconds } = run;
-  const checked = checkedOf(subject);
+  const checked = checkedOf(system);
   return { seed: plan.seed, runs: 1, checked, hash, counts, milliseconds };
 }
 
-/** The failure with as few commands and faults as it needs. */
-function explained<S, R>(
-  subject: SystemUnderTest<S, R>,
+/** The error for a failing plan, after shrinking. */
+function shrunkError<S, R>(
+  system: SystemUnderTest<S, R>,
   plan: Plan,
   run: Run,
   finding: Finding,
 ): SimulationError {
-  if (runPlan(subject, plan).finding?.what !== finding.what) {
+  if (runPlan(system, plan).finding?.what !== finding.what) {
     // A shorter run may fail only because of what earlier runs have left behind.
     const note =
       "The same run ended in another way when it was repeated. So something outside of the state " +
       "has an effect, such as a variable of your module. A new process may show it again.";
     return new SimulationError(finding, run, plan, [note]);
   }
-  const short = shrink(plan, (it) => runPlan(subject, it).finding?.rule === finding.rule);
-  const again = runPlan(subject, short);
-  const notes = [`This run has ${sizeOf(short)}. The first that failed had ${sizeOf(plan)}.`];
-  return new SimulationError(again.finding ?? finding, again, short, notes);
+  const shrunk = shrink(plan, (it) => runPlan(system, it).finding?.rule === finding.rule);
+  const again = runPlan(system, shrunk);
+  const notes = [`This run has ${sizeOf(shrunk)}. The first that failed had ${sizeOf(plan)}.`];
+  return new SimulationError(again.finding ?? finding, again, shrunk, notes);
 }

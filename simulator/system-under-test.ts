@@ -39,7 +39,6 @@ export interface Bugs extends DiskBugs {
   readonly writePatience?: number;
 }
 
-/** What is simulated. */
 export interface SystemUnderTest<S, R> {
   readonly machine: StateMachine<S, R>;
   readonly invariant?: Invariant<S> | undefined;

@@ -1,40 +1,39 @@
 /**
- * What a state machine must return, for checks. A machine that breaks the contract gets a sentence
- * that names the function, and what to do instead.
+ * Run-time checks of the `StateMachine` contract. Each error names the function, and says what to
+ * do instead.
  */
-import { isLeftPromise } from "./left-promise.ts";
-import { lossOf } from "./loss-of.ts";
-import { pure } from "./outside.ts";
-import { placeOf } from "./place-of.ts";
+
+import { callPure } from "./purity.ts";
+import { silenceIfPromise } from "./silence-promise.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
+import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
+import { findTypeLoss } from "./type-loss.ts";
 
-/** Thrown by a machine of `demanding`. The message says which function is wrong, and how. */
+/** Thrown by `withContractChecks`. The message says which function is wrong, and how. */
 export class ContractError extends Error {}
 
 /** Thrown if `apply` changed the state that it was given. */
 export class StateChanged extends ContractError {}
 
-/** What each function should do. */
-const SHOULD = {
+const ADVICE = {
   apply: "Return { state, response } at once",
   snapshot: "Return the whole state as text, such as JSON.stringify(state)",
   snapshotParts: "Yield text",
   restore: "Return the state of the text, such as JSON.parse(text)",
 } as const;
 
-/** What to do instead of using a clock or chance. */
-const NO_LOOK = "Each server would see another value. Let the client put it into the command";
-/** What to do instead of timers and requests. */
-const NO_ACTION = "Each server would do that, and again after a restart. Let the client do it";
+const ADVICE_FOR_INPUTS =
+  "Each server would see another value. Let the client put it into the command";
+const ADVICE_FOR_EFFECTS =
+  "Each server would do that, and again after a restart. Let the client do it";
 
-/** What to do instead of changing a state. */
 export const RETURN_NEW =
   "Return a new state instead, such as { ...state, n: 1 }, " +
   "or change a copy: restore(snapshot(state)) makes one";
 
-/** What is wrong with a machine that no command is needed to see; null if nothing is. */
+/** Validates the shape of a machine. Returns the error, or null. */
 export function validateMachine(machine: StateMachine<unknown, unknown>): string | null {
   const form = "{ initial, apply, snapshot, restore }";
   if (typeof machine !== "object" || machine === null) {
@@ -44,7 +43,7 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
     const found: unknown = machine[name];
     if (typeof found === "function") {
       if (found.constructor.name !== "AsyncFunction") continue;
-      return `\`${name}\` is async. ${SHOULD[name]}`;
+      return `\`${name}\` is async. ${ADVICE[name]}`;
     }
     const isTyped = "command" in machine;
     return `the state machine has no function \`${name}\`. ${
@@ -52,16 +51,16 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
     }`;
   }
   const { initial } = machine;
-  if (initial !== undefined && typeof initial !== "function" && !isLeftPromise(initial))
+  if (initial !== undefined && typeof initial !== "function" && !silenceIfPromise(initial))
     return null;
   return `\`initial\` is ${kindOf(initial)}. Give the state before the first command`;
 }
 
 /**
- * `machine`, which throws `ContractError` if a function returns something wrong, if it uses a clock
- * or chance while `watching`, or if `apply` changes the state that it gets.
+ * Wraps `machine` to throw `ContractError` if a function returns an invalid value, if it is impure
+ * during `withPurityChecks`, or if `apply` mutates its state.
  */
-export function demanding<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
+export function withContractChecks<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
   const snapshot = (state: S): string =>
     textFrom(
       "snapshot",
@@ -74,8 +73,8 @@ export function demanding<S, R>(machine: StateMachine<S, R>): StateMachine<S, R>
     apply: (state, command, index) => {
       const before = snapshot(state);
       const applied: unknown = called("apply", () => machine.apply(state, command, index));
-      const fault = validateResult(applied) ?? validateResultShape(applied as Applied<S, R>);
-      if (fault !== null) throw wrong("apply", fault);
+      const error = validateResult(applied) ?? validateResultShape(applied as Applied<S, R>);
+      if (error !== null) throw wrong("apply", error);
       const after = snapshot(state);
       if (after === before) return applied as Applied<S, R>;
       const isShort = before.length + after.length < 300;
@@ -89,28 +88,30 @@ export function demanding<S, R>(machine: StateMachine<S, R>): StateMachine<S, R>
     },
     restore: (text) => {
       const state: S | undefined = called("restore", () => machine.restore(text));
-      if (state === undefined || isLeftPromise(state)) throw wrong("restore", kindOf(state));
+      if (state === undefined || silenceIfPromise(state)) throw wrong("restore", kindOf(state));
       return state;
     },
   };
 }
 
-/** Throws ContractError if `restored` is no longer what `state` was before its snapshot. */
-export function demandSameKinds(state: unknown, restored: unknown): void {
-  const loss = lossOf(state, restored);
+/** Throws ContractError if `restored` has lost types that `state` had before its snapshot. */
+export function assertSameTypes(state: unknown, restored: unknown): void {
+  const loss = findTypeLoss(state, restored);
   if (loss === null) return;
   throw new ContractError(`\`restore\` gives another kind of state than \`snapshot\` got: ${loss}`);
 }
 
-function wrong(name: keyof typeof SHOULD, returned: string): ContractError {
-  return new ContractError(`\`${name}\` returned ${returned}. ${SHOULD[name]}`);
+function wrong(name: keyof typeof ADVICE, returned: string): ContractError {
+  return new ContractError(`\`${name}\` returned ${returned}. ${ADVICE[name]}`);
 }
 
 function called<T>(name: string, work: () => T): T {
   try {
-    return pure(work, (used) => {
+    return callPure(work, (used) => {
       const isAction = /^(fetch|set)/.test(used);
-      return new ContractError(`\`${name}\` uses ${used}. ${isAction ? NO_ACTION : NO_LOOK}`);
+      return new ContractError(
+        `\`${name}\` uses ${used}. ${isAction ? ADVICE_FOR_EFFECTS : ADVICE_FOR_INPUTS}`,
+      );
     });
   } catch (error) {
     if (error instanceof ContractError) throw error;
@@ -118,7 +119,7 @@ function called<T>(name: string, work: () => T): T {
     const isRefusal = name === "apply" && !isMistake;
     const advice = isRefusal ? ". To refuse a command, return a response" : "";
     const thrown = error instanceof Error ? String(error) : textOf(error);
-    const what = `\`${name}\` throws ${thrown}${placeOf(error)}${advice}`;
+    const what = `\`${name}\` throws ${thrown}${sourceLocationOf(error)}${advice}`;
     throw new ContractError(what, { cause: error });
   }
 }
@@ -132,13 +133,13 @@ export function validateResult(applied: unknown): string | null {
   return isTaken ? null : kindOf(applied);
 }
 
-/** What else is wrong with it; null if nothing is. */
+/** Stricter checks of a result, for tests only. */
 function validateResultShape(applied: Applied<unknown, unknown>): string | null {
   const { state, response } = applied;
   const isWhole = "response" in applied || Object.keys(applied).length === 1;
   if (!isWhole) return kindOf(applied);
   for (const [name, part] of Object.entries({ state, response })) {
-    if (isLeftPromise(part)) return `a promise as ${name}`;
+    if (silenceIfPromise(part)) return `a promise as ${name}`;
   }
   return null;
 }
@@ -151,7 +152,7 @@ function textFrom(name: "snapshot" | "snapshotParts", text: unknown): string {
 /** What a value is, in words. */
 function kindOf(value: unknown): string {
   if (value === undefined || value === null) return String(value);
-  if (isLeftPromise(value)) return "a promise: it must not be async";
+  if (silenceIfPromise(value)) return "a promise: it must not be async";
   if (typeof value === "string") return "text";
   if (Array.isArray(value)) return "a list";
   if (typeof value !== "object") return `a ${typeof value}`;

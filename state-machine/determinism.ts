@@ -4,15 +4,15 @@
  * besides its state and the command, or forgets something in its snapshot.
  */
 import {
+  assertSameTypes,
   ContractError,
-  demanding,
-  demandSameKinds,
   RETURN_NEW,
   StateChanged,
   validateMachine,
+  withContractChecks,
 } from "./contract.ts";
-import { demandNames } from "./known-names.ts";
-import { watching } from "./outside.ts";
+import { assertKnownOptions } from "./known-options.ts";
+import { withPurityChecks } from "./purity.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
@@ -36,12 +36,12 @@ interface Run<S> {
 class Difference extends Error {}
 
 /** A function of the machine threw, or returned something wrong. */
-class Breach extends Difference {}
+class ContractViolation extends Difference {}
 
 /**
- * Runs `commands` from the initial state, and returns the first fault of `machine` in words, or
+ * Runs `commands` from the initial state, and returns the first violation in words, or
  * null. These must hold:
- * - Each function returns what it should, and uses no clock and no chance.
+ * - Each function returns what it should, and uses no clock and no randomness.
  * - A second run gives the same responses and snapshots.
  * - `apply` does not change the old state.
  * - The parts of a snapshot give the same text, even if commands are applied between them.
@@ -58,7 +58,7 @@ export function checkDeterminism<S, R>(
   commands: readonly string[],
   options: DeterminismOptions = {},
 ): string | null {
-  demandNames("checkDeterminism", options, { cuts: true });
+  assertKnownOptions("checkDeterminism", options, { cuts: true });
   const strange = commands.findIndex((it) => typeof it !== "string");
   if (strange !== -1) throw new RangeError(`commands: command ${strange} is no text`);
   const cuts = options.cuts ?? Array.from({ length: commands.length + 1 }, (_, cut) => cut);
@@ -67,16 +67,16 @@ export function checkDeterminism<S, R>(
       throw new RangeError(`cuts: ${cut} is no whole number from 0 to ${commands.length}`);
     }
   }
-  const fault = validateMachine(machine);
-  if (fault !== null) return fault;
+  const error = validateMachine(machine);
+  if (error !== null) return error;
   try {
-    watching(() => {
-      const own = demanding(machine);
+    withPurityChecks(() => {
+      const own = withContractChecks(machine);
       const initial = snapshotOf(own, own.initial, "of the initial state");
       runCopy(own, initial, commands);
       const after = snapshotOf(own, own.initial, "of the initial state");
       const rule = "the initial state has another snapshot after a run";
-      demandSame(rule, ["was", initial], ["is", after]);
+      assertSame(rule, ["was", initial], ["is", after]);
       const run = runTwice(own, commands);
       for (const cut of cuts) runFromSnapshot(own, commands, run, cut);
       runWithoutSnapshots(machine, commands, run);
@@ -107,14 +107,14 @@ function runCopy<S, R>(
     runTwice(copy, commands);
   } catch (error) {
     // The copy may be what is wrong. The next run shows it.
-    if (!(error instanceof Breach)) throw error;
+    if (!(error instanceof ContractViolation)) throw error;
   }
 }
 
 function runTwice<S, R>(machine: StateMachine<S, R>, commands: readonly string[]): Run<S> {
   const run = firstRun(machine, commands);
   runAgain(machine, commands, run);
-  leaveOldStates(machine, commands, run);
+  checkOldStates(machine, commands, run);
   return run;
 }
 
@@ -127,7 +127,7 @@ function firstRun<S, R>(machine: StateMachine<S, R>, commands: readonly string[]
     const finishParts = beginParts(machine, state);
     const next = applied(machine, state, command, i);
     const parts = `${named(command, i)}: the snapshot before it, in parts of which some came later`;
-    demandSame(parts, ["whole", snapshots[i] as string], ["in parts", finishParts()]);
+    assertSame(parts, ["whole", snapshots[i] as string], ["in parts", finishParts()]);
     state = next.state;
     states.push(state);
     snapshots.push(snapshotOf(machine, state, `after command ${i}`));
@@ -140,7 +140,7 @@ function responseOf({ response }: Applied<unknown, unknown>, command: string): s
   try {
     return textOf(response);
   } catch (error) {
-    // The stack is full.
+    // A stack overflow.
     if (!(error instanceof RangeError)) throw error;
     throw new Difference(`${command}: \`apply\` returned a response that contains itself`);
   }
@@ -154,15 +154,15 @@ function runAgain<S, R>(
   let state = machine.initial;
   for (const [i, command] of commands.entries()) {
     const next = applied(machine, state, command, i);
-    demandResponse(next, `${named(command, i)}: another response in a second run`, run, i);
+    assertResponse(next, `${named(command, i)}: another response in a second run`, run, i);
     const rule = `${named(command, i)}: another snapshot after it in a second run`;
-    demandSnapshot(machine, next.state, rule, run, i + 1);
+    assertSnapshot(machine, next.state, rule, run, i + 1);
     state = next.state;
   }
 }
 
 /** Checks all old states once more, now that the run has gone on. */
-function leaveOldStates<S, R>(
+function checkOldStates<S, R>(
   machine: StateMachine<S, R>,
   commands: readonly string[],
   run: Run<S>,
@@ -171,10 +171,10 @@ function leaveOldStates<S, R>(
     const state = run.states[i] as S;
     const changed = `${named(command, i)}: the state before it changed when the run went on`;
     try {
-      demandSnapshot(machine, state, `${changed}; its snapshot`, run, i);
+      assertSnapshot(machine, state, `${changed}; its snapshot`, run, i);
       const next = applied(machine, state, command, i);
-      demandResponse(next, `${changed}; the response`, run, i);
-      demandSnapshot(machine, next.state, `${changed}; the snapshot after it`, run, i + 1);
+      assertResponse(next, `${changed}; the response`, run, i);
+      assertSnapshot(machine, next.state, `${changed}; the snapshot after it`, run, i + 1);
     } catch (error) {
       if (!(error instanceof Difference)) throw error;
       throw new Difference(`${error.message}. ${RETURN_NEW}`);
@@ -192,17 +192,17 @@ function runFromSnapshot<S, R>(
   const place = `restored from the snapshot after ${cut} commands`;
   let state = attempt(`the snapshot after ${cut} commands`, () => {
     const restored = machine.restore(text);
-    demandSameKinds(run.states[cut], restored);
+    assertSameTypes(run.states[cut], restored);
     return restored;
   });
-  demandSnapshot(machine, state, `${place}: another snapshot at once`, run, cut);
+  assertSnapshot(machine, state, `${place}: another snapshot at once`, run, cut);
   for (const [i, command] of commands.entries()) {
     if (i < cut) continue;
     const next = applied(machine, state, command, i, `, ${place}`);
-    demandResponse(next, `${named(command, i)}: another response, ${place}`, run, i);
+    assertResponse(next, `${named(command, i)}: another response, ${place}`, run, i);
     state = next.state;
   }
-  demandSnapshot(machine, state, `${place}: another snapshot at the end`, run, commands.length);
+  assertSnapshot(machine, state, `${place}: another snapshot at the end`, run, commands.length);
 }
 
 /** All other runs make snapshots all the time. */
@@ -215,7 +215,7 @@ function runWithoutSnapshots<S, R>(
   for (const [i, command] of commands.entries()) {
     const next = machine.apply(state, command, i + 1);
     const rule = `${named(command, i)}: another response without snapshots before it`;
-    demandResponse(next, `${rule}, so \`snapshot\` changes the state`, run, i);
+    assertResponse(next, `${rule}, so \`snapshot\` changes the state`, run, i);
     state = next.state;
   }
 }
@@ -230,7 +230,7 @@ function attempt<T>(what: string, act: () => T): T {
   } catch (error) {
     if (!(error instanceof ContractError)) throw error;
     const message = `${what}: ${error.message}`;
-    throw error instanceof StateChanged ? new Difference(message) : new Breach(message);
+    throw error instanceof StateChanged ? new Difference(message) : new ContractViolation(message);
   }
 }
 
@@ -263,7 +263,7 @@ function beginParts<S, R>(machine: StateMachine<S, R>, state: S): () => string {
   });
 }
 
-function demandSnapshot<S, R>(
+function assertSnapshot<S, R>(
   machine: StateMachine<S, R>,
   state: S,
   rule: string,
@@ -271,20 +271,20 @@ function demandSnapshot<S, R>(
   at: number,
 ): void {
   const text = snapshotOf(machine, state, `after ${at} commands`);
-  demandSame(rule, ["was", run.snapshots[at] as string], ["is", text]);
+  assertSame(rule, ["was", run.snapshots[at] as string], ["is", text]);
 }
 
-function demandResponse<S, R>(
+function assertResponse<S, R>(
   { response }: Applied<S, R>,
   rule: string,
   run: Run<S>,
   at: number,
 ): void {
-  demandSame(rule, ["was", run.responses[at] as string], ["is", textOf(response)]);
+  assertSame(rule, ["was", run.responses[at] as string], ["is", textOf(response)]);
 }
 
 type Labelled = readonly [label: string, text: string];
 
-function demandSame(rule: string, [before, a]: Labelled, [after, b]: Labelled): void {
+function assertSame(rule: string, [before, a]: Labelled, [after, b]: Labelled): void {
   if (a !== b) throw new Difference(`${rule}: ${before} ${a}, ${after} ${b}`);
 }

@@ -14,14 +14,14 @@ export function validateJson(value: unknown, path = ""): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
   if (typeof value === "number") {
     const isPlain = Number.isFinite(value) && !Object.is(value, -0);
-    return isPlain ? null : fault(path, Object.is(value, -0) ? "-0" : String(value));
+    return isPlain ? null : located(path, Object.is(value, -0) ? "-0" : String(value));
   }
-  if (typeof value !== "object") return fault(path, typeof value);
+  if (typeof value !== "object") return located(path, typeof value);
   // `map` and `entries` would skip holes in the array, which JSON cannot keep.
   if (Array.isArray(value)) {
     return firstError(value.length, (i) => validateJson(value[i], `${path}[${i}]`));
   }
-  if (Object.getPrototypeOf(value) !== Object.prototype) return fault(path, "not a plain object");
+  if (Object.getPrototypeOf(value) !== Object.prototype) return located(path, "not a plain object");
   const parts = Object.entries(value);
   return firstError(parts.length, (i) => {
     const [name, part] = parts[i] as [string, unknown];
@@ -29,13 +29,13 @@ export function validateJson(value: unknown, path = ""): string | null {
   });
 }
 
-function fault(path: string, what: string): string {
+function located(path: string, what: string): string {
   return path === "" ? what : `at ${path}: ${what}`;
 }
 
-function firstError(length: number, faultAt: (i: number) => string | null): string | null {
+function firstError(length: number, errorAt: (i: number) => string | null): string | null {
   for (let i = 0; i < length; i++) {
-    const found = faultAt(i);
+    const found = errorAt(i);
     if (found !== null) return found;
   }
   return null;

@@ -41,7 +41,7 @@ export function sessionCommand(client: number, sequence: number, command: string
   return `session ${client} ${sequence} ${command}`;
 }
 
-/** Parses the text of a command. Gives `malformed` with the fault if it is none. */
+/** Parses the text of a command. Gives `malformed` with the error if it is none. */
 export function parseSessionCommand(text: string): SessionCommand {
   if (text === openSession) return { kind: "open" };
   const parts = /^session ([^ ]*) ([^ ]*) (.*)$/s.exec(text);

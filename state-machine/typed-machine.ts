@@ -16,12 +16,10 @@ export interface CommandSchema<I, O> {
   };
 }
 
-/** What a schema says of a value. */
 export type SchemaResult<O> =
   | { readonly value: O; readonly issues?: undefined }
   | { readonly issues: readonly SchemaIssue[] };
 
-/** What is wrong with a value. */
 export interface SchemaIssue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
@@ -114,7 +112,7 @@ function issueText({ message, path = [] }: SchemaIssue): string {
 }
 
 function plainText(value: unknown): string {
-  const fault = validateJson(value);
-  if (fault !== null) throw new TypeError(`it is not plain JSON: ${fault}`);
+  const error = validateJson(value);
+  if (error !== null) throw new TypeError(`it is not plain JSON: ${error}`);
   return JSON.stringify(value);
 }

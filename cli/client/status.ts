@@ -1,5 +1,5 @@
 /** `quorate status`: every server of the cluster, in a table. */
-import { newText } from "../../service/api/handler.ts";
+import { awaitingBootstrapText } from "../../service/api/handler.ts";
 import { expiryWarning } from "../../service/expiry.ts";
 import { removalText } from "../../shell/driver/server.ts";
 import { bytesText } from "../common/bytes.ts";
@@ -70,7 +70,7 @@ function warningsOf(
     return [`${id} ${removalText(status)}`];
   }
   if (status.trouble !== undefined) return [`${id} takes no part: ${status.trouble}`];
-  if (status.awaits !== undefined) return [newText(id, status.awaits)];
+  if (status.awaits !== undefined) return [awaitingBootstrapText(id, status.awaits)];
   if ([...voters, ...outgoingVoters, ...learners].includes(id)) return [];
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }

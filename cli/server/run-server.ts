@@ -4,9 +4,9 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { runService, type Service } from "../../service/service.ts";
+import { messageOf } from "../../shell/driver/error-message.ts";
 import { successorOf } from "../../shell/driver/leadership-transfer.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/driver/log.ts";
-import { saidBy } from "../../shell/driver/thrown.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import type { ServeSettings } from "./serve-settings.ts";
@@ -85,7 +85,7 @@ function reasonOf(exit: Exit.Failure<unknown, { readonly message: string }>): st
   if (failure === undefined) return "the reason is unknown";
   const error =
     failure._tag === "Fail" ? failure.error : "defect" in failure ? failure.defect : failure;
-  return saidBy(error);
+  return messageOf(error);
 }
 
 function done(...listeners: readonly ({ readonly dispose: () => void } | null)[]): void {

@@ -49,7 +49,7 @@ createServer(async (incoming, outgoing) => {
 // Without `main.ts` there is nothing to do.
 process.on("disconnect", () => process.exit());
 
-/** Works, and says meanwhile that it is alive. Null: the task belongs to another agent now. */
+/** Works, and sends heartbeats meanwhile. Null: another agent has claimed the task. */
 async function work({ name, claim }: Task): Promise<string | null> {
   for (let part = 1; part <= PARTS; part++) {
     await sleep(300);

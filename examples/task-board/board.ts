@@ -26,7 +26,7 @@ export interface Board {
   readonly claimFloor?: number;
 }
 
-/** What agents ask for. If no answer comes, they ask again: that does no harm. */
+/** The requests of agents. They are idempotent, so an agent retries if no answer comes. */
 export type Request =
   | { readonly kind: "add"; readonly task: string }
   | { readonly kind: "claim"; readonly agent: string }
@@ -48,7 +48,7 @@ export type Command = Request & { readonly now: number };
 export type Answer = { readonly task: Task } | { readonly refused: "no task" | "not yours" };
 
 /** An agent that is silent for so many milliseconds loses its task. */
-const PATIENCE = 2000;
+const CLAIM_TIMEOUT = 2000;
 /** More than this does not pass between two commands: the board was down, and no agent silent. */
 const LONGEST_PAUSE = 500;
 
@@ -58,7 +58,7 @@ function taskFor({ tasks, time }: Board, agent: string): Task | undefined {
   return (
     // After a restart, or if it got no answer, an agent goes on with its task.
     claimed.find((task) => task.agent === agent) ??
-    claimed.find(({ heardAt }) => time - heardAt >= PATIENCE) ??
+    claimed.find(({ heardAt }) => time - heardAt >= CLAIM_TIMEOUT) ??
     tasks.find(({ state }) => state === "open")
   );
 }

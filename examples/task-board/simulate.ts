@@ -36,7 +36,7 @@ function invariant(board: Board, before: Board): void {
 const options = { commands, invariant, seed: 1, length: 60 };
 
 /** A bug that is easy to write: this board takes a result from whoever brings one. */
-const carelessBoard: StateMachine<Board, Answer> = {
+const unfencedBoard: StateMachine<Board, Answer> = {
   ...taskBoard,
   apply: (board, text, index) => {
     const command = JSON.parse(text) as Command;
@@ -55,7 +55,7 @@ console.log(`${runs} clusters lost no task and finished none twice. What happene
 console.log(counts);
 
 try {
-  simulate(carelessBoard, options);
+  simulate(unfencedBoard, options);
 } catch (error) {
   if (!(error instanceof SimulationError)) throw error;
   console.log(`\nWith the bug:\n\n${error.message}`);

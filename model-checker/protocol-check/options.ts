@@ -1,5 +1,5 @@
 /** How to check a protocol. A misspelt option would change nothing: it is refused. */
-import { demandNames } from "../../state-machine/known-names.ts";
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { Limits } from "../search/run-search.ts";
 import type { CheckStatus } from "../search/verdict.ts";
 import type { SearchOptions, Tuning } from "./protocol-search.ts";
@@ -36,5 +36,5 @@ export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onC
 
 /** Throws RangeError if an option is given that does not exist. */
 export function validateOptions(options: object): void {
-  demandNames("options", options, { ...SEARCH_OPTIONS, onCall: true });
+  assertKnownOptions("options", options, { ...SEARCH_OPTIONS, onCall: true });
 }

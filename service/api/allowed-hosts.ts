@@ -1,6 +1,6 @@
 /**
- * Which names clients may call this server by. It stops DNS rebinding: a web page lets its own name
- * point at this server, and the browser then takes both for one site.
+ * The allow-list for the Host header. It stops DNS rebinding, in which a web page points its own
+ * name at this server, so that the browser takes both for one origin.
  */
 import { isLoopback } from "../../shell/transport/options.ts";
 

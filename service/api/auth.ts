@@ -12,7 +12,6 @@ export interface Token {
 
 const RANK: Readonly<Record<Role, number>> = { read: 0, write: 1, admin: 2 };
 
-/** The SHA-256 of a token in hexadecimal. */
 export function tokenHash(token: string): string {
   return hash("sha256", token);
 }
@@ -21,8 +20,8 @@ export function tokenHash(token: string): string {
 export type Authorize = (header: string | undefined, role: Role) => Problem | null;
 
 /**
- * Makes the check of requests. Without tokens everything is allowed. The check takes the same time
- * for wrong tokens. Throws RangeError for a token that is not a SHA-256 in hexadecimal.
+ * Without tokens everything is allowed. Tokens are compared in constant time. Throws RangeError for
+ * a token that is not a SHA-256 in hexadecimal.
  */
 export function makeAuthorize(tokens: readonly Token[]): Authorize {
   const known = tokens.map(({ sha256, role }, at) => {

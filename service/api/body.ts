@@ -4,7 +4,6 @@ import { Problem } from "./problem.ts";
 
 const JSON_TYPE = "application/json";
 
-/** Whether a request has a body. */
 export function hasBody({ headers }: IncomingMessage): boolean {
   const length = headers["content-length"];
   return headers["transfer-encoding"] !== undefined || (length !== undefined && length !== "0");
@@ -40,7 +39,7 @@ export function readBody(
   if (Number(headers["content-length"]) > maxBytes) return use(tooLarge());
   const given = headers["content-type"];
   const type = given === JSON_TYPE ? given : given?.split(";", 1)[0]?.trim().toLowerCase();
-  // This also stops web pages of other sites: a browser asks before it sends JSON there.
+  // This also prevents CSRF: JSON needs a CORS preflight.
   if (type !== JSON_TYPE) {
     const detail = `content-type: expected application/json, got ${type ?? "none"}`;
     return use(new Problem({ code: "unsupported-media-type", detail }));

@@ -17,7 +17,7 @@ import {
   type KeyValueServer,
   leaderHint,
   malformed,
-  momentOf,
+  stateAndStatus,
 } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { overviewOf } from "./overview.ts";
@@ -44,7 +44,7 @@ export const clusterHandlers: Handlers<Cluster> = {
   snapshot: ({ server }) =>
     Effect.map(server.takeSnapshot, ({ lastIndex, lastTerm }) => ({ lastIndex, lastTerm })),
   backup: ({ server, cluster }) =>
-    Effect.map(Effect.andThen(server.read, momentOf(server)), ([state, at]) =>
+    Effect.map(Effect.andThen(server.read, stateAndStatus(server)), ([state, at]) =>
       backupOf(cluster, state, at),
     ),
 };
@@ -52,7 +52,7 @@ export const clusterHandlers: Handlers<Cluster> = {
 function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
   const disk = context.disk();
   const expiry = context.expiry();
-  return Effect.map(momentOf(context.server), ([state, { leaderId, ...fields }]) => ({
+  return Effect.map(stateAndStatus(context.server), ([state, { leaderId, ...fields }]) => ({
     ...fields,
     version: VERSION,
     leader: leaderHint(context, state, leaderId),
@@ -61,17 +61,19 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
   }));
 }
 
-/** Until a server has the address book, the addresses that it was told help to find the others. */
-function members({ server, places }: ApiContext): Answer<AnswerTo<Cluster["members"]>> {
-  return Effect.map(momentOf(server), ([{ addresses: book }, { configuration }]) => {
+/** Until a server has the address book, it lists its configured addresses. */
+function members({ server, knownAddresses }: ApiContext): Answer<AnswerTo<Cluster["members"]>> {
+  return Effect.map(stateAndStatus(server), ([{ addresses: book }, { configuration }]) => {
     const isNew = configuration.voters.length === 0;
-    const told = [...places].filter(([id]) => isNew || isMember(configuration, id));
-    const addresses = [...new Map([...told, ...book])].map(([id, address]) => ({ id, ...address }));
+    const configured = [...knownAddresses].filter(([id]) => isNew || isMember(configuration, id));
+    const addresses = [...new Map([...configured, ...book])].map(([id, address]) => ({
+      id,
+      ...address,
+    }));
     return { ...configuration, addresses };
   });
 }
 
-/** Whether the operator insists. */
 function forceOf({ query }: Pick<ApiRequest, "query">): Effect.Effect<boolean, Problem> {
   const force = query.get("force") ?? "false";
   if (force === "true" || force === "false") return Effect.succeed(force === "true");
@@ -84,12 +86,12 @@ interface Member extends Address {
 
 function memberOf({ body }: ApiRequest): Effect.Effect<Member, Problem> {
   const missing = ["id", "peer", "client"].find((name) => body[name] === undefined);
-  const fault = missing === undefined ? validateAddress(body) : `${missing}: missing`;
-  return fault === null ? Effect.succeed(body as unknown as Member) : malformed(fault);
+  const error = missing === undefined ? validateAddress(body) : `${missing}: missing`;
+  return error === null ? Effect.succeed(body as unknown as Member) : malformed(error);
 }
 
 /** The present members. Fails if this server is not the leader. */
-const ledMembers = (server: KeyValueServer): Effect.Effect<Configuration, RequestError> =>
+const leaderConfiguration = (server: KeyValueServer): Effect.Effect<Configuration, RequestError> =>
   Effect.map(Effect.andThen(server.read, server.status), ({ configuration }) => configuration);
 
 function address(
@@ -109,7 +111,7 @@ function notFound(detail: string): Effect.Effect<never, Problem> {
 /** Adds a learner. Its address comes first, because the leader needs it to send the log. */
 function addLearner(server: KeyValueServer, { id, ...place }: Member, force: boolean) {
   return Effect.gen(function* () {
-    const { voters, learners } = yield* ledMembers(server);
+    const { voters, learners } = yield* leaderConfiguration(server);
     const listed = (yield* server.stale).addresses.get(id);
     const isListed = listed?.peer === place.peer && listed.client === place.client;
     if (!isListed) yield* address(server, id, place);
@@ -123,7 +125,7 @@ function promoteMember({ server }: ApiContext, request: OfMember): Answer<typeof
   const { id } = request.params;
   return Effect.gen(function* () {
     const force = yield* forceOf(request);
-    const { voters, learners } = yield* ledMembers(server);
+    const { voters, learners } = yield* leaderConfiguration(server);
     if (voters.includes(id)) return done;
     if (!learners.includes(id)) return yield* notFound(`${id} is not a learner`);
     yield* server.changeMembers({
@@ -139,7 +141,7 @@ function removeMember({ server }: ApiContext, request: OfMember): Answer<typeof 
   const { id } = request.params;
   return Effect.gen(function* () {
     const force = yield* forceOf(request);
-    const { voters, learners } = yield* ledMembers(server);
+    const { voters, learners } = yield* leaderConfiguration(server);
     const others = (ids: readonly ServerId[]) => ids.filter((other) => other !== id);
     if (!voters.includes(id) && !learners.includes(id)) {
       return yield* notFound(`${id} is not a member`);
@@ -162,7 +164,7 @@ function forget(server: KeyValueServer, id: ServerId): Effect.Effect<void> {
 const isBehind = (error: RequestError): boolean =>
   error._tag === "Refused" && (error.reason === "not-caught-up" || error.reason === "silent");
 
-/** How far a learner got that did not catch up, and what can be done. */
+/** The progress of a learner that did not catch up, with advice. */
 function behind(server: KeyValueServer, { id, peer }: Member, old: ServerId) {
   return Effect.map(server.status, ({ peers, lastIndex }) => {
     const entries = peers.find((it) => it.id === id)?.matchIndex ?? 0;
@@ -181,10 +183,10 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     const force = yield* forceOf(request);
     const member = yield* memberOf(request);
     if (member.id === old) return yield* malformed(`id: ${old} cannot replace itself`);
-    const before = yield* ledMembers(server);
+    const before = yield* leaderConfiguration(server);
     if (!before.voters.includes(old)) return yield* notFound(`${old} is not a voter`);
     yield* addLearner(server, member, force);
-    const { voters, learners } = yield* ledMembers(server);
+    const { voters, learners } = yield* leaderConfiguration(server);
     const elapsed = (yield* Clock.currentTimeMillis) - startedAt;
     yield* server
       .changeMembers({
@@ -215,7 +217,11 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
 }
 
 /** Why `to` itself cannot lead next; null if the refusal has another reason. */
-function whyNot({ reason }: Refused, to: ServerId, members: Configuration): Problem | null {
+function transferProblem(
+  { reason }: Refused,
+  to: ServerId,
+  members: Configuration,
+): Problem | null {
   if (reason === "already-leader")
     return new Problem({ code: reason, detail: `${to} is the leader already` });
   if (reason !== "not-a-voter") return null;
@@ -233,7 +239,7 @@ function transfer(
     if (asked !== undefined && typeof asked !== "string") {
       return yield* malformed("to: expected the name of a server");
     }
-    yield* ledMembers(server);
+    yield* leaderConfiguration(server);
     const status = yield* server.status;
     const to = asked ?? successorOf(status);
     if (to === null) {
@@ -242,7 +248,7 @@ function transfer(
     }
     yield* server.transfer(to).pipe(
       Effect.catchTag("Refused", (error) => {
-        return Effect.fail(whyNot(error, to, status.configuration) ?? error);
+        return Effect.fail(transferProblem(error, to, status.configuration) ?? error);
       }),
     );
     return { leader: to };

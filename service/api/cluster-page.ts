@@ -1,5 +1,5 @@
 /**
- * The cluster as a live page. It loads nothing from elsewhere, shows all it is told as plain text,
+ * The cluster as a live page. It loads nothing from elsewhere, renders all data as plain text,
  * and keeps a token in memory only.
  */
 import { createHash } from "node:crypto";
@@ -130,7 +130,7 @@ look();
 const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
-/** What a browser allows the pages of a server: their own style and script, and this server. */
+/** The Content-Security-Policy: only the page's own style and script, and this origin. */
 export const PAGE_POLICY: string = [
   "default-src 'none'",
   `style-src ${hashOf(PAGE_STYLE)}`,
@@ -142,7 +142,6 @@ export const PAGE_POLICY: string = [
   "require-trusted-types-for 'script'",
 ].join("; ");
 
-/** A whole page. */
 export function pageOf(title: string, body: string): string {
   return [
     '<!doctype html><html lang="en"><meta charset="utf-8">',
@@ -156,7 +155,6 @@ export function pageOf(title: string, body: string): string {
 const COLUMNS = `<th>server<th>role<th class="number">term<th class="number">behind
 <th class="number">log<th class="number">disk<th>clients at`;
 
-/** The page. */
 export const clusterPage: string = pageOf(
   "quorate",
   `<header><h1>quorate</h1><span id="summary" class="soft" role="status">Looking...</span>

@@ -1,4 +1,4 @@
-/** Takes a request from its head to its answer: limits, permission, body, operation, timeout. */
+/** The request pipeline: limits, authorization, body, handler, timeout. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import * as Effect from "effect/Effect";
@@ -10,8 +10,8 @@ import { type Authorize, tokenHash } from "./auth.ts";
 import { bodyBytes, hasBody, isSending, readBody } from "./body.ts";
 import type { ClientQuota } from "./client-quota.ts";
 import { PAGE_POLICY } from "./cluster-page.ts";
-import { type Connections, endIfNotTaken, type Turn } from "./connections.ts";
-import { type ApiContext, type ApiRequest, leaderHint, momentOf } from "./handler.ts";
+import { type Connections, endIfUnread, type Turn } from "./connections.ts";
+import { type ApiContext, type ApiRequest, leaderHint, stateAndStatus } from "./handler.ts";
 import { LEADER_HEADER, type Operation, operations } from "./operations.ts";
 import {
   type LeaderHint,
@@ -19,12 +19,12 @@ import {
   Problem,
   problemBody,
   problemIn,
-  shortened,
+  truncated,
 } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
 
-/** Milliseconds for an operation of an operator: it may wait for a learner, or for a large file. */
+/** The timeout of admin operations, which may wait for a learner or a large file. */
 const ADMIN_TIMEOUT = 60_000;
 
 const PAGE_HEADERS = {
@@ -33,10 +33,9 @@ const PAGE_HEADERS = {
   "x-content-type-options": "nosniff",
 };
 
-/** Milliseconds beyond the client's wish, in which an operation says how far it has come. */
+/** Milliseconds beyond `Prefer: wait`, in which an operation reports its progress. */
 const GRACE = 1000;
 
-/** The limits that every request must keep, and what handlers need. */
 export interface DispatchOptions {
   readonly context: ApiContext;
   readonly connections: Connections;
@@ -54,10 +53,8 @@ export interface DispatchOptions {
   readonly timeout: number;
 }
 
-/** A listener for Node's HTTP server. */
 export type Dispatch = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** The listener that serves the API. */
 export function makeDispatch(options: DispatchOptions): Dispatch {
   return (request, response) =>
     options.connections.inTurn(request, response, (turn) =>
@@ -84,12 +81,12 @@ function handle(
     metrics.answered(route, response.writableFinished ? response.statusCode : 499, seconds);
   });
   const { maxBodyBytes } = options;
-  const fault =
+  const refusal =
     checkAdmission(options, request, match) ??
     (match instanceof Problem ? match : checkConcurrencyLimit(options, turn, match)) ??
     checkMemoryLimit(options, turn, Math.min(bodyBytes(request), maxBodyBytes));
-  if (fault !== null || match instanceof Problem) {
-    return refuse(options, response, fault ?? (match as Problem));
+  if (refusal !== null || match instanceof Problem) {
+    return refuse(options, response, refusal ?? (match as Problem));
   }
   readBody(request, response, maxBodyBytes, (body) => {
     const fields = body instanceof Problem ? body : fieldsOf(match.operation, body);
@@ -134,7 +131,7 @@ function fieldsOf({ body: known }: Operation, body: unknown = {}): ApiRequest["b
   }
   for (const [name, value] of Object.entries(body)) {
     if (!Object.hasOwn(known.fields, name)) {
-      return malformed(`body: ${JSON.stringify(shortened(name, 40))}: no such field`);
+      return malformed(`body: ${JSON.stringify(truncated(name, 40))}: no such field`);
     }
     if (typeof value === "object" && value !== null) {
       return malformed(`${name}: expected a single value, got a list or an object`);
@@ -151,31 +148,31 @@ const ON_KEYS: ReadonlySet<Operation> = new Set(Object.values(operations.keys));
  */
 function checkConcurrencyLimit(
   { waiting }: DispatchOptions,
-  { holder, atEnd }: Turn,
+  { client, atEnd }: Turn,
   { operation }: Match,
 ): Problem | null {
   if (!ON_KEYS.has(operation)) return null;
-  if (!waiting.take(holder, 1)) {
+  if (!waiting.take(client, 1)) {
     return new Problem({ code: "overloaded", detail: "too many requests wait already" });
   }
-  atEnd.push(() => waiting.give(holder, 1));
+  atEnd.push(() => waiting.release(client, 1));
   return null;
 }
 
-/** Bytes for which the limit on connections is limit enough. */
+/** Bodies up to this size are bounded by the connection limit alone. */
 const SMALL = 1 << 14;
 
-/** Counts bytes that stay in memory until the answer is taken. The problem if they are too many. */
+/** Reserves memory until the response is sent. Returns the problem if the quota is exceeded. */
 function checkMemoryLimit(
   { bytes }: DispatchOptions,
-  { holder, atEnd }: Turn,
+  { client, atEnd }: Turn,
   amount: number,
 ): Problem | null {
   if (amount <= SMALL) return null;
-  if (!bytes.take(holder, amount)) {
+  if (!bytes.take(client, amount)) {
     return new Problem({ code: "overloaded", detail: "too many large requests are under way" });
   }
-  atEnd.push(() => bytes.give(holder, amount));
+  atEnd.push(() => bytes.release(client, amount));
   return null;
 }
 
@@ -196,13 +193,13 @@ function checkAdmission(
     const advice = "start the server with --allowed-host, or with --tokens";
     return new Problem({ code: "forbidden", detail: `host: ${host} is not allowed: ${advice}` });
   }
-  const fault = authorize(authorization, role);
-  if (takeToken === null) return fault;
+  const refusal = authorize(authorization, role);
+  if (takeToken === null) return refusal;
   // Clients without a good token are known by their address, which makes guessing slow.
-  const isKnown = fault === null && authorization !== undefined;
+  const isKnown = refusal === null && authorization !== undefined;
   const name = isKnown ? tokenHash(authorization) : `${request.socket.remoteAddress}`;
   const seconds = takeToken(name, performance.now());
-  if (seconds === 0) return fault;
+  if (seconds === 0) return refusal;
   const retryAfter = Math.ceil(seconds);
   const detail = `try again in ${retryAfter} s`;
   return new Problem({ code: "rate-limited", detail, retryAfter });
@@ -232,7 +229,7 @@ function serve(
     idempotencyKey,
     patience,
     timeout: milliseconds,
-    // Its clients save a detour if they ask it next.
+    // Lets the client send its next request straight to the leader.
     atLeader: (url) => void response.setHeader(LEADER_HEADER, url),
   };
   let timer: NodeJS.Timeout | undefined;
@@ -276,8 +273,8 @@ function answer(
   const isText = typeof type === "string";
   const body = isText ? (value as string | Iterable<string>) : JSON.stringify(value);
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
-  const fault = checkMemoryLimit(options, turn, length ?? 0);
-  if (fault !== null) return answerProblem(options.context, response, fault, options.timeout);
+  const refusal = checkMemoryLimit(options, turn, length ?? 0);
+  if (refusal !== null) return answerProblem(options.context, response, refusal, options.timeout);
   const headers: Record<string, string | number> = {
     "content-type": isText ? type : "application/json",
     "cache-control": "no-store",
@@ -289,7 +286,7 @@ function answer(
   else if (typeof body === "string") response.end(body);
   // If this fails, the connection breaks, so the client sees that the answer is incomplete.
   else pipeline(chunksOfText(body), response, () => {});
-  endIfNotTaken(response, options.timeout);
+  endIfUnread(response, options.timeout);
 }
 
 /** A problem, and who leads if that is the problem. */
@@ -298,7 +295,7 @@ function explained(
   problem: Problem,
 ): readonly [problem: Problem, leader: LeaderHint | null] {
   if (problem.code !== "not-leader") return [problem, null];
-  const [state, status] = Effect.runSync(momentOf(context.server));
+  const [state, status] = Effect.runSync(stateAndStatus(context.server));
   const { id, leaderId, removedAt } = status;
   if (removedAt === null) return [problem, leaderHint(context, state, leaderId)];
   return [new Problem({ code: problem.code, detail: `${id} ${removalText(status)}` }), null];
@@ -326,5 +323,5 @@ function answerProblem(
   });
   if (isWhole) response.end(body);
   else response.write(body);
-  endIfNotTaken(response, timeout);
+  endIfUnread(response, timeout);
 }

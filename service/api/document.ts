@@ -79,7 +79,6 @@ for (const it of ALL) {
   paths[it.path] = { ...paths[it.path], [it.operation.method.toLowerCase()]: described(it) };
 }
 
-/** The OpenAPI document. */
 export const openApi = {
   openapi: "3.1.0",
   info: { title: "quorate", version: "1" },

@@ -15,7 +15,6 @@ export class Durations {
   #count = 0;
   #sum = 0;
 
-  /** Adds a duration. */
   add(seconds: number): void {
     let at = 0;
     while (at < BOUNDS.length && seconds > (BOUNDS[at] as number)) at++;

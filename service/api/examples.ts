@@ -1,4 +1,4 @@
-/** An example of each operation, for people. A test runs them in this order, with curl. */
+/** An example of each operation, for display. A test runs them in this order, with curl. */
 import { VERSION } from "../../shell/version.ts";
 import type { Operation, operations } from "./operations.ts";
 

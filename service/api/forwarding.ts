@@ -72,10 +72,10 @@ export function forwarding({ name, handler }: Named): Handler<Operation> {
   };
 }
 
-/** Milliseconds that another server has to say how it is. */
-const PATIENCE = 1000;
+/** The timeout of a direct request to a peer. */
+const TIMEOUT_MS = 1000;
 
-/** What another server itself answers to an operation without parameters; null if it does not. */
+/** A peer's own answer to an operation without parameters; null if it gives none. */
 export function askOther(
   { peers }: ApiContext,
   id: string,
@@ -91,11 +91,11 @@ export function askPeer(
   name: string,
   body: Readonly<Record<string, unknown>> = {},
 ): Effect.Effect<unknown | null> {
-  const times = { patience: PATIENCE, timeout: PATIENCE };
+  const times = { patience: TIMEOUT_MS, timeout: TIMEOUT_MS };
   const asked: typeof Forwarded.Type = { name, params: {}, query: "", body, ...times };
   return peers.ask(id, asked).pipe(
     Effect.flatMap((answer) => outcomeOf(answer, id)),
-    Effect.timeout(PATIENCE),
+    Effect.timeout(TIMEOUT_MS),
     Effect.orElseSucceed(() => null),
   );
 }
@@ -113,8 +113,8 @@ function outcomeOf(answer: unknown, leader: string): Effect.Effect<AnswerTo<Oper
 }
 
 /**
- * Answers what followers forward. This server never forwards it again: if it does not lead, it says
- * so. `waiting` limits how many requests on keys may wait.
+ * Serves forwarded requests. They are never forwarded again: a server that does not lead refuses
+ * them. `waiting` limits the concurrent requests on keys.
  */
 export function answerForwarded(
   context: ApiContext,
@@ -138,15 +138,15 @@ export function answerForwarded(
       if (!byLeader) return answered(context, known, read.success);
       if (role !== "leader") return refusal("not-leader", `${id} does not lead any more`);
       // Operators can always change a cluster.
-      const share = needed === "admin" ? 0 : 1;
-      if (!waiting.take(peer, share))
+      const cost = needed === "admin" ? 0 : 1;
+      if (!waiting.take(peer, cost))
         return refusal("overloaded", `too many requests wait at ${id}`);
-      const free = Effect.sync(() => waiting.give(peer, share));
+      const free = Effect.sync(() => waiting.release(peer, cost));
       return Effect.ensuring(answered(context, known, read.success), free);
     });
 }
 
-/** Carries out an operation, until nobody waits for the answer any more. */
+/** Runs an operation within the forwarded timeout. */
 function answered(
   context: ApiContext,
   { handler, operation }: Named,

@@ -1,4 +1,4 @@
-/** What carries out an operation: a handler, its request, and what all handlers work with. */
+/** The types of handlers, their requests and their context, and shared helpers. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 import type { RequestError, Server } from "../../shell/driver/server.ts";
@@ -14,14 +14,12 @@ import { type LeaderHint, Problem } from "./problem.ts";
 /** A server of keys and values, as the API serves it. */
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
-/** What handlers work with. */
 export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
   readonly server: KeyValueServer;
-  /** The cluster's name. */
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
-  readonly places: ReadonlyMap<ServerId, Address>;
+  readonly knownAddresses: ReadonlyMap<ServerId, Address>;
   /** Whether the kernel was configured with leaseReads. */
   readonly leases: boolean;
   /** The disk space that the storage uses; null if it is not known. */
@@ -30,7 +28,7 @@ export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
   readonly expiry: () => number | null;
   /** Asks other servers; null if this server forwards nothing. */
   readonly peers: typeof PeerRequests.Service | null;
-  /** What happened at this server lately. */
+  /** The recent log events of this server. */
   readonly events: () => readonly RecentEvent[];
   /** Succeeds if this server has every entry that was committed when it was asked. */
   readonly upToDate: Effect.Effect<void, Problem>;
@@ -38,7 +36,6 @@ export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
   readonly stopped: () => string | null;
 }
 
-/** A request for an operation. */
 export interface ApiRequest<O extends Operation = Operation> {
   readonly params: Parameters<O>;
   readonly query: URLSearchParams;
@@ -46,7 +43,7 @@ export interface ApiRequest<O extends Operation = Operation> {
   readonly body: Readonly<Record<string, unknown>>;
   /** The header Idempotency-Key. */
   readonly idempotencyKey: string | undefined;
-  /** Milliseconds after which an operation that waits should say how far it has come. */
+  /** Milliseconds after which an operation that waits should report its progress. */
   readonly patience: number;
   /** Milliseconds after which nobody waits for the answer any more. */
   readonly timeout: number;
@@ -57,7 +54,6 @@ export interface ApiRequest<O extends Operation = Operation> {
 /** How an operation that answers with `A` ends. */
 export type Answer<A> = Effect.Effect<A, Problem | RequestError>;
 
-/** Carries out an operation. */
 export type Handler<O extends Operation> = (
   context: ApiContext,
   request: ApiRequest<O>,
@@ -70,28 +66,27 @@ export type Handlers<G> = {
 
 export const done = { done: true } as const;
 
-/** Fails as malformed. */
 export function malformed(detail: string): Effect.Effect<never, Problem> {
   return Effect.fail(new Problem({ code: "malformed", detail }));
 }
 
 /** The state as this server has it, and its status at the same moment. */
-export function momentOf(server: KeyValueServer) {
+export function stateAndStatus(server: KeyValueServer) {
   return Effect.zip(server.stale, server.status);
 }
 
-/** What to tell of a server whose directory is empty, until `awaits` have welcomed it. */
-export function newText(id: ServerId, awaits: readonly ServerId[]): string {
+/** The message for a blank server that waits for the founders in `awaits`. */
+export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
   const advice = `start ${awaits.join(", ")}, which would know it`;
   return `${id} has an empty data directory, and maybe lost another: ${advice}`;
 }
 
 /** Where server `id` is, as far as this server knows. */
 export function leaderHint(
-  { places }: ApiContext,
+  { knownAddresses }: ApiContext,
   { addresses }: ClusterState<unknown>,
   id: ServerId | null,
 ): LeaderHint | null {
   if (id === null) return null;
-  return { id, url: (addresses.get(id) ?? places.get(id))?.client ?? null };
+  return { id, url: (addresses.get(id) ?? knownAddresses.get(id))?.client ?? null };
 }

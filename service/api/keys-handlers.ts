@@ -48,8 +48,8 @@ export const keysHandlers: Handlers<Keys> = {
 
 function get(context: ApiContext, request: ApiRequest<Keys["get"]>): Answer<AnswerTo<Keys["get"]>> {
   const { key } = request.params;
-  const fault = validateCommand({ op: "get", key }, context.keyValueLimits);
-  if (fault !== null) return malformed(fault);
+  const error = validateCommand({ op: "get", key }, context.keyValueLimits);
+  if (error !== null) return malformed(error);
   return Effect.flatMap(stateFor(context, request), ({ sessions }) => {
     const item = getKey(sessions.machine, key);
     if (item === undefined) {
@@ -59,7 +59,7 @@ function get(context: ApiContext, request: ApiRequest<Keys["get"]>): Answer<Answ
   });
 }
 
-/** Servers whose state is as old as their leader's last word, and not as their last snapshot. */
+/** Servers that have learnt the commit index since their start. */
 const informed = new WeakSet<KeyValueServer>();
 
 /**
@@ -127,8 +127,8 @@ function list(context: ApiContext, request: ApiRequest): Answer<AnswerTo<Keys["l
 
 /** Proposes a command, in the session that the request names, if it names one. */
 function write(context: ApiContext, request: ApiRequest, command: unknown): Answer<Written> {
-  const fault = validateCommand(command, context.keyValueLimits);
-  if (fault !== null) return malformed(fault);
+  const error = validateCommand(command, context.keyValueLimits);
+  if (error !== null) return malformed(error);
   const text = JSON.stringify(command);
   const { idempotencyKey } = request;
   if (idempotencyKey === undefined) {

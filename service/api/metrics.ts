@@ -16,7 +16,6 @@ interface Answered {
   readonly durations: Durations;
 }
 
-/** Counts requests. */
 export class HttpMetrics {
   readonly #byRoute = new Map<string, Answered>();
   /** The requests that are not answered yet. */
@@ -33,8 +32,7 @@ export class HttpMetrics {
     answered.durations.add(seconds);
   }
 
-  /** Adds the counts to a registry. */
-  tell(registry: Registry): void {
+  addTo(registry: Registry): void {
     for (const [route, { byStatus, durations }] of this.#byRoute) {
       for (const [code, count] of byStatus) {
         const about = "Requests answered (499: the client left early)";
@@ -50,7 +48,6 @@ export class HttpMetrics {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** The metrics of one answer. */
 class Registry {
   readonly #context = Context.make(Metric.MetricRegistry, new Map());
 
@@ -88,7 +85,7 @@ const GAUGES: Readonly<Record<string, string>> = {
 
 const ROLES: readonly Status["role"][] = ["follower", "pre-candidate", "candidate", "leader"];
 
-function tellStatus(registry: Registry, status: Status): void {
+function addStatus(registry: Registry, status: Status): void {
   for (const role of ROLES) {
     const about = "1 for the present role of this server";
     registry.gauge("quorate_role", role === status.role ? 1 : 0, about, { role });
@@ -111,7 +108,7 @@ function tellStatus(registry: Registry, status: Status): void {
   }
 }
 
-function tellProcess(registry: Registry): void {
+function addProcess(registry: Registry): void {
   const labels = { version: VERSION, node: process.versions.node };
   registry.gauge("quorate_build_info", 1, "1, with the release that runs", labels);
   const { rss, heapUsed } = process.memoryUsage();
@@ -124,7 +121,6 @@ function tellProcess(registry: Registry): void {
   );
 }
 
-/** What metrics tell. */
 export interface MetricSources {
   readonly status: Status;
   readonly counters: Counters;
@@ -146,7 +142,7 @@ export function metricsText(sources: MetricSources): string {
       "When the first certificate of this server or of its authority expires, in Unix time";
     registry.gauge("quorate_certificate_expiry_timestamp_seconds", expiry / 1000, about);
   }
-  tellStatus(registry, status);
+  addStatus(registry, status);
   for (const [part, bytes] of Object.entries(disk ?? {})) {
     registry.gauge("quorate_storage_bytes", bytes, "Bytes of files", { part });
   }
@@ -162,7 +158,7 @@ export function metricsText(sources: MetricSources): string {
     if (about === undefined) registry.count(`quorate_${name}_total`, value, counterHelp(name));
     else registry.gauge(`quorate_${name}`, value, about);
   }
-  http.tell(registry);
-  tellProcess(registry);
+  http.addTo(registry);
+  addProcess(registry);
   return registry.text;
 }

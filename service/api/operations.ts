@@ -13,7 +13,6 @@ export const LEADER_HEADER = "quorate-leader";
 
 type Fields = Schema.Struct<Schema.Struct.Fields>;
 
-/** One operation. */
 export interface Operation {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
   /** Its parts are literal, or parameters such as `:key`. */
@@ -364,5 +363,4 @@ const system = {
   },
 } as const satisfies Readonly<Record<string, Operation>>;
 
-/** All operations, in groups. */
 export const operations = { keys, cluster, system } as const;

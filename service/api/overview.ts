@@ -1,7 +1,7 @@
 /** All servers of the cluster, as one of them sees them now. */
 import * as Effect from "effect/Effect";
 import { askOther } from "./forwarding.ts";
-import { type Answer, type ApiContext, momentOf } from "./handler.ts";
+import { type Answer, type ApiContext, stateAndStatus } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 
 type Cluster = typeof operations.cluster;
@@ -9,20 +9,20 @@ type Overview = AnswerTo<Cluster["overview"]>;
 
 const MAX_EVENTS = 50;
 
-/** Asks every member for its status and its latest events. `own` is what this server says. */
+/** Asks every member for its status and its latest events. `own` is this server's status. */
 export function overviewOf(
   context: ApiContext,
   own: Answer<AnswerTo<Cluster["status"]>>,
 ): Answer<Overview> {
   return Effect.gen(function* () {
-    const [{ addresses }, { id: self, configuration }] = yield* momentOf(context.server);
+    const [{ addresses }, { id: self, configuration }] = yield* stateAndStatus(context.server);
     const { voters, outgoingVoters, learners } = configuration;
     const members = [...new Set([...voters, ...outgoingVoters, ...learners, self])].sort();
     const ownStatus = yield* own;
     const answers = yield* Effect.forEach(
       members,
       (id) => {
-        const url = (addresses.get(id) ?? context.places.get(id))?.client ?? null;
+        const url = (addresses.get(id) ?? context.knownAddresses.get(id))?.client ?? null;
         if (id === self) {
           return Effect.succeed({ id, url, status: ownStatus, events: context.events() });
         }

@@ -5,7 +5,6 @@ import type { ServerId } from "../../kernel/index.ts";
 import type { Refused, RequestError } from "../../shell/driver/server.ts";
 import type { Operation } from "./operations.ts";
 
-/** A kind of failure. */
 interface ProblemKind {
   readonly status: number;
   readonly title: string;
@@ -70,6 +69,13 @@ export class Problem extends Schema.TaggedError<Problem>()("Problem", {
   retryAfter: Schema.optionalKey(Schema.Number),
 }) {}
 
+const CODES = {
+  NotLeader: "not-leader",
+  OutcomeUnknown: "outcome-unknown",
+  MachineFailed: "internal",
+  Stopped: "stopped",
+} as const;
+
 /** The refusals of the kernel that have another code here. */
 const REFUSALS: { readonly [R in Refused["reason"]]?: ProblemCode } = {
   "leader-contact": "not-ready",
@@ -91,14 +97,6 @@ function problemOf(error: Problem | RequestError, { method }: Operation): Proble
   switch (error._tag) {
     case "Problem":
       return error;
-    case "NotLeader":
-      return new Problem({ code: "not-leader", detail: error.message });
-    case "OutcomeUnknown":
-      return new Problem({ code: "outcome-unknown", detail: error.message });
-    case "MachineFailed":
-      return new Problem({ code: "internal", detail: error.message });
-    case "Stopped":
-      return new Problem({ code: "stopped", detail: error.message });
     case "Refused": {
       const { reason, message } = error;
       // The leader that was lost may have passed a change on: it may still happen.
@@ -106,21 +104,22 @@ function problemOf(error: Problem | RequestError, { method }: Operation): Proble
       const code = isLostChange ? "outcome-unknown" : (REFUSALS[reason] ?? reason);
       return new Problem({ code, detail: message });
     }
+    default:
+      return new Problem({ code: CODES[error._tag], detail: error.message });
   }
 }
 
-/** How errors quote what a client sent. */
-export function shortened(text: string, length: number): string {
+export function truncated(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length)}...` : text;
 }
 
-/** Characters of a detail at most. It may quote what the client sent. */
+/** The maximum length of a detail, which may quote the request. */
 const MAX_DETAIL = 1000;
 
 /** The body of a problem. Only `not-leader` has the field `leader`. */
 export function problemBody(problem: Problem, leader: LeaderHint | null): string {
   const { code } = problem;
-  const detail = shortened(problem.detail, MAX_DETAIL);
+  const detail = truncated(problem.detail, MAX_DETAIL);
   const { status, title } = PROBLEMS[code];
   const hint = code === "not-leader" ? { leader } : {};
   return JSON.stringify({ type: "about:blank", status, title, detail, code, ...hint });

@@ -11,11 +11,11 @@ interface Bucket {
   at: number;
 }
 
-/** Clients at most. Then the one that asked least recently is forgotten. */
+/** Beyond this many clients, the least recently seen one is evicted. */
 const maxBuckets = 10_000;
 
 /**
- * Counts a request of client `name` at `now`, in milliseconds. Gives 0 if it is allowed, otherwise
+ * Counts a request of client `name` at `now`, in milliseconds. Returns 0 if it is allowed, otherwise
  * the seconds until one is.
  */
 export type TakeToken = (name: string, now: number) => number;

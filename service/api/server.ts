@@ -26,7 +26,6 @@ import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
 import { named } from "./router.ts";
 import { makeUpToDate } from "./system-handlers.ts";
 
-/** The limits of the API. */
 export interface ApiLimits {
   /** Bytes of a request's body; 1 MiB. */
   readonly maxBodyBytes: number;
@@ -64,7 +63,6 @@ export interface ApiTls {
   readonly key: string;
 }
 
-/** The options of the API. */
 export interface ApiOptions {
   readonly server: KeyValueServer;
   /** The cluster's name, for backups; `quorate`. */
@@ -86,8 +84,8 @@ export interface ApiOptions {
   /** The limits of the state machine. */
   readonly keyValueLimits?: ApiContext["keyValueLimits"];
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
-  readonly places?: ApiContext["places"];
-  /** What happened at this server lately. */
+  readonly places?: ApiContext["knownAddresses"];
+  /** The recent log events of this server. */
   readonly events?: ApiContext["events"];
   /** Asks other servers. Without it, only the leader takes writes. */
   readonly peers?: typeof PeerRequests.Service;
@@ -108,7 +106,7 @@ export interface ServedApi {
   /** `http://host:port` or `https://host:port`. */
   readonly url: string;
   /**
-   * Checks a new certificate, and gives a function that puts it into use for new connections. Fails
+   * Checks a new certificate, and returns a function that puts it into use for new connections. Fails
    * if it cannot be used, and changes nothing.
    */
   readonly readyCertificate: (tls: ApiTls) => Effect.Effect<() => void, ApiError>;
@@ -177,16 +175,16 @@ function dispatchOf(
       ),
       Effect.forkScoped,
     );
-    const places = options.places ?? new Map();
+    const knownAddresses = options.places ?? new Map();
     const advertised = function* (): Generator<string> {
       const { addresses } = Effect.runSync(server.stale);
-      for (const { client } of [...addresses.values(), ...places.values()]) yield client;
+      for (const { client } of [...addresses.values(), ...knownAddresses.values()]) yield client;
     };
     const context: ApiContext = {
       server,
       cluster: options.cluster ?? "quorate",
       keyValueLimits: options.keyValueLimits ?? keyValueLimits,
-      places,
+      knownAddresses,
       peers: options.peers ?? null,
       leases: options.leases ?? false,
       disk: options.disk ?? (() => null),
@@ -228,8 +226,8 @@ const server = {
 
 function httpServer({ tls }: ApiOptions, dispatch: Dispatch): HttpServer {
   if (tls === undefined) return createServer(server, dispatch).on("checkContinue", dispatch);
-  const fault = validatePem(tls);
-  if (fault !== null) throw new Error(`${fault.part}: ${fault.what}`);
+  const error = validatePem(tls);
+  if (error !== null) throw new Error(`${error.part}: ${error.what}`);
   const handshakeTimeout = server.headersTimeout;
   const options = { ...server, ...tls, handshakeTimeout };
   return createTlsServer(options, dispatch).on("checkContinue", dispatch);
@@ -242,8 +240,8 @@ function readyCertificate(
   return Effect.try({
     try: () => {
       if (!(http instanceof TlsServer)) throw new Error("this API uses plain HTTP");
-      const fault = validateReplacement({ cert, key }, Date.now());
-      if (fault !== null) throw new Error(`${fault.part}: ${fault.what}`);
+      const error = validateReplacement({ cert, key }, Date.now());
+      if (error !== null) throw new Error(`${error.part}: ${error.what}`);
       createSecureContext({ cert, key });
       return () => http.setSecureContext({ cert, key });
     },

@@ -1,4 +1,4 @@
-/** Operations for those who run servers: probes, metrics, the description of the API. */
+/** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
 import { removalText, type Status } from "../../shell/driver/server.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
@@ -8,10 +8,10 @@ import { documentPage, openApi } from "./document.ts";
 import {
   type Answer,
   type ApiContext,
+  awaitingBootstrapText,
   done,
   type Handlers,
   type KeyValueServer,
-  newText,
 } from "./handler.ts";
 import { metricsText } from "./metrics.ts";
 import type { operations } from "./operations.ts";
@@ -21,7 +21,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   health,
   ready: (context) =>
     Effect.flatMap(Effect.andThen(health(context), context.server.status), (status) => {
-      const detail = lackOf(status);
+      const detail = unreadyReason(status);
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
       return Effect.as(context.upToDate, done);
     }),
@@ -43,16 +43,16 @@ function health({ server, stopped }: ApiContext): Answer<typeof done> {
   });
 }
 
-/** Why a server takes no part until somebody does something; null if it does. */
+/** Why a server needs an operator; null if it is healthy. */
 function troubleOf(status: Status): string | null {
   if (status.trouble !== undefined) return status.trouble;
   return status.removedAt === null ? null : `${status.id} ${removalText(status)}`;
 }
 
-/** What a server lacks to serve clients; null if it lacks nothing. */
-function lackOf({ id, leaderId, configuration, awaits }: Status): string | null {
+/** Why a server cannot serve clients yet; null if it can. */
+function unreadyReason({ id, leaderId, configuration, awaits }: Status): string | null {
   const { voters, outgoingVoters, learners } = configuration;
-  if (awaits !== undefined) return newText(id, awaits);
+  if (awaits !== undefined) return awaitingBootstrapText(id, awaits);
   if (voters.length === 0) {
     const advice = "add it with quorate members add, or mount its disk if it had one";
     return `${id} has not joined yet: ${advice}`;
@@ -64,26 +64,26 @@ function lackOf({ id, leaderId, configuration, awaits }: Status): string | null 
 }
 
 /** How long a read may take for /ready, in milliseconds. Most probes wait no longer. */
-const PATIENCE = 1000;
+const TIMEOUT_MS = 1000;
 
 /**
- * Succeeds if this server has every entry that was committed when it asked the leader. Whoever asks
- * meanwhile shares the answer.
+ * Succeeds once a ReadIndex round shows that this server is up to date. Concurrent probes share one
+ * round.
  */
 export function makeUpToDate(server: KeyValueServer): Effect.Effect<void, Problem> {
   const late = Effect.map(server.status, ({ appliedIndex }) => {
     const lag = `it has applied entry ${appliedIndex}, and lacks later ones`;
     return `${lag}, or the leader does not answer`;
   });
-  const fault = server.read.pipe(
+  const error = server.read.pipe(
     Effect.as(null),
     Effect.catch(({ message }) => Effect.succeed(message)),
-    Effect.timeoutOrElse({ duration: PATIENCE, orElse: () => late }),
+    Effect.timeoutOrElse({ duration: TIMEOUT_MS, orElse: () => late }),
   );
   let asked: Promise<string | null> | null = null;
   const ask = (): Promise<string | null> => {
-    // Beside the request, which may be given up while others still wait.
-    asked ??= Effect.runPromise(fault).finally(() => {
+    // Detached from the request, which may be cancelled while others still wait.
+    asked ??= Effect.runPromise(error).finally(() => {
       asked = null;
     });
     return asked;

@@ -6,7 +6,6 @@ import type { Endpoints } from "./endpoints.ts";
 import { Failed, type Repeat, Unknown, verdictOf } from "./outcome.ts";
 import type { Outgoing, Send } from "./send.ts";
 
-/** How calls are made. Times are in milliseconds. */
 export interface CallOptions {
   readonly send: Send;
   readonly endpoints: Endpoints;
@@ -18,7 +17,6 @@ export interface CallOptions {
   readonly once?: boolean;
 }
 
-/** What is known after the attempts so far. */
 interface Progress {
   /** An attempt may have taken effect. */
   isUnknown: boolean;
@@ -37,8 +35,12 @@ class Again {
   readonly _tag = "Again";
 }
 
-/** After these, the same server is the right one to ask again. Others may never do better. */
-const STAYING: ReadonlySet<string> = new Set(["rate-limited", "overloaded", "transferring"]);
+/** After these codes the client retries the same server. */
+const RETRY_SAME_SERVER: ReadonlySet<string> = new Set([
+  "rate-limited",
+  "overloaded",
+  "transferring",
+]);
 
 /** Short waits, because an election takes only a few hundred milliseconds. */
 const backOff = Schedule.min([
@@ -47,7 +49,7 @@ const backOff = Schedule.min([
 ]).pipe(Schedule.jittered);
 
 /**
- * Makes a call, and gives the body of its success. Fails as `Failed` only if no attempt can have
+ * Makes a call, and returns the body of its success. Fails as `Failed` only if no attempt can have
  * taken effect, and as `Unknown` otherwise.
  */
 export function call(
@@ -94,7 +96,9 @@ function ended(
   return isUnknown ? new Unknown({ message }) : new Failed({ code: "deadline", message });
 }
 
-/** One attempt. If the server names the leader, it continues there at once, but not in circles. */
+/**
+ * One attempt. If the server names the leader, it continues there at once, for a few hops at most.
+ */
 function attemptOnce(
   options: CallOptions,
   request: Outgoing,
@@ -143,7 +147,7 @@ function attemptOnce(
     if (endpoints.urls.every((it) => progress.untrusted.has(it))) {
       return yield* refused(progress, { code: verdict.code, detail: progress.latest });
     }
-    const isElsewhere = !STAYING.has(verdict.code) && endpoints.led(url, verdict.leader);
+    const isElsewhere = !RETRY_SAME_SERVER.has(verdict.code) && endpoints.led(url, verdict.leader);
     if (!isElsewhere || hops >= 3) return yield* Effect.fail(new Again());
     return yield* attemptOnce(options, request, repeat, progress, hops + 1);
   });

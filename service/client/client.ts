@@ -36,7 +36,7 @@ const { keys, cluster } = operations;
 type Keys = typeof keys;
 type Cluster = typeof cluster;
 
-/** What a call comes to: an answer, or why there is none. */
+/** The answer of a call, or its failure. */
 export type Outcome<A> = Effect.Effect<A, Failed | Unknown>;
 
 /** Which keys to list: those that begin with `prefix` and follow `after`, at most `limit` (100). */
@@ -51,7 +51,7 @@ type Member = Cluster["addMember"]["body"]["Type"];
 export interface ChangeOptions {
   /**
    * Do not ask whether the servers that must agree have answered lately. If they never answer
-   * again, the cluster stands still for ever.
+   * again, the cluster is blocked for ever.
    */
   readonly force?: boolean;
 }
@@ -91,7 +91,7 @@ export interface Client {
     readonly remove: (id: string, options?: ChangeOptions) => Outcome<void>;
     readonly replace: (id: string, member: Member, options?: ChangeOptions) => Outcome<void>;
   };
-  /** Hands leadership over, by default to the most up-to-date voter. Gives the new leader. */
+  /** Transfers leadership, by default to the most up-to-date voter. Returns the new leader. */
   readonly transfer: (to?: string) => Outcome<string>;
   readonly snapshot: () => Outcome<AnswerTo<Cluster["snapshot"]>>;
   readonly backup: () => Outcome<string>;
@@ -106,7 +106,7 @@ function forceOf({ force = false }: ChangeOptions = {}): { readonly force?: "tru
   return force ? { force: "true" } : {};
 }
 
-/** What a request for an operation says. */
+/** The parameters, query and body of a request. */
 type Given<O extends Operation> = {
   readonly query?: O["query"] extends { readonly Type: infer Q } ? Q : never;
   readonly body?: O["body"] extends { readonly Type: infer B } ? B : never;
@@ -178,7 +178,7 @@ export function clientOver(send: Send, options: ClientOptions): Client {
   };
 }
 
-/** What `body` says, as an answer to `operation`. */
+/** Decodes `body` as the answer to `operation`. */
 function answerIn<O extends Operation>({ answer }: O, body: unknown): Outcome<AnswerTo<O>> {
   const schema = typeof answer === "string" ? Schema.String : answer;
   return Schema.decodeUnknownEffect(schema)(body).pipe(

@@ -1,15 +1,15 @@
 /** Chooses the server to ask: the leader if it is known, and no server that failed lately. */
 
-/** A circuit breaker. After `threshold` failures in a row a server rests, longer each time. */
+/** A circuit breaker. It opens after `threshold` failures in a row, for longer each time. */
 interface Circuit {
   failures: number;
-  restsUntil: number;
+  openUntil: number;
 }
 
 const threshold = 3;
-/** The first rest in milliseconds. Each later one is twice as long, up to `longestRest`. */
-const shortestRest = 250;
-const longestRest = 10_000;
+/** How long a circuit stays open at first. The time doubles, up to `maxOpenMs`. */
+const minOpenMs = 250;
+const maxOpenMs = 10_000;
 
 /** The servers that a client knows. Times are in milliseconds. */
 export class Endpoints {
@@ -23,7 +23,7 @@ export class Endpoints {
     for (const [at, url] of urls.entries()) {
       const origin = originOf(url);
       if (origin === null) throw new RangeError(`endpoints[${at}]: ${url} is not an http(s) URL`);
-      this.#circuits.set(origin, { failures: 0, restsUntil: 0 });
+      this.#circuits.set(origin, { failures: 0, openUntil: 0 });
     }
   }
 
@@ -33,31 +33,29 @@ export class Endpoints {
 
   /** The server to ask at `now`. */
   pick(now: number): string {
-    const rests = (url: string) => (this.#circuits.get(url) as Circuit).restsUntil;
-    if (this.#leader !== null && rests(this.#leader) <= now) return this.#leader;
+    const openUntil = (url: string) => (this.#circuits.get(url) as Circuit).openUntil;
+    if (this.#leader !== null && openUntil(this.#leader) <= now) return this.#leader;
     const all = [...this.#circuits.keys()];
     const turn = this.#next++;
     const inTurn = all.map((_, at) => all[(turn + at) % all.length] as string);
-    // If all rest, take the one whose rest ends first.
+    // If all circuits are open, take the one that closes first.
     return (
-      inTurn.find((url) => rests(url) <= now) ??
-      inTurn.reduce((best, url) => (rests(url) < rests(best) ? url : best))
+      inTurn.find((url) => openUntil(url) <= now) ??
+      inTurn.reduce((best, url) => (openUntil(url) < openUntil(best) ? url : best))
     );
   }
 
-  /** `url` has answered. */
   answered(url: string): void {
-    this.#circuits.set(url, { failures: 0, restsUntil: 0 });
+    this.#circuits.set(url, { failures: 0, openUntil: 0 });
   }
 
-  /** `url` did not answer. */
   failed(url: string, now: number): void {
     const circuit = this.#circuits.get(url) as Circuit;
     circuit.failures++;
     if (this.#leader === url) this.#leader = null;
     if (circuit.failures < threshold) return;
-    const rest = shortestRest * 2 ** Math.min(10, circuit.failures - threshold);
-    circuit.restsUntil = now + Math.min(longestRest, rest);
+    const openMs = minOpenMs * 2 ** Math.min(10, circuit.failures - threshold);
+    circuit.openUntil = now + Math.min(maxOpenMs, openMs);
   }
 
   /**

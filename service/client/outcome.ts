@@ -56,8 +56,8 @@ export type Verdict =
   /** The request may have taken effect. */
   | { readonly kind: "unknown"; readonly detail: string };
 
-/** Problems that a later attempt or another server may not have. */
-const PASSING: ReadonlySet<string> = new Set([
+/** Problems that are worth a retry. */
+const TRANSIENT: ReadonlySet<string> = new Set([
   "not-leader",
   "rate-limited",
   "overloaded",
@@ -70,21 +70,19 @@ const PASSING: ReadonlySet<string> = new Set([
 
 /** The verdict on an attempt. In doubt it is unknown. */
 export function verdictOf(attempt: Attempt): Verdict {
-  if (attempt.kind === "untrusted") {
-    return { kind: "again", code: "untrusted", detail: attempt.detail, leader: null };
-  }
-  if (attempt.kind === "unsent") {
-    return { kind: "again", code: "unreachable", detail: attempt.detail, leader: null };
+  if (attempt.kind === "untrusted" || attempt.kind === "unsent") {
+    const code = attempt.kind === "unsent" ? "unreachable" : "untrusted";
+    return { kind: "again", code, detail: attempt.detail, leader: null };
   }
   if (attempt.kind === "broken") return { kind: "unknown", detail: attempt.detail };
   const { status, body } = attempt;
   if (status >= 200 && status < 300) return { kind: "success", body };
   const problem = problemIn(body);
-  // A proxy or another program answered, so the fate of the request is unknown.
+  // A proxy or another program answered, so the outcome is unknown.
   if (problem === null) return { kind: "unknown", detail: `status ${status} without a problem` };
   const { code, detail } = problem;
   if (code === "outcome-unknown" || code === "internal") return { kind: "unknown", detail };
-  if (PASSING.has(code)) return { kind: "again", code, detail, leader: problem.leader };
+  if (TRANSIENT.has(code)) return { kind: "again", code, detail, leader: problem.leader };
   return { kind: "refused", code, detail };
 }
 

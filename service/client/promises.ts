@@ -13,7 +13,6 @@ export type Promised<T> = {
 
 /** The same as `Client`, with promises. They reject with `Failed` or `Unknown`. */
 export interface PromiseClient extends Promised<Client> {
-  /** Ends the connections. */
   readonly close: () => Promise<void>;
 }
 

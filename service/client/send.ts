@@ -27,7 +27,6 @@ export interface Outgoing {
 /** Makes one attempt at the server `url`. Interrupting it ends the connection. */
 export type Send = (url: string, request: Outgoing) => Effect.Effect<Attempt>;
 
-/** What all requests have in common. */
 export interface SendOptions {
   readonly token?: string;
   /** The authority that must have signed the servers' certificates, as PEM. */
@@ -98,7 +97,7 @@ function attempt(
       response.on("data", (chunk: Buffer) => {
         bytes += chunk.length;
         chunks.push(chunk);
-        // Node has no longer strings.
+        // The body must fit into one string.
         if (bytes > constants.MAX_STRING_LENGTH) {
           response.destroy(
             new Error(`the answer has more than ${constants.MAX_STRING_LENGTH} bytes`),

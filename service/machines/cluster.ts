@@ -41,7 +41,7 @@ export interface ClusterState<S> {
 /** The response to a command. Bare commands have the kind `answered`, too. */
 export type ClusterResponse<R> = SessionResponse<R> | { readonly kind: "addressed" };
 
-/** Servers in the address book at most. */
+/** The maximum number of servers in the address book. */
 export const maxAddresses = 1000;
 
 /** The text of a command without a session. */
@@ -106,9 +106,9 @@ function applyAddress<S, R>(
   const entry = entryOf(text);
   const isNew = typeof entry !== "string" && !state.addresses.has(entry.id);
   const isFull = isNew && state.addresses.size >= maxAddresses;
-  const fault = typeof entry === "string" ? entry : isFull ? "the address book is full" : null;
-  if (fault !== null || typeof entry === "string") {
-    const detail = `address: ${fault}`;
+  const error = typeof entry === "string" ? entry : isFull ? "the address book is full" : null;
+  if (error !== null || typeof entry === "string") {
+    const detail = `address: ${error}`;
     return { state, response: { kind: "refused", reason: "malformed", detail } };
   }
   const { id, peer, client } = entry;
@@ -166,8 +166,8 @@ function bookOf(addresses: ReadonlyMap<ServerId, Address>): readonly Row[] {
   return [...addresses].map(([id, { peer, client }]) => [id, peer, client]);
 }
 
-function fail(fault: string): never {
-  throw new SnapshotError(`snapshot of a cluster: ${fault}`);
+function fail(error: string): never {
+  throw new SnapshotError(`snapshot of a cluster: ${error}`);
 }
 
 function readBook(text: string): ReadonlyMap<ServerId, Address> {
@@ -184,8 +184,8 @@ function readBook(text: string): ReadonlyMap<ServerId, Address> {
   for (const [at, row] of rows.entries()) {
     if (!Array.isArray(row) || row.length !== 3) fail(`addresses[${at}]: expected three texts`);
     const [id, peer, client] = row as unknown as Row;
-    const fault = validateAddress({ id, peer, client });
-    if (fault !== null) fail(`addresses[${at}]: ${fault}`);
+    const error = validateAddress({ id, peer, client });
+    if (error !== null) fail(`addresses[${at}]: ${error}`);
     if (id <= last) fail(`addresses[${at}][0]: not behind the server before`);
     last = id;
     addresses.set(id, { peer, client });

@@ -25,7 +25,7 @@ export interface Item {
   readonly revision: number;
 }
 
-/** What is used of a B+ tree. A clone shares what it has in common with its source. */
+/** The interface of a copy-on-write B+ tree. A clone shares its nodes with the original. */
 export interface Items {
   readonly size: number;
   get(key: string): Item | undefined;
@@ -38,7 +38,7 @@ export interface Items {
 
 /** All keys. Ordered by UTF-16 code units. */
 export interface KeyValueState {
-  /** It rises by one with each change, and by a leap with the restore of a backup. */
+  /** It rises by one with each change, and jumps at the restore of a backup. */
   readonly revision: number;
   /** It is never changed in place: a command changes a clone. */
   readonly items: Items;

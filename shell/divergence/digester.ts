@@ -1,20 +1,18 @@
-/** Hashes the text of a state in slices, so that the server goes on meanwhile. */
+/** Hashes the text of a state in slices, so that the event loop is not blocked. */
 import { createHash } from "node:crypto";
-import { isLeftPromise } from "../../state-machine/left-promise.ts";
+import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { messageOf } from "../driver/error-message.ts";
 import type { LogFunction } from "../driver/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../driver/snapshot-chunks.ts";
-import { saidBy } from "../driver/thrown.ts";
 import type { Digested } from "./digests.ts";
 
-/** What a digester needs. */
 export interface DigesterOptions<S> {
   readonly textOf: (state: S) => Iterable<string>;
   readonly initial: S;
-  readonly tell: LogFunction;
+  readonly log: LogFunction;
   readonly isCancelled: () => boolean;
 }
 
-/** Makes the digests of one server. */
 export class Digester<S> {
   readonly #options: DigesterOptions<S>;
   /** The digest of the first slice of the initial state's text. It must never change. */
@@ -47,7 +45,7 @@ export class Digester<S> {
         }
         digest = text.digest();
       } catch (error) {
-        this.#warn(saidBy(error));
+        this.#warn(messageOf(error));
       }
       done({ digest, chars: text.chars, isUnstable });
     };
@@ -69,11 +67,11 @@ export class Digester<S> {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
     const text = `cannot compare its state with other servers: ${why}; see the option \`digest\``;
-    this.#options.tell("error", "digest", text);
+    this.#options.log("error", "digest", text);
   }
 }
 
-/** The hash of a text whose parts are made when they are asked for. */
+/** The incremental hash of a lazily generated text. */
 class TextHash {
   readonly #hash = createHash("sha256");
   readonly #text: () => Iterable<string>;
@@ -92,7 +90,7 @@ class TextHash {
       if (done) return true;
       if (typeof value !== "string") {
         throw new TypeError(
-          `expected a text, got ${isLeftPromise(value) ? "a promise" : typeof value}`,
+          `expected a text, got ${silenceIfPromise(value) ? "a promise" : typeof value}`,
         );
       }
       // By code units, because a part may end within a surrogate pair.

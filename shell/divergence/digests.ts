@@ -1,9 +1,9 @@
 /**
- * Digests of the state, compared with the other replicas. They find what no exception shows: code
+ * Digests of the state, compared with the other replicas. They detect silent divergence: code
  * that ignores a command, computes something else, or reads a clock.
  *
  * Replicas need no messages to agree on indexes. Under load each takes a digest at the multiples of
- * a power of two, which grows with the load. At rest all have applied the same entry.
+ * a power of two, which grows with the load. When idle, all have applied the same entry.
  */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
 import type { ReplicaReport, ReplicaSet } from "./report.ts";
@@ -28,7 +28,6 @@ interface Comparison {
   readonly agrees: boolean;
 }
 
-/** The digests of one replica. */
 export class Digests {
   readonly #pause: number;
   readonly #own = new Map<LogIndex, string | null>();
@@ -40,11 +39,11 @@ export class Digests {
   #notBefore = Number.NEGATIVE_INFINITY;
   /** When the period is halved, unless a digest under load comes first. */
   #shrinksAt = Number.NEGATIVE_INFINITY;
-  /** The state is in doubt from this entry on, until a quorum has the same digest. */
+  /** The state is disputed from this entry on, until a quorum has the same digest. */
   #outvotedAt: LogIndex | null = null;
   #undecidedSince: number | null = null;
 
-  /** `pause` is the least time between two digests, and how long a doubt may stay undecided. */
+  /** `pause` is the minimum time between digests, and the timeout of an undecided mismatch. */
   constructor(pause: number) {
     this.#pause = pause;
   }
@@ -57,7 +56,7 @@ export class Digests {
     return false;
   }
 
-  /** Whether a digest is due after entry `index`, at which the replica stands. */
+  /** Whether a digest is due after entry `index`, the last one applied. */
   isDueAt(index: LogIndex, isAtRest: boolean, isWanted: boolean, now: number): boolean {
     if (now >= this.#shrinksAt) {
       this.#period = Math.max(1, this.#period / 2);
@@ -68,12 +67,10 @@ export class Digests {
     return isWanted || isAsked || (isAtRest && now >= this.#notBefore);
   }
 
-  /** The host begins a digest. */
   begun(): void {
     this.#isBusy = true;
   }
 
-  /** The host has made it. */
   made({ index, digest, chars, isUnstable }: Digested, now: number): void {
     if (isUnstable) this.forget();
     const pause = this.#pause + chars / CHARS_PER_MS;
@@ -91,7 +88,6 @@ export class Digests {
     );
   }
 
-  /** Takes the digests of `peer`. */
   take(peer: ServerId, { digests, health }: ReplicaReport): void {
     this.#others.set(peer, digests);
     if (health === "stopped") this.#comparisons.delete(peer);
@@ -109,7 +105,7 @@ export class Digests {
     this.#outvotedAt = index;
   }
 
-  /** The same in words, until a quorum has this state; else null. */
+  /** The reason for `outvoted`, until a quorum has this state; else null. */
   get outvote(): string | null {
     const index = this.#outvotedAt;
     return index === null ? null : `entry ${index} succeeded here, but a quorum threw at it`;
@@ -134,12 +130,12 @@ export class Digests {
   verdict(replicas: ReplicaSet, confirmed: LogIndex, now: number): string | null {
     for (const peer of replicas.members) this.#compare(peer, confirmed);
     const differing = this.differing(replicas);
-    const doubt = Math.max(this.#outvotedAt ?? -1, ...differing.map(([, index]) => index));
+    const disputed = Math.max(this.#outvotedAt ?? -1, ...differing.map(([, index]) => index));
     const agrees = (id: ServerId): boolean => {
       const found = this.#comparisons.get(id);
-      return found?.agrees === true && found.index >= doubt;
+      return found?.agrees === true && found.index >= disputed;
     };
-    if (doubt < 0 || replicas.isQuorumWith(agrees)) {
+    if (disputed < 0 || replicas.isQuorumWith(agrees)) {
       this.#outvotedAt = this.#undecidedSince = null;
       return null;
     }
@@ -149,7 +145,7 @@ export class Digests {
     if (mayAgree && now - this.#undecidedSince < this.#pause) return null;
     const names = differing.map(([id]) => id).join(", ");
     const hint = "if only the snapshots differ, see the option `digest`";
-    return `its state after entry ${doubt} differs from that of ${names} (${hint})`;
+    return `its state after entry ${disputed} differs from that of ${names} (${hint})`;
   }
 
   #compare(peer: ServerId, confirmed: LogIndex): void {

@@ -2,15 +2,15 @@
  * The entries at which `apply` threw, compared with the other replicas. A command that fails on all
  * is harmless. One that fails only here, as on old code during an upgrade, splits the state.
  *
- * What a client was told counts first, then a quorum. Otherwise success counts: code that throws is
+ * An acknowledged outcome wins, then that of a quorum. Otherwise success wins: code that throws is
  * mostly code that does not know the command.
  */
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { FailureVote, ReplicaReport, ReplicaSet } from "./report.ts";
 
-/** Failures in one report at most. */
+/** The maximum number of failures in one report. */
 export const MAX_REPORTED = 1024;
-/** Failures that are remembered at least. Of older entries the outcome is unknown. */
+/** The minimum number of failures retained. Older outcomes are unknown. */
 const REMEMBERED = 50_000;
 
 /** A failure of this replica that is not confirmed yet. */
@@ -21,14 +21,14 @@ export interface OpenFailure {
 }
 
 /** Another replica has applied the entry at which this one threw. */
-export interface Objection {
+export interface ConflictingVote {
   readonly index: LogIndex;
   readonly by: ServerId;
 }
 
 /** The failures of one replica, and its votes on those of others. */
 export class Failures {
-  /** Rising. It has all failures after `#knownAfter`. */
+  /** All failures after `#knownAfter`, in ascending order. */
   readonly #indexes: LogIndex[] = [];
   #knownAfter: LogIndex;
   readonly #open = new Map<LogIndex, OpenFailure>();
@@ -57,7 +57,7 @@ export class Failures {
     return failure;
   }
 
-  /** A client was told that the entry has succeeded. */
+  /** The entry's success was acknowledged to a client. */
   acknowledged(index: LogIndex, term: Term): void {
     const range = this.#acknowledged.get(term);
     if (range === undefined) this.#acknowledged.set(term, { first: index, last: index });
@@ -65,22 +65,23 @@ export class Failures {
   }
 
   /**
-   * Whether a failure is confirmed; an objection if it is refuted. Until `hasWaited`, every live
-   * member must vote. `reportOf` gives a member's latest report, or null for an earlier release.
+   * Whether a failure is confirmed; the conflicting vote if it is refuted. Until `hasWaited`, every
+   * live member must vote. `reportOf` gives a member's latest report, or null for an earlier
+   * release.
    */
   verdictOn(
     { index, votes }: OpenFailure,
     replicas: ReplicaSet,
     hasWaited: boolean,
     reportOf: (id: ServerId) => ReplicaReport | null | undefined,
-  ): "confirmed" | "open" | Objection {
+  ): "confirmed" | "open" | ConflictingVote {
     const hasVoted = (id: ServerId): boolean => votes.has(id) || reportOf(id) === null;
     const isAwaited = (id: ServerId): boolean =>
       !hasVoted(id) && replicas.isLive(id) && (!hasWaited || id === replicas.leaderId);
     if (replicas.members.some(isAwaited)) return "open";
     const by = replicas.members.find((id) => votes.get(id) === "succeeded");
     const agrees = by === undefined ? hasVoted : (id: ServerId) => votes.get(id) === "failed";
-    // Raft lets a follower work that reaches only its leader, so the word of one must do.
+    // Raft lets a follower work that reaches only its leader, so one healthy peer must suffice.
     const vouches = (id: ServerId): boolean => {
       const report = reportOf(id);
       if (report === null) return id === replicas.leaderId;
@@ -98,8 +99,10 @@ export class Failures {
     this.#agreed.delete(peer);
   }
 
-  /** Takes the votes of `peer`. Gives its objection if it has acknowledged an entry. */
-  takeVotes(peer: ServerId, { votes }: ReplicaReport): Objection | null {
+  /**
+   * Records the votes of `peer`. Returns a conflict if it acknowledged an entry that failed here.
+   */
+  takeVotes(peer: ServerId, { votes }: ReplicaReport): ConflictingVote | null {
     const voted = new Map(votes);
     for (const [index, vote] of voted) {
       if (vote === "acknowledged" && this.#hasFailed(index)) return { index, by: peer };
@@ -115,7 +118,7 @@ export class Failures {
   }
 
   /**
-   * Takes the failures of `peer`. Gives an entry that has succeeded here, up to `confirmed`,
+   * Takes the failures of `peer`. Returns an entry that has succeeded here, up to `confirmed`,
    * although the cluster has confirmed its failure; null if there is no new one.
    */
   takeFailures(peer: ServerId, report: ReplicaReport, confirmed: LogIndex): LogIndex | null {
@@ -147,11 +150,11 @@ export class Failures {
   }
 
   /** The votes that `peer` has asked for, each once. A replica that has diverged knows nothing. */
-  takeOwnVotes(peer: ServerId, confirmed: LogIndex, isSound: boolean): ReplicaReport["votes"] {
+  takeOwnVotes(peer: ServerId, confirmed: LogIndex, isHealthy: boolean): ReplicaReport["votes"] {
     const votes: (readonly [LogIndex, FailureVote])[] = [];
     const rest: LogIndex[] = [];
     for (const index of this.#asked.get(peer) ?? []) {
-      const vote = isSound ? this.#voteOn(index, confirmed) : "unknown";
+      const vote = isHealthy ? this.#voteOn(index, confirmed) : "unknown";
       if (vote === null) rest.push(index);
       else votes.push([index, vote]);
     }
@@ -165,8 +168,8 @@ export class Failures {
     if (index <= this.#knownAfter || index <= this.#outvotedAt) return "unknown";
     if (index > confirmed) return null;
     const ranges = [...this.#acknowledged.values()];
-    const isTold = ranges.some(({ first, last }) => first <= index && index <= last);
-    return isTold ? "acknowledged" : "succeeded";
+    const isAcknowledged = ranges.some(({ first, last }) => first <= index && index <= last);
+    return isAcknowledged ? "acknowledged" : "succeeded";
   }
 
   #hasFailed(index: LogIndex): boolean {

@@ -1,4 +1,4 @@
-/** What replicas tell each other of their state machines, beside Raft's messages. */
+/** The reports that replicas exchange about their state machines, beside Raft's messages. */
 import {
   configurationOf,
   isQuorum,
@@ -32,7 +32,6 @@ export interface ReplicaReport {
 
 /** The members, as one replica sees them at one moment. */
 export class ReplicaSet {
-  /** The other members. */
   readonly members: readonly ServerId[];
   readonly #self: ServerId;
   readonly #state: State;

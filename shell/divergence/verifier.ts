@@ -1,5 +1,5 @@
 /**
- * Keeps a replica from diverging in silence. It applies each committed entry at once, but from a
+ * Detects the divergence of a replica. It applies each committed entry at once, but from a
  * failure on it holds the outcomes back until the other replicas have confirmed that failure.
  * Clients, reads and snapshots see only what is confirmed. `docs/divergence.md` explains the rules.
  */
@@ -8,7 +8,7 @@ import type { LogFunction } from "../driver/log.ts";
 import type { Outcome, Replica, Restored } from "../driver/replica.ts";
 import type { Timing } from "../driver/timers.ts";
 import { type Digested, Digests } from "./digests.ts";
-import { Failures, type Objection, type OpenFailure } from "./failures.ts";
+import { type ConflictingVote, Failures, type OpenFailure } from "./failures.ts";
 import { type ReplicaReport, ReplicaSet } from "./report.ts";
 
 /** Election timeouts after which requests no longer wait for a failure to be confirmed. */
@@ -22,13 +22,12 @@ export interface Reporting<S> {
   readonly digest: ((at: Restored<S>) => void) | null;
 }
 
-/** What a verifier needs of its driver. */
 export interface VerifierHost<S, R> {
   readonly id: ServerId;
   /** A unique name of this run of the server. */
   readonly run: string;
   readonly timing: Timing;
-  readonly tell: LogFunction;
+  readonly log: LogFunction;
   /** Null if the transport carries no reports: then every outcome counts at once. */
   readonly reporting: Reporting<S> | null;
   /** The outcome of `entry` counts now. Returns whether a client was given it. */
@@ -48,7 +47,6 @@ interface Heard {
   readonly report: ReplicaReport | null;
 }
 
-/** The checked state machine of one server. */
 export class Verifier<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #host: VerifierHost<S, R>;
@@ -58,13 +56,13 @@ export class Verifier<S, R> {
   #failures: Failures;
   #at: Restored<S>;
   #held: Held<S, R>[] = [];
-  /** Why it applies nothing any more. */
+  /** Why the replica has stopped applying entries. */
   #stopped: string | null = null;
   #differs: string | null = null;
   /** A failure has stayed open for too long. */
   #unconfirmed: string | null = null;
   #progressAt = 0;
-  /** The peers that were last told of as different. */
+  /** The differing peers that were logged last. */
   #differing = "";
   #takesDigests = false;
   /** There is something to decide or to report before the next heartbeat. */
@@ -98,7 +96,7 @@ export class Verifier<S, R> {
   }
 
   /** Whether `peer` has lately reported that it serves. */
-  isSound(peer: ServerId, now: number): boolean {
+  isHealthy(peer: ServerId, now: number): boolean {
     return this.#isLive(peer, now) && this.#heard.get(peer)?.report?.health === "sound";
   }
 
@@ -127,7 +125,7 @@ export class Verifier<S, R> {
     return true;
   }
 
-  /** Takes the report of `peer`; null says that it sends none. */
+  /** Records the report of `peer`; null if it runs a release without reports. */
   reported(peer: ServerId, report: ReplicaReport | null, now: number): void {
     if (this.#heard.get(peer)?.report?.run !== report?.run) this.#failures.restarted(peer);
     this.#heard.set(peer, { at: now, report });
@@ -137,8 +135,8 @@ export class Verifier<S, R> {
     this.#digests.take(peer, report);
     if (outvoted !== null) this.#digests.outvoted(outvoted);
     this.#isDirty ||= outvoted !== null;
-    const objection = this.#failures.takeVotes(peer, report);
-    if (objection !== null) this.#stop(objection);
+    const conflict = this.#failures.takeVotes(peer, report);
+    if (conflict !== null) this.#stop(conflict);
   }
 
   digested(digested: Digested, now: number): void {
@@ -153,26 +151,26 @@ export class Verifier<S, R> {
     this.#waiting.push({ index: this.#replica.at.index, until, done });
   }
 
-  /** Decides what can be decided, and reports. Called after each batch of inputs. */
+  /** Confirms outcomes, compares digests and sends reports. Called after each batch of inputs. */
   settle(state: State, now: number): void {
     const { id, reporting, timing } = this.#host;
     if (reporting === null) return;
     const isRound = now - this.#lastRound.at >= timing.heartbeatInterval;
-    if (!isRound && !this.#hasNews && this.#held.length + this.#waiting.length === 0) return;
+    if (!isRound && !this.#hasUpdates && this.#held.length + this.#waiting.length === 0) return;
     const replicas = new ReplicaSet(id, state, (peer) => this.#isLive(peer, now));
-    const canCompare = replicas.members.some((peer) => !this.#isMute(peer));
+    const canCompare = replicas.members.some((peer) => !this.#sendsNoReports(peer));
     this.#takesDigests = reporting.digest !== null && canCompare;
     this.#release(replicas, now);
     if (this.#stopped === null) this.#compare(replicas, isRound, now);
     if (isRound) this.#lastRound = { at: now, index: this.#replica.at.index };
-    if (!isRound && !this.#hasNews) return;
+    if (!isRound && !this.#hasUpdates) return;
     this.#isDirty = false;
     for (const peer of new Set([...replicas.members, ...this.#failures.askers])) {
       reporting.send(peer, this.#reportFor(peer));
     }
   }
 
-  get #hasNews(): boolean {
+  get #hasUpdates(): boolean {
     return this.#isDirty || this.#failures.hasVotes(this.#at.index);
   }
 
@@ -190,8 +188,8 @@ export class Verifier<S, R> {
 
   #confirm(entry: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
     this.#at = at;
-    const isTold = this.#host.confirm(entry, outcome) && outcome?.failure === null;
-    if (isTold) this.#failures.acknowledged(entry.index, entry.term);
+    const isAcknowledged = this.#host.confirm(entry, outcome) && outcome?.failure === null;
+    if (isAcknowledged) this.#failures.acknowledged(entry.index, entry.term);
   }
 
   /** Confirms the outcomes up to the first failure that is still open. */
@@ -213,8 +211,8 @@ export class Verifier<S, R> {
     // The wait counts from the last progress, because a replay may bring many failures at once.
     if (count > 0 || this.#held.length === 0) this.#progressAt = now;
     const open = this.#held[0]?.failure;
-    const patience = UNCONFIRMED * this.#host.timing.electionTimeout;
-    const isStuck = open && now - Math.max(open.since, this.#progressAt) >= patience;
+    const timeout = UNCONFIRMED * this.#host.timing.electionTimeout;
+    const isStuck = open && now - Math.max(open.since, this.#progressAt) >= timeout;
     const what = "and too few servers say whether theirs did; see that this one reaches the others";
     this.#unconfirmed = isStuck ? `its state machine threw at entry ${open.index}, ${what}` : null;
   }
@@ -228,7 +226,7 @@ export class Verifier<S, R> {
     const differing = this.#digests.differing(replicas).map(([peer]) => peer);
     if (differing.length > 0 && differing.join() !== this.#differing) {
       const text = `has a state that differs from that of ${differing.join(", ")}`;
-      this.#host.tell("warn", "state-differs", text, { peers: differing });
+      this.#host.log("warn", "state-differs", text, { peers: differing });
     }
     this.#differing = differing.join();
     const isAwaited = (peer: ServerId, at: LogIndex): boolean => {
@@ -248,7 +246,7 @@ export class Verifier<S, R> {
     this.#host.reporting?.digest?.(this.#replica.at);
   }
 
-  #stop({ index, by }: Objection): void {
+  #stop({ index, by }: ConflictingVote): void {
     const thrown = this.#held.find(({ entry }) => entry.index === index)?.outcome?.failure?.message;
     this.#stopped = `${thrown ?? `the state machine threw at entry ${index}`}, but not on ${by}`;
     this.#held = [];
@@ -260,7 +258,7 @@ export class Verifier<S, R> {
     return now - (this.#heard.get(peer)?.at ?? this.#startedAt) < this.#host.timing.electionTimeout;
   }
 
-  #isMute(peer: ServerId): boolean {
+  #sendsNoReports(peer: ServerId): boolean {
     return this.#heard.get(peer)?.report === null;
   }
 }

@@ -1,4 +1,4 @@
-/** What a subscriber to applied entries asks for, and what it gets. */
+/** The options and events of a subscription to applied entries. */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 
 /** A committed command that this server has applied. Indexes rise, but skip Raft's own entries. */
@@ -39,7 +39,6 @@ export interface Gap<S> {
 /** What a subscriber gets, in the order of the log. */
 export type AppliedEvent<S, R, C = string> = AppliedCommand<R, C> | FailedCommand | Gap<S>;
 
-/** The options of a subscription. */
 export interface SubscribeOptions {
   /**
    * The last index that the subscriber knows. If the server has applied more, a gap comes first.

@@ -1,6 +1,6 @@
 /**
  * One running server: it takes inputs in batches, steps the kernel, and carries out its effects in
- * order. It is synchronous and has no clock. `Host` does what takes time, and reports the outcome
+ * order. It is synchronous and has no clock. `Host` does the I/O, and reports the outcome
  * as an input. The kernel makes every decision of the protocol.
  */
 import * as Effect from "effect/Effect";
@@ -22,31 +22,31 @@ import {
 } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { Verifier } from "../divergence/verifier.ts";
-import { Registrar } from "../identity/registrar.ts";
+import { IdentityProposer } from "../identity/identity-proposer.ts";
 import { Announcements } from "./announcements.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
+import { messageOf } from "./error-message.ts";
 import { Health } from "./health.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
-import { Intake, isRejected } from "./intake.ts";
 import { LastHeard } from "./last-heard.ts";
 import { successorOf } from "./leadership-transfer.ts";
 import type { LogFunction } from "./log.ts";
 import { Members } from "./members.ts";
 import { nonMemberReason } from "./non-member-filter.ts";
+import { QuorumProbe } from "./quorum-probe.ts";
 import { type Outcome, Replica, type Restored } from "./replica.ts";
-import { type Ask, failureOf, Requests } from "./requests.ts";
-import { RollCall } from "./roll-call.ts";
+import { isRejected, RequestBatcher } from "./request-batcher.ts";
+import { failureOf, Requests, type ServerRequest } from "./requests.ts";
 import { type Counters, removalText, type Status, Stopped, statusOf } from "./server.ts";
 import type { Journal } from "./services.ts";
 import { Snapshots } from "./snapshots.ts";
-import { saidBy } from "./thrown.ts";
 import { Timers } from "./timers.ts";
 import { validateRequest } from "./validate-request.ts";
 
 /** An effect, and the request that caused it. */
 interface Item<S, R> {
   readonly effect: Action;
-  readonly ask: Ask<S, R> | null;
+  readonly request: ServerRequest<S, R> | null;
 }
 
 export class Driver<S, R> {
@@ -58,25 +58,25 @@ export class Driver<S, R> {
   readonly #stream = new EffectStream<Item<S, R>>();
   readonly #requests = new Requests<S, R>();
   readonly #snapshots: Snapshots;
-  readonly #intake: Intake<S, R>;
+  readonly #batcher: RequestBatcher<S, R>;
   readonly #verifier: Verifier<S, R>;
-  readonly #registrar: Registrar | null;
+  readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
-  readonly #tell: LogFunction;
+  readonly #log: LogFunction;
   readonly #announcements: Announcements;
-  readonly #fitness: Health;
+  readonly #health: Health;
   readonly #lastHeard: LastHeard;
   readonly #counters: Record<string, number> = {};
   #state: State;
   #now: number;
-  /** What is done at the end of the batch. */
+  /** The effects to perform at the end of the batch. */
   #ready: Item<S, R>[] = [];
   /** Received snapshots that the kernel will install, in that order. */
   readonly #received: Restored<S>[] = [];
-  /** When a leader that has diverged may next try to hand over. */
-  #nextHandOver = 0;
+  /** When a leader that has diverged may next try a leadership transfer. */
+  #nextTransferAt = 0;
   #stopped: string | null = null;
-  /** Since which entry this server is no member, as others say or its own log. */
+  /** Since which entry this server is no member, according to its peers or its own log. */
   #removedAt: LogIndex | null = null;
 
   /** Throws `InvariantError` if no kernel can have left this durable state. */
@@ -93,32 +93,32 @@ export class Driver<S, R> {
     this.#snapshots = new Snapshots(options.snapshots, {
       save: (snapshot) => this.#saveSnapshot(snapshot),
       compact: (lastIndex) => {
-        // The entries are what heals a replica that has diverged.
+        // A diverged replica needs the entries to recover.
         if (this.#verifier.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
       },
     });
     this.#members = new Members(
       durable.snapshot,
-      options.acquaintances,
-      () => options.gate?.isAdded ?? false,
+      options.peerRegistry,
+      () => options.admission?.isAdded ?? false,
     );
-    this.#tell = host.tell ?? (() => {});
-    this.#fitness = new Health(options.timing.electionTimeout, this.#tell);
+    this.#log = host.log ?? (() => {});
+    this.#health = new Health(options.timing.electionTimeout, this.#log);
     this.#announcements = new Announcements(
       options.config.id,
-      this.#tell,
+      this.#log,
       options.onLeader ?? (() => {}),
     );
     this.#lastHeard = new LastHeard(options.timing, now);
-    this.#intake = this.#newIntake(run);
-    this.#registrar = options.gate ? new Registrar(options.gate) : null;
+    this.#batcher = this.#newBatcher(run);
+    this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
     this.#verifier = new Verifier(
       new Replica(options.machine, restored),
       {
         id: options.config.id,
         run,
         timing: options.timing,
-        tell: this.#tell,
+        log: this.#log,
         reporting: options.reporting ?? null,
         confirm: (entry, outcome) => this.#confirm(entry, outcome),
       },
@@ -128,7 +128,7 @@ export class Driver<S, R> {
     this.#code = options.code ?? { step, recover };
     const { state, effects } = this.#code.recover(options.config, durable);
     this.#state = state;
-    this.#registrar?.stepped(state);
+    this.#identityProposer?.stepped(state);
     journal?.started(options.config, durable, state);
     for (const effect of effects) {
       // The snapshot is restored already, and a start asks for nothing else.
@@ -136,26 +136,26 @@ export class Driver<S, R> {
     }
   }
 
-  #newIntake(run: string): Intake<S, R> {
+  #newBatcher(run: string): RequestBatcher<S, R> {
     const { maxRequests, machine, config, timing } = this.#options;
     const { maxCommandChars = Number.POSITIVE_INFINITY } = this.#options;
     const proposeRecord = (command: string): boolean =>
       !isRejected(this.#step({ kind: "propose", command }), "propose");
-    return new Intake(
+    return new RequestBatcher(
       {
         maxRequests,
         maxCommandChars,
         run,
-        rollCall: new RollCall(config, timing.electionTimeout, () => this.#now),
+        quorumProbe: new QuorumProbe(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
-        step: (event, ask) => this.#step(event, ask),
-        fault: (ask) => validateRequest(ask, machine) ?? this.#members.fault(ask),
+        step: (event, request) => this.#step(event, request),
+        validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
         takeSnapshot: (answer) =>
           this.#verifier.whenCompared(this.#now, () => {
             if (this.#verifier.divergence !== null) return;
             this.#snapshots.asked(answer, this.#state, this.#verifier.at);
           }),
-        beforeProposing: () => this.#registrar?.register(this.#state, proposeRecord),
+        beforeProposing: () => this.#identityProposer?.register(this.#state, proposeRecord),
         count: (name, by) => this.#count(name, by),
       },
       this.#requests,
@@ -164,7 +164,7 @@ export class Driver<S, R> {
 
   /** Handles `inputs` in order at the time `now` (ms). Throws if an invariant is broken. */
   handle(inputs: readonly Input<S, R>[], now: number): void {
-    if (this.#fitness.isCondemned) return this.refuseAll(inputs);
+    if (this.#health.isQuarantined) return this.refuseAll(inputs);
     let taken = 0;
     try {
       this.#now = now;
@@ -176,29 +176,30 @@ export class Driver<S, R> {
       }
       this.#finish(now);
     } catch (error) {
-      this.stop(saidBy(error));
+      this.stop(messageOf(error));
       this.refuseAll(inputs.slice(taken));
       throw error;
     }
   }
 
   #finish(now: number): void {
-    const hanging = this.#fitness.beginsToHang(now);
+    const hanging = this.#health.beginsToHang(now);
     if (hanging !== null) this.#abandon(hanging);
-    this.#intake.propose();
-    this.#intake.change();
-    this.#intake.read();
-    // Messages that arrived come first: a timeout would say that they did not.
+    this.#batcher.propose();
+    this.#batcher.change();
+    this.#batcher.read();
+    // Messages are handled before timers, so that no timeout fires spuriously.
     for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
       const isHeld =
-        due.kind === "election-timeout" && this.#options.gate?.mayCampaign(this.#state) === false;
+        due.kind === "election-timeout" &&
+        this.#options.admission?.mayCampaign(this.#state) === false;
       if (isHeld) this.#timers.reset("election", now);
       else this.#step(due);
     }
     this.#carryOut();
     this.#verify(now);
     // Reads that came while the last one was open have waited for this.
-    if (this.#intake.read() || this.#ready.length > 0) this.#carryOut();
+    if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
     this.#noticeRemoval();
     const write = this.#stream.takeWrite();
     if (write !== null) this.#write(write);
@@ -206,8 +207,8 @@ export class Driver<S, R> {
   }
 
   /** When `handle` is due even without input. */
-  nextLook(now: number): number {
-    return this.#timers.nextLook(now);
+  nextDeadline(now: number): number {
+    return this.#timers.nextDeadline(now);
   }
 
   get machineState(): S {
@@ -218,7 +219,7 @@ export class Driver<S, R> {
     const told = { appliedIndex: this.#verifier.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, told);
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
-    const status = { ...plain, peers, ...this.#options.gate?.status };
+    const status = { ...plain, peers, ...this.#options.admission?.status };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };
     const trouble = this.#trouble;
     return trouble === null ? status : { ...status, trouble };
@@ -226,11 +227,11 @@ export class Driver<S, R> {
 
   /** Why this server refuses requests although it runs; null if it takes them. */
   get #trouble(): string | null {
-    return this.#fitness.trouble ?? this.#fitness.divergence;
+    return this.#health.trouble ?? this.#health.divergence;
   }
 
   get counters(): Counters {
-    return { ...this.#counters, requests_pending: this.#intake.pending };
+    return { ...this.#counters, requests_pending: this.#batcher.pending };
   }
 
   get hasStopped(): boolean {
@@ -245,11 +246,11 @@ export class Driver<S, R> {
     this.#abandon(reason);
   }
 
-  /** Answers all requests, because nobody knows when this server could. */
+  /** Fails all pending requests, because the server may never be able to answer them. */
   #abandon(reason: string): void {
-    this.#announcements.apart();
+    this.#announcements.withdrawn();
     this.#snapshots.stop(reason);
-    this.#intake.abandon(reason);
+    this.#batcher.abandon(reason);
   }
 
   /** Answers requests that came after the server stopped. */
@@ -257,42 +258,41 @@ export class Driver<S, R> {
     const message = this.#stopped ?? this.#trouble ?? "";
     const failure = Effect.fail(new Stopped({ message }));
     for (const input of inputs) {
-      if (input.kind === "ask") input.ask.answer(failure);
+      if (input.kind === "request") input.request.answer(failure);
     }
   }
 
   /**
-   * Takes no part any more, because a leader contradicts an entry that is committed here. Committed
-   * data was lost somewhere, or a message was forged. The process and its data stay for whoever has
-   * to find out.
+   * Quarantines the server: a leader contradicts an entry that is committed here, so committed data
+   * was lost or a message was forged. The process and its data stay for diagnosis.
    */
-  #condemn({ from, term }: Message, detail: string): void {
+  #quarantine({ from, term }: Message, detail: string): void {
     const what = `${from}, as leader of term ${term}, contradicts the log: ${detail}`;
     const why = `${what}; committed data was lost somewhere, or a message was forged`;
-    this.#host.condemn?.(why);
-    this.#leave(why);
+    this.#host.quarantine?.(why);
+    this.#withdraw(why);
   }
 
-  /** Takes no part any more, although the process goes on. */
-  #leave(why: string): void {
+  /** Withdraws from the cluster for good. The process keeps running. */
+  #withdraw(why: string): void {
     this.#options.subscriptions?.stop(new Stopped({ message: why }));
-    if (this.#fitness.condemn(why)) this.#abandon(why);
+    if (this.#health.quarantine(why)) this.#abandon(why);
   }
 
-  /** Whether the kernel may know of this event. */
-  #heeds(event: Event): boolean {
+  /** Whether the event passes the non-member filter. */
+  #admits(event: Event): boolean {
     if (event.kind !== "message") return true;
-    const fault = this.nonMemberReason(event.message);
-    if (fault !== null) this.#count(fault);
+    const reason = this.nonMemberReason(event.message);
+    if (reason !== null) this.#count(reason);
     else this.#lastHeard.heard(event.message.from, this.#now);
-    if (fault === null) this.#intake.heard(event.message);
-    return fault === null;
+    if (reason === null) this.#batcher.heard(event.message);
+    return reason === null;
   }
 
   /** Why the message of a server that is no member is dropped; null if it is not. */
   nonMemberReason(message: Message): string | null {
-    const { config, acquaintances } = this.#options;
-    const isRemoved = (id: ServerId): boolean => acquaintances?.isRemoved(id) ?? false;
+    const { config, peerRegistry } = this.#options;
+    const isRemoved = (id: ServerId): boolean => peerRegistry?.isRemoved(id) ?? false;
     return nonMemberReason(config, this.#state, message, isRemoved);
   }
 
@@ -303,10 +303,10 @@ export class Driver<S, R> {
   #take(input: Input<S, R>): void {
     switch (input.kind) {
       case "event":
-        if (this.#heeds(input.event)) this.#step(input.event);
+        if (this.#admits(input.event)) this.#step(input.event);
         return;
-      case "ask":
-        return this.#ask(input.ask);
+      case "request":
+        return this.#request(input.request);
       case "snapshot-received": {
         const effects = this.#step({ kind: "message", message: input.message });
         const isTaken = effects.some(({ kind }) => kind === "install-snapshot");
@@ -316,11 +316,11 @@ export class Driver<S, R> {
       case "written":
         return this.#written();
       case "snapshot-saved":
-        this.#tellSnapshot("stored", input.snapshot, { bytes: input.bytes });
+        this.#logSnapshot("stored", input.snapshot, { bytes: input.bytes });
         return this.#snapshots.saved(input.snapshot, input.bytes);
       case "snapshot-impossible":
         this.#count(input.failure._tag === "Refused" ? "snapshots_too_large" : "snapshots_failed");
-        this.#tell("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
+        this.#log("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
         return this.#snapshots.impossible(input.failure);
       case "report":
         return this.#verifier.reported(input.from, input.report, this.#now);
@@ -328,72 +328,72 @@ export class Driver<S, R> {
         this.#count("digests");
         return this.#verifier.digested(input.digested, this.#now);
       case "outcast":
-        return this.#leave(input.why);
+        return this.#withdraw(input.why);
       case "wake":
         return;
     }
   }
 
   /** Steps the kernel, and sorts its effects: now, at the end of the batch, or after a write. */
-  #step(event: Event, ask: Ask<S, R> | null = null): readonly KernelEffect[] {
-    if (this.#fitness.isCondemned) return [];
+  #step(event: Event, request: ServerRequest<S, R> | null = null): readonly KernelEffect[] {
+    if (this.#health.isQuarantined) return [];
     const { state, effects } = this.#code.step(this.#options.config, this.#state, event);
     this.#state = state;
-    this.#registrar?.stepped(state);
+    this.#identityProposer?.stepped(state);
     this.#journal?.stepped(event, state, effects);
     this.#count("kernel_steps");
     for (const effect of effects) {
       if (effect.kind === "ignored" && effect.reason === "conflicts-with-committed") {
-        if (event.kind === "message") this.#condemn(event.message, effect.detail);
+        if (event.kind === "message") this.#quarantine(event.message, effect.detail);
       }
       if (effect.kind === "persist") this.#stream.pushWrite(effect);
       else if (effect.kind === "reset-timer")
         this.#timers.reset(effect.timer, this.#now, effect.atLeast);
       else {
-        const item = { effect, ask };
+        const item = { effect, request };
         if (overtakes(effect) || this.#stream.mayPass(item)) this.#ready.push(item);
       }
     }
     const leads = state.role.kind === "leader" ? this.#options.config.id : state.leaderId;
-    // Only a leader's word shows that it was added again.
+    // Only a message from a leader shows that the server was added again.
     if (leads !== null) this.#removedAt = null;
     this.#requests.follows(leads, state.currentTerm);
     return effects;
   }
 
-  #ask(ask: Ask<S, R>): void {
-    // A replica that has diverged still votes and stores entries, and may hand leadership over.
-    const isExempt = ask.kind === "transfer-leadership" && this.#fitness.trouble === null;
-    if (this.#trouble === null || isExempt) this.#intake.take(ask);
-    else this.refuseAll([{ kind: "ask", ask }]);
+  #request(request: ServerRequest<S, R>): void {
+    // A replica that has diverged still votes and stores entries, and may transfer leadership.
+    const isExempt = request.kind === "transfer-leadership" && this.#health.trouble === null;
+    if (this.#trouble === null || isExempt) this.#batcher.take(request);
+    else this.refuseAll([{ kind: "request", request }]);
   }
 
   /** Whether a change to these voters must wait until the log has bound their incarnations. */
   awaitsIdentityOf(voters: readonly ServerId[]): boolean {
-    return this.#registrar?.mustWait(this.#state, voters) ?? false;
+    return this.#identityProposer?.mustWait(this.#state, voters) ?? false;
   }
 
   /** Lets the verifier decide and report, and acts if this replica has diverged. */
   #verify(now: number): void {
     const { index } = this.#verifier.at;
     this.#verifier.settle(this.#state, now);
-    const why = this.#fitness.diverges(this.#verifier.divergence);
+    const why = this.#health.diverges(this.#verifier.divergence);
     if (why !== undefined) {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
     }
     this.#serve(index);
-    if (this.#verifier.divergence === null || now < this.#nextHandOver) return;
+    if (this.#verifier.divergence === null || now < this.#nextTransferAt) return;
     const { status } = this;
-    const peers = status.peers.filter(({ id }) => this.#verifier.isSound(id, now));
+    const peers = status.peers.filter(({ id }) => this.#verifier.isHealthy(id, now));
     const to = successorOf({ ...status, peers });
     if (to === null) return;
-    this.#nextHandOver = now + this.#options.timing.electionTimeout;
+    this.#nextTransferAt = now + this.#options.timing.electionTimeout;
     this.#step({ kind: "transfer-leadership", to });
   }
 
   #written(): void {
-    const tooLong = this.#fitness.writeEnds(this.#now);
+    const tooLong = this.#health.writeEnds(this.#now);
     if (tooLong !== null) this.#announcements.slowWrite(tooLong, this.#now);
     this.#stream.written(({ currentTerm, lastIndex, lastTerm }, released) => {
       for (const item of released) this.#ready.push(item);
@@ -402,51 +402,51 @@ export class Driver<S, R> {
   }
 
   #write(write: PersistEffect): void {
-    // The journal must know of everything that a restart can find on the disk.
+    // The journal must contain every step that a restart can find on the disk.
     this.#journal?.flush();
-    this.#fitness.writeBegins(this.#now);
+    this.#health.writeBegins(this.#now);
     this.#count("writes");
     this.#count("entries_written", write.entries.length);
     this.#host.write(write);
   }
 
-  /** Carries out effects in order. What others see of them is in the journal before. */
+  /** Performs the ready effects in order. The journal is flushed before they become visible. */
   #carryOut(): void {
     this.#journal?.flush();
     const applied = this.#verifier.at.index;
     while (this.#ready.length > 0) {
       const items = this.#ready;
       this.#ready = [];
-      for (const { effect, ask } of items) this.#perform(effect, ask);
+      for (const { effect, request } of items) this.#perform(effect, request);
     }
     this.#serve(applied);
   }
 
-  /** Lets clients and snapshots see what is confirmed. Before, that was entry `applied`. */
+  /** Serves reads and snapshots from the confirmed state. `applied` is its previous index. */
   #serve(applied: LogIndex): void {
     if (this.#verifier.divergence !== null) return;
     const { index, state } = this.#verifier.at;
     this.#requests.serveReads(index, state);
     if (index === applied) return;
-    this.#tellApplied(state);
+    this.#notifyApplied(state);
     this.#snapshots.consider(this.#state, this.#verifier.at);
   }
 
   /** Each server of a cluster may throw at the same entry, so none stops for it. */
-  #tellApplied(state: S): void {
+  #notifyApplied(state: S): void {
     const isGood = this.#announcements.callBack("onApplied", () => this.#options.onApplied(state));
     if (!isGood) this.#count("callbacks_failed");
   }
 
-  #tellSnapshot(verb: string, { lastIndex, lastTerm }: Snapshot, facts: object = {}): void {
+  #logSnapshot(verb: string, { lastIndex, lastTerm }: Snapshot, facts: object = {}): void {
     const text = `${verb} a snapshot up to entry ${lastIndex}`;
-    this.#tell("info", "snapshot", text, { lastIndex, lastTerm, ...facts });
+    this.#log("info", "snapshot", text, { lastIndex, lastTerm, ...facts });
   }
 
-  #perform(effect: Action, ask: Ask<S, R> | null): void {
+  #perform(effect: Action, request: ServerRequest<S, R> | null): void {
     switch (effect.kind) {
       case "send":
-        return this.#fitness.trouble === null ? this.#host.send(effect.message) : undefined;
+        return this.#health.trouble === null ? this.#host.send(effect.message) : undefined;
       case "send-snapshot":
         if (this.#verifier.divergence === null) return this.#host.sendSnapshot(effect.message);
         return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });
@@ -461,7 +461,7 @@ export class Driver<S, R> {
         // Its commands are proposed again, one by one.
         if (effect.request === "propose-batch") return;
         this.#count(`rejected_${effect.reason}`);
-        if (ask?.kind === effect.request) return ask.answer(Effect.fail(failureOf(effect)));
+        if (request?.kind === effect.request) return request.answer(Effect.fail(failureOf(effect)));
         return this.#requests.rejected(effect);
       case "removed":
         return this.#removed(effect.index);
@@ -478,25 +478,25 @@ export class Driver<S, R> {
     if (this.#removedAt !== null || leaderId !== null || role.kind === "leader") return;
     const { index, configuration } = latestConfiguration(this.#state);
     const { id } = this.#options.config;
-    const isGone = this.#options.acquaintances?.isRemoved(id) && !isMember(configuration, id);
+    const isGone = this.#options.peerRegistry?.isRemoved(id) && !isMember(configuration, id);
     if (isGone) this.#removed(index);
   }
 
   #removed(index: LogIndex): void {
     if (this.#removedAt === null) {
-      this.#tell("warn", "removed", removalText(this.status), { removedAt: index });
+      this.#log("warn", "removed", removalText(this.status), { removedAt: index });
     }
     this.#removedAt = index;
-    this.#intake.giveUp("this server was removed meanwhile");
+    this.#batcher.giveUp("this server was removed meanwhile");
   }
 
   #apply(entry: Entry): void {
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
-    this.#registrar?.applied(entry);
+    this.#identityProposer?.applied(entry);
     this.#verifier.apply(entry, this.#now);
   }
 
-  /** The outcome of `entry` counts. Returns whether a client has waited for it. */
+  /** The outcome of `entry` is confirmed. Returns whether a client has waited for it. */
   #confirm(entry: Entry, outcome: Outcome<R> | undefined): boolean {
     if (outcome && outcome.failure !== null) this.#count("commands_failed");
     this.#options.subscriptions?.applied(entry, outcome, this.#verifier.at);
@@ -516,12 +516,12 @@ export class Driver<S, R> {
     this.#options.subscriptions?.installed(restored);
     this.#requests.installed(lastIndex);
     this.#count("snapshots_installed");
-    this.#tellSnapshot("received", snapshot);
+    this.#logSnapshot("received", snapshot);
   }
 
   #saveSnapshot(snapshot: Snapshot): void {
     const [{ machine }, { state }] = [this.#options, this.#verifier.at];
-    // Each part is made when it is asked for, also the first.
+    // A generator, so that even the first part is made lazily.
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);
     };

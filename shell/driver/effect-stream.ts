@@ -20,7 +20,6 @@ export function overtakes(effect: Action): boolean {
   return effect.kind === "reset-timer" || effect.kind === "send-snapshot";
 }
 
-/** Items `T` in their order, between barriers. */
 export class EffectStream<T> {
   #barriers: Barrier<T>[] = [];
   #inFlight = 0;
@@ -59,7 +58,7 @@ export class EffectStream<T> {
   }
 }
 
-/** One write that leaves durable what `writes`, at least one, leave in turn. O(their entries). */
+/** Group commit: one write with the effect of all `writes` (at least one). O(their entries). */
 export function merged(writes: readonly PersistEffect[]): PersistEffect {
   const last = writes.at(-1) as PersistEffect;
   const entries: PersistEffect["entries"][number][] = [];

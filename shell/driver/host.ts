@@ -1,4 +1,4 @@
-/** What a driver takes, what it asks of its host, and what it starts with. */
+/** The driver's inputs and options, and the interface of its host. */
 import type {
   Durable,
   Event,
@@ -15,21 +15,20 @@ import type { StateMachine } from "../../state-machine/index.ts";
 import type { Digested } from "../divergence/digests.ts";
 import type { ReplicaReport } from "../divergence/report.ts";
 import type { Reporting } from "../divergence/verifier.ts";
-import type { Gate } from "../identity/gate.ts";
+import type { AdmissionController } from "../identity/admission-controller.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { LogFunction } from "./log.ts";
 import type { Restored } from "./replica.ts";
-import type { Ask } from "./requests.ts";
+import type { ServerRequest } from "./requests.ts";
 import type { MachineFailed, Refused } from "./server.ts";
 import type { PeerRegistry } from "./services.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 import type { Timing } from "./timers.ts";
 
-/** What can happen to a server. */
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }
-  | { readonly kind: "ask"; readonly ask: Ask<S, R> }
+  | { readonly kind: "request"; readonly request: ServerRequest<S, R> }
   /** A snapshot arrived, is stored, and gave this state. */
   | {
       readonly kind: "snapshot-received";
@@ -51,20 +50,18 @@ export type Input<S, R> =
   /** A timer may have run out. */
   | { readonly kind: "wake" };
 
-/** Does what takes time or leaves the process. No call waits: outcomes come back as inputs. */
+/** The driver's I/O. No call blocks: outcomes come back as inputs. */
 export interface Host {
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   readonly write: (write: PersistEffect) => void;
-  /** `parts` are the snapshot's text at this moment. Each is made when it is asked for. */
+  /** `parts` are the snapshot's text at this moment. They are made lazily. */
   readonly saveSnapshot: (snapshot: Snapshot, parts: Iterable<string>) => void;
-  /** Tells people what happens. */
-  readonly tell?: LogFunction;
-  /** Keeps the server from starting again on this disk until a person has looked at it. */
-  readonly condemn?: (why: string) => void;
+  readonly log?: LogFunction;
+  /** Keeps any server from starting on this storage until an operator has examined it. */
+  readonly quarantine?: (why: string) => void;
 }
 
-/** The code of a kernel. */
 export interface KernelCode {
   readonly step: typeof step;
   readonly recover: typeof recover;
@@ -79,20 +76,19 @@ export interface DriverOptions<S, R> {
   readonly maxRequests: number;
   /** The limit for the commands of clients, if it is below the kernel's. */
   readonly maxCommandChars?: number;
-  readonly acquaintances?: PeerRegistry;
-  readonly gate?: Gate;
+  readonly peerRegistry?: PeerRegistry;
+  readonly admission?: AdmissionController;
   /** Without it, this replica is not compared with others. */
   readonly reporting?: Reporting<S>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;
-  /** Is told of each entry that is applied, and of each snapshot that is installed. */
+  /** Notified of each applied entry and each installed snapshot. */
   readonly subscriptions?: Subscriptions<S, R>;
-  /** Another kernel than the right one, so that simulations can show what a bug does. */
+  /** Replaces the kernel, so that simulations can run seeded bugs. */
   readonly code?: KernelCode;
 }
 
-/** What a driver starts with. */
 export interface Boot<S> {
   readonly durable: Durable;
   /** The state of the durable snapshot, if there is one. */

@@ -6,7 +6,6 @@ import type { Timing } from "./timers.ts";
 /** A healthy peer answers each heartbeat. One may be late. */
 const HEARTBEATS = 2;
 
-/** The time of the last message of each peer. */
 export class LastHeard {
   readonly #times = new Map<ServerId, number>();
   readonly #usualMs: number;

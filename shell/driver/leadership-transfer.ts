@@ -1,10 +1,9 @@
-/** A leader that stops hands leadership over first (thesis §3.10). */
+/** Leadership transfer before a leader stops (thesis §3.10). */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 import type { PeerStatus, Server, Status } from "./server.ts";
 
-/** How long a leader waits for its successor before it stops. */
-const PATIENCE = "2 seconds";
+const TRANSFER_TIMEOUT = "2 seconds";
 
 /**
  * The voter that should lead next: the most up-to-date one that answers, or else the one that was
@@ -25,12 +24,12 @@ export function successorOf({ id, role, peers, configuration }: Status): ServerI
 }
 
 /**
- * Hands leadership to the best other voter, if this server leads and there is one. Ends when that
- * server leads, when it is certain that it does not, or after two seconds. Never fails.
+ * Transfers leadership to the best other voter, if this server leads and there is one. Ends when
+ * that server leads, when it is certain that it does not, or after two seconds. Never fails.
  */
 export function transferLeadership<S, R>(server: Server<S, R>): Effect.Effect<void> {
   return Effect.gen(function* () {
     const successor = successorOf(yield* server.status);
     if (successor !== null) yield* server.transfer(successor);
-  }).pipe(Effect.timeoutOption(PATIENCE), Effect.ignore);
+  }).pipe(Effect.timeoutOption(TRANSFER_TIMEOUT), Effect.ignore);
 }

@@ -1,7 +1,8 @@
 /**
- * Runs a driver on a storage, a transport and a clock: one fiber feeds it inputs, one wakes it for
- * its timers, and others do what takes long. What comes out is a `Server`.
+ * Makes a `Server` by running a driver on a storage, a transport and a clock. One fiber feeds it
+ * inputs, one runs its timers, and others do the I/O.
  */
+
 import { randomBytes } from "node:crypto";
 import * as Cause from "effect/Cause";
 import * as Clock from "effect/Clock";
@@ -25,11 +26,13 @@ import { validateMachine } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { Digester } from "../divergence/digester.ts";
 import type { Reporting } from "../divergence/verifier.ts";
-import { openGate } from "../identity/open-gate.ts";
+import { setUpAdmission } from "../identity/admission-setup.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
+import { memberOf, withAliases } from "./deprecated-members.ts";
 import { Driver } from "./driver.ts";
+import { messageOf } from "./error-message.ts";
 import type { Host, Input } from "./host.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "./log.ts";
 import { nextTurn } from "./next-turn.ts";
@@ -46,10 +49,9 @@ import {
   Transport,
   type TransportError,
 } from "./services.ts";
-import { MadeSnapshot } from "./snapshot-chunks.ts";
+import { SnapshotEncoder } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import { Subscriptions } from "./subscriptions.ts";
-import { saidBy } from "./thrown.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "./timers.ts";
 
 /** What a server needs beside its storage and transport. */
@@ -89,11 +91,11 @@ export interface ServerOptions<S, R> {
    * that is cut off learns late that another one leads.
    */
   readonly onLeader?: OnLeader;
-  /** Is told what happens. By default only errors are told, as warnings of the process. */
+  /** Receives the log. By default only errors are logged, as process warnings. */
   readonly logger?: Logger;
 }
 
-/** Suits servers that are near each other: few messages, each of them full. */
+/** For low-latency networks: few, large messages. */
 const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 4, maxEntriesPerMessage: 512 };
 const snapshotDefaults: SnapshotPolicy = {
   every: 50_000,
@@ -102,11 +104,10 @@ const snapshotDefaults: SnapshotPolicy = {
   maxLogChars: 1 << 26,
 };
 
-/** Peers hear the number of a server's writes at least this often, in milliseconds. */
-const MARK_INTERVAL = 250;
+/** The longest interval at which peers are sent this server's write count. */
+const CREDENTIALS_INTERVAL_MS = 250;
 
-/** The monotonic time in milliseconds. */
-function timeOf(clock: Clock.Clock): number {
+function monotonicMs(clock: Clock.Clock): number {
   return Number(clock.monotonicTimeNanosUnsafe()) / 1e6;
 }
 
@@ -123,10 +124,10 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   Storage | Transport | Scope.Scope
 > {
   const timing = timingOf(options.timing);
-  const fault = validateTiming(timing);
-  if (fault !== null) throw new RangeError(fault);
-  const wrong = validateMachine(options.stateMachine);
-  if (wrong !== null) throw new TypeError(wrong);
+  const timingError = validateTiming(timing);
+  if (timingError !== null) throw new RangeError(timingError);
+  const machineError = validateMachine(options.stateMachine);
+  if (machineError !== null) throw new TypeError(machineError);
   const { digest = false } = options;
   if (digest !== false && typeof digest !== "function") {
     throw new TypeError("digest: expected a function that gives the text of a state, or false");
@@ -170,38 +171,39 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
         Effect.catchCause((cause) => stop(failureIn(cause))),
       ),
     );
-  const tell = logFunctionOf(options.id, options.logger);
-  const { acquaintances } = storage;
+  const log = logFunctionOf(options.id, options.logger);
+  const peerRegistry = memberOf(storage, "peerRegistry");
   const identity = yield* Effect.try({
     try: () =>
-      acquaintances &&
-      openGate({
-        ...{ id: options.id, acquaintances, durable, data, tell },
+      peerRegistry &&
+      setUpAdmission({
+        ...{ id: options.id, peerRegistry, durable, data, log },
         isChecked: transport.introduces === true,
         isRecordHarmless: options.ignoresUnknownCommands === true,
         wallClock: () => clock.currentTimeMillisUnsafe(),
         exclude: (why) => void offer({ kind: "outcast", why }),
-        fail: (error) => void run(stop(`the storage failed: ${saidBy(error)}`)),
+        fail: (error) => void run(stop(`the storage failed: ${messageOf(error)}`)),
       }),
-    catch: (error) => new StorageError({ message: saidBy(error) }),
+    catch: (error) => new StorageError({ message: messageOf(error) }),
   });
   // The closures below would keep the bytes alive.
   data = null;
-  const gate = identity?.gate;
-  const reporting = reportingOf(options, transport, offer, tell, () => driver.hasStopped);
+  const admission = identity?.controller;
+  const reporting = reportingOf(options, transport, offer, log, () => driver.hasStopped);
   const host: Host = {
-    tell,
-    condemn: (why) => void run(Effect.ignore(storage.condemn?.(why) ?? Effect.void)),
+    log,
+    quarantine: (why) =>
+      void run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => {
-      if (gate?.isOpen !== false) transport.send(message);
+      if (admission?.isOpen !== false) transport.send(message);
     },
     // After the sends of this turn: followers should write to their disks meanwhile (thesis
     // §10.2.1).
     write: (write) =>
       whenStored(Effect.andThen(nextTurn, storage.write(write)), () => ({ kind: "written" })),
     saveSnapshot: (snapshot, parts) => {
-      const made = new MadeSnapshot(parts);
-      // Without it the log stays, and nothing is lost.
+      const made = new SnapshotEncoder(parts);
+      // If the machine gives no snapshot, the log stays and nothing is lost.
       const saved = storage
         .saveSnapshot(snapshot, made.chunks())
         .pipe(
@@ -229,7 +231,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
             Effect.sync(() => {
               const { to, snapshot } = message;
               const text = `sent ${to} a snapshot up to entry ${snapshot.lastIndex}`;
-              tell("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
+              log("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
             }),
           ),
           Effect.match({
@@ -252,7 +254,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     {
       // The user's limit is for commands. An identity record must always fit.
       config:
-        gate && maxCommandChars > 0
+        admission && maxCommandChars > 0
           ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
           : config,
       maxCommandChars,
@@ -260,8 +262,8 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       timing,
       snapshots: { ...snapshotDefaults, ...options.snapshots },
       maxRequests: options.maxRequests ?? 10_000,
-      ...(acquaintances && { acquaintances }),
-      ...(gate && { gate }),
+      ...(peerRegistry && { peerRegistry }),
+      ...(admission && { admission }),
       ...(reporting && { reporting }),
       subscriptions,
       onApplied: options.onApplied ?? (() => {}),
@@ -273,7 +275,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       durable,
       restored: snapshotState,
       run: `${options.id}-${randomBytes(9).toString("base64url")}`,
-      now: timeOf(clock),
+      now: monotonicMs(clock),
       wallClock: () => clock.currentTimeMillisUnsafe(),
       random: () => random.nextDoubleUnsafe(),
     },
@@ -286,22 +288,41 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   transport.setPeers(options.peers);
   const own = timing.electionTimeout;
   const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
-  const room = options.maxArrivals ?? 10_000;
-  const { reported, ...receiver } = receiverOf(storage, driver, gate, machine, inbox, room);
+  const maxArrivals = options.maxArrivals ?? 10_000;
+  const { reported, ...receiver } = receiverOf(
+    storage,
+    driver,
+    admission,
+    machine,
+    inbox,
+    maxArrivals,
+  );
   yield* transport
-    .start({ ...receiver, ...identity?.receiver, ...(reporting && { reported }), timeouts, tell })
+    .start(
+      withAliases({
+        ...receiver,
+        ...identity?.receiver,
+        ...(reporting && { reported }),
+        timeouts,
+        log,
+      }),
+    )
     .pipe(Scope.provide(scope));
-  if (gate !== undefined) {
-    const tick = Effect.sync(() => gate.tick());
-    fork(Effect.forever(Effect.delay(tick, Math.min(timing.heartbeatInterval, MARK_INTERVAL))));
+  if (admission !== undefined) {
+    const tick = Effect.sync(() => admission.tick());
+    fork(
+      Effect.forever(
+        Effect.delay(tick, Math.min(timing.heartbeatInterval, CREDENTIALS_INTERVAL_MS)),
+      ),
+    );
   }
   fork(work(driver, inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
-  fork(keepTime(driver, clock, offer));
+  fork(runTimers(driver, clock, offer));
   const server = serverOf(options.id, driver, timing, inbox, failed, subscriptions);
   return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
 });
 
-/** Why a server stops. Only what nobody expects needs a stack trace. */
+/** Why a server stops. Only unexpected errors get a stack trace. */
 function failureIn(cause: Cause.Cause<unknown>): string {
   const error = Cause.squash(cause);
   if (error instanceof JournalError) return `the journal failed: ${error.message}`;
@@ -322,35 +343,34 @@ function checkOwners(id: ServerId, owners: Readonly<Record<string, Owner | undef
   }
 }
 
-/** Gives the driver its inputs, all that are there at a time. */
+/** Feeds the driver all queued inputs as one batch. */
 function work<S, R>(
   driver: Driver<S, R>,
   inbox: Queue.Queue<Input<S, R>>,
   clock: Clock.Clock,
 ): Effect.Effect<never> {
   return Queue.takeAll(inbox).pipe(
-    Effect.map((inputs) => driver.handle(inputs, timeOf(clock))),
+    Effect.map((inputs) => driver.handle(inputs, monotonicMs(clock))),
     Effect.forever({ disableYield: true }),
   );
 }
 
 /** Wakes the driver when a timer may have run out. */
-function keepTime<S, R>(
+function runTimers<S, R>(
   driver: Driver<S, R>,
   clock: Clock.Clock,
   offer: (input: Input<S, R>) => boolean,
 ): Effect.Effect<never> {
   return Effect.suspend(() => {
-    const now = timeOf(clock);
+    const now = monotonicMs(clock);
     // Rounded up, so that the timer has run out by then.
-    return Effect.sleep(Math.max(1, Math.ceil(driver.nextLook(now) - now)));
+    return Effect.sleep(Math.max(1, Math.ceil(driver.nextDeadline(now) - now)));
   }).pipe(
     Effect.andThen(Effect.sync(() => offer({ kind: "wake" }))),
     Effect.forever({ disableYield: true }),
   );
 }
 
-/** The state of the durable snapshot. */
 function restoreDurable<S, R>(
   machine: StateMachine<S, R>,
   snapshot: Snapshot,
@@ -361,7 +381,7 @@ function restoreDurable<S, R>(
     catch: (error) => {
       const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
       const advice = "start this server with the state machine that made it";
-      return new StorageError({ message: `${what}: ${saidBy(error)}; ${advice}` });
+      return new StorageError({ message: `${what}: ${messageOf(error)}; ${advice}` });
     },
   });
 }
@@ -371,18 +391,18 @@ function reportingOf<S, R>(
   { stateMachine, digest }: ServerOptions<S, R>,
   { report }: typeof Transport.Service,
   offer: (input: Input<S, R>) => boolean,
-  tell: LogFunction,
+  log: LogFunction,
   isCancelled: () => boolean,
 ): Reporting<S> | undefined {
   if (report === undefined) return undefined;
   if (digest === false) return { send: report, digest: null };
   const textOf = (state: S): Iterable<string> =>
     digest ? [digest(state)] : snapshotParts(stateMachine, state);
-  const digester = new Digester({ textOf, initial: stateMachine.initial, tell, isCancelled });
+  const digester = new Digester({ textOf, initial: stateMachine.initial, log, isCancelled });
   return {
-    send: (peer, said) => {
+    send: (peer, sent) => {
       digester.prepare();
-      report(peer, said);
+      report(peer, sent);
     },
     digest: ({ index, state }) =>
       digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),

@@ -3,49 +3,52 @@
  * know only of the removal, and would not listen to it.
  */
 import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
-import type { Ask } from "./requests.ts";
+import type { ServerRequest } from "./requests.ts";
 import type { PeerRegistry } from "./services.ts";
 
 function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly ServerId[] {
   return [...voters, ...outgoingVoters, ...learners];
 }
 
-/** The members of the cluster, as far as configurations are committed. */
 export class Members {
-  readonly #acquaintances: PeerRegistry | undefined;
+  readonly #peerRegistry: PeerRegistry | undefined;
   #names: readonly ServerId[];
-  /** Whether `#names` were never members: see `Gate.isAdded`. */
-  #areVoid: () => boolean;
+  /** Whether `#names` are still those of the bootstrap configuration. */
+  #isInitial: boolean;
+  readonly #isAdded: () => boolean;
 
   constructor(
     { lastIndex, configuration }: Snapshot,
-    acquaintances: PeerRegistry | undefined,
+    peerRegistry: PeerRegistry | undefined,
     isAdded: () => boolean,
   ) {
     this.#names = namesIn(configuration);
-    this.#areVoid = () => lastIndex === 0 && isAdded();
-    this.#acquaintances = acquaintances;
+    this.#isInitial = lastIndex === 0;
+    this.#isAdded = isAdded;
+    this.#peerRegistry = peerRegistry;
   }
 
   /** `configuration` is committed. */
   commit(configuration: Configuration): void {
     const names = namesIn(configuration);
-    const gone = this.#areVoid() ? [] : this.#names.filter((id) => !names.includes(id));
-    this.#areVoid = () => false;
+    // The bootstrap configuration of a server that was added never took effect.
+    const isVoid = this.#isInitial && this.#isAdded();
+    const gone = isVoid ? [] : this.#names.filter((id) => !names.includes(id));
+    this.#isInitial = false;
     // A joint configuration is not the end of a change.
     if (configuration.outgoingVoters.length > 0) {
       this.#names = [...names, ...gone];
       return;
     }
     this.#names = names;
-    if (gone.length > 0) this.#acquaintances?.remove(gone);
+    if (gone.length > 0) this.#peerRegistry?.remove(gone);
   }
 
-  /** Why a request of an operator is refused, whatever the kernel says; null if it is not. */
-  fault(ask: Ask<never, never>): string | null {
-    if (ask.kind !== "propose-configuration") return null;
-    const back = [...ask.voters, ...ask.learners].find(
-      (id) => !this.#names.includes(id) && this.#acquaintances?.isRemoved(id),
+  /** Refuses a membership change that reuses a removed name; null for any other request. */
+  validate(request: ServerRequest<never, never>): string | null {
+    if (request.kind !== "propose-configuration") return null;
+    const back = [...request.voters, ...request.learners].find(
+      (id) => !this.#names.includes(id) && this.#peerRegistry?.isRemoved(id),
     );
     return back === undefined ? null : `${back} was removed: give the new server another name`;
   }

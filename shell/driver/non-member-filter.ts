@@ -1,6 +1,6 @@
 /**
- * Messages of servers that are not members. Their certificates may be good: nobody takes them back
- * when a server is removed. To drop a message is always safe, because networks lose some.
+ * Drops messages from non-members. Their certificates may be valid, because a removal revokes none.
+ * Dropping a message is always safe: Raft tolerates message loss.
  */
 import {
   configurationOf,
@@ -14,9 +14,9 @@ import {
 /**
  * Why a message is dropped, as the name of a counter; null if it is heard.
  *
- * - A server whose removal is committed has no say any more.
+ * - A server whose removal is committed is ignored.
  * - Any other server may be a new member that this server has not heard of. Its leader or candidate
- *   may be one that it needs. So a stranger is heard, but only if there is no leader: a leader that
+ *   may be one that it needs. So it is heard, but only if there is no leader: a leader that
  *   still hears a quorum, and servers that hear it, need no other.
  */
 export function nonMemberReason(
@@ -27,10 +27,10 @@ export function nonMemberReason(
 ): "ignored_removed_sender" | "ignored_unknown_sender" | null {
   // It changes nothing here, and the answer tells the sender that it was removed.
   if (kind === "pre-vote-request") return null;
-  // A leader that removed itself hands over at last (§4.2.2).
-  const isHandOver = kind === "timeout-now-request" && from === state.leaderId;
+  // A leader that removed itself ends with a leadership transfer (§4.2.2).
+  const isTransfer = kind === "timeout-now-request" && from === state.leaderId;
   const isMissing = !isMember(configurationOf(state), from);
-  if (isRemoved(from) && isMissing && !isHandOver) return "ignored_removed_sender";
+  if (isRemoved(from) && isMissing && !isTransfer) return "ignored_removed_sender";
   if (term <= state.currentTerm || !preVote || !checkQuorum) return null;
   const isLed = state.role.kind === "leader" || state.leaderContact;
   return isLed && !isKnown(state, from) ? "ignored_unknown_sender" : null;

@@ -2,11 +2,11 @@
 import type { Entry, LogIndex, Snapshot, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";
 import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
-import { isLeftPromise } from "../../state-machine/left-promise.ts";
+import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
 import { recordOf } from "../identity/record.ts";
+import { messageOf } from "./error-message.ts";
 import { MachineFailed } from "./server.ts";
 import { sharedFailure } from "./shared-failure.ts";
-import { saidBy } from "./thrown.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
 export interface Restored<S> {
@@ -26,18 +26,17 @@ export function restored<S, R>(
     text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(data);
   } catch (error) {
     const isLong = (error as NodeJS.ErrnoException).code === "ERR_STRING_TOO_LONG";
-    const fault = isLong ? `${data.length} bytes are too many for a string` : "it is not UTF-8";
-    throw new SnapshotError(`the snapshot: ${fault}`);
+    const reason = isLong ? `${data.length} bytes are too many for a string` : "it is not UTF-8";
+    throw new SnapshotError(`the snapshot: ${reason}`);
   }
   return { index: lastIndex, term: lastTerm, state: machine.restore(text) };
 }
 
-/** What became of a command. A response may be anything, even what throws when looked at. */
+/** The outcome of a command. A response may be any value, even one whose getters throw. */
 export type Outcome<R> =
   | { readonly failure: null; readonly response: R }
   | { readonly failure: MachineFailed };
 
-/** A running state machine. */
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
   #at: Restored<S>;
@@ -52,8 +51,8 @@ export class Replica<S, R> {
   }
 
   /**
-   * Applies the next entry, and gives what became of its command, if it has one. Throws if entries
-   * are missing, or if this server alone may be what failed.
+   * Applies the next entry, and returns the outcome of its command, if it has one. Throws if
+   * entries are missing, or if the failure may be local to this server.
    */
   apply({ index, term, payload }: Entry): Outcome<R> | undefined {
     if (index !== this.#at.index + 1) {
@@ -79,23 +78,22 @@ export class Replica<S, R> {
   #applied(command: string, index: LogIndex): Applied<S, R> | MachineFailed {
     try {
       const applied = this.#machine.apply(this.#at.state, command, index);
-      const fault = validateResult(applied);
-      if (fault !== null) {
-        return new MachineFailed({ message: `at entry ${index}: apply returned ${fault}` });
+      const error = validateResult(applied);
+      if (error !== null) {
+        return new MachineFailed({ message: `at entry ${index}: apply returned ${error}` });
       }
       const { state, response } = applied;
-      // If it fails, that must not end the process.
-      isLeftPromise(response);
+      // An unhandled rejection must not end the process.
+      silenceIfPromise(response);
       return { state, response };
     } catch (error) {
       const failure = sharedFailure(error, `entry ${index}`);
       if (failure !== null) return failure;
-      const message = `the state machine threw at entry ${index}: ${saidBy(error)}`;
+      const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
       throw new Error(message, { cause: error });
     }
   }
 
-  /** Replaces the state by that of a snapshot. */
   install(at: Restored<S>): void {
     this.#at = at;
   }

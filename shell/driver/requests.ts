@@ -15,11 +15,9 @@ import type {
 import type { Outcome } from "./replica.ts";
 import { NotLeader, OutcomeUnknown, Refused, type RequestError, Stopped } from "./server.ts";
 
-/** Receives the answer. It is called once. */
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
-/** A request of a host. */
-export type Ask<S, R> =
+export type ServerRequest<S, R> =
   | { readonly kind: "propose"; readonly command: string; readonly answer: Answer<R> }
   | { readonly kind: "read"; readonly answer: Answer<S> }
   | {
@@ -32,7 +30,7 @@ export type Ask<S, R> =
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
-/** The failure that a refusal of the kernel means. */
+/** The error for a rejection by the kernel. */
 export function failureOf({ request, reason, leaderId, silent }: RejectEffect): RequestError {
   if (reason === "not-leader") return new NotLeader({ leaderId });
   // The other server may already campaign, so it may still be elected.
@@ -44,7 +42,7 @@ export function failureOf({ request, reason, leaderId, silent }: RejectEffect): 
   return new Refused({ reason, leaderId, ...(silent && { detail: silent.join(", ") }) });
 }
 
-/** The failure of a request that was not taken. */
+/** The error for a request that never reached the kernel. */
 export function refused(
   reason: Refused["reason"],
   { leaderId }: State,
@@ -141,7 +139,7 @@ export class Requests<S, R> {
     this.#change = null;
   }
 
-  /** Whether the kernel has a read that it has neither confirmed nor rejected. */
+  /** Whether a ReadIndex round is in progress. */
   get isReading(): boolean {
     return this.#reads.size > 0;
   }
@@ -184,7 +182,7 @@ export class Requests<S, R> {
     answer(unknown(`${leaderId} was elected, not ${to}`));
   }
 
-  /** Nobody tells this server any more what becomes of the entries that it appended. */
+  /** Fails the pending entries as unknown: this server will not learn their outcome. */
   abandon(why: string): void {
     const lost = unknown(why);
     for (const { answer } of [...this.#proposals.values()].flat()) answer(lost);

@@ -4,12 +4,12 @@ import * as Queue from "effect/Queue";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Driver } from "./driver.ts";
 import type { Input } from "./host.ts";
-import type { Answer, Ask } from "./requests.ts";
+import type { Answer, ServerRequest } from "./requests.ts";
 import { Refused, type RequestError, type Server, type Stopped } from "./server.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 import type { Timing } from "./timers.ts";
 
-/** A copy of a caller's list, which nobody can change. What is no list is refused later. */
+/** A defensive copy. A value that is no array is rejected later. */
 function ownList(names: readonly ServerId[]): readonly ServerId[] {
   return Array.isArray(names) ? [...names] : names;
 }
@@ -23,11 +23,13 @@ export function serverOf<S, R>(
   failed: Deferred.Deferred<Stopped>,
   subscriptions: Subscriptions<S, R>,
 ): Server<S, R> {
-  const ask = <A>(make: (answer: Answer<A>) => Ask<S, R>): Effect.Effect<A, RequestError> =>
+  const ask = <A>(
+    make: (answer: Answer<A>) => ServerRequest<S, R>,
+  ): Effect.Effect<A, RequestError> =>
     Effect.callback<A, RequestError>((resume) => {
       const request = make(resume);
-      if (driver.hasStopped) driver.refuseAll([{ kind: "ask", ask: request }]);
-      else Queue.offerUnsafe(inbox, { kind: "ask", ask: request });
+      if (driver.hasStopped) driver.refuseAll([{ kind: "request", request: request }]);
+      else Queue.offerUnsafe(inbox, { kind: "request", request: request });
     });
   /** A new voter's incarnation is bound within moments of its first connection. */
   const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>

@@ -29,7 +29,6 @@ export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
   }
 }
 
-/** What a refusal means, as a sentence. */
 const REFUSALS: Readonly<Record<Exclude<RejectReason, "not-leader">, string>> = {
   malformed: "the request is malformed",
   "too-large": "the command is too large",
@@ -87,7 +86,7 @@ export interface MembersWanted {
   readonly learners: readonly ServerId[];
   /**
    * Do not ask whether the servers that must agree have answered lately. If they never answer
-   * again, the cluster stands still for ever.
+   * again, the cluster is blocked for ever.
    */
   readonly force?: boolean;
 }
@@ -114,8 +113,8 @@ export interface Status {
   readonly snapshotIndex: LogIndex;
   readonly configuration: Configuration;
   /**
-   * This server is no member any more since this entry, as others say or its own log. Null if that
-   * is not known, or if it heard a leader since.
+   * This server is no member any more since this entry, according to its peers or its own log. Null
+   * if that is not known, or if it heard a leader since.
    */
   readonly removedAt: LogIndex | null;
   /** Empty if this server is not the leader. */
@@ -128,7 +127,7 @@ export interface Status {
   readonly awaits?: readonly ServerId[];
 }
 
-/** What to tell of a server that is no member. It goes on after its name. */
+/** The message for a server that is no member. It follows the server's name. */
 export function removalText({ lastIndex }: Pick<Status, "lastIndex">): string {
   // The log of a member has the entry that added it.
   return lastIndex === 0
@@ -142,9 +141,12 @@ export type Counters = Readonly<Record<string, number>>;
 /** A running server with a state machine of states `S` and responses `R`. */
 export interface Server<S, R> {
   readonly id: ServerId;
-  /** Gives the machine's response once the command is committed and applied. */
+  /** Returns the machine's response once the command is committed and applied. */
   readonly propose: (command: string) => Effect.Effect<R, RequestError>;
-  /** The machine's state. It includes every command that was answered before this call (§6.4). */
+  /**
+   * The machine's state. It includes every command that was answered before this call (ReadIndex,
+   * §6.4).
+   */
   readonly read: Effect.Effect<S, RequestError>;
   /** The machine's state on this server, which may be old. */
   readonly stale: Effect.Effect<S>;
@@ -155,7 +157,7 @@ export interface Server<S, R> {
   readonly subscribe: (options?: SubscribeOptions) => Stream.Stream<AppliedEvent<S, R>, Stopped>;
   /** Changes the members. Completes when the new configuration is committed (§4.3). */
   readonly changeMembers: (members: MembersWanted) => Effect.Effect<void, RequestError>;
-  /** Hands leadership to `to`. Completes when this server follows it (§3.10). */
+  /** Transfers leadership to `to`. Completes when this server follows it (§3.10). */
   readonly transfer: (to: ServerId) => Effect.Effect<void, RequestError>;
   /** Stores a snapshot now, and compacts the log up to it (§5.1). */
   readonly takeSnapshot: Effect.Effect<Snapshot, RequestError>;
@@ -184,8 +186,6 @@ export function statusOf(
     snapshotIndex: baseIndex(log),
     configuration: configurationOf(state),
     removedAt,
-    peers: peers.map((peer) => {
-      return { id: peer.id, matchIndex: peer.matchIndex, mode: peer.mode };
-    }),
+    peers: peers.map(({ id, matchIndex, mode }) => ({ id, matchIndex, mode })),
   };
 }

@@ -1,7 +1,6 @@
 /**
- * What a server needs from outside: storage, transport, and a journal. They are services, so that
- * the same driver runs on real disks and networks and in a simulation. Time and chance are Effect's
- * `Clock` and `Random`.
+ * The services that a server needs: storage, transport and journal. The same driver runs on real
+ * ones and in a simulation. Time and randomness come from Effect's `Clock` and `Random`.
  */
 import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
@@ -45,7 +44,7 @@ export class JournalError extends Schema.TaggedError<JournalError>()("JournalErr
   message: Schema.String,
 }) {}
 
-/** Whose a service is. A server compares it with its own name, if the service says it. */
+/** The server that a service belongs to. A server refuses the services of another. */
 export interface Owner {
   readonly server: ServerId;
   /** The name of the cluster. */
@@ -57,13 +56,13 @@ export type { DataIdentity };
 /** Where a server keeps its identity. */
 export interface IdentityStore {
   readonly read: () => StoredIdentity;
-  /** With `mustBeDurable` it returns when the disk has it, or throws `StorageError`. */
+  /** With `mustBeDurable` it returns after the fsync, or throws `StorageError`. */
   readonly write: (identity: StoredIdentity, mustBeDurable: boolean) => void;
   /** Makes earlier releases refuse this storage: they would misread its log. */
   readonly lockOutEarlierReleases?: () => void;
 }
 
-/** What a server remembers of others, so that none comes back without its data. */
+/** The incarnations of the peers. It keeps a peer that has lost its data from rejoining. */
 export interface PeerRegistry {
   /** Without it the server gets no cluster id, and peers treat it as one of an earlier release. */
   readonly identity?: IdentityStore;
@@ -72,7 +71,7 @@ export interface PeerRegistry {
   readonly meet: (peer: ServerId, data: DataIdentity) => string | null;
   /** Whether the removal of this server from the cluster was committed. */
   readonly isRemoved: (id: ServerId) => boolean;
-  /** All of them. */
+  /** All servers whose removal was committed. */
   readonly removed: () => readonly ServerId[];
   readonly remove: (ids: readonly ServerId[]) => void;
 }
@@ -102,13 +101,17 @@ export class Storage extends Context.Service<
     ) => Effect.Effect<void, StorageError>;
     /** The bytes of a snapshot that was stored: those of `load().snapshot` always are. */
     readonly readSnapshot: (snapshot: Snapshot) => Effect.Effect<Uint8Array, StorageError>;
+    readonly peerRegistry?: PeerRegistry;
+    /** @deprecated Use `peerRegistry`. */
     readonly acquaintances?: PeerRegistry;
-    /** Lets no server start on this storage until a person has looked at it. */
+    /** Keeps any server from starting on this storage until an operator has examined it. */
+    readonly quarantine?: (why: string) => Effect.Effect<void, StorageError>;
+    /** @deprecated Use `quarantine`. */
     readonly condemn?: (why: string) => Effect.Effect<void, StorageError>;
   }
 >()("quorate/shell/driver/services/Storage") {}
 
-/** What a transport brings. */
+/** An inbound event. */
 export type Received =
   | { readonly kind: "message"; readonly message: Message }
   /** The connection to `peer` broke: messages on their way are probably lost. */
@@ -117,7 +120,7 @@ export type Received =
 /** Election timeouts in milliseconds. */
 export interface ElectionTimeouts {
   readonly own: number;
-  /** What others need at least. Leases rest on it: a server with less may elect another leader. */
+  /** The minimum required of peers: one with less may elect another leader during a lease. */
   readonly least: number;
 }
 
@@ -127,9 +130,9 @@ export interface ElectionTimeouts {
  * watcher is called.
  */
 export interface PeerGate {
-  /** What to tell `peer`. Those of a handshake are short. */
+  /** The credentials for `peer`. Those of a handshake are abbreviated. */
   readonly credentials: (peer: ServerId, isHandshake: boolean) => Required<Credentials>;
-  /** Takes what `peer` has just said; `hasWelcomed` if that was its answer to a hello. */
+  /** Checks the credentials of `peer`; `hasWelcomed` if they came in its answer to a hello. */
   readonly meet: (peer: ServerId, said: Credentials, hasWelcomed?: boolean) => PeerRefusal | null;
   /** Whether a connection on which `peer` has last said this may stay open. */
   readonly admits: (peer: ServerId, said: Credentials) => boolean;
@@ -139,17 +142,21 @@ export interface PeerGate {
   readonly watch: (watcher: () => void) => void;
 }
 
-/** Takes what a transport brings. */
+/** The server's end of a transport: it receives all inbound events. */
 export interface Receiver {
-  /** Takes an arrival. Returns false if there is no room: the transport counts it as lost. */
+  /** Returns false under backpressure: the transport then counts the event as dropped. */
   readonly receive: (arrival: Received) => boolean;
-  /** A transport that uses it needs neither `acquaintances.meet`, `outcast` nor `welcomed`. */
+  /** A transport that uses it needs neither `peerRegistry.meet`, `outcast` nor `welcomed`. */
   readonly gate?: PeerGate;
   /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */
   readonly reported?: (peer: ServerId, report: ReplicaReport | null) => void;
+  readonly peerRegistry?: PeerRegistry;
+  /** @deprecated Use `peerRegistry`. */
   readonly acquaintances?: PeerRegistry;
   readonly timeouts?: ElectionTimeouts;
-  /** Tells people of peers that are lost or found, and of connections that were refused. */
+  /** Logs peers that are lost or found, and connections that were refused. */
+  readonly log?: LogFunction;
+  /** @deprecated Use `log`. */
   readonly tell?: LogFunction;
   /** A peer refuses this server for good: it must not take part any more. */
   readonly outcast?: (why: string) => void;
@@ -165,7 +172,7 @@ export interface Receiver {
   ) => Effect.Effect<void, TransportError>;
 }
 
-/** The transport cannot start, or could not bring a snapshot. */
+/** The transport cannot start, or could not transfer a snapshot. */
 export class TransportError extends Schema.TaggedError<TransportError>()("TransportError", {
   message: Schema.String,
 }) {}
@@ -190,7 +197,7 @@ export class Transport extends Context.Service<
     /** Sends a report as `send` does. Without it, replicas are not compared. */
     readonly report?: (peer: ServerId, report: ReplicaReport) => void;
     /**
-     * Brings the bytes of a snapshot to the receiver of `message`, and then the message. Completes
+     * Sends the bytes of a snapshot to the receiver of `message`, and then the message. Completes
      * when the receiver has stored the snapshot. Messages do not wait for it.
      */
     readonly sendSnapshot: (
@@ -199,7 +206,7 @@ export class Transport extends Context.Service<
     ) => Effect.Effect<void, TransportError>;
     /**
      * Sets the addresses of the peers, `host:port` each. Several are separated by commas, and tried
-     * in turn: who answers is proven anyway. Connections to other servers are closed.
+     * in turn: the handshake verifies who answers. Connections to other servers are closed.
      * This server's own address may be among them: peers that do not know it are told, so that they
      * can answer.
      */

@@ -1,19 +1,16 @@
-/** The bytes of snapshots in small chunks, each made when it is asked for. */
+/** Encodes snapshots lazily, in small chunks. */
 import { constants } from "node:buffer";
 import { endOfCharacter } from "../../state-machine/index.ts";
+import { messageOf } from "./error-message.ts";
 import { MachineFailed, Refused } from "./server.ts";
-import { saidBy } from "./thrown.ts";
 
 /** Characters or bytes of a chunk: about two milliseconds of work. */
 export const CHUNK = 1 << 18;
 
-/** Bytes of a snapshot at most. It is read as one text, and Node has no longer ones. */
+/** The maximum size of a snapshot: it is read as one string, and Node limits their length. */
 export const MAX_SNAPSHOT_BYTES: number = constants.MAX_STRING_LENGTH;
 
-/**
- * The bytes of the text that `parts` make. Throws if that text has a lone surrogate: there are no
- * bytes for it.
- */
+/** The UTF-8 of the joined `parts`. Throws at a lone surrogate, which has no encoding. */
 export function* chunksOfText(parts: Iterable<string>): Generator<Uint8Array> {
   const encoder = new TextEncoder();
   const bytesOf = (piece: string): Uint8Array => {
@@ -34,15 +31,13 @@ export function* chunksOfText(parts: Iterable<string>): Generator<Uint8Array> {
   if (text !== "") yield bytesOf(text);
 }
 
-/** `data` itself. */
 export function* chunksOfBytes(data: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < data.length; at += CHUNK) yield data.subarray(at, at + CHUNK);
 }
 
-/** The snapshot that a state machine makes, and why it cannot be stored. */
-export class MadeSnapshot {
+/** Encodes a machine's snapshot, and records why it cannot be stored. */
+export class SnapshotEncoder {
   readonly #parts: Iterable<string>;
-  /** The bytes so far. */
   bytes = 0;
   failure: Refused | MachineFailed | null = null;
 
@@ -62,7 +57,7 @@ export class MadeSnapshot {
         yield chunk;
       }
     } catch (error) {
-      const message = `the state machine gives no snapshot: ${saidBy(error)}`;
+      const message = `the state machine gives no snapshot: ${messageOf(error)}`;
       this.failure ??= new MachineFailed({ message });
       throw error;
     }

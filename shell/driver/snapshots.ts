@@ -2,8 +2,10 @@
  * When a server takes snapshots, and when it compacts its log up to them (thesis §5.1). It saves
  * one at a time, and the log grows meanwhile.
  */
+
 import * as Effect from "effect/Effect";
 import {
+  baseIndex,
   configurationAt,
   type Entry,
   type LogIndex,
@@ -44,7 +46,6 @@ export interface SnapshotWork {
   readonly compact: (lastIndex: LogIndex) => void;
 }
 
-/** The snapshots of one server. */
 export class Snapshots {
   readonly #policy: SnapshotPolicy;
   readonly #work: SnapshotWork;
@@ -77,13 +78,14 @@ export class Snapshots {
     if (this.#isSaving || this.#saved !== null) return;
     const isLong = this.#appliedChars >= Math.max(maxLogChars, this.#bytes);
     const isDue =
-      at.index - baseOf(state) >= every + trailing && this.#appliedChars >= expansion * this.#bytes;
+      at.index - baseIndex(state.log) >= every + trailing &&
+      this.#appliedChars >= expansion * this.#bytes;
     if (isLong || isDue) this.#save(state, at);
   }
 
   /** Takes a snapshot now, and compacts the log up to it at once. */
   asked(answer: Answer<Snapshot>, state: State, at: At): void {
-    const base = baseOf(state);
+    const base = baseIndex(state.log);
     if (at.index === base && base > 0) {
       const { configuration } = configurationAt(state.configurations, base);
       const lastTerm = termAt(state.log, base);
@@ -119,7 +121,6 @@ export class Snapshots {
     this.#answerAll(Effect.fail(failure));
   }
 
-  /** The server has stopped. */
   stop(reason: string): void {
     this.#answerAll(Effect.fail(new Stopped({ message: reason })));
   }
@@ -133,7 +134,7 @@ export class Snapshots {
   /** Returns false if the kernel does not know the configuration at this point of the log. */
   #save(state: State, { index, term }: At): boolean {
     // A received snapshot that is not durable yet may be ahead of the machine.
-    if (index <= baseOf(state)) return false;
+    if (index <= baseIndex(state.log)) return false;
     const { configuration } = configurationAt(state.configurations, index);
     if (configuration.voters.length === 0) return false;
     this.#isSaving = true;
@@ -148,9 +149,4 @@ export class Snapshots {
     this.#saved = null;
     this.#work.compact(lastIndex);
   }
-}
-
-/** Where the log begins. */
-function baseOf({ log }: State): LogIndex {
-  return log.entries.start;
 }

@@ -6,7 +6,7 @@ import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Stream from "effect/Stream";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
-import { demandNames } from "../../state-machine/known-names.ts";
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { recordOf } from "../identity/record.ts";
 import type {
   AppliedCommand,
@@ -18,14 +18,13 @@ import type {
 import type { Outcome, Restored } from "./replica.ts";
 import type { Stopped } from "./server.ts";
 
-/** Why no more events come: somebody asked for that, or the server stopped by itself. */
+/** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;
 
 const DEFAULT_CAPACITY = 10_000;
 
-/** Throws RangeError for bad options. */
 function checkOptions(options: SubscribeOptions): void {
-  demandNames("subscribe", options, { after: 0, capacity: 0 });
+  assertKnownOptions("subscribe", options, { after: 0, capacity: 0 });
   const { after = 0, capacity = 1 } = options;
   if (!Number.isSafeInteger(after) || after < 0) {
     throw new RangeError(`after: expected an index, 0 or more, not ${String(after)}`);
@@ -79,7 +78,6 @@ export class Subscription<S, R> {
     this.#wake();
   }
 
-  /** The subscriber leaves. */
   close(): void {
     this.#end = "shut-down";
     this.#newer = [];
@@ -122,7 +120,6 @@ export class Subscriptions<S, R> {
   #stopped: End | null = null;
   #suspended: Stopped | null = null;
 
-  /** `at` is the state with which the server starts. */
   constructor(at: Pick<Restored<S>, "index" | "state">) {
     this.#at = at;
   }
@@ -166,7 +163,6 @@ export class Subscriptions<S, R> {
     this.#all.clear();
   }
 
-  /** Begins a subscription now. */
   open(options: SubscribeOptions = {}): Subscription<S, R> {
     const { index, state } = this.#at;
     const { after = index, capacity = DEFAULT_CAPACITY } = options;

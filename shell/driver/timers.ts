@@ -42,7 +42,7 @@ export function withTiming(config: KernelConfig, { electionTimeout }: Timing): K
   return { ...config, minimumElectionTimeout: Math.ceil(electionTimeout) };
 }
 
-/** What is wrong with `timing`; null if nothing is. */
+/** The validation error of `timing`; null if there is none. */
 export function validateTiming(timing: Timing): string | null {
   const { electionTimeout, heartbeatInterval, leaseDuration } = timing;
   const bad = Object.entries(timing).find(([, ms]) => !(Number.isFinite(ms) && ms > 0));
@@ -58,7 +58,6 @@ export function validateTiming(timing: Timing): string | null {
 
 const TIMERS: readonly Timer[] = ["lease", "heartbeat", "minimum-election", "election"];
 
-/** The deadlines of the timers that are armed. */
 export class Timers {
   readonly #timing: Timing;
   readonly #random: () => number;
@@ -104,8 +103,8 @@ export class Timers {
     return timer === undefined ? null : { kind: `${timer}-timeout` };
   }
 
-  /** When to look again. Until then no timer runs out, whichever are reset meanwhile. */
-  nextLook(now: number): number {
+  /** When to check the timers next. None expires earlier, whichever are reset meanwhile. */
+  nextDeadline(now: number): number {
     // No timer is shorter than this, so none that is armed later is missed.
     const shortest = Math.min(this.#timing.heartbeatInterval, this.#timing.leaseDuration);
     return Math.min(now + shortest, ...this.#deadlines.values());

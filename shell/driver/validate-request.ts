@@ -1,31 +1,34 @@
-/** Checks what a caller passes. TypeScript does not help if it comes from `request.json()`. */
+/** Validates requests at run time: types do not help if they come from `request.json()`. */
 import type { StateMachine } from "../../state-machine/index.ts";
-import { isLeftPromise } from "../../state-machine/left-promise.ts";
+import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
 import { isReserved } from "../identity/record.ts";
-import type { Ask } from "./requests.ts";
-import { saidBy } from "./thrown.ts";
+import { messageOf } from "./error-message.ts";
+import type { ServerRequest } from "./requests.ts";
 
-/** Calls between a request and its check, beyond those between a committed entry and `apply`. */
+/** Extra stack frames for `check`, so that it overflows the stack before `apply` would. */
 const MARGIN = 1000;
 
-/** What is wrong with a request, whatever its type claims; null if nothing is. */
-export function validateRequest<S, R>(ask: Ask<S, R>, machine: StateMachine<S, R>): string | null {
+/** The validation error of a request; null if there is none. */
+export function validateRequest<S, R>(
+  request: ServerRequest<S, R>,
+  machine: StateMachine<S, R>,
+): string | null {
   try {
-    return faultOf(ask, machine);
+    return errorOf(request, machine);
   } catch (error) {
-    // Some objects throw when they are looked at.
-    return `it cannot be read: ${saidBy(error)}`;
+    // A getter or a proxy may throw.
+    return `it cannot be read: ${messageOf(error)}`;
   }
 }
 
-function faultOf<S, R>(ask: Ask<S, R>, machine: StateMachine<S, R>): string | null {
-  switch (ask.kind) {
+function errorOf<S, R>(request: ServerRequest<S, R>, machine: StateMachine<S, R>): string | null {
+  switch (request.kind) {
     case "propose":
-      return validateCommand(ask.command, machine);
+      return validateCommand(request.command, machine);
     case "propose-configuration":
-      return validateNames("voters", ask.voters) ?? validateNames("learners", ask.learners);
+      return validateNames("voters", request.voters) ?? validateNames("learners", request.learners);
     case "transfer-leadership":
-      return isName(ask.to) ? null : `the next leader: ${expectedName(ask.to)}`;
+      return isName(request.to) ? null : `the next leader: ${expectedName(request.to)}`;
     default:
       return null;
   }
@@ -41,12 +44,12 @@ function validateCommand<S, R>(command: unknown, machine: StateMachine<S, R>): s
   if (machine.check === undefined) return null;
   try {
     // A command that would exhaust the stack must fail here, and not when it is committed.
-    const fault: unknown = deeper(MARGIN, () => machine.check?.(command)) ?? null;
-    if (fault === null || typeof fault === "string") return fault;
-    const what = isLeftPromise(fault) ? "a promise: it must not be async" : `a ${typeof fault}`;
+    const error: unknown = deeper(MARGIN, () => machine.check?.(command)) ?? null;
+    if (error === null || typeof error === "string") return error;
+    const what = silenceIfPromise(error) ? "a promise: it must not be async" : `a ${typeof error}`;
     return `\`check\` returned ${what}. Return null, or a text that says what is wrong`;
   } catch (error) {
-    return saidBy(error);
+    return messageOf(error);
   }
 }
 

@@ -9,10 +9,9 @@ import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
 import { type PromiseServer, startServer } from "./start-server.ts";
 
-/** How often to look for a leader, in milliseconds. */
-const LOOK = 5;
+/** In milliseconds. */
+const POLL_INTERVAL = 5;
 
-/** The options of a cluster. */
 export interface LocalClusterOptions<S, R> {
   /** The names of its servers. */
   readonly ids: readonly ServerId[];
@@ -38,7 +37,6 @@ export class LocalCluster<S, R> {
     this.storages = new Map(options.ids.map((id) => [id, memoryStorage(founding)]));
   }
 
-  /** The running servers. */
   get servers(): readonly PromiseServer<S, R>[] {
     return [...this.running.values()];
   }
@@ -80,7 +78,7 @@ export class LocalCluster<S, R> {
     await Promise.all(this.options.ids.map((id) => this.crash(id)));
   }
 
-  /** Waits for a leader, and gives the one of the highest term. Rejects if no server runs. */
+  /** Waits for a leader, and returns the one of the highest term. Rejects if no server runs. */
   async leader(): Promise<PromiseServer<S, R>> {
     for (;;) {
       const leading = this.servers
@@ -88,7 +86,7 @@ export class LocalCluster<S, R> {
         .toSorted((a, b) => b.status().term - a.status().term)[0];
       if (leading !== undefined) return leading;
       if (this.running.size === 0) throw new Error("no server of this cluster runs");
-      await sleep(LOOK);
+      await sleep(POLL_INTERVAL);
     }
   }
 
@@ -117,14 +115,14 @@ export class LocalCluster<S, R> {
       try {
         return await ask(await this.leader());
       } catch (error) {
-        if (!isForWantOfALeader(error)) throw error;
-        await sleep(LOOK);
+        if (!isRetriable(error)) throw error;
+        await sleep(POLL_INTERVAL);
       }
     }
   }
 }
 
-function isForWantOfALeader(error: unknown): boolean {
+function isRetriable(error: unknown): boolean {
   if (error instanceof NotLeader || error instanceof Stopped) return true;
   // Only reads lose their leader: a command whose leader is lost has an unknown outcome.
   const passing = ["overloaded", "transferring", "leader-lost"];

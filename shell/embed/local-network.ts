@@ -17,7 +17,6 @@ interface Reported {
   readonly report: ReplicaReport;
 }
 
-/** A network within this process. */
 export class LocalNetwork {
   private readonly receivers = new Map<ServerId, Receiver>();
   private readonly answerers = new Map<ServerId, AnswerPeer>();
@@ -48,8 +47,8 @@ export class LocalNetwork {
           Effect.suspend(() => {
             const receiver = reaches(message.to) ? this.receivers.get(message.to) : undefined;
             if (receiver !== undefined) return receiver.receiveSnapshot(message, data);
-            const fault = `snapshot to ${message.to}: it cannot be reached`;
-            return Effect.fail(new TransportError({ message: fault }));
+            const error = `snapshot to ${message.to}: it cannot be reached`;
+            return Effect.fail(new TransportError({ message: error }));
           }),
       };
       return Context.add(Context.make(Transport, transport), PeerRequests, {

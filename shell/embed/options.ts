@@ -1,4 +1,4 @@
-/** The options of an embedded server: all of them, or those that most programs need. */
+/** The options of an embedded server, in the general and the simple form. */
 import type * as Layer from "effect/Layer";
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 import {
@@ -55,7 +55,7 @@ export interface SimpleOptions<M>
   readonly join?: boolean;
 }
 
-/** Throws TypeError if a program without types gives something else. The message says what. */
+/** Validates the options for callers without types. Throws TypeError. */
 export function checkSimple(options: unknown): void {
   const given = Object(options) as Readonly<Record<string, unknown>>;
   for (const name of ["id", "cluster", "dataDir"]) {
@@ -70,12 +70,12 @@ export function checkSimple(options: unknown): void {
   throw new TypeError("machine: expected a state machine: { initial, apply, snapshot, restore }");
 }
 
-/** The same as options of the general form. Throws RangeError if `id` has no good address. */
+/** Converts to the general form. Throws RangeError if `id` has no valid address. */
 export function generalOptions<S, R>(
   options: SimpleOptions<StateMachine<S, R>>,
 ): StartOptions<S, R> {
   const { id, cluster, members, dataDir, machine, tls = null, join = false, ...rest } = options;
-  const listen = placeOf(members[id] ?? "");
+  const listen = listenAddressOf(members[id] ?? "");
   if (listen === null) throw new RangeError(`members: expected host:port for ${id}, this server`);
   const voters = join ? [] : Object.keys(members);
   const founding: Configuration = { voters, outgoingVoters: [], learners: [] };
@@ -95,12 +95,12 @@ export function generalOptions<S, R>(
   };
 }
 
-function placeOf(address: string): ReturnType<typeof parseAddress> {
+function listenAddressOf(address: string): ReturnType<typeof parseAddress> {
   const host = /^(.+):0$/.exec(address)?.[1];
   return host === undefined ? parseAddress(address) : { host, port: 0 };
 }
 
-/** A machine of text commands, with the text of a command. */
+/** The machine over text commands, and the encoder of a typed machine's commands. */
 export function encodingMachine<S, R, I, O extends Json>(
   machine: StateMachine<S, R> | TypedMachineOptions<S, R, I, O>,
 ): { readonly machine: StateMachine<S, R>; readonly encode: ((command: I) => string) | null } {

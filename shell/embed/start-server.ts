@@ -8,6 +8,7 @@ import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Json, StateMachine, TypedMachineOptions } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../driver/applied-event.ts";
+import { messageOf } from "../driver/error-message.ts";
 import { transferLeadership } from "../driver/leadership-transfer.ts";
 import { makeServer, type ServerOptions } from "../driver/make-server.ts";
 import {
@@ -19,7 +20,6 @@ import {
   type Stopped,
 } from "../driver/server.ts";
 import { Storage, type StorageError, Transport, type TransportError } from "../driver/services.ts";
-import { saidBy } from "../driver/thrown.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
   checkSimple,
@@ -42,7 +42,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
    * with `Stopped` if the server stops before that.
    */
   readonly ready: () => Promise<void>;
-  /** Gives the machine's response once the command is committed and applied. */
+  /** Returns the machine's response once the command is committed and applied. */
   readonly propose: (command: C) => Promise<R>;
   /** The machine's state. It includes every command that was answered before this call (§6.4). */
   readonly read: () => Promise<S>;
@@ -56,7 +56,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly subscribe: (options?: SubscribeOptions) => AsyncEvents<AppliedEvent<S, R, A>>;
   /** Changes the members. Resolves when the new configuration is committed (§4.3). */
   readonly changeMembers: (members: MembersWanted) => Promise<void>;
-  /** Hands leadership to `to`. Resolves when this server follows it (§3.10). */
+  /** Transfers leadership to `to`. Resolves when this server follows it (§3.10). */
   readonly transfer: (to: ServerId) => Promise<void>;
   /** Stores a snapshot now, and compacts the log up to it (§5.1). */
   readonly takeSnapshot: () => Promise<Snapshot>;
@@ -66,7 +66,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
   /** Resolves with the reason when the server has stopped. */
   readonly failed: Promise<Stopped>;
-  /** Stops the server. A leader hands over first, if another server can lead within two seconds. */
+  /** Stops the server. A leader first tries a leadership transfer, for up to two seconds. */
   readonly stop: () => Promise<void>;
   /** Stops the server at once, as a crash would, even during `stop`. */
   readonly crash: () => Promise<void>;
@@ -113,7 +113,7 @@ export async function startServer<S, R, I, O extends Json>(
     try {
       text = encode(command);
     } catch (error) {
-      const detail = saidBy(error);
+      const detail = messageOf(error);
       throw new Refused({ reason: "malformed", leaderId: server.status().leaderId, detail });
     }
     return server.propose(text);
@@ -146,15 +146,14 @@ async function start<S, R, A = string>(
   });
   try {
     const [server, { setPeers }] = await Effect.runPromise(Scope.provide(started, scope));
-    return promising(server, setPeers, close, decode);
+    return withPromises(server, setPeers, close, decode);
   } catch (error) {
     await close();
     throw error;
   }
 }
 
-/** How often a server that is not ready is asked again. */
-const LOOK = "10 millis";
+const POLL_INTERVAL = "10 millis";
 
 /** A read is answered only when all that was committed before is applied. */
 function ready<S, R>(server: Server<S, R>): Effect.Effect<void, Stopped> {
@@ -164,14 +163,14 @@ function ready<S, R>(server: Server<S, R>): Effect.Effect<void, Stopped> {
       (error) => error._tag !== "Stopped",
       () =>
         Effect.andThen(
-          Effect.sleep(LOOK),
+          Effect.sleep(POLL_INTERVAL),
           Effect.suspend(() => ready(server)),
         ),
     ),
   );
 }
 
-function promising<S, R, A>(
+function withPromises<S, R, A>(
   server: Server<S, R>,
   setPeers: PromiseServer<S, R>["setPeers"],
   crash: () => Promise<void>,

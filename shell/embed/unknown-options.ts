@@ -10,7 +10,7 @@ import { defaultTiming } from "../driver/timers.ts";
 import type { TlsOptions } from "../transport/options.ts";
 import type { SimpleOptions, StartOptions } from "./options.ts";
 
-/** The compiler demands every name of `T`. */
+/** The compiler checks that no name of `T` is missing. */
 const namesOf = <T>(names: Record<keyof T, number>): readonly string[] => Object.keys(names);
 
 const COMMON = {
@@ -38,26 +38,26 @@ const NESTED: Readonly<Record<string, readonly string[]>> = {
   tls: namesOf<TlsOptions>({ ca: 0, cert: 0, key: 0 }),
 };
 
-/** Tells the logger of each unknown option. Without a logger, it is a warning of the process. */
+/** Logs each unknown option; as a process warning if there is no logger. */
 export function warnOfUnknownOptions(
   options: Pick<General, "id" | "logger">,
   form: keyof typeof FORMS,
 ): void {
-  const tell = logFunctionOf(
+  const log = logFunctionOf(
     options.id,
     options.logger ?? { ...processLogger, warn: processLogger.error },
   );
-  const look = (given: unknown, known: readonly string[], prefix: string): void => {
+  const check = (given: unknown, known: readonly string[], prefix: string): void => {
     if (typeof given !== "object" || given === null) return;
     for (const [name, value] of Object.entries(given)) {
       const option = prefix + name;
       if (known.includes(name)) {
-        if (Object.hasOwn(NESTED, option)) look(value, NESTED[option] ?? [], `${option}.`);
+        if (Object.hasOwn(NESTED, option)) check(value, NESTED[option] ?? [], `${option}.`);
       } else if (value !== undefined) {
         const text = `ignores the unknown option ${option}: it knows ${known.join(", ")}`;
-        tell("warn", "unknown-option", text, { option });
+        log("warn", "unknown-option", text, { option });
       }
     }
   };
-  look(options, FORMS[form], "");
+  check(options, FORMS[form], "");
 }

@@ -24,7 +24,7 @@ export interface Admission {
   readonly id: ServerId;
   readonly data: DataIdentity;
   readonly stored: StoredIdentity;
-  /** It belongs to no cluster yet, and its kernel waits. Null once it takes part. */
+  /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
   readonly blank: Blank | null;
   /** Why it takes no part until it restarts. */
   readonly excluded: string | null;
@@ -32,14 +32,13 @@ export interface Admission {
   readonly isRecordHarmless: boolean;
 }
 
-/** A peer, and what it has just said. */
+/** A peer, and the credentials that it has just presented. */
 export interface Peer extends Credentials {
   readonly id: ServerId;
   /** It has accepted a connection of this server. Earlier releases say no more than that. */
   readonly hasWelcomed?: boolean;
 }
 
-/** What a server starts with. */
 export interface Start extends Omit<Admission, "blank" | "excluded"> {
   /** The voters with which its directory was made, sorted, if it is one of them; else none. */
   readonly founders: readonly ServerId[];
@@ -49,7 +48,6 @@ export interface Start extends Omit<Admission, "blank" | "excluded"> {
   readonly isAlone: boolean;
 }
 
-/** The state of a server that has just started. */
 export function started({ founders, founding, isAlone, ...start }: Start): Admission {
   const { id, stored, data } = start;
   const self = { ...start, blank: null, excluded: stored.excluded ?? null };
@@ -63,7 +61,7 @@ export function started({ founders, founding, isAlone, ...start }: Start): Admis
   return isAlone ? afterRecord(self, cluster) : self;
 }
 
-/** What this server tells `peer`, which has this role in its configuration. */
+/** The identity to present to `peer`, which has this role in the configuration. */
 export function introduction(
   self: Admission,
   peer: ServerId,
@@ -80,7 +78,7 @@ export function introduction(
   };
 }
 
-/** What a server makes of the credentials of a peer. */
+/** The transition on a peer's credentials, and the refusal if the peer is not admitted. */
 export function meet(
   before: Admission,
   peer: Peer,
@@ -112,7 +110,8 @@ export function afterRecord(self: Admission, record: ClusterIdentity): Admission
 
 /** The state after an earlier release has refused this server for good. */
 export function afterFinalRefusal(self: Admission, why: string): Admission {
-  // Such a peer trusts the first directory that it sees, so its word counts against no data.
+  // Such a peer trusts the first directory that it sees, so its refusal excludes only a server
+  // without data.
   return hasNothingToLose(self) ? { ...self, excluded: self.excluded ?? why } : self;
 }
 
@@ -125,7 +124,7 @@ export function detectDataLoss(
   const mark = valueFor(known.peers, id);
   const incarnation = valueFor(known.cluster?.incarnations, id) ?? mark?.directory;
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
-  // Within one run, what a peer says may arrive in another order.
+  // Within one run, a peer's credentials may be reordered.
   return mark?.run === data.run ? null : detectRollback(id, mark, data.directory, data.found);
 }
 
@@ -145,7 +144,7 @@ function hasNothingToLose({ data, stored }: Admission): boolean {
   return !hasWritten(data) && stored.cluster === undefined;
 }
 
-/** What the peer knows that forbids this server to take part; null if nothing does. */
+/** Why the peer's credentials exclude this server; null if they do not. */
 function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   const { id, data, stored, blank } = self;
   const { cluster, seen, backup, founding, isVoter } = peer.identity ?? {};
@@ -196,7 +195,7 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
   return `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
 }
 
-/** Takes over what the peer's cluster has agreed on, if this server belongs to it. */
+/** Adopts the identity of the peer's cluster, if this server belongs to it. */
 function afterLearning(self: Admission, peer: Peer): Admission {
   const { stored, blank } = self;
   if (blank !== null) return { ...self, ...afterBootstrapStep({ ...self, blank }, peer) };

@@ -1,5 +1,6 @@
 /**
- * How a blank server comes to belong to a cluster.
+ * The bootstrap: how a blank server (one with an empty directory) gets its cluster. The founders
+ * are the voters of the bootstrap configuration.
  *
  * Founders run a two-phase commit. The first by name coordinates, and proposes the name of its run
  * as the cluster id. Each other founder durably promises to accept no other id from a coordinator.
@@ -12,7 +13,7 @@
 import type { ServerId } from "../../kernel/index.ts";
 import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } from "./identity.ts";
 
-/** What a blank server knows in this run. */
+/** The volatile bootstrap state of a blank server. */
 export interface Blank {
   /** Sorted. Empty if this server waits to be added. */
   readonly founders: readonly ServerId[];
@@ -29,7 +30,7 @@ interface Founder {
    * - `blank`: it has the same founders. `promised`: it has also promised this run's id.
    * - `earlier`: it runs an earlier release, which chooses no id.
    */
-  readonly stance: "blank" | "promised" | "earlier" | "none";
+  readonly phase: "blank" | "promised" | "earlier" | "none";
   /** It takes this server for a founder of a cluster without an id. */
   readonly hasWelcomed: boolean;
 }
@@ -44,7 +45,7 @@ interface Server {
 type Peer = Credentials & { readonly id: ServerId; readonly hasWelcomed?: boolean };
 type Outcome = { readonly stored: StoredIdentity; readonly blank: Blank | null };
 
-/** What becomes of a blank server that starts, or that meets a peer which it does not refuse. */
+/** The transition of a blank server at its start (`peer` is null), or on admitting a peer. */
 export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   const { stored, blank } = self;
   if (peer === null) return decided(self);
@@ -80,7 +81,7 @@ export function awaitedFounders(id: ServerId, { founders, met }: Blank): readonl
   const missing = others.filter((other) => !isReady(valueFor(met, other)));
   if (missing.length > 0) return missing;
   return id === founders[0]
-    ? others.filter((other) => valueFor(met, other)?.stance !== "promised")
+    ? others.filter((other) => valueFor(met, other)?.phase !== "promised")
     : others.slice(0, 1);
 }
 
@@ -96,21 +97,21 @@ function founderOf({ data: own, blank }: Server, peer: Peer): Founder {
   if (identity === undefined) {
     // Its hello and its welcome come on two connections, in either order.
     const before = valueFor(blank.met, peer.id);
-    if (hasWelcomed) return { stance: "none", ...before, hasWelcomed };
-    return { ...(data && { data }), stance: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
+    if (hasWelcomed) return { phase: "none", ...before, hasWelcomed };
+    return { ...(data && { data }), phase: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
   }
   const known = data && { data };
   if (identity.founding === blank.founding) {
-    const stance = identity.promised === own.run ? "promised" : "blank";
-    return { ...known, stance, hasWelcomed: false };
+    const phase = identity.promised === own.run ? "promised" : "blank";
+    return { ...known, phase, hasWelcomed: false };
   }
   const goesOnWithoutId = !identity.cluster && identity.seen?.directory === own.directory;
-  return { ...known, stance: goesOnWithoutId ? "earlier" : "none", hasWelcomed: goesOnWithoutId };
+  return { ...known, phase: goesOnWithoutId ? "earlier" : "none", hasWelcomed: goesOnWithoutId };
 }
 
 function isReady(founder: Founder | undefined): boolean {
-  if (founder === undefined || founder.stance === "none") return false;
-  return founder.stance !== "earlier" || founder.hasWelcomed;
+  if (founder === undefined || founder.phase === "none") return false;
+  return founder.phase !== "earlier" || founder.hasWelcomed;
 }
 
 /** Ends the bootstrap if all other founders have agreed. */
@@ -120,11 +121,11 @@ function decided({ id, data, stored, blank }: Server): Outcome {
   const areAllReady = others.every((other) => isReady(valueFor(blank.met, other)));
   if (blank.founders.length === 0 || !areAllReady) return { stored, blank };
   const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
-  if (met.some(([, { stance }]) => stance === "earlier")) {
+  if (met.some(([, { phase }]) => phase === "earlier")) {
     // The cluster gets its id when its last server is upgraded.
     return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
   }
-  const isDecided = id === blank.founders[0] && met.every(([, it]) => it.stance === "promised");
+  const isDecided = id === blank.founders[0] && met.every(([, it]) => it.phase === "promised");
   if (!isDecided) return { stored, blank };
   const bound = [...all, [id, data] as const].map(([name, it]) => [name, it.directory]);
   const cluster = { id: data.run, incarnations: Object.fromEntries(bound), isLogged: false };

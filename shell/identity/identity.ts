@@ -1,10 +1,10 @@
 /**
- * Who a server is, beyond its name. Raft assumes that a name stands for one disk that forgets
+ * Incarnations and cluster ids. Raft assumes that a name stands for one disk that forgets
  * nothing, and that all servers descend from one bootstrap. These types let servers check both.
  */
 import type { ServerId } from "../../kernel/index.ts";
 
-/** Which data a server has. */
+/** The incarnation and write count of a server's data. */
 export interface DataIdentity {
   /** Its incarnation: a random name of its data directory, which no other has. */
   readonly directory: string;
@@ -43,7 +43,7 @@ export interface StoredIdentity {
   readonly peers: Readonly<Record<ServerId, DataIdentity>>;
 }
 
-/** What a server tells a peer in the handshake, and again whenever it changes. */
+/** The identity that a server presents in the handshake, and again whenever it changes. */
 export interface Introduction
   extends Omit<StoredIdentity, "peers" | "superseded" | "excluded" | "isAdded"> {
   /** Present while it is blank: the fingerprint of its founders, or "" if it waits to be added. */
@@ -58,13 +58,12 @@ export interface Introduction
   readonly isVoter?: boolean;
 }
 
-/** All that a peer says of itself. Earlier releases send no `identity`, and the first no `data`. */
+/** What a peer presents. Earlier releases send no `identity`, and the first no `data`. */
 export interface Credentials {
   readonly data?: DataIdentity;
   readonly identity?: Introduction;
 }
 
-/** Why a peer is not admitted. */
 export interface PeerRefusal {
   readonly reason: string;
   /** The peer has lost data that it had under this name. */
@@ -84,16 +83,16 @@ export function hasWritten({ writes }: DataIdentity): boolean {
   return writes > 1;
 }
 
-/** `known` with the bindings of `news` that it lacks. It is `known` itself if there are none. */
+/** `known` with the bindings of `update` that it lacks. It is `known` itself if there are none. */
 export function mergedIdentity(
   known: ClusterIdentity | undefined,
-  news: ClusterIdentity,
+  update: ClusterIdentity,
 ): ClusterIdentity {
-  if (known === undefined) return news;
-  const isNews =
-    (news.isLogged && !known.isLogged) ||
-    Object.keys(news.incarnations).some((id) => !Object.hasOwn(known.incarnations, id));
-  if (!isNews) return known;
-  const incarnations = { ...news.incarnations, ...known.incarnations };
-  return { id: known.id, incarnations, isLogged: known.isLogged || news.isLogged };
+  if (known === undefined) return update;
+  const hasChanged =
+    (update.isLogged && !known.isLogged) ||
+    Object.keys(update.incarnations).some((id) => !Object.hasOwn(known.incarnations, id));
+  if (!hasChanged) return known;
+  const incarnations = { ...update.incarnations, ...known.incarnations };
+  return { id: known.id, incarnations, isLogged: known.isLogged || update.isLogged };
 }

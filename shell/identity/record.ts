@@ -10,7 +10,6 @@ const PREFIX = "quorate-identity/1 ";
 /** Enough for a thousand members. */
 export const MAX_RECORD_CHARS: number = 1 << 17;
 
-/** What a record says. */
 export interface IdentityRecord {
   readonly id: string;
   readonly incarnations: Readonly<Record<ServerId, string>>;
@@ -18,7 +17,6 @@ export interface IdentityRecord {
   readonly floor?: number;
 }
 
-/** The command of a record. */
 export function recordCommand(record: IdentityRecord): string {
   return PREFIX + JSON.stringify(record);
 }

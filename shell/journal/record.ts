@@ -51,8 +51,8 @@ function shortHash(text: string): string {
 }
 
 /**
- * The outcome of a step as 32 hexadecimal digits: its effects, and the main facts of the new state.
- * The `detail` of an ignored input is left out, because it is prose that may be reworded.
+ * The digest of a step: its effects, and the main fields of the new state. The `detail` of an
+ * ignored input is left out, because it is prose that may be reworded.
  */
 export function digestOf(state: State, effects: readonly KernelEffect[]): string {
   const { role, currentTerm, votedFor, commitIndex, log } = state;
@@ -74,7 +74,6 @@ function lineOf(previous: string, body: string): Line {
   return { text: `${body},"hash":"${own}"}\n`, hash: own };
 }
 
-/** The line of a header. */
 export function headerLine(previous: string, header: Header): Line {
   return lineOf(previous, JSON.stringify({ ...JOURNAL_FORMAT, ...header }).slice(0, -1));
 }
@@ -89,7 +88,6 @@ export function sealLine(previous: string, steps: number): Line {
   return lineOf(previous, `{"seal":${JSON.stringify({ steps })}`);
 }
 
-/** The name of a file of a journal. */
 export function fileName(server: string, run: number, file: number): string {
   const digits = (n: number, width: number): string => String(n).padStart(width, "0");
   return `${encodeURIComponent(server)}-${digits(run, 6)}-${digits(file, 4)}.jsonl`;

@@ -1,6 +1,6 @@
 /**
  * Writes the journal of one run. It collects lines, and writes them at `flush`, before others can
- * see the effects of these steps. It does not sync the disk. So a crash of the process loses
+ * see the effects of these steps. It does not fsync. So a crash of the process loses
  * nothing, but a crash of the machine may lose the end of the journal. An audit reports that.
  */
 
@@ -9,7 +9,7 @@ import { join } from "node:path";
 import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
 import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { JournalError } from "../driver/services.ts";
-import { advised } from "../storage/errors.ts";
+import { describeError } from "../storage/errors.ts";
 import { VERSION } from "../version.ts";
 import {
   digestOf,
@@ -23,7 +23,6 @@ import {
   stepLine,
 } from "./record.ts";
 
-/** The options of a journal. */
 export interface JournalOptions {
   /** Made if it does not exist. Several servers may share it. */
   readonly directory: string;
@@ -34,10 +33,9 @@ export interface JournalOptions {
   readonly maxFileBytes?: number;
 }
 
-/** The `JournalError` for an error of the system. */
 export function journalError(directory: string, error: unknown): JournalError {
   if (error instanceof JournalError) return error;
-  return new JournalError({ message: advised(`the journal in ${directory}`, error) });
+  return new JournalError({ message: describeError(`the journal in ${directory}`, error) });
 }
 
 /** The journal of one run. After one failure, every later call throws too. */
@@ -122,7 +120,6 @@ export class JournalWriter {
     this.#hash = hash;
   }
 
-  /** Begins a file with its header. */
   #nextFile(start: Header["start"]): void {
     const { cluster, server } = this.#options;
     const header = { cluster, server, run: this.#run, file: this.#fileCount + 1, start };

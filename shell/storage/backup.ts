@@ -4,7 +4,8 @@
  */
 import { existsSync } from "node:fs";
 import type { Snapshot } from "../../kernel/index.ts";
-import { about, fail } from "./errors.ts";
+import { firstDataEntry } from "./empty-directory.ts";
+import { fail, withErrorContext } from "./errors.ts";
 import { makeDirectory } from "./files.ts";
 import {
   readSnapshotFile,
@@ -14,7 +15,6 @@ import {
   writeSnapshotFile,
 } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
-import { occupantOf } from "./vacancy.ts";
 
 /**
  * Writes a backup: a snapshot of `cluster` with the bytes `data`. Rejects with StorageError if
@@ -40,20 +40,16 @@ export async function readBackup(file: string): Promise<SnapshotFile> {
 
 /**
  * Makes the storage of one server of a new cluster from a backup. Restore every server of
- * `founding` from the same file. Gives the snapshot at which the log begins. Rejects with
+ * `founding` from the same file. Returns the snapshot at which the log begins. Rejects with
  * StorageError if the backup is damaged, if it is from a cluster of the same name, or if the
  * directory is not empty. If a restore fails half-way, no server starts from its directory.
  */
 export async function restoreBackup(file: string, options: StorageOptions): Promise<Snapshot> {
   const { header, data } = await readBackup(file);
-  return restoreContents(
-    file,
-    { cluster: header.cluster, snapshot: header.snapshot, data },
-    options,
-  );
+  const { cluster, snapshot } = header;
+  return restoreContents(file, { cluster, snapshot, data }, options);
 }
 
-/** What a backup has. */
 export interface Backup {
   /** The name of the cluster that was backed up. */
   readonly cluster: string;
@@ -76,9 +72,9 @@ export async function restoreContents(
   const { lastIndex, lastTerm } = backup.snapshot;
   if (lastIndex < 1) fail(file, "its snapshot is of index 0", "use another backup");
   const snapshot: Snapshot = { lastIndex, lastTerm, configuration: founding };
-  about(directory, () => {
+  withErrorContext(directory, () => {
     makeDirectory(directory, 0o700);
-    const occupant = occupantOf(directory);
+    const occupant = firstDataEntry(directory);
     if (occupant !== undefined) {
       fail(directory, `it is not empty: it holds "${occupant}"`, "give a new directory");
     }

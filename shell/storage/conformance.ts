@@ -1,6 +1,6 @@
 /**
- * Checks that every `Storage` must pass, for any test runner. Each opens a storage in a new place,
- * closes it, and opens it again. A check that fails rejects with AssertionError or StorageError.
+ * Checks that every `Storage` must pass, for any test runner. Each opens a new storage, closes it,
+ * and opens it again. A check that fails rejects with AssertionError or StorageError.
  */
 import { deepStrictEqual } from "node:assert";
 import * as Effect from "effect/Effect";
@@ -18,20 +18,19 @@ import {
 import { type Storage, StorageError } from "../driver/services.ts";
 import { randomWrites } from "./random-writes.ts";
 
-/** A place that keeps what one server stores. */
+/** The location of one server's storage, such as a directory. */
 export interface StoragePlace {
   /** Opens the storage there, until the scope closes. Never called while one is open. */
   readonly open: Effect.Effect<Storage["Service"], StorageError, Scope.Scope>;
 }
 
-/** One check. */
 export interface StorageCheck {
   readonly name: string;
   /** Rejects if the storage fails the check. */
   readonly run: () => Promise<void>;
 }
 
-/** The configuration that each place must begin with. */
+/** The bootstrap configuration of every storage under test. */
 export const conformanceFounding: Configuration = {
   voters: ["n1", "n2", "n3"],
   outgoingVoters: [],
@@ -41,7 +40,6 @@ export const conformanceFounding: Configuration = {
 type Service = Storage["Service"];
 type Use<A> = (storage: Service) => Effect.Effect<A, StorageError>;
 
-/** Opens the storage, uses it, and closes it. */
 function using<A>(place: StoragePlace, use: Use<A>): Promise<A> {
   return Effect.runPromise(Effect.scoped(Effect.flatMap(place.open, use)));
 }
@@ -86,7 +84,6 @@ function bytes(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text));
 }
 
-/** One chunk of each text. */
 function chunks(...texts: readonly string[]): readonly Uint8Array[] {
   return texts.map(bytes);
 }

@@ -1,12 +1,12 @@
 /**
  * The SQLite database of a storage. It is locked while it is open. The lock belongs to the
  * operating system, so a crash releases it. In WAL mode a commit is one append to the log and one
- * sync. The storage asks for checkpoints itself, because SQLite ignores errors of automatic ones.
+ * fsync. The storage asks for checkpoints itself, because SQLite ignores errors of automatic ones.
  */
 import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { about, fail, REPLACE } from "./errors.ts";
+import { fail, REPLACE, withErrorContext } from "./errors.ts";
 
 /** The format of the directory, checked on opening. */
 export const FORMAT = 1;
@@ -27,7 +27,6 @@ const SCHEMA = `
   ) STRICT;
 `;
 
-/** The path of the database in the directory of a storage. */
 export function databasePath(directory: string): string {
   return join(directory, "log.sqlite");
 }
@@ -35,7 +34,7 @@ export function databasePath(directory: string): string {
 /** Opens the database and takes its lock. Creates it if it does not exist. */
 export function openDatabase(directory: string): DatabaseSync {
   const path = databasePath(directory);
-  return about(path, () => {
+  return withErrorContext(path, () => {
     // SQLite would create a file that everybody can read. An existing file must not be opened here:
     // closing it would release all locks that this process has on it.
     if (!existsSync(path)) closeSync(openSync(path, "wx", 0o600));
@@ -62,12 +61,12 @@ export function openDatabase(directory: string): DatabaseSync {
 }
 
 /**
- * Leaves it to the caller to sync each commit, so that no thread has to wait for the disk. Gives
- * the file to sync: SQLite's write-ahead log. SQLite still syncs what a checkpoint needs.
+ * Moves the fsync of each commit to the caller, so that it can be asynchronous. Returns the file to
+ * fsync: SQLite's write-ahead log. SQLite still fsyncs its checkpoints.
  */
-export function takeOverSync(database: DatabaseSync, directory: string): number {
-  // An earlier sync may have failed. Then the system shows data that the disk does not have, and
-  // would never write it. This writes all of it once more.
+export function takeOverFsync(database: DatabaseSync, directory: string): number {
+  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
+  // writes all of it again.
   const written = database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get();
   if (written?.["busy"] !== 0) {
     fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
@@ -82,7 +81,7 @@ export function takeOverSync(database: DatabaseSync, directory: string): number 
 export function openToRead(directory: string): DatabaseSync {
   const path = databasePath(directory);
   if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");
-  return about(path, () => {
+  return withErrorContext(path, () => {
     const database = new DatabaseSync(path, { timeout: 0, readOnly: true });
     try {
       database.exec("BEGIN; SELECT count(*) FROM sqlite_schema;");
@@ -95,7 +94,7 @@ export function openToRead(directory: string): DatabaseSync {
 }
 
 /** Creates the tables, within the transaction of the caller. */
-export function layOut(database: DatabaseSync): void {
+export function createTables(database: DatabaseSync): void {
   database.exec(SCHEMA);
 }
 
@@ -110,7 +109,6 @@ export function flagIdentityRecords(database: DatabaseSync): void {
     database.exec(`PRAGMA user_version = ${flagged}`);
 }
 
-/** Whether the database has no tables yet. */
 export function isBlank(database: DatabaseSync): boolean {
   const tables = database.prepare("SELECT count(*) AS count FROM sqlite_schema").get();
   return tables?.["count"] === 0 && pragma(database, "application_id") === 0;
@@ -119,7 +117,7 @@ export function isBlank(database: DatabaseSync): boolean {
 /** Throws if the database has another program or format, or if SQLite finds it damaged. */
 export function checkDatabase(database: DatabaseSync, directory: string): void {
   const path = databasePath(directory);
-  about(path, () => {
+  withErrorContext(path, () => {
     if (pragma(database, "application_id") !== APPLICATION) {
       fail(path, "it is not a database of quorate", "check the path of the directory");
     }

@@ -39,8 +39,8 @@ interface SystemError extends Error {
   readonly errstr?: string;
 }
 
-/** An error of SQLite or of the system in words: where it is, what is wrong, and what to do. */
-export function advised(where: string, error: unknown): string {
+/** The message for an error of SQLite or the system: location, cause and advice. */
+export function describeError(where: string, error: unknown): string {
   const { message, code, errcode } = error as SystemError;
   const advice =
     (errcode === undefined ? CODES[code ?? ""] : ADVICE[errcode & 0xff]) ??
@@ -49,14 +49,13 @@ export function advised(where: string, error: unknown): string {
   return `${where}: ${message}${number}; ${advice}`;
 }
 
-/** The `StorageError` for an error of SQLite or of the system. */
 export function storageError(where: string, error: unknown): StorageError {
   if (error instanceof StorageError) return error;
-  return new StorageError({ message: advised(where, error) });
+  return new StorageError({ message: describeError(where, error) });
 }
 
 /** Runs `work`, and turns its errors into a `StorageError` about `where`. */
-export function about<A>(where: string, work: () => A): A {
+export function withErrorContext<A>(where: string, work: () => A): A {
   try {
     return work();
   } catch (error) {

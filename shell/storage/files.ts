@@ -1,4 +1,4 @@
-/** What the storage needs of a file system beyond reading and writing files. */
+/** Durable directory creation, fsync of directories, and sizes. */
 import {
   closeSync,
   existsSync,
@@ -43,7 +43,7 @@ function makeOne(directory: string, mode: number): void {
 }
 
 /**
- * Whether `error` says that a directory cannot be synced at all: on Windows, and on some network
+ * Whether `error` says that a directory does not support fsync: on Windows, and on some network
  * file systems. Their names are as durable as they get. PostgreSQL and SQLite go on as well.
  */
 function isUnsupported(error: unknown): boolean {
@@ -52,7 +52,7 @@ function isUnsupported(error: unknown): boolean {
   return ["EINVAL", "ENOTSUP", ...onWindows].includes(code);
 }
 
-/** Makes the names in a directory durable. */
+/** Fsyncs a directory, which makes its entries durable. */
 export function syncDirectory(directory: string): void {
   try {
     const file = openSync(directory, "r");
@@ -66,7 +66,6 @@ export function syncDirectory(directory: string): void {
   }
 }
 
-/** The same, while the thread goes on. */
 export async function syncDirectoryAsync(directory: string): Promise<void> {
   try {
     await using folder = await open(directory, "r");

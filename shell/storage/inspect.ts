@@ -1,15 +1,15 @@
 /**
- * What the directory of a server holds, and whether a server can start from it. Nothing that is
- * durable changes; SQLite may leave an empty `-wal` and a `-shm` file behind.
+ * Reads a data directory, and checks whether a server can start from it. Nothing durable changes;
+ * SQLite may leave an empty `-wal` and a `-shm` file behind.
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { checkDatabase, databasePath, openToRead } from "./database.ts";
-import { about, REPLACE, storageError } from "./errors.ts";
+import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
 import { checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
 import { readIdentityFile } from "./peer-registry.ts";
-import { checkCondemned } from "./quarantine.ts";
+import { checkQuarantine } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
 import {
   type ListedSnapshot,
@@ -26,7 +26,10 @@ export interface DiskUsage {
   readonly snapshots: number;
 }
 
-/** The disk space that a server's directory uses; null if it cannot be read. It may run. */
+/**
+ * The disk space that a server's directory uses; null if it cannot be read. The server may be
+ * running.
+ */
 export function diskUsage(directory: string): DiskUsage | null {
   try {
     const snapshots = sizeOf(snapshotsFolder(directory));
@@ -41,7 +44,6 @@ function logBytesOf(directory: string): number {
   return sizeOf(path) + sizeOf(`${path}-wal`);
 }
 
-/** One snapshot file. */
 export interface InspectedSnapshot extends ListedSnapshot {
   /** The size of the file. */
   readonly bytes: number;
@@ -63,7 +65,7 @@ export interface Inspection {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** Durable writes since the directory was founded. */
+  /** Durable writes since the directory was created. */
   readonly writes: number;
   /** Of the database and SQLite's write-ahead log, in bytes. */
   readonly logBytes: number;
@@ -91,7 +93,7 @@ export async function readStored(directory: string): Promise<Stored> {
   const database = openToRead(directory);
   try {
     checkDatabase(database, directory);
-    const meta = about(databasePath(directory), () => loadMeta(database, directory));
+    const meta = withErrorContext(databasePath(directory), () => loadMeta(database, directory));
     const entries = loadEntries(database, directory, meta);
     const { cluster, server, currentTerm, votedFor, snapshot } = meta;
     const durable = { currentTerm, votedFor, snapshot, entries };
@@ -104,24 +106,20 @@ export async function readStored(directory: string): Promise<Stored> {
   }
 }
 
-/** Runs `work`. If it throws, that is one of the faults, and there is no result. */
-function checked<A>(faults: string[], where: string, work: () => A): A | null {
+/** Runs `work`. If it throws, adds the message to `errors` and returns null. */
+function checked<A>(errors: string[], where: string, work: () => A): A | null {
   try {
-    return about(where, work);
+    return withErrorContext(where, work);
   } catch (error) {
-    faults.push((error as Error).message);
+    errors.push((error as Error).message);
     return null;
   }
 }
 
 function inspectSnapshots(directory: string, owner: Meta): Promise<readonly InspectedSnapshot[]> {
   const inspected = listSnapshots(directory).map(async (listed) => {
-    const read = loadSnapshot(
-      directory,
-      owner,
-      listed,
-      "take a new snapshot, or replace this server",
-    );
+    const advice = "take a new snapshot, or replace this server";
+    const read = loadSnapshot(directory, owner, listed, advice);
     const fault = await read.then(
       () => null,
       (error: Error) => error.message,
@@ -136,9 +134,9 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const path = databasePath(directory);
   checked(faults, path, () => checkDatabase(database, directory));
   // Nothing can be said of a log whose meta record cannot be read.
-  const meta = about(path, () => loadMeta(database, directory));
+  const meta = withErrorContext(path, () => loadMeta(database, directory));
   checked(faults, directory, () => checkMark(meta, directory));
-  checked(faults, directory, () => checkCondemned(directory));
+  checked(faults, directory, () => checkQuarantine(directory));
   const identity = checked(faults, directory, () => readIdentityFile(directory));
   const clusterId = identity?.cluster?.id;
   if (identity?.excluded !== undefined) faults.push(`${directory}: ${identity.excluded}`);
@@ -168,7 +166,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
 
 /**
  * Reads and checks all that the server of `directory` has stored. Rejects with StorageError if
- * there is no storage, the server runs, or its meta record cannot be read. Other faults are in the
+ * there is no storage, the server runs, or its meta record cannot be read. Other errors are in the
  * result.
  */
 export async function inspectStorage(directory: string): Promise<Inspection> {

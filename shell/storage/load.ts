@@ -1,4 +1,4 @@
-/** Reads what is durable, and checks every record. */
+/** Loads the durable state, and verifies every checksum. */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, Snapshot } from "../../kernel/index.ts";
 import { databasePath } from "./database.ts";

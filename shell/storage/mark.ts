@@ -1,8 +1,8 @@
 /**
- * The number of durable writes, in a file beside the database. If a disk loses the end of SQLite's
- * log, that looks like a crash before the last writes. The mark shows the difference. It is written
- * after each write without waiting for the disk, so it may be too low, but never too high. Only if
- * a power cut takes the mark back and the disk loses the log as well, nobody notices.
+ * The high-water mark of durable writes, in a file beside the database. If a disk loses the end of
+ * SQLite's log, that looks like a crash before the last writes. The mark shows the difference. It
+ * is written after each write without an fsync, so it may be too low, but never too high. A loss
+ * goes unnoticed only if a power cut rolls the mark back too.
  */
 import {
   closeSync,
@@ -26,12 +26,10 @@ function slotText(owner: string, sequence: number): string {
   return `${sequence} ${checksumOf(`mark ${owner} ${sequence}`)}\n`.padEnd(LENGTH);
 }
 
-/** The path of the mark in the directory of a storage. */
 export function markPath(directory: string): string {
   return join(directory, "mark");
 }
 
-/** The open mark of a storage. */
 export class Mark {
   readonly #file: number;
   readonly #owner: string;
@@ -59,7 +57,6 @@ export class Mark {
     writeSync(this.#file, slotText(this.#owner, sequence), SLOT * (sequence % 2));
   }
 
-  /** Waits for the disk. */
   sync(): void {
     fdatasyncSync(this.#file);
   }

@@ -1,7 +1,7 @@
 /**
- * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and what it
- * remembers of its peers. Format 2 adds fields to the first, which had no number. Earlier releases
- * keep the fields that they do not know.
+ * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and the peer
+ * registry. Format 2 adds fields to the first, which had no number. Earlier releases keep the
+ * fields that they do not know.
  */
 import { randomUUID } from "node:crypto";
 import {
@@ -19,13 +19,13 @@ import type { ServerId } from "../../kernel/index.ts";
 import type { IdentityStore, PeerRegistry } from "../driver/services.ts";
 import { detectDataLoss, withMark } from "../identity/admission.ts";
 import type { StoredIdentity } from "../identity/identity.ts";
-import { about, fail } from "./errors.ts";
+import { fail, withErrorContext } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
 import { checksumOf } from "./records.ts";
 
 const FORMAT = 2;
 /** High-water marks rise with every write of a peer. They are stored this often, in ms. */
-const MARK_INTERVAL = 500;
+const FLUSH_INTERVAL_MS = 500;
 
 interface Contents extends StoredIdentity {
   readonly format?: number;
@@ -43,7 +43,7 @@ function fileOf(directory: string): string {
 export function readIdentityFile(directory: string): Contents | null {
   const path = fileOf(directory);
   if (!existsSync(path)) return null;
-  const line = about(path, () => readFileSync(path, "utf8")).trimEnd();
+  const line = withErrorContext(path, () => readFileSync(path, "utf8")).trimEnd();
   const text = line.slice(line.indexOf(" ") + 1);
   if (line !== `${checksumOf(text)} ${text}`) {
     // Without it this server would have another identity, and its peers would refuse it.
@@ -55,7 +55,6 @@ export function readIdentityFile(directory: string): Contents | null {
   return fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
 }
 
-/** The file, which is replaced as a whole. */
 class IdentityFile {
   readonly #directory: string;
   readonly #path: string;
@@ -76,7 +75,7 @@ class IdentityFile {
   /** Returns when `contents` is durable. Throws StorageError. */
   write(contents: Contents): void {
     this.#version++;
-    about(this.#path, () => {
+    withErrorContext(this.#path, () => {
       writeFileSync(`${this.#path}.tmp`, lineOf(contents), { mode: 0o600, flush: true });
       renameSync(`${this.#path}.tmp`, this.#path);
       syncDirectory(this.#directory);
@@ -85,7 +84,7 @@ class IdentityFile {
     this.#isDirty = false;
   }
 
-  /** Stores `contents` soon, and the thread does not wait for the disk. */
+  /** Stores `contents` in the background, at most once per flush interval. */
   writeSoon(contents: Contents): void {
     this.contents = contents;
     this.#isDirty = true;
@@ -93,24 +92,24 @@ class IdentityFile {
     this.#isBusy = true;
     this.#isDirty = false;
     const [version, temporary] = [++this.#version, `${this.#path}.next`];
-    const rest = (): void => {
+    const scheduleNext = (): void => {
       setTimeout(() => {
         this.#isBusy = false;
         if (this.#isDirty) this.writeSoon(this.contents);
-      }, MARK_INTERVAL).unref();
+      }, FLUSH_INTERVAL_MS).unref();
     };
     const file = attempt(() => openSync(temporary, "w", 0o600));
-    if (file === undefined) return rest();
+    if (file === undefined) return scheduleNext();
     const isWritten = attempt(() => writeFileSync(file, lineOf(contents)) ?? true);
     fsync(file, (error) => {
       attempt(() => closeSync(file));
       const isGood = isWritten && error === null && version === this.#version;
       if (isGood) attempt(() => renameSync(temporary, this.#path));
-      rest();
+      scheduleNext();
     });
   }
 
-  /** Stores what waits. Nothing is written afterwards. */
+  /** Flushes pending contents. Nothing is written afterwards. */
   close(): void {
     if (this.#isBusy) attempt(() => this.write(this.contents));
     this.#isDirty = false;
@@ -132,8 +131,8 @@ function attempt<A>(work: () => A): A | undefined {
   }
 }
 
-/** What the server of `directory` remembers. `writes` gives the number of its durable writes. */
-export function acquaintancesOf(
+/** The peer registry of `directory`. `writes` returns the number of its durable writes. */
+export function openPeerRegistry(
   directory: string,
   writes: () => number,
   lockOutEarlierReleases: () => void = () => {},
@@ -161,9 +160,9 @@ export function acquaintancesOf(
     identity,
     own: () => ({ directory: file.contents.directory, run, found, writes: writes() }),
     meet: (peer, data) => {
-      const fault = detectDataLoss(file.contents, peer, data);
-      if (fault === null) change(withMark(file.contents, peer, data));
-      return fault;
+      const error = detectDataLoss(file.contents, peer, data);
+      if (error === null) change(withMark(file.contents, peer, data));
+      return error;
     },
     removed,
     isRemoved: (id) => removed().includes(id),

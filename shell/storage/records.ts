@@ -6,7 +6,6 @@
 import { type Hash, hash } from "node:crypto";
 import type { Entry, LogIndex, Payload, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 
-/** The owner of a storage. */
 export interface Identity {
   readonly cluster: string;
   readonly server: ServerId;
@@ -28,7 +27,6 @@ export interface Meta extends Identity {
   readonly lastChecksum: string;
 }
 
-/** The row of an entry in the table `entries`. */
 export interface EntryRow {
   readonly index: number;
   readonly term: number;
@@ -47,7 +45,6 @@ export function digest(hash: Hash): string {
   return hash.digest("base64url").slice(0, 22);
 }
 
-/** The text of a meta record and its checksum. */
 export function encodeMeta(meta: Meta): readonly [record: string, checksum: string] {
   const record = JSON.stringify(meta);
   return [record, checksumOf(`meta\n${record}`)];
@@ -59,8 +56,8 @@ export function decodeMeta(record: string, checksum: string): Meta | null {
 }
 
 /** The checksum before the first entry of a log. */
-export function chainStart({ cluster, server }: Identity): string {
-  return checksumOf(`chain\n${JSON.stringify([cluster, server])}`);
+export function chainStart(identity: Identity): string {
+  return checksumOf(`chain\n${ownerOf(identity)}`);
 }
 
 function bodyOf(payload: Payload): string {

@@ -3,7 +3,7 @@
  * backup is such a file that belongs to no server.
  *
  * Snapshots could be rows of the database instead. But then the thread that runs the server would
- * do the work: `npm run bench:parts` shows how much more. Files are written beside that thread.
+ * do the work: `npm run bench:parts` shows how much more. Files are written off that thread.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
@@ -14,14 +14,12 @@ import { fail, storageError } from "./errors.ts";
 import { syncDirectoryAsync } from "./files.ts";
 import { checksumOf, digest } from "./records.ts";
 
-/** Whose a snapshot is. */
 export interface SnapshotOwner {
   readonly cluster: string;
   /** null: it is a backup. */
   readonly server: ServerId | null;
 }
 
-/** What the file says of itself. */
 export interface SnapshotHeader extends SnapshotOwner {
   readonly format: number;
   readonly snapshot: Snapshot;
@@ -30,7 +28,7 @@ export interface SnapshotHeader extends SnapshotOwner {
   readonly checksum: string;
 }
 
-/** A snapshot file that was read and found whole. */
+/** A snapshot file that was read and verified. */
 export interface SnapshotFile {
   readonly header: SnapshotHeader;
   readonly data: Uint8Array;
@@ -42,12 +40,10 @@ const NAME = /^(\d{16})-(\d{16})\.snapshot$/;
 /** Bytes that are read at a time. The header is shorter. */
 const PIECE = 1 << 20;
 
-/** The folder of the snapshots in the directory of a storage. */
 export function snapshotsFolder(directory: string): string {
   return join(directory, "snapshots");
 }
 
-/** The path of a snapshot's file. */
 export function snapshotPath(
   directory: string,
   { lastIndex, lastTerm }: Pick<Snapshot, "lastIndex" | "lastTerm">,
@@ -148,7 +144,7 @@ function headerLine(
 
 /**
  * Reads and checks a snapshot or backup, in pieces, so that other work goes on. Rejects with
- * StorageError if it is not whole; `advice` says what to do then.
+ * StorageError if it is damaged; `advice` says what to do then.
  */
 export async function readSnapshotFile(path: string, advice: string): Promise<SnapshotFile> {
   try {

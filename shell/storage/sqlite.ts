@@ -1,17 +1,16 @@
-/**
- * `Storage` on SQLite and snapshot files. The thread that asks for a write gives it to the system,
- * and goes on while the disk is busy. The same is true of snapshots.
- */
+/** `Storage` on SQLite and snapshot files. Fsyncs and snapshot I/O do not block the thread. */
+
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
+import { withAliases } from "../driver/deprecated-members.ts";
 import { Storage, StorageError } from "../driver/services.ts";
 import { storageError } from "./errors.ts";
 import { type StorageOptions, Store } from "./store.ts";
 
 export type { StorageOptions } from "./store.ts";
 
-/** What `work` gives. Interrupting it aborts it and waits for its end. */
+/** Runs `work`. An interruption aborts it and waits for its end. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
   return Effect.callback<A, StorageError>((resume, signal) => {
     const end = work(signal).then(
@@ -34,16 +33,18 @@ export function openStorage(
     Effect.try({ try: work, catch: (error) => storageError(options.directory, error) });
   const open = sync(() => Store.open(options));
   const close = (store: Store): Effect.Effect<void> => Effect.sync(() => store.close());
-  return Effect.map(Effect.acquireRelease(open, close), (store) => ({
-    owner: { cluster: options.cluster, server: options.server },
-    load: sync(() => store.load()),
-    write: (write) => attempt(() => store.write(write)),
-    saveSnapshot: (snapshot, chunks) =>
-      attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
-    readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),
-    acquaintances: store.acquaintances,
-    condemn: (why) => sync(() => store.condemn(why)),
-  }));
+  return Effect.map(Effect.acquireRelease(open, close), (store) =>
+    withAliases<Storage["Service"]>({
+      owner: { cluster: options.cluster, server: options.server },
+      load: sync(() => store.load()),
+      write: (write) => attempt(() => store.write(write)),
+      saveSnapshot: (snapshot, chunks) =>
+        attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
+      readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),
+      peerRegistry: store.peerRegistry,
+      quarantine: (why) => sync(() => store.quarantine(why)),
+    }),
+  );
 }
 
 /** The layer of `openStorage`. */

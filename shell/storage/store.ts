@@ -1,6 +1,6 @@
 /**
- * The durable state of one server in one directory. A call that fails poisons it: nobody knows
- * whether what it asked for happened, so every later call fails too.
+ * The durable state of one server in one directory. A call that fails poisons it: its outcome is
+ * unknown, so every later call fails too.
  */
 import { closeSync, existsSync, fdatasync } from "node:fs";
 import { basename } from "node:path";
@@ -17,19 +17,20 @@ import {
 import { StorageError } from "../driver/services.ts";
 import {
   checkDatabase,
+  createTables,
   databasePath,
   flagIdentityRecords,
   isBlank,
-  layOut,
   openDatabase,
-  takeOverSync,
+  takeOverFsync,
 } from "./database.ts";
-import { about, fail, REPLACE, storageError } from "./errors.ts";
+import { firstDataEntry } from "./empty-directory.ts";
+import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory } from "./files.ts";
 import { checkIdentity, checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
 import { Mark, markPath } from "./mark.ts";
-import { acquaintancesOf } from "./peer-registry.ts";
-import { checkCondemned, condemn } from "./quarantine.ts";
+import { openPeerRegistry } from "./peer-registry.ts";
+import { checkQuarantine, quarantine } from "./quarantine.ts";
 import { chainStart, encodeEntry, encodeMeta, type Meta, ownerOf } from "./records.ts";
 import {
   readSnapshotFile,
@@ -39,34 +40,35 @@ import {
   snapshotsFolder,
   writeSnapshotFile,
 } from "./snapshot-file.ts";
-import { occupantOf } from "./vacancy.ts";
 import { validateWrite } from "./validate-write.ts";
 
-/** Which directory, and whose. */
 export interface StorageOptions {
   /** Made if it does not exist, for this user only. */
   readonly directory: string;
   /** The cluster's name: the same for all of its servers, and for no other cluster. */
   readonly cluster: string;
   readonly server: ServerId;
-  /** What a new directory begins with: the voters, or nobody for a server that will be added. */
+  /** The bootstrap configuration: the voters, or none for a server that will be added. */
   readonly founding: Configuration;
 }
 
-/** Entries from before the log's beginning that one write deletes at most: none takes long. */
+/** The maximum number of compacted entries that one write deletes. It bounds the latency. */
 const MAX_DELETED = 1024;
 /** Pages of 4 KiB in SQLite's write-ahead log, as estimated, at which a checkpoint is due. */
 const CHECKPOINT_PAGES = 1000;
 
-/** Completes when the disk has all of `file`. The thread goes on meanwhile. */
-function synced(file: number): Promise<void> {
+function fsyncData(file: number): Promise<void> {
   return new Promise((resolve, reject) => {
     fdatasync(file, (error) => (error === null ? resolve() : reject(error)));
   });
 }
 
 /** Makes the database of a new directory. `first` is durable before anything else is. */
-function found(database: DatabaseSync, { cluster, server }: StorageOptions, first: Durable): void {
+function initialize(
+  database: DatabaseSync,
+  { cluster, server }: StorageOptions,
+  first: Durable,
+): void {
   const { currentTerm, votedFor, snapshot } = first;
   const { lastIndex, lastTerm } = snapshot;
   const start = chainStart({ cluster, server });
@@ -74,20 +76,20 @@ function found(database: DatabaseSync, { cluster, server }: StorageOptions, firs
   const hard = { currentTerm, votedFor, snapshot };
   const meta: Meta = { cluster, server, sequence: 1, ...hard, ...chain, lastIndex, lastTerm };
   database.exec("BEGIN IMMEDIATE");
-  layOut(database);
+  createTables(database);
   database.prepare("INSERT INTO meta VALUES (1, ?, ?)").run(...encodeMeta(meta));
   database.exec("COMMIT");
 }
 
 /** Makes the directory if it does not exist. Throws if it is neither a storage nor empty. */
-function enter(directory: string, mayHold: readonly string[]): void {
-  about(directory, () => {
+function prepareDirectory(directory: string, mayHold: readonly string[]): void {
+  withErrorContext(directory, () => {
     makeDirectory(directory, 0o700);
     if (existsSync(databasePath(directory))) return;
-    const stranger = occupantOf(directory, mayHold);
-    if (stranger === undefined) return;
+    const entry = firstDataEntry(directory, mayHold);
+    if (entry === undefined) return;
     const name = basename(databasePath(directory));
-    fail(directory, `it holds "${stranger}" but no "${name}"`, "give an empty directory");
+    fail(directory, `it holds "${entry}" but no "${name}"`, "give an empty directory");
   });
 }
 
@@ -97,10 +99,9 @@ function enter(directory: string, mayHold: readonly string[]): void {
  */
 const openStores = new Set<Store>();
 
-/** The open store. */
 export class Store {
   readonly directory: string;
-  readonly acquaintances: ReturnType<typeof acquaintancesOf>;
+  readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
   readonly #database: DatabaseSync;
   /** The file to which SQLite appends each write. */
   readonly #log: number;
@@ -118,10 +119,10 @@ export class Store {
    */
   static open(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
     const { directory } = options;
-    enter(directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
+    prepareDirectory(directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
     const database = openDatabase(directory);
     try {
-      return about(databasePath(directory), () => new Store(database, options, first));
+      return withErrorContext(databasePath(directory), () => new Store(database, options, first));
     } catch (error) {
       database.close();
       throw error;
@@ -136,13 +137,13 @@ export class Store {
       if (existsSync(markPath(directory))) {
         fail(databasePath(directory), "it is empty, but was not always", REPLACE);
       }
-      found(database, options, first);
+      initialize(database, options, first);
     }
     checkDatabase(database, directory);
     const meta = loadMeta(database, directory);
     checkIdentity(meta, options, directory);
     checkMark(meta, directory);
-    checkCondemned(directory);
+    checkQuarantine(directory);
     this.#meta = meta;
     makeDirectory(snapshotsFolder(directory), 0o700);
     removeTemporaryFiles(directory);
@@ -151,12 +152,12 @@ export class Store {
     const least = database.prepare(`SELECT min("index") AS least FROM entries`).get();
     this.#firstStored = Number(least?.["least"] ?? meta.lastIndex + 1);
     this.#mark = Mark.open(directory, meta, meta.sequence);
-    this.acquaintances = acquaintancesOf(
+    this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
       () => this.#guarded(() => flagIdentityRecords(database)),
     );
-    this.#log = takeOverSync(database, directory);
+    this.#log = takeOverFsync(database, directory);
     openStores.add(this);
   }
 
@@ -176,7 +177,7 @@ export class Store {
   async write(write: PersistEffect): Promise<void> {
     const { snapshot } = write;
     const meta = this.#guarded(() => this.#commit(write));
-    await synced(this.#log).catch((error) => Promise.reject(this.#poisoned(error)));
+    await fsyncData(this.#log).catch((error) => Promise.reject(this.#poisoned(error)));
     this.#guarded(() => {
       this.#meta = meta;
       this.#mark.note(meta.sequence);
@@ -185,10 +186,10 @@ export class Store {
     });
   }
 
-  /** Gives `write` to SQLite, and gives the new meta record. It is not durable yet. */
+  /** Commits `write` without an fsync, and returns the new meta record. */
   #commit(write: PersistEffect): Meta {
-    const fault = validateWrite(this.#meta, write);
-    if (fault !== null) fail(databasePath(this.directory), fault, "report this as a bug");
+    const error = validateWrite(this.#meta, write);
+    if (error !== null) fail(databasePath(this.directory), error, "report this as a bug");
     const { snapshot } = write;
     if (snapshot !== null && !existsSync(snapshotPath(this.directory, snapshot))) {
       const what = "the log was to begin at it, but it is not stored";
@@ -227,15 +228,13 @@ export class Store {
     return loadSnapshot(this.directory, this.#meta, snapshot, advice);
   }
 
-  /** Lets no server start from this directory until a person has looked at it. */
-  condemn(why: string): void {
-    this.#guarded(() => condemn(this.directory, why));
+  quarantine(why: string): void {
+    this.#guarded(() => quarantine(this.directory, why));
   }
 
-  /** Closes the files and releases the lock. */
   close(): void {
     openStores.delete(this);
-    this.acquaintances.close();
+    this.peerRegistry.close();
     this.#mark.close();
     closeSync(this.#log);
     this.#database.close();
@@ -251,13 +250,13 @@ export class Store {
     }
   }
 
-  /** Poisons the store, and gives the first error there was. */
+  /** Poisons the store, and returns the first error there was. */
   #poisoned(error: unknown): StorageError {
     this.#poison ??= storageError(databasePath(this.directory), error);
     return this.#poison;
   }
 
-  /** Changes the tables as `write` asks, within a transaction. Gives the new meta record. */
+  /** Changes the tables as `write` asks, within a transaction. Returns the new meta record. */
   #change({ currentTerm, votedFor, snapshot, ...write }: PersistEffect): Meta {
     const [old, statements] = [this.#meta, this.#statements];
     const begin = write.replaceFrom - 1;

@@ -1,7 +1,4 @@
-/**
- * The certificates of servers: which server one stands for, what is wrong with one, and how a
- * running transport replaces its own.
- */
+/** Server certificates: identity, validation, expiry, and rotation in a running transport. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
@@ -14,7 +11,7 @@ export class TransportCertificates extends Context.Service<
   TransportCertificates,
   {
     /**
-     * Checks new certificates, and gives a function that puts them into use. New connections then
+     * Checks new certificates, and returns a function that puts them into use. New connections then
      * use them in both directions; open ones stay. Fails if they cannot be used, and changes
      * nothing.
      */
@@ -29,16 +26,12 @@ interface Pem {
   readonly ca?: string;
 }
 
-/** Which of them is wrong, and why. */
 export interface PemProblem {
   readonly part: keyof Pem;
   readonly what: string;
 }
 
-/**
- * What is wrong with PEM texts; null if nothing is. Node itself accepts any text as an authority,
- * and then trusts nobody.
- */
+/** Validates PEM texts. Node itself accepts any text as a CA, and then trusts nobody. */
 export function validatePem({ cert, key, ca }: Pem): PemProblem | null {
   const own = parsed(cert, "certificate", (pem) => new X509Certificate(pem));
   if (typeof own === "string") return { part: "cert", what: own };
@@ -51,7 +44,6 @@ export function validatePem({ cert, key, ca }: Pem): PemProblem | null {
   return what === null ? null : { part: "ca", what };
 }
 
-/** What is wrong with an authority's certificate; null if nothing is. */
 export function validateAuthority(ca: string): string | null {
   const authority = parsed(ca, "certificate", (pem) => new X509Certificate(pem));
   return typeof authority === "string" ? authority : null;
@@ -67,16 +59,16 @@ function parsed<A extends object>(
   } catch (error) {
     const label = what.toUpperCase();
     const begins = new RegExp(`^-----BEGIN (?:\\w+ )*${label}-----`, "m").test(pem);
-    // Without this line OpenSSL's message helps nobody.
+    // Without this line OpenSSL's message is unhelpful.
     const why = begins ? (error as Error).message : `expected -----BEGIN ${label}-----`;
     return `it is not a ${what} in PEM: ${why}`;
   }
 }
 
-/** What is wrong with PEM texts that will be used from now on: an expired one helps nobody. */
+/** Validates certificates for a rotation, which also refuses expired ones. */
 export function validateReplacement(pem: Pem, now: number): PemProblem | null {
-  const fault = validatePem(pem);
-  if (fault !== null) return fault;
+  const error = validatePem(pem);
+  if (error !== null) return error;
   const { validToDate } = new X509Certificate(pem.cert);
   if (validToDate.getTime() < now) {
     return { part: "cert", what: `it expired at ${validToDate.toISOString()}: make a new one` };

@@ -13,10 +13,8 @@ interface Claim {
   readonly socket: Socket;
 }
 
-/** The claims of the peers that are connected now. */
 export class ClaimedAddresses {
   private readonly claims = new Map<ServerId, Claim>();
-  /** Called after every change. */
   private readonly onChange: () => void;
 
   constructor(onChange: () => void) {
@@ -30,7 +28,6 @@ export class ClaimedAddresses {
     this.onChange();
   }
 
-  /** Forgets the address of `peer`. */
   forget(peer: ServerId): void {
     this.claims.delete(peer);
   }
@@ -39,8 +36,8 @@ export class ClaimedAddresses {
   beside(known: ReadonlyMap<ServerId, string>): ReadonlyMap<ServerId, string> {
     const all = new Map(known);
     for (const [peer, { address }] of this.claims) {
-      const places = known.get(peer)?.split(",") ?? [];
-      if (!places.includes(address)) all.set(peer, [...places, address].join());
+      const addresses = known.get(peer)?.split(",") ?? [];
+      if (!addresses.includes(address)) all.set(peer, [...addresses, address].join());
     }
     return all;
   }

@@ -3,18 +3,17 @@ import { isUtf8 } from "node:buffer";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 
-/** Characters: an error may quote what came, and that may be long. */
+/** The maximum length of an error message, which may quote the input. */
 const MAX_EXPLANATION = 300;
 
 /** Reads bytes as a value of the schema, or says what is wrong with them. */
 export type Decoder<A> = (bytes: Uint8Array) => Result.Result<A, string>;
 
-/** The bytes of a value. */
 export function encode(value: unknown): Buffer {
   return Buffer.from(JSON.stringify(value));
 }
 
-/** The value that `bytes` say, of any shape; undefined if they are not JSON in UTF-8. */
+/** Parses `bytes`; undefined if they are not JSON in UTF-8. */
 export function decode(bytes: Uint8Array): unknown {
   if (!isUtf8(bytes)) return undefined;
   try {

@@ -1,13 +1,13 @@
 /**
- * Places for connections. A newcomer always gets one. If all are taken, the address that holds the
- * most loses the connection that it used least recently. So a flood only drives itself out, and an
- * operator still reaches a server in trouble.
+ * A connection limit with eviction. A new connection always gets a slot. If all are taken, the
+ * address with the most connections loses its least recently used one. So a flood evicts only
+ * itself, and an operator still reaches the server.
  */
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 
-/** Whose connection it is: an IPv4 address, or the network (/64) of an IPv6 address. */
-export function holderOf(address = ""): string {
+/** The key of a client: an IPv4 address, or the /64 network of an IPv6 address. */
+export function clientKeyOf(address = ""): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
   if (mapped !== undefined || !address.includes(":")) return mapped ?? address;
   const [head = "", tail] = address.split("%", 1)[0]?.split("::") ?? [];
@@ -28,15 +28,15 @@ function maxOpenFiles(): number {
   }
 }
 
-/** The connections that hold a place. A TLS connection and the TCP connection below it are one. */
+/** A TLS connection and the TCP connection below it are one. */
 export class ConnectionSlots {
   readonly #max: number;
-  /** The connections of each holder by their port there, in the order of their last use. */
-  readonly #byHolder = new Map<string, Map<number, Socket>>();
+  /** The connections of each client by remote port, least recently used first. */
+  readonly #byClient = new Map<string, Map<number, Socket>>();
   #size = 0;
 
   /**
-   * At most `max` places, and at most this share of the files that the process may open: without a
+   * At most `max` slots, and at most this share of the files that the process may open: without a
    * free file its storage fails, and the server stops.
    */
   constructor(max: number, share: number) {
@@ -47,44 +47,43 @@ export class ConnectionSlots {
     return this.#size;
   }
 
-  /** Gives `socket` a place until it closes or leaves. Gives the connection that must close. */
+  /** Gives `socket` a slot until it closes or leaves. Returns the evicted connection. */
   enter(socket: Socket): Socket | null {
-    const [holder, port] = [holderOf(socket.remoteAddress), socket.remotePort ?? 0];
-    const crowded = this.#size < this.#max ? null : this.#oldestOfMost();
-    if (crowded !== null) this.leave(crowded);
-    const sockets = this.#byHolder.get(holder) ?? new Map<number, Socket>();
-    this.#byHolder.set(holder, sockets.set(port, socket));
+    const [client, port] = [clientKeyOf(socket.remoteAddress), socket.remotePort ?? 0];
+    const evicted = this.#size < this.#max ? null : this.#evictionCandidate();
+    if (evicted !== null) this.leave(evicted);
+    const sockets = this.#byClient.get(client) ?? new Map<number, Socket>();
+    this.#byClient.set(client, sockets.set(port, socket));
     this.#size++;
     socket.once("close", () => {
-      if (sockets.get(port) === socket) this.#remove(holder, port);
+      if (sockets.get(port) === socket) this.#remove(client, port);
     });
-    return crowded;
+    return evicted;
   }
 
-  /** The connection from `port` of `holder` is the one that was used most recently. */
-  used(holder: string, port: number): void {
-    const sockets = this.#byHolder.get(holder);
+  /** Marks a connection as the most recently used. */
+  used(client: string, port: number): void {
+    const sockets = this.#byClient.get(client);
     const socket = sockets?.get(port);
     if (sockets === undefined || socket === undefined || sockets.size === 1) return;
     sockets.delete(port);
     sockets.set(port, socket);
   }
 
-  /** `socket` needs its place no more. */
   leave(socket: Socket): void {
-    this.#remove(holderOf(socket.remoteAddress), socket.remotePort ?? 0);
+    this.#remove(clientKeyOf(socket.remoteAddress), socket.remotePort ?? 0);
   }
 
-  #remove(holder: string, port: number): void {
-    const sockets = this.#byHolder.get(holder);
+  #remove(client: string, port: number): void {
+    const sockets = this.#byClient.get(client);
     if (!sockets?.delete(port)) return;
     this.#size--;
-    if (sockets.size === 0) this.#byHolder.delete(holder);
+    if (sockets.size === 0) this.#byClient.delete(client);
   }
 
-  #oldestOfMost(): Socket | null {
+  #evictionCandidate(): Socket | null {
     let most: ReadonlyMap<number, Socket> = new Map();
-    for (const sockets of this.#byHolder.values()) if (sockets.size > most.size) most = sockets;
+    for (const sockets of this.#byClient.values()) if (sockets.size > most.size) most = sockets;
     return most.values().next().value ?? null;
   }
 }

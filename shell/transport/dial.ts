@@ -20,19 +20,18 @@ import {
 } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
-/** Bytes of a hello or a refusal at most. */
+/** The maximum size of a hello or a refusal. */
 export const MAX_HANDSHAKE_BYTES = 4_096;
 const KEEP_ALIVE_MS = 15_000;
 const readRefusal = decoderOf(RefusalSchema);
 const readWelcome = decoderOf(GreetingSchema);
 
-/** The reason that a refusal gives. */
 export function refusalReason(body: Uint8Array): string {
   const read = readRefusal(body);
   return Result.isSuccess(read) ? read.success.reason : "it gave no readable reason";
 }
 
-/** Makes small messages leave at once, and notices a peer that vanished. */
+/** Disables Nagle's algorithm, and enables TCP keep-alive. */
 export function prepare(socket: Socket): void {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
@@ -42,8 +41,8 @@ export function prepare(socket: Socket): void {
 
 /**
  * A connection that `peer` has welcomed, open until the scope closes. Fails with the reason, and
- * counts it, if there is none within the time for a handshake. `onWelcome` gets what the peer
- * says of itself.
+ * counts it, if there is none within the time for a handshake. `onWelcome` gets the peer's
+ * greeting.
  */
 export function dial(
   settings: Settings,
@@ -65,11 +64,11 @@ export function dial(
     (socket) => Effect.sync(() => socket.destroy()),
   ).pipe(
     Effect.tap((socket) => {
-      const place = settings.address === null ? {} : { address: settings.address };
+      const ownAddress = settings.address === null ? {} : { address: settings.address };
       const known = settings.peerCheck.greeting(peer);
       const electionTimeout = settings.timeouts?.own;
       const timing = electionTimeout === undefined ? {} : { electionTimeout };
-      const hello: Hello = { cluster, from, to: peer, purpose, ...place, ...timing, ...known };
+      const hello: Hello = { cluster, from, to: peer, purpose, ...ownAddress, ...timing, ...known };
       const connected = settings.tls === null ? "connect" : "secureConnect";
       return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);
     }),
@@ -96,8 +95,8 @@ function open(
           rejectUnauthorized: true,
           // The certificate names the server, and not its host.
           checkServerIdentity: (_host, { subjectaltname }) => {
-            const fault = validateIdentity(subjectaltname, cluster, peer);
-            return fault === null ? undefined : new Error(fault);
+            const cause = validateIdentity(subjectaltname, cluster, peer);
+            return cause === null ? undefined : new Error(cause);
           },
         });
   prepare(socket);
@@ -125,9 +124,9 @@ function greet(
         const welcome = body.length === 0 ? Result.succeed({}) : readWelcome(body);
         if (Result.isFailure(welcome))
           return finish(Effect.fail(fail("malformed", welcome.failure)));
-        const fault = peerCheck.welcomed(hello.to, welcome.success);
+        const cause = peerCheck.welcomed(hello.to, welcome.success);
         return finish(
-          fault === null ? Effect.succeed(welcome.success) : Effect.fail(fail("data", fault)),
+          cause === null ? Effect.succeed(welcome.success) : Effect.fail(fail("data", cause)),
         );
       }
       const why = type === FRAME.refusal ? refusalReason(body) : `a frame of type ${type}`;
@@ -145,8 +144,8 @@ function greet(
     const onData = (piece: Buffer): void => {
       try {
         reader.push(piece);
-      } catch (fault) {
-        finish(Effect.fail(fail("malformed", (fault as Error).message)));
+      } catch (cause) {
+        finish(Effect.fail(fail("malformed", (cause as Error).message)));
       }
     };
     const onClose = (): void => {
@@ -159,5 +158,15 @@ function greet(
       const advice = "; it has a certificate of another authority than this server's --peer-ca";
       error = isForeign ? `${cause.message.split(";", 1)[0]}${advice}` : cause.message;
     });
+  });
+}
+
+/** Closes a connection that makes no progress although it has unsent bytes. */
+export function endIfStalled(socket: Socket, { limits, counts }: Settings): void {
+  socket.setTimeout(limits.stallMs);
+  socket.on("timeout", () => {
+    if (socket.writableLength === 0) return;
+    counts.add("stalled");
+    socket.destroy();
   });
 }

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
+import { messageOf } from "../driver/error-message.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -12,13 +13,12 @@ import {
   type RequestError,
   type Server,
 } from "../driver/server.ts";
-import { saidBy } from "../driver/thrown.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
 import { PeerRequests } from "./requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
 const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
-/** A response is a structured clone in base64, because JSON would change many values in silence. */
+/** A response is a structured clone in base64, because JSON would change many values silently. */
 const Answer = Schema.Union([
   Schema.Struct({ response: Schema.String }),
   Schema.Struct({ failure: Failure }),
@@ -73,7 +73,7 @@ function answerTo<S, R>(
       try {
         return { response: serialize(response).toString("base64") };
       } catch (error) {
-        const message = `the command is applied, but its response cannot be sent: ${saidBy(error)}`;
+        const message = `the command is applied, but its response cannot be sent: ${messageOf(error)}`;
         return { failure: new OutcomeUnknown({ message }) };
       }
     },
@@ -90,7 +90,7 @@ function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, Req
     if ("failure" in read) return Effect.fail(read.failure);
     return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
   } catch (error) {
-    const message = `${leaderId} answered something else: ${saidBy(error)}`;
+    const message = `${leaderId} answered something else: ${messageOf(error)}`;
     return Effect.fail(new OutcomeUnknown({ message }));
   }
 }

@@ -5,8 +5,8 @@ import { OutcomeUnknown, type Status } from "../driver/server.ts";
 import { TransportError } from "../driver/services.ts";
 import { NotServed, type PeerRequests } from "./requests.ts";
 
-/** How often a request that waits looks at who leads, in milliseconds. */
-const LOOK_MS = 100;
+/** How often a waiting request checks who leads. */
+const POLL_MS = 100;
 /** After a transfer of leadership, the answers of the old leader may still be on their way. */
 const GRACE_MS = 500;
 /** While no leader is known, the old one may well be alive. */
@@ -36,14 +36,14 @@ export function askLeader(
 const whenLost = Effect.fnUntraced(function* (status: Effect.Effect<Status>, asked: ServerId) {
   let [replacedMs, leaderlessMs] = [0, 0];
   while (replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS) {
-    yield* Effect.sleep(LOOK_MS);
+    yield* Effect.sleep(POLL_MS);
     const { leaderId, role } = yield* status;
     if (role === "stopped") {
       return yield* new OutcomeUnknown({ message: `the server stopped before ${asked} answered` });
     }
     if (leaderId === asked) [replacedMs, leaderlessMs] = [0, 0];
-    else if (leaderId === null) leaderlessMs += LOOK_MS;
-    else replacedMs += LOOK_MS;
+    else if (leaderId === null) leaderlessMs += POLL_MS;
+    else replacedMs += POLL_MS;
   }
   return yield* new OutcomeUnknown({ message: `the leader ${asked} was lost before it answered` });
 });

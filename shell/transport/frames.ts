@@ -17,7 +17,6 @@ const LENGTH_BYTES = 4;
 /** The bytes of a frame beside its body. */
 export const FRAME_OVERHEAD: number = LENGTH_BYTES + 1;
 
-/** The types of frames. */
 export const FRAME = {
   hello: 1,
   welcome: 2,
@@ -51,7 +50,6 @@ export function frameHead(type: number, length: number): Buffer {
   return head;
 }
 
-/** A whole frame. */
 export function frame(type: number, body: Uint8Array = new Uint8Array()): Buffer {
   return Buffer.concat([frameHead(type, body.length), body]);
 }
@@ -61,7 +59,7 @@ export function frame(type: number, body: Uint8Array = new Uint8Array()): Buffer
  * long as soon as it knows the length. `onFrame` returns false to end the reading.
  */
 export class FrameReader {
-  /** Bytes of a frame's body at most. It may change with what is expected next. */
+  /** The maximum size of a body. It changes with the expected frame. */
   maxBody: number;
   private readonly onFrame: (type: number, body: Buffer) => boolean;
   private awaitsPreamble: boolean;

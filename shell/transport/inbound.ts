@@ -1,4 +1,4 @@
-/** Connections from other servers. Each must prove who it is before it may say anything else. */
+/** Inbound connections. A peer must authenticate before it may send anything else. */
 import type { Server, Socket } from "node:net";
 import { createServer as createTcpServer } from "node:net";
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
@@ -6,12 +6,12 @@ import * as Result from "effect/Result";
 import type { ServerId } from "../../kernel/index.ts";
 import { LogThrottle } from "../driver/log.ts";
 import type { Receiver } from "../driver/services.ts";
-import type { Admission } from "./admission.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
+import type { MessageFilter } from "./message-filter.ts";
 import {
   CredentialsSchema,
   type Greeting,
@@ -25,39 +25,38 @@ const readHello = decoderOf(HelloSchema);
 const readCredentials = decoderOf(CredentialsSchema);
 const readReport = decoderOf(ReportSchema);
 
-/** Takes the frames of a connection after the welcome. To end, it closes it and returns false. */
-export type Conversation = (type: number, body: Buffer) => boolean;
+/** Handles the frames after the handshake. To stop, it closes the socket and returns false. */
+export type FrameHandler = (type: number, body: Buffer) => boolean;
 
-/** Begins a conversation with `peer`, which has said `hello`. */
-export type Converse = (
+/** Makes the frame handler for an authenticated connection. */
+export type ConnectionHandler = (
   peer: ServerId,
   socket: Socket,
   reader: FrameReader,
   hello: Hello,
-) => Conversation;
+) => FrameHandler;
 
-/** What is wrong with a hello, and the name of its counter. */
+/** Why a hello is refused. `kind` names the counter. */
 type HelloRefusal = { readonly kind: string; readonly why: string; readonly isFinal?: boolean };
 
-/** The connections from other servers. */
 export class Inbound {
   private readonly settings: Settings;
-  private readonly conversations: Readonly<Record<Hello["purpose"], Converse>>;
+  private readonly handlers: Readonly<Record<Hello["purpose"], ConnectionHandler>>;
   private readonly sockets = new Set<Socket>();
-  /** Connections that have not said who they are. They never take the place of a server. */
-  private readonly strangers: ConnectionSlots;
-  private readonly known: ConnectionSlots;
+  /** Separate slots, so that an unauthenticated connection never evicts a peer. */
+  private readonly unauthenticated: ConnectionSlots;
+  private readonly authenticated: ConnectionSlots;
   /** The latest connection of each peer for each purpose. A new one replaces it. */
   private readonly current = new Map<string, Socket>();
-  /** What the peer has last said of itself on each connection. */
+  /** The latest credentials on each connection. */
   private readonly credentials = new Map<Socket, readonly [ServerId, Greeting]>();
-  private readonly seldom = new LogThrottle();
+  private readonly throttle = new LogThrottle();
 
-  constructor(settings: Settings, conversations: Inbound["conversations"]) {
+  constructor(settings: Settings, handlers: Inbound["handlers"]) {
     this.settings = settings;
-    this.conversations = conversations;
-    this.strangers = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
-    this.known = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
+    this.handlers = handlers;
+    this.unauthenticated = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
+    this.authenticated = new ConnectionSlots(settings.limits.maxInboundConnections, 0.125);
   }
 
   get size(): number {
@@ -84,7 +83,7 @@ export class Inbound {
     server.on("connection", (socket: Socket) => {
       this.sockets.add(socket);
       socket.once("close", () => this.sockets.delete(socket));
-      this.enter(this.strangers, socket);
+      this.enter(this.unauthenticated, socket);
     });
     server.on("tlsClientError", ({ message }: Error, socket: Socket) => {
       this.failed("tls", message, socket);
@@ -104,36 +103,36 @@ export class Inbound {
 
   /** Ends the connections of peers that are no longer admitted. */
   recheck(): void {
-    for (const [socket, [peer, said]] of this.credentials) {
-      if (!this.settings.peerCheck.admits(peer, said)) socket.destroy();
+    for (const [socket, [peer, presented]] of this.credentials) {
+      if (!this.settings.peerCheck.admits(peer, presented)) socket.destroy();
     }
   }
 
-  /** Counts a handshake that failed, and tells people of some: strangers may cause any number. */
+  /** Counts a failed handshake. The log is throttled, because anybody can cause one. */
   private failed(kind: string, why: string, { remoteAddress }: Socket): void {
     this.settings.counts.add(`handshake_failures_${kind}`);
-    this.tellRefused(kind, why, remoteAddress);
+    this.logRefused(kind, why, remoteAddress);
   }
 
-  private tellRefused(kind: string, why: string, from = "?"): void {
-    const missed = this.seldom.missed(kind, performance.now());
+  private logRefused(kind: string, why: string, from = "?"): void {
+    const missed = this.throttle.missed(kind, performance.now());
     if (missed === null) return;
     const more = missed === 0 ? "" : ` (and ${missed} like it since the last warning)`;
     const text = `refused a server at ${from}: ${why}${more}`;
-    this.settings.tell("warn", "refused", text, { from, reason: kind });
+    this.settings.log("warn", "refused", text, { from, reason: kind });
   }
 
-  private enter(places: ConnectionSlots, socket: Socket): void {
-    const crowded = places.enter(socket);
-    if (crowded === null) return;
+  private enter(slots: ConnectionSlots, socket: Socket): void {
+    const evicted = slots.enter(socket);
+    if (evicted === null) return;
     this.settings.counts.add("refused_too_many_connections");
-    crowded.destroy();
+    evicted.destroy();
   }
 
   private accept(socket: Socket): void {
     const { limits, counts } = this.settings;
     prepare(socket);
-    let converse: Conversation | null = null;
+    let handler: FrameHandler | null = null;
     const timer = setTimeout(() => {
       this.failed("timeout", `it did not say who it is within ${limits.handshakeMs} ms`, socket);
       socket.destroy();
@@ -141,12 +140,12 @@ export class Inbound {
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES, true, (type, body) => {
       // One piece may hold frames from after the moment at which the peer was refused.
       if (socket.destroyed) return false;
-      if (converse !== null) {
-        return type === FRAME.credentials ? this.introduced(socket, body) : converse(type, body);
+      if (handler !== null) {
+        return type === FRAME.credentials ? this.introduced(socket, body) : handler(type, body);
       }
       clearTimeout(timer);
-      converse = this.greeted(socket, reader, type, body);
-      return converse !== null;
+      handler = this.greeted(socket, reader, type, body);
+      return handler !== null;
     });
     socket.on("data", (piece: Buffer) => {
       counts.add("bytes_received", piece.length);
@@ -155,8 +154,8 @@ export class Inbound {
       } catch (error) {
         if (!(error instanceof FrameError)) throw error;
         counts.add(`refused_${error.reason.replace("-", "_")}`);
-        if (converse !== null) return void socket.destroy();
-        this.tellRefused(error.reason, error.message, socket.remoteAddress);
+        if (handler !== null) return void socket.destroy();
+        this.logRefused(error.reason, error.message, socket.remoteAddress);
         refuse(socket, error.message);
       }
     });
@@ -169,25 +168,25 @@ export class Inbound {
     reader: FrameReader,
     type: number,
     body: Buffer,
-  ): Conversation | null {
+  ): FrameHandler | null {
     const { peerCheck } = this.settings;
     const hello =
       type === FRAME.hello ? readHello(body) : Result.fail("the first frame is not a hello");
-    const fault = Result.isFailure(hello)
+    const refusal = Result.isFailure(hello)
       ? { kind: "malformed", why: hello.failure }
-      : this.helloFault(hello.success, socket);
-    if (Result.isFailure(hello) || fault !== null) {
-      const { kind = "", why = "", isFinal } = fault ?? {};
+      : this.validateHello(hello.success, socket);
+    if (Result.isFailure(hello) || refusal !== null) {
+      const { kind = "", why = "", isFinal } = refusal ?? {};
       this.failed(kind, why, socket);
-      // Only a peer that has proven its name learns what this server knows of it.
+      // Only an authenticated peer learns what this server knows of it.
       const isProven = kind === "data" && Result.isSuccess(hello);
-      const said = isProven ? peerCheck.answer(hello.success.from, hello.success) : null;
-      refuse(socket, why, { ...(isFinal && { isFinal }), ...said });
+      const presented = isProven ? peerCheck.answer(hello.success.from, hello.success) : null;
+      refuse(socket, why, { ...(isFinal && { isFinal }), ...presented });
       return null;
     }
     const { from, purpose } = hello.success;
-    this.strangers.leave(socket);
-    this.enter(this.known, socket);
+    this.unauthenticated.leave(socket);
+    this.enter(this.authenticated, socket);
     const key = `${purpose} ${from}`;
     this.current.get(key)?.destroy();
     this.current.set(key, socket);
@@ -199,18 +198,18 @@ export class Inbound {
     const answer = peerCheck.answer(from, hello.success);
     socket.write(frame(FRAME.welcome, answer === null ? undefined : encode(answer)));
     this.settings.counts.add("accepts");
-    return this.conversations[purpose](from, socket, reader, hello.success);
+    return this.handlers[purpose](from, socket, reader, hello.success);
   }
 
-  /** Takes the credentials that a peer shows between its messages. */
+  /** Checks the credentials that a peer sends between its messages. */
   private introduced(socket: Socket, body: Buffer): boolean {
     const [peer = ""] = this.credentials.get(socket) ?? [];
-    const said = readCredentials(body);
-    if (Result.isFailure(said)) {
+    const presented = readCredentials(body);
+    if (Result.isFailure(presented)) {
       this.settings.counts.add("refused_malformed");
     } else {
-      this.credentials.set(socket, [peer, said.success]);
-      const refusal = this.settings.peerCheck.greeted(peer, said.success);
+      this.credentials.set(socket, [peer, presented.success]);
+      const refusal = this.settings.peerCheck.greeted(peer, presented.success);
       if (refusal === null) return true;
       this.failed("data", refusal.reason, socket);
     }
@@ -218,7 +217,7 @@ export class Inbound {
     return false;
   }
 
-  private helloFault(hello: Hello, socket: Socket): HelloRefusal | null {
+  private validateHello(hello: Hello, socket: Socket): HelloRefusal | null {
     const { id, cluster } = this.settings;
     if (hello.cluster !== cluster) {
       return { kind: "cluster", why: `this is cluster ${cluster}, not ${hello.cluster}` };
@@ -242,17 +241,17 @@ export class Inbound {
   }
 }
 
-/** Sends the reason, and closes the connection. */
 export function refuse(socket: Socket, reason: string, more: object = {}): false {
   socket.end(frame(FRAME.refusal, encode({ reason, ...more })), () => socket.destroy());
   return false;
 }
 
-/**
- * A conversation of messages, each given to the receiver. A bad message is lost, and the next one
- * is read: frames keep them apart.
- */
-export function messagesTo(settings: Settings, admission: Admission, receiver: Receiver): Converse {
+/** Passes messages to the receiver. An invalid one is dropped, and the connection stays. */
+export function messagesTo(
+  settings: Settings,
+  filter: MessageFilter,
+  receiver: Receiver,
+): ConnectionHandler {
   const { counts, limits } = settings;
   return (peer, socket, reader, hello) => {
     reader.maxBody = limits.maxFrameBytes;
@@ -270,7 +269,7 @@ export function messagesTo(settings: Settings, admission: Admission, receiver: R
         return false;
       }
       counts.add("messages_received");
-      const message = admission.admit(decode(body), peer);
+      const message = filter.admit(decode(body), peer);
       if (typeof message === "string") counts.add(`refused_${message}`);
       // A snapshot's bytes come before its message, on a connection of their own.
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");

@@ -1,15 +1,15 @@
 /** The options of a transport, its limits, and the check of both. */
 import type { ServerId } from "../../kernel/index.ts";
 
-/** Limits on what other servers can demand of this one. All are positive integers. */
+/** Limits on the resources that peers can use. All are positive integers. */
 export interface TransportLimits {
   /** Bytes of one message: 16 MiB, more than the kernel's own limits allow. */
   readonly maxFrameBytes: number;
-  /** Milliseconds until a connection must have proven who it is: 5,000. */
+  /** Milliseconds until a connection must have authenticated: 5,000. */
   readonly handshakeMs: number;
   /**
-   * Connections from others that have said who they are, and as many that have not: 256. For a new
-   * one, the address with the most connections loses its oldest.
+   * Authenticated inbound connections, and as many unauthenticated ones: 256. For a new one, the
+   * address with the most connections loses its oldest.
    */
   readonly maxInboundConnections: number;
   /** Bytes that may wait for one peer: 32 MiB. More is dropped. */
@@ -20,7 +20,7 @@ export interface TransportLimits {
   readonly maxSnapshotBytes: number;
   /** Bytes of a snapshot in one frame: 64 KiB. */
   readonly snapshotChunkBytes: number;
-  /** Milliseconds that a connection may stand still while it has something to send: 10,000. */
+  /** Milliseconds that a connection may stall with unsent bytes: 10,000. */
   readonly stallMs: number;
   /** Milliseconds before the first new attempt to connect: 50. The wait doubles, with jitter. */
   readonly backoffMs: number;
@@ -48,7 +48,6 @@ export interface TlsOptions {
   readonly key: string;
 }
 
-/** The options of a transport. */
 export interface TransportOptions {
   readonly id: ServerId;
   /** The cluster's name. Servers of other clusters are refused. */
@@ -70,7 +69,7 @@ export function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || /^127(?:\.\d{1,3}){3}$/.test(host);
 }
 
-/** What is wrong with the options; null if nothing is. */
+/** The validation error of the options; null if there is none. */
 export function validateOptions(options: TransportOptions): string | null {
   const { id, cluster, listen, tls, insecure, limits } = options;
   if (id === "") return "id: a server needs a name";

@@ -9,7 +9,7 @@ import type { ServerId } from "../../kernel/index.ts";
 import type { ReplicaReport } from "../divergence/report.ts";
 import type { TransportError } from "../driver/services.ts";
 import { encode } from "./codec.ts";
-import { dial } from "./dial.ts";
+import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FRAME_OVERHEAD, frame, frameHead } from "./frames.ts";
 import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
@@ -17,14 +17,13 @@ import type { Settings } from "./settings.ts";
 /** An attempt hangs if it has taken this part of the time for a handshake. */
 const HANGING = 0.1;
 
-/** Waits after so many failed attempts. The wait doubles each time, and half of it is random. */
+/** Exponential backoff with jitter, after `failures` failed attempts. */
 export function backoff(settings: Settings, failures: number): Effect.Effect<void> {
   const { backoffMs, maxBackoffMs } = settings.limits;
   const longest = Math.min(maxBackoffMs, backoffMs * 2 ** Math.min(failures, 30));
-  return Effect.flatMap(Random.next, (chance) => Effect.sleep(longest * (0.5 + chance / 2)));
+  return Effect.flatMap(Random.next, (jitter) => Effect.sleep(longest * (0.5 + jitter / 2)));
 }
 
-/** Messages to one peer. */
 export class Outbound {
   readonly peer: ServerId;
   /** One address or several, separated by commas. */
@@ -35,11 +34,10 @@ export class Outbound {
   /** Called when an established connection broke. */
   private readonly onLost: () => void;
   private socket: Socket | null = null;
-  /** What the peer has said of itself on this connection. */
+  /** The peer's greeting on this connection. */
   private welcome: Greeting = {};
-  /** Why the peer cannot be reached, as people were told since it was last connected. */
-  private readonly told = new Set<string>();
-  /** When the connection was made, in milliseconds of a clock that only goes forward. */
+  /** The connection errors that were logged since the peer was last connected. */
+  private readonly logged = new Set<string>();
   private attachedAt = 0;
   private pending: Buffer[] = [];
   private pendingBytes = 0;
@@ -117,20 +115,20 @@ export class Outbound {
   });
 
   /**
-   * Looks for the peer at `address` from now on. Returns false if it is connected somewhere else.
+   * Dials the peer at `address` from now on. Returns false if it is connected somewhere else.
    */
-  lookAt(address: string): boolean {
+  retarget(address: string): boolean {
     if (this.socket !== null && !address.split(",").includes(this.at)) return false;
     this.address = address;
     if (this.socket === null) this.wake();
     return true;
   }
 
-  /** Tells why the peer cannot be reached, but each reason only once. */
+  /** Logs why the peer is unreachable, each reason once. */
   private failed({ message }: TransportError): "failed" {
-    if (!this.told.has(message)) {
-      this.told.add(message);
-      this.settings.tell("warn", "peer-unreachable", `cannot reach ${message}`, {
+    if (!this.logged.has(message)) {
+      this.logged.add(message);
+      this.settings.log("warn", "peer-unreachable", `cannot reach ${message}`, {
         peer: this.peer,
       });
     }
@@ -170,8 +168,8 @@ export class Outbound {
     const socket = yield* dial(this.settings, peer, at, "messages", (welcome) => {
       this.welcome = welcome;
     });
-    this.settings.tell("info", "peer-found", `reaches ${peer} at ${at}`, { peer, address: at });
-    this.told.clear();
+    this.settings.log("info", "peer-found", `reaches ${peer} at ${at}`, { peer, address: at });
+    this.logged.clear();
     yield* Effect.addFinalizer(() => Effect.sync(() => this.detach()));
     this.attach(socket);
     this.introduce();
@@ -180,7 +178,7 @@ export class Outbound {
       if (socket.closed) resume(Effect.void);
       else socket.once("close", () => resume(Effect.void));
     });
-    this.settings.tell("warn", "peer-lost", `lost the connection to ${this.peer}`, { peer });
+    this.settings.log("warn", "peer-lost", `lost the connection to ${this.peer}`, { peer });
     this.onLost();
   });
 
@@ -189,13 +187,7 @@ export class Outbound {
     this.attachedAt = performance.now();
     // After the welcome, a peer has nothing to say on this connection.
     socket.on("data", () => socket.destroy());
-    // An idle connection is fine, but not one that stands still with something to send.
-    socket.setTimeout(this.settings.limits.stallMs);
-    socket.on("timeout", () => {
-      if (socket.writableLength === 0) return;
-      this.settings.counts.add("stalled");
-      socket.destroy();
-    });
+    endIfStalled(socket, this.settings);
   }
 
   private detach(): void {

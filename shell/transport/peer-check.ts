@@ -1,5 +1,7 @@
-/** The part of a handshake that is about data: what to tell a peer, and whether to talk to it. */
+/** The identity part of a handshake: the credentials to present, and whether to admit a peer. */
+
 import type { ServerId } from "../../kernel/index.ts";
+import { memberOf } from "../driver/deprecated-members.ts";
 import type { Receiver } from "../driver/services.ts";
 import type { Credentials, PeerRefusal } from "../identity/identity.ts";
 import type { Greeting } from "./schema.ts";
@@ -7,33 +9,35 @@ import type { Greeting } from "./schema.ts";
 /** Asks the receiver's gate. A receiver without one gets the checks of earlier releases. */
 export class PeerCheck {
   private readonly receiver: Partial<Receiver>;
+  private readonly peerRegistry: Receiver["peerRegistry"];
 
   constructor(receiver: Partial<Receiver>) {
     this.receiver = receiver;
+    this.peerRegistry = memberOf(receiver, "peerRegistry");
   }
 
-  /** What this server says of itself in a hello to `peer`. */
+  /** The greeting in a hello to `peer`. */
   greeting(peer: ServerId): Greeting {
-    const { gate, acquaintances, reported } = this.receiver;
+    const [{ gate, reported }, peerRegistry] = [this.receiver, this.peerRegistry];
     const credentials =
-      gate?.credentials(peer, true) ?? (acquaintances && { data: acquaintances.own() });
+      gate?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
     return { ...credentials, ...(reported && { reports: true }) };
   }
 
-  /** The same in the answer to `hello`; null for an earlier release, which expects none. */
+  /** The greeting in the answer to `hello`; null for an earlier release, which expects none. */
   answer(peer: ServerId, hello: Greeting): Greeting | null {
     return hello.identity === undefined && hello.reports === undefined ? null : this.greeting(peer);
   }
 
   /** Takes a hello, or credentials that come later. */
   greeted(peer: ServerId, { data, identity }: Credentials): PeerRefusal | null {
-    const { gate, acquaintances } = this.receiver;
+    const { gate } = this.receiver;
     if (gate) return gate.meet(peer, { ...(data && { data }), ...(identity && { identity }) });
-    const reason = data && acquaintances?.meet(peer, data);
+    const reason = data && this.peerRegistry?.meet(peer, data);
     return reason ? { reason, isFinal: true } : null;
   }
 
-  /** Takes a welcome. Gives why the connection must not be used, or null. */
+  /** Takes a welcome. Returns why the connection must not be used, or null. */
   welcomed(peer: ServerId, welcome: Credentials): string | null {
     const { gate, welcomed } = this.receiver;
     if (gate) return gate.meet(peer, welcome, true)?.reason ?? null;
@@ -42,18 +46,17 @@ export class PeerCheck {
   }
 
   /** Takes a refusal. Its credentials may show that this server must not take part. */
-  refused(peer: ServerId, said: Credentials, finalReason: string | null): void {
+  refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
     const { gate, outcast } = this.receiver;
-    if (gate && said.identity) gate.meet(peer, said);
+    if (gate && presented.identity) gate.meet(peer, presented);
     else if (finalReason !== null) (gate?.refusedForGood ?? outcast)?.(finalReason);
   }
 
-  /** Whether a connection on which `peer` has last said this may stay open. */
-  admits(peer: ServerId, said: Credentials): boolean {
-    return this.receiver.gate?.admits(peer, said) ?? true;
+  admits(peer: ServerId, presented: Credentials): boolean {
+    return this.receiver.gate?.admits(peer, presented) ?? true;
   }
 
-  /** What to tell `peer` between messages; null if there is nothing. */
+  /** The credentials to send between messages; null if there are none. */
   credentials(peer: ServerId): Credentials | null {
     return this.receiver.gate?.credentials(peer, false) ?? null;
   }

@@ -10,12 +10,12 @@ import type { ServerId } from "../../kernel/index.ts";
 import { OutcomeUnknown } from "../driver/server.ts";
 import { TransportError } from "../driver/services.ts";
 import { decode, encode } from "./codec.ts";
-import { dial } from "./dial.ts";
+import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
-import { type Converse, refuse } from "./inbound.ts";
+import { type ConnectionHandler, refuse } from "./inbound.ts";
 import type { Settings } from "./settings.ts";
 
-/** Answers a request of `peer`, which has proven who it is. Both are any JSON. */
+/** Answers a request of `peer`, which is authenticated. Both are any JSON. */
 export type AnswerPeer = (peer: ServerId, request: unknown) => Effect.Effect<unknown>;
 
 /** Asks other servers, and answers them. */
@@ -23,7 +23,7 @@ export class PeerRequests extends Context.Service<
   PeerRequests,
   {
     /**
-     * Sends `request` to `peer`, and gives the answer. Fails with `TransportError` if it was not
+     * Sends `request` to `peer`, and returns the answer. Fails with `TransportError` if it was not
      * sent, and with `OutcomeUnknown` if the connection broke before the answer came.
      */
     readonly ask: (
@@ -52,18 +52,8 @@ function write(socket: Socket, bytes: Buffer): void {
   socket.write(bytes);
 }
 
-/** Ends a connection that stands still although it has something to send. */
-function endIfStalled(socket: Socket, { limits, counts }: Settings): void {
-  socket.setTimeout(limits.stallMs);
-  socket.on("timeout", () => {
-    if (socket.writableLength === 0) return;
-    counts.add("stalled");
-    socket.destroy();
-  });
-}
-
 /** The requests to one peer that wait for an answer, and their connection. */
-class Line {
+class RequestChannel {
   readonly #settings: Settings;
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
   /** Requests that wait for the connection. */
@@ -104,12 +94,12 @@ class Line {
   /** Connects, and completes when the connection is lost. */
   readonly run = (peer: ServerId, address: string): Effect.Effect<void> =>
     dial(this.#settings, peer, address, "requests").pipe(
-      Effect.flatMap((socket) => this.#talk(socket)),
+      Effect.flatMap((socket) => this.#exchange(socket)),
       Effect.catch((error) => Effect.sync(() => this.#end(Effect.fail(error)))),
       Effect.scoped,
     );
 
-  #talk(socket: Socket): Effect.Effect<void> {
+  #exchange(socket: Socket): Effect.Effect<void> {
     return Effect.callback<void>((resume) => {
       let isRefused = false;
       const reader = new FrameReader(this.#settings.limits.maxFrameBytes, false, (type, body) => {
@@ -155,7 +145,7 @@ class Line {
 /** All requests of one server, and its answers to those of others. */
 export class Requests {
   readonly #settings: Settings;
-  readonly #lines = new Map<ServerId, Line>();
+  readonly #channels = new Map<ServerId, RequestChannel>();
   #answer: AnswerPeer | null = null;
 
   constructor(settings: Settings) {
@@ -168,18 +158,18 @@ export class Requests {
 
   ask(peer: ServerId, address: string, request: unknown, fork: Fork): Outcome {
     return Effect.suspend(() => {
-      const known = this.#lines.get(peer);
+      const known = this.#channels.get(peer);
       if (known !== undefined) return known.ask(request);
-      const line = new Line(this.#settings);
-      this.#lines.set(peer, line);
-      const forget = Effect.sync(() => this.#lines.delete(peer));
-      fork(Effect.ensuring(line.run(peer, address), forget));
-      return line.ask(request);
+      const channel = new RequestChannel(this.#settings);
+      this.#channels.set(peer, channel);
+      const forget = Effect.sync(() => this.#channels.delete(peer));
+      fork(Effect.ensuring(channel.run(peer, address), forget));
+      return channel.ask(request);
     });
   }
 
-  /** The conversation with a peer that asks. */
-  readonly converse = (fork: Fork): Converse => {
+  /** Serves the requests on an inbound connection. */
+  readonly handler = (fork: Fork): ConnectionHandler => {
     const { limits, counts } = this.#settings;
     return (peer, socket, reader) => {
       const answer = this.#answer;

@@ -1,5 +1,5 @@
 /**
- * What servers say to open a connection and to send a snapshot. The kernel's messages are not
+ * The wire schemas of handshakes, reports and snapshot transfers. The kernel's messages are not
  * described here: the kernel checks them itself, by `validateMessage`.
  */
 import * as Schema from "effect/Schema";
@@ -18,7 +18,7 @@ const Count = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: Number.MA
 export const PurposeSchema = Schema.Literals(["messages", "snapshots", "requests"]);
 export type Purpose = typeof PurposeSchema.Type;
 
-const Place = Schema.String.check(
+const Address = Schema.String.check(
   Schema.makeFilter((text) => parseAddress(text) !== null, { expected: "host:port" }),
 );
 
@@ -54,7 +54,7 @@ export const CredentialsSchema = Schema.Struct({
 });
 
 /**
- * What both ends of a connection say of themselves. `reports`: it takes reports of replicas. A
+ * What both ends of a connection present. `reports`: it takes reports of replicas. A
  * welcome or a refusal has these fields only if the hello had `identity` or `reports`.
  */
 export const GreetingSchema = Schema.Struct({
@@ -73,7 +73,7 @@ export const HelloSchema = Schema.Struct({
   from: Name,
   to: Name,
   purpose: PurposeSchema,
-  address: Schema.optionalKey(Place),
+  address: Schema.optionalKey(Address),
   electionTimeout: Schema.optionalKey(Schema.Finite),
   ...GreetingSchema.fields,
 });
@@ -86,7 +86,6 @@ export const RefusalSchema = Schema.Struct({
   ...GreetingSchema.fields,
 });
 
-/** `ReplicaReport`. */
 export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,

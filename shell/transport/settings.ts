@@ -15,7 +15,6 @@ import {
 import { PeerCheck } from "./peer-check.ts";
 import { Counts } from "./status.ts";
 
-/** The settings that all connections of one transport share. */
 export interface Settings {
   readonly id: ServerId;
   readonly cluster: string;
@@ -23,12 +22,11 @@ export interface Settings {
   /** For new connections. It changes when certificates are replaced. */
   tls: TlsSettings | null;
   readonly counts: Counts;
-  /** Knows the servers that this one has met; null if nobody does. */
-  acquaintances: PeerRegistry | null;
-  /** Null if this server does not say. */
+  /** Null if the storage has none. */
+  peerRegistry: PeerRegistry | null;
+  /** Null if the receiver gives none. */
   timeouts: ElectionTimeouts | null;
-  /** Tells people what happens to connections. */
-  tell: LogFunction;
+  log: LogFunction;
   peerCheck: PeerCheck;
   /** Where peers reach this server, `host:port`. It tells them. Null if it does not know. */
   address: string | null;
@@ -41,8 +39,8 @@ export interface TlsSettings extends TlsOptions {
 
 /** The settings for these options. Throws an Error that names what is wrong with them. */
 export function settingsOf(options: TransportOptions): Settings {
-  const fault = validateOptions(options);
-  if (fault !== null) throw new Error(fault);
+  const error = validateOptions(options);
+  if (error !== null) throw new Error(error);
   const { id, cluster, tls } = options;
   return {
     id,
@@ -50,9 +48,9 @@ export function settingsOf(options: TransportOptions): Settings {
     limits: { ...defaultLimits, ...options.limits },
     tls: tls && tlsSettingsOf(tls, cluster, id),
     counts: new Counts(),
-    acquaintances: null,
+    peerRegistry: null,
     timeouts: null,
-    tell: () => {},
+    log: () => {},
     peerCheck: new PeerCheck({}),
     address: null,
   };
@@ -60,8 +58,8 @@ export function settingsOf(options: TransportOptions): Settings {
 
 /** Prepares certificates for use. Throws an Error that names what is wrong with them. */
 export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): TlsSettings {
-  const fault = validatePem(tls);
-  if (fault !== null) throw new Error(`tls.${fault.part}: ${fault.what}`);
+  const error = validatePem(tls);
+  if (error !== null) throw new Error(`tls.${error.part}: ${error.what}`);
   const names = new X509Certificate(tls.cert).subjectAltName;
   const otherName = validateIdentity(names, cluster, id);
   if (otherName !== null) throw new Error(`tls.cert: ${otherName}`);
@@ -72,7 +70,6 @@ export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): T
   }
 }
 
-/** The TLS options of both sides of a connection. */
 export function contextOptions({ ca, cert, key }: TlsOptions): SecureContextOptions {
   return { ca, cert, key, minVersion: "TLSv1.3" };
 }

@@ -8,10 +8,10 @@ import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Receiver } from "../driver/services.ts";
-import type { Admission } from "./admission.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
-import { type Conversation, type Converse, refuse } from "./inbound.ts";
+import { type ConnectionHandler, type FrameHandler, refuse } from "./inbound.ts";
+import type { MessageFilter } from "./message-filter.ts";
 import { type SnapshotHeader, SnapshotHeaderSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
@@ -19,20 +19,18 @@ const readHeader = decoderOf(SnapshotHeaderSchema);
 /** How long an incomplete snapshot is kept, as a multiple of `stallMs`. */
 const KEPT_STALLS = 6;
 
-/** An incomplete snapshot. */
 interface Partial {
   readonly key: string;
   readonly data: Buffer;
   readonly hash: Hash;
   received: number;
-  /** Forgets it. It runs while no connection brings more. */
+  /** Discards it. The timer runs while no connection continues the transfer. */
   timer: NodeJS.Timeout | null;
 }
 
-/** The snapshots that are arriving. */
 export class SnapshotReceiver {
   private readonly settings: Settings;
-  private readonly admission: Admission;
+  private readonly filter: MessageFilter;
   private readonly receiver: Receiver;
   private readonly fork: (effect: Effect.Effect<void>) => void;
   /** At most one of each peer, so that memory is bounded. */
@@ -40,30 +38,29 @@ export class SnapshotReceiver {
 
   constructor(
     settings: Settings,
-    admission: Admission,
+    filter: MessageFilter,
     receiver: Receiver,
     fork: (effect: Effect.Effect<void>) => void,
   ) {
     this.settings = settings;
-    this.admission = admission;
+    this.filter = filter;
     this.receiver = receiver;
     this.fork = fork;
   }
 
-  /** Forgets everything. */
   close(): void {
     for (const peer of [...this.partials.keys()]) this.forget(peer);
   }
 
-  /** A conversation in which a peer brings one snapshot. */
-  readonly converse: Converse = (peer, socket, reader) => {
+  /** Receives one snapshot on an inbound connection. */
+  readonly handler: ConnectionHandler = (peer, socket, reader) => {
     const { limits, counts } = this.settings;
     reader.maxBody = Math.max(limits.maxFrameBytes, limits.snapshotChunkBytes);
     socket.setTimeout(limits.stallMs, () => {
       counts.add("stalled");
       socket.destroy();
     });
-    let take: Conversation | null = null;
+    let take: FrameHandler | null = null;
     const refused = (kind: string, reason: string): false => {
       counts.add(`refused_${kind}`);
       return refuse(socket, reason);
@@ -76,7 +73,7 @@ export class SnapshotReceiver {
           : Result.fail("the first frame is not a header");
       if (Result.isFailure(read)) return refused("malformed", read.failure);
       const { bytes } = read.success;
-      const message = this.admission.admit(read.success.message, peer);
+      const message = this.filter.admit(read.success.message, peer);
       if (typeof message === "string") return refused(message, `the message: ${message}`);
       if (message.kind !== "install-snapshot-request") {
         return refused("malformed", `${message.kind} brings no snapshot`);
@@ -99,7 +96,7 @@ export class SnapshotReceiver {
     header: SnapshotHeader,
     partial: Partial,
     refused: (kind: string, reason: string) => false,
-  ): Conversation {
+  ): FrameHandler {
     socket.on("close", () => this.keepForAWhile(peer, partial));
     socket.write(frame(FRAME.snapshotOffset, encode({ offset: partial.received })));
     const finish = (): boolean => {
@@ -130,8 +127,8 @@ export class SnapshotReceiver {
       Effect.match({
         onSuccess: () => {
           counts.add("snapshots_received");
-          // The receiver has taken the message, so the sender is no stranger.
-          this.settings.acquaintances?.remove(header.removed ?? []);
+          // The receiver has taken the message, so the sender passed the non-member filter.
+          this.settings.peerRegistry?.remove(header.removed ?? []);
           socket.end(frame(FRAME.snapshotStored), () => socket.destroy());
         },
         onFailure: ({ message }) => {

@@ -14,7 +14,7 @@ import type { Settings } from "./settings.ts";
 
 const readOffset = decoderOf(SnapshotOffsetSchema);
 /** After so many attempts in a row without progress, the transfer fails. */
-const MAX_VAIN_ATTEMPTS = 5;
+const MAX_STALLED_ATTEMPTS = 5;
 /** How long the receiver may take to store the snapshot, as a multiple of `stallMs`. */
 const STORE_STALLS = 6;
 /** Bytes hashed at a time: about a millisecond. */
@@ -22,7 +22,6 @@ const HASH_BYTES = 1 << 20;
 /** Chunks that may wait in the socket. */
 const CHUNKS_AHEAD = 4;
 
-/** How an attempt failed. */
 interface Ended {
   readonly why: string;
   /** The receiver refused the snapshot, so another attempt is useless. */
@@ -32,30 +31,30 @@ interface Ended {
 }
 
 /**
- * Brings `data` and then `message` to the server at `address`. Completes when the snapshot is
+ * Sends `data` and then `message` to the server at `address`. Completes when the snapshot is
  * stored there. Fails if the server refuses it, or if repeated attempts make no progress.
  */
-export const bringSnapshot = Effect.fnUntraced(function* (
+export const transferSnapshot = Effect.fnUntraced(function* (
   settings: Settings,
   address: string,
   message: InstallSnapshotRequest,
   data: Uint8Array,
 ): Effect.fn.Return<void, TransportError> {
-  const removed = settings.acquaintances?.removed() ?? [];
+  const removed = settings.peerRegistry?.removed() ?? [];
   const header = { message, bytes: data.length, sha256: yield* sha256(data), removed };
   let farthest = 0;
-  for (let vain = 1; ; vain++) {
+  for (let stalled = 1; ; stalled++) {
     const ended = yield* attempt(settings, address, header, data);
     if (ended === null) return settings.counts.add("snapshots_sent");
     if (ended.offset > farthest) {
       farthest = ended.offset;
-      vain = 1;
+      stalled = 1;
     }
-    if (ended.isRefused || vain >= MAX_VAIN_ATTEMPTS) {
+    if (ended.isRefused || stalled >= MAX_STALLED_ATTEMPTS) {
       settings.counts.add("snapshots_failed");
       return yield* new TransportError({ message: `snapshot to ${message.to}: ${ended.why}` });
     }
-    yield* backoff(settings, vain);
+    yield* backoff(settings, stalled);
   }
 });
 

@@ -14,7 +14,6 @@ import type * as Effect from "effect/Effect";
  */
 export type TransportCounters = Readonly<Record<string, number>>;
 
-/** The status of a transport. */
 export class TransportStatus extends Context.Service<
   TransportStatus,
   {
@@ -24,7 +23,6 @@ export class TransportStatus extends Context.Service<
   }
 >()("quorate/shell/transport/status/TransportStatus") {}
 
-/** Counts by name. */
 export class Counts {
   private readonly byName = new Map<string, number>();
 

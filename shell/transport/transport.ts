@@ -1,4 +1,5 @@
 /** `Transport` over TCP: all connections together. */
+
 import type { AddressInfo, Server } from "node:net";
 import { Server as TlsServer } from "node:tls";
 import * as Context from "effect/Context";
@@ -7,22 +8,22 @@ import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
 import type { ReplicaReport } from "../divergence/report.ts";
+import { memberOf } from "../driver/deprecated-members.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../driver/services.ts";
-import { Admission } from "./admission.ts";
 import { TransportCertificates, validateReplacement } from "./certificates.ts";
 import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { encode } from "./codec.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
+import { MessageFilter } from "./message-filter.ts";
 import { parseAddress, type TransportOptions } from "./options.ts";
 import { Outbound } from "./outbound.ts";
 import { PeerCheck } from "./peer-check.ts";
 import { PeerRequests, Requests } from "./requests.ts";
 import { contextOptions, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
-import { bringSnapshot } from "./snapshot-sender.ts";
+import { transferSnapshot } from "./snapshot-sender.ts";
 import { TransportStatus } from "./status.ts";
 
-/** What a transport has after its start. */
 interface Running {
   readonly receiver: Receiver;
   readonly inbound: Inbound;
@@ -69,7 +70,7 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
 class TcpTransport {
   private readonly settings: Settings;
   private readonly listen: TransportOptions["listen"];
-  private readonly admission: Admission;
+  private readonly filter: MessageFilter;
   private addresses: ReadonlyMap<ServerId, string> = new Map();
   private readonly claimed = new ClaimedAddresses(() => this.connect());
   private readonly outbound = new Map<ServerId, readonly [Outbound, Fiber.Fiber<never>]>();
@@ -80,7 +81,7 @@ class TcpTransport {
   constructor(settings: Settings, listen: TransportOptions["listen"]) {
     this.settings = settings;
     this.listen = listen;
-    this.admission = new Admission(settings);
+    this.filter = new MessageFilter(settings);
     this.requests = new Requests(settings);
   }
 
@@ -105,20 +106,20 @@ class TcpTransport {
     const run = Effect.runForkWith(yield* Effect.context<never>());
     const scope = yield* Effect.scope;
     const fork = <A>(effect: Effect.Effect<A>): Fiber.Fiber<A> => Fiber.runIn(run(effect), scope);
-    this.settings.acquaintances = receiver.acquaintances ?? null;
+    this.settings.peerRegistry = memberOf(receiver, "peerRegistry") ?? null;
     this.settings.timeouts = receiver.timeouts ?? null;
-    this.settings.tell = receiver.tell ?? (() => {});
+    this.settings.log = memberOf(receiver, "log") ?? (() => {});
     this.settings.peerCheck = new PeerCheck(receiver);
-    const snapshots = new SnapshotReceiver(this.settings, this.admission, receiver, fork);
-    const messages = messagesTo(this.settings, this.admission, receiver);
+    const snapshots = new SnapshotReceiver(this.settings, this.filter, receiver, fork);
+    const messages = messagesTo(this.settings, this.filter, receiver);
     const inbound = new Inbound(this.settings, {
       messages: (peer, socket, reader, hello) => {
         this.claimed.heard(peer, socket, hello.address ?? null);
         this.outbound.get(peer)?.[0].heard();
         return messages(peer, socket, reader, hello);
       },
-      snapshots: snapshots.converse,
-      requests: this.requests.converse(fork),
+      snapshots: snapshots.handler,
+      requests: this.requests.handler(fork),
     });
     const server = yield* Effect.acquireRelease(listening(inbound.server(), this.listen), (it) =>
       Effect.callback<void>((resume) => {
@@ -140,7 +141,7 @@ class TcpTransport {
 
   readonly setPeers = (addresses: ReadonlyMap<ServerId, string>): void => {
     for (const [peer, address] of this.addresses) {
-      // A new address is later news than what the peer said of itself.
+      // A new address supersedes the one that the peer claimed.
       if (addresses.get(peer) !== address) this.claimed.forget(peer);
       // A peer that was removed must connect again before this server answers it. It does so at
       // once, and hears that it was removed.
@@ -156,7 +157,7 @@ class TcpTransport {
     const { counts } = this.settings;
     const [outbound] = this.outbound.get(message.to) ?? [];
     if (outbound === undefined) return counts.add("dropped_no_address");
-    this.admission.sent(message.term);
+    this.filter.sent(message.term);
     // Encoding the message would be wasted work.
     if (!outbound.isConnected) return counts.add("dropped_not_connected");
     outbound.send(encode(message));
@@ -183,9 +184,9 @@ class TcpTransport {
   readonly sendSnapshot: typeof Transport.Service.sendSnapshot = (message, data) =>
     Effect.suspend(() => {
       const address = this.addressOf(message.to);
-      if (address !== undefined) return bringSnapshot(this.settings, address, message, data);
-      const fault = `snapshot to ${message.to}: no address is known`;
-      return Effect.fail(new TransportError({ message: fault }));
+      if (address !== undefined) return transferSnapshot(this.settings, address, message, data);
+      const error = `snapshot to ${message.to}: no address is known`;
+      return Effect.fail(new TransportError({ message: error }));
     });
 
   readonly readyCertificates: typeof TransportCertificates.Service.ready = (tls) =>
@@ -193,8 +194,8 @@ class TcpTransport {
       try: () => {
         const { id, cluster } = this.settings;
         if (this.settings.tls === null) throw new Error("tls: this transport uses plain TCP");
-        const fault = validateReplacement(tls, Date.now());
-        if (fault !== null) throw new Error(`tls.${fault.part}: ${fault.what}`);
+        const error = validateReplacement(tls, Date.now());
+        if (error !== null) throw new Error(`tls.${error.part}: ${error.what}`);
         const ready = tlsSettingsOf(tls, cluster, id);
         return () => {
           this.settings.tls = ready;
@@ -220,7 +221,7 @@ class TcpTransport {
       const [present] = this.outbound.get(peer) ?? [];
       if (peer === this.settings.id || present?.address === address) continue;
       if (this.addresses.get(peer) !== address) this.settings.counts.add("addresses_claimed");
-      if (present?.lookAt(address)) continue;
+      if (present?.retarget(address)) continue;
       drop(peer);
       const onLost = (): void => {
         receiver.receive({ kind: "peer-unreachable", peer });

@@ -35,7 +35,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it("the Dockerfile has no faults, and starts `quorate serve`", () => {
+it("the Dockerfile is valid, and starts `quorate serve`", () => {
   const text = read("Dockerfile");
   expect(validate(text)).toEqual([]);
   expect(validate(text.replace("WORKDIR", "WORKDOR"))).not.toEqual([]);

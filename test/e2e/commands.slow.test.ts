@@ -43,7 +43,7 @@ describe("a cluster from the command line", () => {
     expect(await ask("delete", "b")).toEqual([0, "was absent\n"]);
   });
 
-  it("shows its servers, hands over, and takes snapshots and backups", async () => {
+  it("shows its servers, transfers leadership, and takes snapshots and backups", async () => {
     const [code, table] = await ask("status");
     expect(table).toMatch(/^server +role +term/);
     expect([code, table.match(/leader/g)?.length]).toEqual([0, 1]);
@@ -80,7 +80,7 @@ describe("a cluster from the command line", () => {
     });
   });
 
-  it("is told from no cluster at all: nothing happened, and that is certain", async () => {
+  it("reports an absent cluster as a definite failure", async () => {
     const url = `http://127.0.0.1:${await freePort()}`;
     const nobody = ["--endpoints", url, "--deadline", "0.5"];
     const why = `no server of ${url} answered within 0.5 s: ${url}: connect ECONNREFUSED`;

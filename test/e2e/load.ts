@@ -1,7 +1,7 @@
-/** Clients that put and get a few keys, and write down what they saw. */
+/** Clients that put and get a few keys, and record a history. */
 import type { HistoryEvent } from "../../linearizability/index.ts";
 
-/** An answer, or null where none came; `isSure` where nothing can have happened then. */
+/** An answer, or null if none came. `isSure`: the request definitely had no effect. */
 type Reply =
   | { readonly status: number; readonly body: Readonly<Record<string, unknown>> }
   | { readonly status: null; readonly isSure: boolean };
@@ -33,7 +33,7 @@ export async function request(
   }
 }
 
-/** How clients go about it. */
+/** The behaviour of the clients. */
 export interface LoadOptions {
   /** So many of the clients stay with a server each, whatever it answers: the first, and so on. */
   readonly staying?: number;
@@ -158,7 +158,7 @@ export class Load {
       const outcome = this.#outcomeOf(reply);
       const seen = isPut ? value : reply.status === 200 ? reply.body["value"] : "";
       this.#note({ ...event, type: outcome, value: seen as string });
-      // Whoever does not know how it went goes on as somebody else.
+      // After an unknown outcome the client continues as a new process of the history.
       if (outcome === "info") process = ++this.#processes;
       if (outcome === "ok") this.succeeded++;
       this.#underWay--;

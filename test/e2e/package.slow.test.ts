@@ -126,7 +126,7 @@ describe("the package", () => {
     compile("--module", "nodenext", "--types", "", "main.ts");
   });
 
-  it("simulates a state machine in a test of node:test, which fails with a story", () => {
+  it("simulates a state machine in a test of node:test, which fails with a trace", () => {
     const test = `
       import test from "node:test";
       import { simulate } from "quorate/simulator";

@@ -1,4 +1,4 @@
-/** Servers whose network breaks under them: nothing acknowledged is lost, nothing old is read. */
+/** Servers under network partitions: no acknowledged write is lost, and no read is stale. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -51,7 +51,7 @@ async function survives(prefix: readonly string[], network: string): Promise<voi
 }
 
 describe("a network that breaks", () => {
-  // Reported as skipped where it cannot be: what stands in for it is less.
+  // Reported as skipped without namespaces, because the proxies are a weaker substitute.
   it.skipIf(fault !== null)("between hosts, which are network namespaces", async () => {
     await survives(UNSHARE, "namespaces");
   });

@@ -45,7 +45,7 @@ class Served {
     this.child.on("close", () => this.#look());
   }
 
-  /** Waits for its next word after the `from`th that is of `event`. */
+  /** Waits for the next log line of `event` after line `from`. */
   async said(event: string, from = 0): Promise<Note> {
     for (;;) {
       const note = this.notes.slice(from).find((it) => it.event === event);
@@ -57,7 +57,7 @@ class Served {
     }
   }
 
-  /** Sends SIGHUP; gives what is said of it. */
+  /** Sends SIGHUP, and returns the resulting log line. */
   async hangUp(event: string): Promise<Note> {
     const from = this.notes.length;
     this.child.kill("SIGHUP");
@@ -140,7 +140,7 @@ function get(url: string): Promise<Answer> {
 
 const fingerprint = ({ cert }: TlsOptions): string => new X509Certificate(cert).fingerprint256;
 
-it("shows other certificates after SIGHUP, but none that would not do", async () => {
+it("rotates its certificates at SIGHUP, and refuses invalid ones", async () => {
   const [peer, client, one, two] = [await issue(), await issue(), await issue(), await issue()];
   const port = await freePort();
   const peerPort = port + 1000;
@@ -193,7 +193,7 @@ it("shows other certificates after SIGHUP, but none that would not do", async ()
   expect(await served.said("stopping")).toMatchObject({ successor: null });
 });
 
-it("without certificates it goes with its terminal", async () => {
+it("without certificates it exits at SIGHUP", async () => {
   const port = await freePort();
   const members = `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`;
   const place = ["--id", "n1", "--data-dir", join(folder, "data"), "--members", members];

@@ -16,7 +16,7 @@ const FOUNDERS = 3;
 /** What has not happened after so long never will, however busy the machine is. */
 const PATIENCE_MS = 900_000;
 
-/** A promise that the cluster broke. */
+/** A violated guarantee of the cluster. */
 export class Broken extends Error {
   override readonly name = "Broken";
 }
@@ -192,7 +192,7 @@ export class Cluster {
     return reply.status === 200 ? (reply.body as unknown as Status) : null;
   }
 
-  /** What comes true, in time or never. @throws Broken */
+  /** Polls until there is a result, or the timeout. @throws Broken */
   async soon<T>(what: string, promise: Promise<T>): Promise<T> {
     const { promise: late, reject } = Promise.withResolvers<never>();
     const timer = setTimeout(() => {
@@ -353,7 +353,7 @@ export class Cluster {
   }
 }
 
-/** How clients go about it: only to show that a verdict can be bad. */
+/** Seeds a bug into the clients, to show that the check can fail. */
 export type LoadSettings = Pick<ConstructorParameters<typeof Load>[2] & object, "plant">;
 
 /** A server that ends by itself says why, with the exit code of a failure. */

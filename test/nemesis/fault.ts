@@ -1,7 +1,7 @@
-/** What a fault is. */
+/** The interface of a fault. */
 import type { Cluster, Server } from "./cluster.ts";
 
-/** Chance, drawn by the seed. */
+/** A seeded PRNG. */
 export class Dice {
   readonly #next: () => number;
 

@@ -26,7 +26,7 @@ describe.skipIf(!isAble)("the nemesis", () => {
     expect(spawnSync("npm", ["run", "build"], { stdio: "inherit" }).status).toBe(0);
   });
 
-  it("breaks no promise of real servers", () => {
+  it("finds no violation on real servers", () => {
     const { code, said } = attack("--minutes", "8");
     expect(said).toContain("Everything held");
     expect(code).toBe(0);

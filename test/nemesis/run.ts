@@ -60,7 +60,7 @@ function* plan(chosen: readonly Fault[], seed: number): Generator<readonly [Faul
     const rest = [...chosen];
     while (rest.length > 0) {
       const [fault] = rest.splice(dice.below(rest.length), 1);
-      // Each has its own, so that what one draws does not change the next.
+      // Each fault has its own PRNG, so that its draws do not change the next fault.
       yield [fault as Fault, new Dice(randomNumbers(dice.below(2 ** 31)))];
     }
   }

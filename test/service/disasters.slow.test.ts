@@ -91,7 +91,7 @@ test("a server that moves while another one is down is found again", async () =>
   await client.put("a", "2");
 }, 60_000);
 
-test("a server with --join goes on with its data, and founds no cluster if that is lost", async () => {
+test("a server with --join goes on with its data, and bootstraps no cluster if that is lost", async () => {
   const [n1, dataDir] = [await place(), newFolder()];
   const told: string[] = [];
   const tell = (text: string): void => void told.push(text);

@@ -81,7 +81,7 @@ test("behind a load balancer every write works, whichever server it reaches", as
   expect(received.reduce((sum, it) => sum + it)).toBeGreaterThan(8);
 });
 
-test("leadership is handed over by a server that does not lead", async () => {
+test("a follower forwards a leadership transfer", async () => {
   const [leader, follower] = await inOrder(services);
   const { status, body } = await ask(follower.api.url, "admin", "POST", "/v1/transfer", {
     body: {},

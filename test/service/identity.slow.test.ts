@@ -91,7 +91,7 @@ test("founders agree on an id, and bind each newcomer in the log", async () => {
   });
 });
 
-test("servers that are added by editing the members found no second cluster", async () => {
+test("servers that are added by editing the members bootstrap no second cluster", async () => {
   const it = await hosts();
   await it.start(["n1"], ["n1"]);
   await it.client("n1").put("k", "precious");

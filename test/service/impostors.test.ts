@@ -67,7 +67,7 @@ test("a server that lost its disk, or has an old copy, takes no part and says wh
   await client.put("x", "3");
 });
 
-test("a majority that lost its disks founds no new cluster while the third server is down", async () => {
+test("a majority that lost its disks bootstraps no cluster while the third server is down", async () => {
   const members = { n1: await place(), n2: await place(), n3: await place() };
   const folder = newFolder();
   const start = (id: string) => runStoppable(id, members, { dataDir: join(folder, id) });
@@ -96,7 +96,7 @@ test("a majority that lost its disks founds no new cluster while the third serve
   }
 });
 
-test("a server that was removed has no say, and neither has a stranger", async () => {
+test("messages of a removed server and of a non-member are ignored", async () => {
   const network = new LocalNetwork();
   const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const directory = join(newFolder(), "n1");

@@ -80,7 +80,7 @@ describe("a simulation", () => {
     expect(simulate(counter, { commands: ["up"], seed: 6, runs: 5 }).hash).not.toBe(hash);
   });
 
-  it("tells the story of a broken invariant in a few lines, and replays it by its token", () => {
+  it("reports a violated invariant with a short trace, and replays it by its token", () => {
     const failure = failureOf(limiter, limits);
     expect(failure.message).toMatch(
       /^Your Invariant: the invariant does not hold after "(ann|bob)/,
@@ -154,7 +154,7 @@ describe("a simulation", () => {
     expect(message).toContain("it must not be asynchronous");
   });
 
-  it("compares the answers with a model that is told in another way", () => {
+  it("compares the answers with an independent model", () => {
     const counting = (by: number): Model<number, string, number> => ({
       name: `a counter by ${by}`,
       initial: 0,
@@ -166,7 +166,7 @@ describe("a simulation", () => {
     expect(message).toContain("says a counter by 2");
   });
 
-  it("is a property of fast-check, which makes the run shorter", () => {
+  it("is a property of fast-check, which shrinks the run", () => {
     const user = fc.constantFrom("ann", "bob").map((it) => (now: number) => `${it} ${now}`);
     const property = clusterProperty(limiter, { commands: user, invariant: isFilled });
     const { errorInstance, counterexample } = fc.check(property, { seed: 1 });

@@ -1,4 +1,4 @@
-/** Machines that replication would tear apart are found, each with where it differs. */
+/** `checkDeterminism` finds machines whose replicas would diverge, and says where. */
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import fc from "fast-check";

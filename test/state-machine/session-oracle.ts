@@ -1,6 +1,4 @@
-/**
- * Sessions as the thesis tells them (§6.3), by scanning a list: what the kernel's must agree with.
- */
+/** A reference model of sessions (thesis §6.3) that scans a list: the oracle for `withSessions`. */
 import {
   parseSessionCommand,
   type SessionResponse,

@@ -1,6 +1,6 @@
 /** Which options `check` takes, and which of them go together. */
 import { situations } from "../../../spec/index.ts";
-import { demandNames } from "../../../state-machine/known-names.ts";
+import { assertKnownOptions } from "../../../state-machine/known-options.ts";
 import { SEARCH_OPTIONS } from "../../protocol-check/options.ts";
 import { defaultBounds, validateBounds } from "../model/bounds.ts";
 import { propertySelections } from "../model/property-selection.ts";
@@ -34,7 +34,7 @@ export function optionsOf(request: CheckRequest): CheckOptions {
   if (typeof request?.bounds !== "object") {
     throw new RangeError("check needs bounds: check({ bounds: { servers: 3, terms: 2 } })");
   }
-  demandNames("options", request, OPTIONS);
+  assertKnownOptions("options", request, OPTIONS);
   const from = request.from ?? scopeOptions(request as Scope).from;
   const options = {
     ...request,

@@ -6,8 +6,8 @@ export const IDS: readonly string[] = ["n1", "n2", "n3"];
 export const CLUSTER = "partitions";
 
 /**
- * How what one server sends to another fares: it arrives; on a thin line, so that it queues and
- * what does not fit is lost; it vanishes; or the cable is out, which the sender notices.
+ * The state of a one-way link: it delivers; is throttled, so that packets queue and overflow; drops
+ * silently; or is down, which the sender notices.
  */
 export type Link = "open" | "slow" | "silent" | "down";
 
@@ -21,7 +21,7 @@ export interface Network {
   readonly prefix: (id: string) => readonly string[];
   /** The flags of one server that are about where it listens and how peers speak. */
   readonly flags: (id: string, directory: string) => Promise<readonly string[]>;
-  /** From now on, what `from` sends to `to` fares like this. */
+  /** Sets the state of the link from `from` to `to`. */
   readonly set: (from: string, to: string, link: Link) => void;
   /** How many packets a slow or silent link has lost since it is that; null: nobody knows. */
   readonly lost: (from: string, to: string) => number | null;

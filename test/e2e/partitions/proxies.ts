@@ -31,7 +31,7 @@ class Stream {
     this.move();
   }
 
-  /** Lets go what the link lets through now, all of it in order. */
+  /** Forwards, in order, all that the link now lets through. */
   move(): void {
     if (this.#link() === "open") this.#letGo();
     else if (this.#link() === "slow")

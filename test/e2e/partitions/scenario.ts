@@ -92,7 +92,7 @@ class Scenario {
     }
   }
 
-  /** A leader that cannot lead: the others elect, it learns so by itself, and promises nothing. */
+  /** An isolated leader: the others elect a new one, and it steps down and acknowledges nothing. */
   async #deposes(what: string, broken: (leader: string) => readonly Pair[]): Promise<void> {
     const old = await this.#leader();
     say(`${old} leads, and of what it and the others send each other ${what}`);
@@ -128,7 +128,7 @@ class Scenario {
     await this.#heals();
   }
 
-  /** Links that come and go, so many times, one at a time. */
+  /** Flapping links, one at a time. */
   async #flaps(times: number): Promise<void> {
     const next = randomNumbers(5);
     const random = (bound: number): number => Math.floor(next() * bound);
@@ -142,7 +142,7 @@ class Scenario {
     await this.#heals();
   }
 
-  /** Less passes between servers than clients would have done: work goes on, at that pace. */
+  /** Throttled links: the cluster goes on at their pace. */
   async #isThin(): Promise<void> {
     say("all links are thin");
     this.#set(PAIRS, "slow");
@@ -157,7 +157,7 @@ class Scenario {
     await this.#heals();
   }
 
-  /** The log goes on without a follower, and is gone when it is back: it gets a snapshot. */
+  /** The log is compacted while a follower is cut off, so the follower needs a snapshot. */
   async #fallsBehindTheLog(): Promise<void> {
     const leader = await this.#leader();
     const behind = IDS.find((id) => id !== leader) as string;

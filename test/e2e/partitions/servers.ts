@@ -5,7 +5,7 @@ import { tokenHash } from "../../../service/api/auth.ts";
 import { ServerProcess, serve } from "../server-process.ts";
 import { CLUSTER, IDS, type Network } from "./network.ts";
 
-/** What clients show. */
+/** The bearer token of the clients. */
 export const TOKEN = "a-token-of-a-test";
 
 /** Writes the file of tokens that lets clients in; gives the flags that name it. */

@@ -1,11 +1,11 @@
-/** Strangers who want to keep servers from their work. */
+/** Hostile clients that try to exhaust the servers. */
 import { connect, type Socket } from "node:net";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
 
 const HEAD = "PUT /v1/kv/a HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\n";
 
-/** What a stranger sends to the port of clients, and never reads the answer. */
+/** What a hostile client sends to the port of clients, and never reads the answer. */
 const REQUESTS: readonly (readonly [what: string, text: string])[] = [
   [
     "questions whose answers are not read",
@@ -26,7 +26,7 @@ function dial(address: string, text: string): Socket {
   return socket;
 }
 
-/** Strangers at every server, each of whom comes back as soon as it is sent away. */
+/** Hostile clients at every server. Each reconnects as soon as it is disconnected. */
 function besiege(cluster: Cluster, text: string, count: number): () => void {
   const sockets = new Set<Socket>();
   let isOver = false;

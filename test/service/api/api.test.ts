@@ -1,4 +1,4 @@
-/** The API over a real server of one, and over stubs for what that one does seldom. */
+/** The API over a real single server, and over stubs for rare outcomes. */
 import { once as happens } from "node:events";
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
@@ -105,7 +105,7 @@ describe("a large backup", () => {
     await large.close();
   });
 
-  it("that breaks off is seen to be none", async () => {
+  it("that breaks off is detected as incomplete", async () => {
     const large = await hostLarge((at) => {
       if (at === COUNT / 2) throw new Error("the keys are gone");
     });
@@ -114,7 +114,7 @@ describe("a large backup", () => {
     await large.close();
   });
 
-  it("of which the client takes no more is given up, and so are its keys", async () => {
+  it("is aborted if the client stops reading", async () => {
     let made = 0;
     const count = (): void => {
       made++;
@@ -245,7 +245,7 @@ describe("a server of its own", () => {
     expect(bad.body).toMatchObject({ code: "malformed" });
   });
 
-  it("tells how it is", async () => {
+  it("reports its status", async () => {
     const { body } = await ask(own, "GET /v1/status", "/v1/status");
     expect(body).toMatchObject({ id: "n1", role: "leader", leader: { id: "n1", url: null } });
     for (const path of ["/", "/health", "/ready", "/version", "/openapi.json", "/v1/events"]) {
@@ -460,7 +460,7 @@ describe("failures", () => {
     expect(body).toMatchObject({ code: "timed-out" });
   });
 
-  it("who cannot be handed leadership is told why, of whom was named", async () => {
+  it("a refused leadership transfer names the target and the reason", async () => {
     const hosted = await hostOwn();
     const to = (id: string) => ask(hosted, "POST /v1/transfer", "/v1/transfer", { to: id });
     const own = { code: "already-leader", detail: "n1 is the leader already" };
@@ -488,7 +488,7 @@ describe("failures", () => {
     expect(body).toMatchObject({ code: "internal" });
   });
 
-  it("a server that stopped is neither in health nor ready", async () => {
+  it("a stopped server is neither healthy nor ready", async () => {
     // Where in the program it was is nothing to tell everyone.
     const message = "the disk is full\n    at write (/home/q/store.js:1:1)";
     const failed = Effect.succeed(new Stopped({ message }));
@@ -514,7 +514,7 @@ describe("failures", () => {
     else expect(body).toMatchObject({ code: "not-ready", detail: expect.stringContaining(detail) });
   });
 
-  it("limits how much is asked at a time", async () => {
+  it("limits concurrent requests", async () => {
     const hosted = await host(stub({}), { limits: { maxConcurrent: 1, timeout: 300 } });
     const answers = await Promise.all(
       [1, 2, 3].map(() => ask(hosted, "DELETE /v1/kv/:key", "/v1/kv/a")),
@@ -524,7 +524,7 @@ describe("failures", () => {
     await hosted.close();
   });
 
-  it("limits how often is asked", async () => {
+  it("limits the request rate", async () => {
     const hosted = await host(stub({}), { limits: { rate: { perSecond: 0.001, burst: 2 } } });
     const codes: number[] = [];
     for (let i = 0; i < 3; i++) {

@@ -59,7 +59,7 @@ export async function hostOwn(options: HostOptions = {}): Promise<Hosted> {
   return { ...hosted, close };
 }
 
-/** A server that does as it is told: for what a real one does seldom. */
+/** A stub server, for outcomes that are rare on a real one. */
 export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;

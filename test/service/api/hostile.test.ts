@@ -1,4 +1,4 @@
-/** Clients that are careless or hostile: each costs itself something, and nobody else. */
+/** Faulty and hostile clients harm only themselves. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import * as Effect from "effect/Effect";
@@ -49,7 +49,7 @@ async function metric(hosted: Hosted, line: string, token = "x"): Promise<boolea
 const OPENAPI = "GET /openapi.json HTTP/1.1\r\nhost: x\r\n\r\n";
 const tokens = [{ sha256: tokenHash("x"), role: "read" }] as const;
 
-describe("answers that nobody takes", () => {
+describe("responses that the client does not read", () => {
   it("do not keep others from being served, and end with their connection", async () => {
     const hosted = await serve({ tokens, limits: { timeout: 100, maxConcurrent: 4 } });
     for (let i = 0; i < 3; i++) await dial(hosted, OPENAPI.repeat(1580));
@@ -81,7 +81,7 @@ describe("answers that nobody takes", () => {
 });
 
 describe("connections", () => {
-  it("a client beyond the limit takes the place of an idle one, and is served", async () => {
+  it("a client beyond the limit evicts an idle one, and is served", async () => {
     const hosted = await serve({ limits: { maxConnections: 8 } });
     const idle = await Promise.all(Array.from({ length: 8 }, () => dial(hosted, "")));
     expect((await fetch(`${hosted.api.url}/health`)).status).toBe(200);
@@ -90,7 +90,7 @@ describe("connections", () => {
   });
 });
 
-describe("a web page that lets its name point at this server", () => {
+describe("DNS rebinding", () => {
   const asked = async (hosted: Hosted, name: string): Promise<string> => {
     const request = `GET /v1/status HTTP/1.1\r\nhost: ${name}\r\nconnection: close\r\n\r\n`;
     return (await whole(await dial(hosted, request, true))).slice(9, 12);

@@ -30,7 +30,7 @@ async function leader(refusals: Refusals = {}) {
 const n4 = { id: "n4", peer: "d:1", client: "http://d:2" };
 const place = { peer: n4.peer, client: n4.client };
 
-it("hands leadership to the voter that has most", async () => {
+it("transfers leadership to the most up-to-date voter", async () => {
   const { ask, transfers } = await leader();
   expect(await ask("POST", "/transfer", {})).toEqual({ leader: "n3" });
   expect(await ask("POST", "/transfer", { to: "n2" })).toEqual({ leader: "n2" });
@@ -47,7 +47,7 @@ it("adds a learner and makes it a voter", async () => {
   expect(members()).toMatchObject({ voters: ["n1", "n2", "n3", "n4"], learners: [] });
 });
 
-it("passes on that the operator insists, and nothing else for it", async () => {
+it("passes `force` on, and refuses other values", async () => {
   const { ask, forced } = await leader();
   await ask("POST", "/members?force=true", n4);
   await ask("POST", "/members/n4/promote?force=false");
@@ -87,7 +87,7 @@ it("a replacement that fails is definite only before the learner was added", asy
   expect(await ask("POST", "/members/n4/replace", n4)).toMatchObject({ code: "malformed" });
 });
 
-it("a replacement says how far the new server has come by when the client has waited", async () => {
+it("a replacement reports the learner's progress when the client's wait ends", async () => {
   const change: RequestError[] = [];
   const { ask, members } = await leader({ change });
   await ask("POST", "/members", { ...n4, id: "n9" });

@@ -89,7 +89,7 @@ describe("metrics", () => {
     fc.assert(property, { seed: 20_261_201, numRuns: 200 });
   });
 
-  it("tell what may fall as a gauge, and all else as a counter", () => {
+  it("are gauges if they can fall, and counters otherwise", () => {
     const counters = {
       requests_pending: 3,
       transport_inbound: 2,
@@ -134,7 +134,7 @@ describe("metrics", () => {
 describe("the reader of expositions", () => {
   const good = '# HELP a_total x\n# TYPE a_total counter\na_total{b="c\\n\\"\\\\"} 1.5e+21\n';
 
-  it("reads what is one", () => {
+  it("parses a valid exposition", () => {
     const [family] = readExposition(good);
     expect(family).toMatchObject({ name: "a_total", type: "counter", help: "x" });
     expect(family?.samples[0]?.labels.get("b")).toBe('c\n"\\');

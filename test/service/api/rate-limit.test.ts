@@ -38,7 +38,7 @@ it("allows no more than burst and rate in any interval, and no less in the long 
   );
 });
 
-it("remembers 10,000 clients, and forgets who asked least recently", () => {
+it("remembers 10,000 clients, and evicts the least recently seen", () => {
   const take = makeRateLimit({ perSecond: 0.001, burst: 1 });
   for (let i = 0; i < 10_000; i++) take(`c${i}`, 0);
   expect(take("c1", 0)).toBe(1000);

@@ -158,7 +158,7 @@ describe("outcomes", () => {
     expect(end).toMatchObject({ _tag: "Failed", code: "conflict" });
   });
 
-  it("a page of some proxy, or an answer of another form, is no word on a write", async () => {
+  it("a proxy's page or a malformed answer leaves a write unknown", async () => {
     const pages: Attempt[] = [{ kind: "answer", status: 502, body: "<html>" }, ok({ hello: 1 })];
     for (const page of pages) {
       const { client } = scripted(() => page);
@@ -287,7 +287,7 @@ describe("which server is asked", () => {
     expect(sent.map((it) => it.url)).toEqual([B, A]);
   });
 
-  it("lets one that fails rest, longer each time, and tries it again", () => {
+  it("opens the circuit of a failing server, longer each time, and tries it again", () => {
     const endpoints = new Endpoints([A, B]);
     for (let i = 0; i < 3; i++) endpoints.failed(A, 0);
     expect([1, 2, 3].map(() => endpoints.pick(100))).toEqual([B, B, B]);
@@ -298,14 +298,14 @@ describe("which server is asked", () => {
     expect([1, 2].map(() => endpoints.pick(700)).sort()).toEqual([A, B]);
   });
 
-  it("asks the one that rests shortest where all do", () => {
+  it("picks the circuit that closes first if all are open", () => {
     const endpoints = new Endpoints([A, B]);
     for (let i = 0; i < 3; i++) endpoints.failed(A, 10);
     for (let i = 0; i < 3; i++) endpoints.failed(B, 0);
     expect(endpoints.pick(20)).toBe(B);
   });
 
-  it("carries nothing from https to http", () => {
+  it("never follows a hint from https to http", () => {
     const endpoints = new Endpoints(["https://a"]);
     expect(endpoints.led("https://a", "http://evil")).toBe(false);
     expect(endpoints.led("https://a", "https://b")).toBe(true);
@@ -352,7 +352,7 @@ describe("over the network", () => {
     expect(await Effect.runPromise(Effect.scoped(attempt))).toMatchObject({ kind: "unsent" });
   });
 
-  it("says what the server says that has waited for long", async () => {
+  it("reports the server's message after a long wait", async () => {
     const url = await fake((request, response) => {
       const detail = `after ${request.headers["prefer"]}`;
       response.writeHead(504, { "content-type": "application/problem+json" });
@@ -374,7 +374,7 @@ describe("over the network", () => {
     await expect(client.put("a", "x")).rejects.toMatchObject({ _tag: "Unknown" });
   });
 
-  it("does with a real server what it says", async () => {
+  it("works against a real server", async () => {
     const own = await hostOwn();
     cleanups.push(own.close);
     const client = made({ endpoints: [own.api.url] });

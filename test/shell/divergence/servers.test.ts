@@ -83,7 +83,7 @@ it("old code serves no read, stores no snapshot, says why, and heals after its u
   expect(await upgraded.read()).toBe(100);
 });
 
-it("a leader that alone throws claims no failure, and hands over", async () => {
+it("a leader that alone throws claims no failure, and transfers leadership", async () => {
   const { servers } = await cluster([older, newer, newer]);
   await expect(servers[0].propose("tenfold")).rejects.toMatchObject({ _tag: "OutcomeUnknown" });
   await until(() => servers.slice(1).some((it) => it.status().role === "leader"));

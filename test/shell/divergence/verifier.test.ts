@@ -39,7 +39,7 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
     const verifier: Verifier<number, number> = new Verifier(
       new Replica(machine, null),
       {
-        ...{ id, run: `${id} ${runs++}`, timing: defaultTiming, tell: () => {} },
+        ...{ id, run: `${id} ${runs++}`, timing: defaultTiming, log: () => {} },
         reporting: {
           send: (to, report) => {
             if (down.has(to) || cut.has([id, to].sort().join(" "))) return;

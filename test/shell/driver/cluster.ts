@@ -1,11 +1,11 @@
-/** A simulated cluster of registers, which tests rule by hand, and what its clients saw. */
+/** A simulated cluster of registers that tests schedule by hand, with its client history. */
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import { configurationOf } from "../../../kernel/index.ts";
 import type { Data } from "../../../linearizability/data.ts";
 import type { Operation, RegisterInput } from "../../../linearizability/index.ts";
 import type { Input } from "../../../shell/driver/host.ts";
-import type { Ask } from "../../../shell/driver/requests.ts";
+import type { ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/driver/server.ts";
 import type { Journal } from "../../../shell/driver/services.ts";
 import * as simulator from "../../../simulator/cluster.ts";
@@ -106,7 +106,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
       const output = typeof exit.value === "number" ? null : exit.value.value;
       this.history[at] = { ...operation, response: { at: this.#clock++, output } };
     };
-    const ask: Ask<Register, number> =
+    const ask: ServerRequest<Register, number> =
       what === "write"
         ? { kind: "propose", command: value, answer }
         : { kind: "read", answer: answer as never };
@@ -115,7 +115,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
       return;
     }
     this.#count(server, 1);
-    this.input(server, { kind: "ask", ask });
+    this.input(server, { kind: "request", request: ask });
   }
 
   readonly #forget = new Set<number>();

@@ -81,13 +81,13 @@ function request(c: Cluster, index: number, kind: "transfer" | "snapshot" | "mem
   const to = pick(ids, index);
   const voters = ids.filter((_, at) => (index >> at) % 2 === 1);
   if (kind === "transfer")
-    c.input(server, { kind: "ask", ask: { kind: "transfer-leadership", to, answer } });
+    c.input(server, { kind: "request", request: { kind: "transfer-leadership", to, answer } });
   else if (kind === "snapshot")
-    c.input(server, { kind: "ask", ask: { kind: "take-snapshot", answer } });
+    c.input(server, { kind: "request", request: { kind: "take-snapshot", answer } });
   else
     c.input(server, {
-      kind: "ask",
-      ask: { kind: "propose-configuration", voters, learners: [], force: true, answer },
+      kind: "request",
+      request: { kind: "propose-configuration", voters, learners: [], force: true, answer },
     });
 }
 
@@ -163,7 +163,7 @@ describe("drivers under schedules", () => {
     expect(leased).toBeGreaterThan(300);
   });
 
-  it("a lease that outlasts its followers' patience is noticed", () => {
+  it("a lease that outlasts the election timeout is detected", () => {
     const kernel = { leaseReads: true };
     // What `validateTiming` refuses: followers vote again after 400 ms.
     const timing = { leaseDuration: 5000 };

@@ -1,4 +1,4 @@
-/** Who leads and goes lets the right one take over, and waits for it only so long. */
+/** A stopping leader picks the right successor, and waits for it only until a timeout. */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
@@ -53,7 +53,7 @@ it.each<[string, Status, readonly string[]]>([
   expect(asked).toEqual(expected);
 });
 
-it("that fails is none", async () => {
+it("that fails is ignored", async () => {
   const { server, asked } = serverOf(led, Effect.fail(new OutcomeUnknown({ message: "?" })));
   await Effect.runPromise(transferLeadership(server));
   expect(asked).toEqual(["n3"]);

@@ -8,7 +8,7 @@ const lines: string[] = [];
 const write = (line: string): void => void lines.push(line);
 const said = (): readonly string[] => lines.splice(0);
 
-it("an event is one line with time, level and server, whatever a stranger sent", () => {
+it("an event is one line with time, level and server, whatever input it quotes", () => {
   const forged = "refused x: \r\n2026-01-01T00:00:00.000Z info  n1 leads term 9\u001b[2J";
   logFunctionOf("n1", lineLogger("text", write))("warn", "refused", forged);
   logFunctionOf("n1", lineLogger("json", write))("info", "leader", "leads term 3", { term: 3 });
@@ -29,14 +29,14 @@ it("a logger that fails stops nobody", () => {
     throw new Error("full");
   };
   const later = async (): Promise<never> => fail();
-  const tell = logFunctionOf("n1", { info: fail, warn: fail, error: later });
-  tell("info", "a", "a");
-  tell("error", "b", "b");
+  const log = logFunctionOf("n1", { info: fail, warn: fail, error: later });
+  log("info", "a", "a");
+  log("error", "b", "b");
 });
 
-it("a disk that stays slow is told of once a minute", () => {
-  const tell = logFunctionOf("n1", lineLogger("text", write));
-  const announcements = new Announcements("n1", tell, () => {});
+it("a disk that stays slow is logged once a minute", () => {
+  const log = logFunctionOf("n1", lineLogger("text", write));
+  const announcements = new Announcements("n1", log, () => {});
   for (const now of [0, 1000, 59_000, 61_000]) announcements.slowWrite(900.4, now);
   expect(said().map((line) => line.slice(25))).toEqual([
     "warn  n1 waited 900 ms for its disk\n",

@@ -7,7 +7,7 @@ import type * as Exit from "effect/Exit";
 import * as Result from "effect/Result";
 import { describe, expect, it } from "vitest";
 import type { Message, ServerId, Snapshot } from "../../../kernel/index.ts";
-import type { Answer, Ask } from "../../../shell/driver/requests.ts";
+import type { Answer, ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/driver/server.ts";
 import { Cluster, type Register, registerMachine } from "./cluster.ts";
 
@@ -16,7 +16,7 @@ type Parts<K extends Message["kind"]> = Omit<
   "kind" | "from" | "to" | "term"
 >;
 
-/** n1 among servers that do as they are told. Messages that it sends go nowhere. */
+/** n1 among scripted peers. Its messages go nowhere. */
 function lone() {
   const kernel = { preVote: false, checkQuorum: false };
   const cluster = new Cluster({ servers: 3, seed: 1, kernel });
@@ -50,13 +50,13 @@ function lone() {
     hear("append-entries-accepted", "n2", term, { matchIndex: status().lastIndex });
   };
   /** Asks n1; gives how that went, null while it has not. */
-  const ask = <A>(make: (answer: Answer<A>) => Ask<Register, number>) => {
+  const ask = <A>(make: (answer: Answer<A>) => ServerRequest<Register, number>) => {
     let exit: Exit.Exit<A, RequestError> | null = null;
     const answer: Answer<A> = (outcome) => {
       expect(exit).toBeNull();
       exit = Effect.runSyncExit(outcome);
     };
-    cluster.input(n1, { kind: "ask", ask: make(answer) });
+    cluster.input(n1, { kind: "request", request: make(answer) });
     return (): unknown => {
       if (exit === null) return null;
       const result = Effect.runSync(Effect.result(exit as Exit.Exit<A, RequestError>));
@@ -99,7 +99,7 @@ describe("a transfer of leadership", () => {
     expect([status().role, outcome()]).toEqual(["leader", null]);
   });
 
-  it("succeeds once the one that was to lead does", () => {
+  it("succeeds once the target leads", () => {
     const { outcome, leads, term } = campaigned();
     leads("n2", term + 1);
     expect(outcome()).toBe("done");
@@ -111,7 +111,7 @@ describe("a transfer of leadership", () => {
     expect(outcome()).toBe("OutcomeUnknown: n3 was elected, not n2");
   });
 
-  it("is unknown once the one that gave up leading leads again", () => {
+  it("is unknown once the old leader is elected again", () => {
     const { outcome, lead, status, term } = campaigned();
     lead();
     expect(status().term).toBe(term + 2);
@@ -257,7 +257,7 @@ describe("a snapshot", () => {
     expect(then()).toEqual(received(5).snapshot);
   });
 
-  it("that is being stored when the server stops is answered for", () => {
+  it("that is being stored when the server stops fails its request", () => {
     const all = applied();
     const outcome = all.take();
     all.n1.driver?.stop("the disk is full");

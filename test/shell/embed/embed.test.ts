@@ -176,7 +176,7 @@ describe("startServer", () => {
     }
   });
 
-  test("rejects with the very errors", async () => {
+  test("rejects with the original errors", async () => {
     const cluster = await clusterOf(three);
     const leader = await cluster.leader();
     await cluster.propose("a");
@@ -323,7 +323,7 @@ describe("startServer", () => {
     expect(await failureOf(server.propose("a"))).toEqual(new MachineFailed({ message }));
   });
 
-  test("is let go of by a crash when its storage is, however often it is asked for", async () => {
+  test("every `crash` resolves only after the storage is closed", async () => {
     let close = (): void => {};
     let isClosed = false;
     const slow = Effect.callback<void>((resume) => {
@@ -361,7 +361,7 @@ describe("startServer", () => {
     expect(await failureOf(server.takeSnapshot())).toMatchObject({ message });
   });
 
-  test("has another take over before it stops", async () => {
+  test("transfers leadership before it stops", async () => {
     const cluster = await clusterOf(three);
     await cluster.propose("a");
     const leader = await cluster.leader();
@@ -377,7 +377,7 @@ describe("startServer", () => {
     expect(await leader.failed).toBeInstanceOf(Stopped);
   });
 
-  test("crashes without a word to the others", async () => {
+  test("crashes without a leadership transfer", async () => {
     // Long enough that nobody is elected by the time that this is looked at.
     const timing = { electionTimeout: 1500 };
     const cluster = new LocalCluster({ ids: three, stateMachine: list, timing });
@@ -393,7 +393,7 @@ describe("startServer", () => {
     expect(others.map((it) => it.status().term)).toEqual([term, term]);
   });
 
-  test("is stopped at once by a crash while it hands over", async () => {
+  test("is stopped at once by a crash during a leadership transfer", async () => {
     const cluster = await clusterOf(three);
     await cluster.propose("a");
     const leader = await cluster.leader();
@@ -404,7 +404,7 @@ describe("startServer", () => {
     expect(await leader.failed).toBeInstanceOf(Stopped);
   });
 
-  test("hands over to whom it is told, and says when that failed", async () => {
+  test("transfers leadership to the named server, and reports a failure", async () => {
     const cluster = await clusterOf(three);
     await cluster.propose("a");
     const leader = await cluster.leader();
@@ -422,7 +422,7 @@ describe("startServer", () => {
     expect(await failureOf(other.transfer(one.id))).toBeInstanceOf(OutcomeUnknown);
   });
 
-  test("takes in a server that it was told of, and lets one go", async () => {
+  test("adds a server whose address it knows, and removes one", async () => {
     const network = new LocalNetwork();
     const none: Configuration = { voters: [], outgoingVoters: [], learners: [] };
     const founder = await single(memoryStorage(alone), network);
@@ -503,7 +503,7 @@ describe("serverLayer", () => {
   });
 });
 
-test("a server that is a layer hands over before that closes", async () => {
+test("a server layer transfers leadership before it closes", async () => {
   class List extends Context.Service<List, Server<readonly string[], number>>()("test/List") {}
   const network = new LocalNetwork();
   const founding = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };

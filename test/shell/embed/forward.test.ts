@@ -22,7 +22,7 @@ import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { freePort } from "../../e2e/real-cluster.ts";
 import { stub } from "../../service/api/host.ts";
-import { newFolder } from "../storage/places.ts";
+import { newFolder } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
 const RESPONSES: Readonly<Record<string, unknown>> = {

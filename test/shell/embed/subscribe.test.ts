@@ -16,7 +16,7 @@ import {
   StorageError,
   startServer,
 } from "../../../shell/index.ts";
-import { newFolder } from "../storage/places.ts";
+import { newFolder } from "../storage/directories.ts";
 import { owned, readyCluster, sum } from "./servers.ts";
 
 const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { expect, it } from "vitest";
 import { LocalNetwork, type LogFields, memoryStorage, startServer } from "../../../shell/index.ts";
-import { newFolder } from "../storage/places.ts";
+import { newFolder } from "../storage/directories.ts";
 import { sum } from "./servers.ts";
 
 const simple = () => {

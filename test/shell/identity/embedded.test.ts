@@ -6,7 +6,7 @@ import { DatabaseSync } from "node:sqlite";
 import { afterAll, expect, it } from "vitest";
 import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
-import { Gate } from "../../../shell/identity/gate.ts";
+import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import {
@@ -73,9 +73,9 @@ it("a restore closes all sessions, and the machine's own counter goes on above t
 it("a leader without an id takes that of a member, and binds only who is there", () => {
   let now = 0;
   const dataOf = (id: string) => ({ directory: `d-${id}`, run: `r-${id}`, found: 5, writes: 5 });
-  const gate = new Gate(
+  const gate = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, tell: () => {}, exclude: () => {} },
+      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => dataOf("n2"),
       wallClock: () => now,
@@ -93,9 +93,9 @@ it("a leader without an id takes that of a member, and binds only who is there",
 
 it("a founder that is added to a running cluster does not campaign with its own members", () => {
   const voters = ["n1", "n2", "n3"];
-  const gate = new Gate(
+  const gate = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, tell: () => {}, exclude: () => {} },
+      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => ({ directory: "d2", run: "r2", found: 1, writes: 1 }),
       wallClock: () => 0,
@@ -110,7 +110,7 @@ it("a founder that is added to a running cluster does not campaign with its own 
   expect([gate.isOpen, gate.mayCampaign(state)]).toEqual([true, false]);
 });
 
-it("a counter that is ahead of the clock still leaps", () => {
+it("a counter that is ahead of the clock still jumps", () => {
   expect(continuedAbove(2 ** 50, 2 ** 45)).toBe(2 ** 50 + 2 ** 40);
 });
 

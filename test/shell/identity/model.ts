@@ -151,7 +151,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     return { next, detail: "passes" };
   };
 
-  /** As `Gate.due`: without an id, and without a backup, it needs all members. */
+  /** As `AdmissionController.due`: without an id or a backup, it needs all members. */
   const recordOf = ({ self, admitted }: Server) => {
     const { cluster, backup } = self.stored;
     const all = { ...admitted, [self.id]: self.data.directory };

@@ -9,7 +9,7 @@ import {
   storageChecks,
 } from "../../../shell/storage/conformance.ts";
 import { memoryStorage, openStorage } from "../../../shell/storage/index.ts";
-import { newOptions } from "./places.ts";
+import { newOptions } from "./directories.ts";
 
 function inMemory(change: (storage: Storage["Service"]) => Storage["Service"]): StoragePlace {
   return { open: Effect.succeed(change(memoryStorage(conformanceFounding))) };

@@ -1,6 +1,6 @@
 /**
- * A crash in the midst of a write: of what was not synced, a disk keeps what it likes. A server
- * that starts again finds what was before the write, or after; nothing else.
+ * Crashes during a write: the disk keeps any subset of the data that was not fsynced. After a
+ * restart the server must find the state before the write or after it.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -18,8 +18,8 @@ import { conformanceFounding } from "../../../shell/storage/conformance.ts";
 import { inspectStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { randomIntegers } from "../../../tables/random-numbers.ts";
+import { FAST, newFolder, newOptions, using } from "./directories.ts";
 import { type Image, imageOf, spliced, startOn, zeroed } from "./images.ts";
-import { FAST, newFolder, newOptions, using } from "./places.ts";
 
 const DB = "log.sqlite";
 const WAL = "log.sqlite-wal";

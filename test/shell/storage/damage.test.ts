@@ -1,4 +1,4 @@
-/** What a disk makes of synced bytes is noticed: a server starts on what was stored, or not. */
+/** Corruption of fsynced data is detected: a server starts on what was stored, or not at all. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -6,8 +6,8 @@ import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
 import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { FAST, newFolder, newOptions, using } from "./directories.ts";
 import { flipped, type Image, imageOf, startOn, zeroed } from "./images.ts";
-import { FAST, newFolder, newOptions, using } from "./places.ts";
 
 const DB = "log.sqlite";
 const WAL = "log.sqlite-wal";
@@ -80,7 +80,7 @@ function positions(length: number, apart: number): readonly number[] {
   return Array.from({ length: Math.ceil(length / apart) }, (_, i) => i * apart);
 }
 
-describe("a bit that turned is noticed, or changes nothing", () => {
+describe("a flipped bit is detected, or changes nothing", () => {
   it.each([
     ["closed", DB, 67],
     ["crashed", WAL, 293],
@@ -158,7 +158,7 @@ describe("what was lost is noticed", () => {
     expect(refused).toBeGreaterThan(1);
   });
 
-  it("SQLite's log; and it is the mark that tells", async () => {
+  it("SQLite's log, by the high-water mark", async () => {
     const { crashed, old } = await imagesOf();
     const start = starter();
     const lost = { ...crashed, [WAL]: bytesOf(old, WAL) };
@@ -190,7 +190,7 @@ describe("what was lost is noticed", () => {
   });
 });
 
-describe("a record that is not what it was", () => {
+describe("a replaced record", () => {
   it.each([
     [`UPDATE entries SET term = 1 WHERE "index" = 10`, /entries, index 10: the entry's checksum/],
     [`UPDATE entries SET kind = 'no-op' WHERE "index" = 8`, /entries, index 8: the entry's/],

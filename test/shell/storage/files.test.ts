@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { makeDirectory } from "../../../shell/storage/files.ts";
-import { newFolder } from "./places.ts";
+import { newFolder } from "./directories.ts";
 
 it("makes what is missing of a path, for whom it says", () => {
   const folder = newFolder();

@@ -1,4 +1,4 @@
-/** What a directory holds, byte by byte, so that a test can say what a disk made of it. */
+/** Byte-exact images of a directory, which tests corrupt. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Durable } from "../../../kernel/index.ts";

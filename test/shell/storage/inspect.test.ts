@@ -17,7 +17,7 @@ import {
 } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { append } from "./child.ts";
-import { newFolder, newOptions, using } from "./places.ts";
+import { newFolder, newOptions, using } from "./directories.ts";
 
 const entries: readonly Entry[] = [1, 2, 3, 4, 5].map((index) => {
   return { index, term: 2, payload: { kind: "command", command: `set ${index}` } };
@@ -150,7 +150,7 @@ describe("a backup", () => {
     return { directory: join(newFolder(), "m1"), cluster: "d", server: "m1", founding };
   }
 
-  it("founds a cluster whose log begins at the snapshot", async () => {
+  it("bootstraps a cluster whose log begins at the snapshot", async () => {
     const [file, options] = [await backup(), target()];
     expect((await readBackup(file)).header).toMatchObject({ cluster: "c", snapshot, bytes: 7 });
     const restored = await restoreBackup(file, options);

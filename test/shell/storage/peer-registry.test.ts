@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { acquaintancesOf } from "../../../shell/storage/peer-registry.ts";
+import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 
-const directory = mkdtempSync(join(tmpdir(), "quorate-acquaintances-"));
+const directory = mkdtempSync(join(tmpdir(), "quorate-peers-"));
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 test("only a new run with fewer writes has an old copy, and a restart forgets nothing", () => {
-  const first = acquaintancesOf(directory, () => 7);
+  const first = openPeerRegistry(directory, () => 7);
   expect(first.own()).toMatchObject({ found: 7, writes: 7 });
   const data = { directory: "d", run: "1", found: 1, writes: 10 };
   expect(first.meet("n2", data)).toBe(null);
@@ -18,7 +18,7 @@ test("only a new run with fewer writes has an old copy, and a restart forgets no
   expect(first.meet("n2", { ...data, run: "2", found: 11, writes: 12 })).toBe(null);
   first.remove(["n3"]);
 
-  const second = acquaintancesOf(directory, () => 8);
+  const second = openPeerRegistry(directory, () => 8);
   expect(second.own().directory).toBe(first.own().directory);
   expect(second.meet("n2", { ...data, run: "3", found: 11, writes: 50 })).toContain(
     "lacks 1 writes",

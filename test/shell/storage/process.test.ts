@@ -1,4 +1,4 @@
-/** A storage among other processes, users and disks: it is kept by one, and fails for good. */
+/** A storage is locked by one process, and stays failed after an I/O error. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { conformanceFounding } from "../../../shell/storage/conformance.ts";
 import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { append, compact, type Filled } from "./child.ts";
-import { newOptions, using } from "./places.ts";
+import { newOptions, using } from "./directories.ts";
 
 const CHILD = fileURLToPath(new URL("child.ts", import.meta.url));
 

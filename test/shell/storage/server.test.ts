@@ -15,7 +15,7 @@ import {
   sqliteStorage,
 } from "../../../shell/storage/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
-import { newOptions, using } from "./places.ts";
+import { newOptions, using } from "./directories.ts";
 
 type Words = readonly string[];
 

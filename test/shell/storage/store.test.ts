@@ -20,8 +20,8 @@ import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { append, compact } from "./child.ts";
+import { newFolder, newOptions, using } from "./directories.ts";
 import { flipped } from "./images.ts";
-import { newFolder, newOptions, using } from "./places.ts";
 
 const data = new Uint8Array(Buffer.from("state"));
 
@@ -82,7 +82,7 @@ function appendAll(from: number, to: number): PersistEffect {
   return { ...append(to), replaceFrom: from, entries };
 }
 
-it("a snapshot's prefix goes bit by bit, and its place is used again", async () => {
+it("compacted entries are deleted incrementally, and their space is reused", async () => {
   const options = newOptions();
   const count = (): number => {
     const database = new DatabaseSync(join(options.directory, "log.sqlite"));
@@ -245,12 +245,12 @@ function replaceSync(sync: typeof fs.fdatasync): void {
   onTestFinished(() => put(fdatasync));
 }
 
-it("a write is complete only when the disk has it", async () => {
+it("a write completes only after its fsync", async () => {
   const open = Store.open(newOptions());
   onTestFinished(() => open.close());
   const asked = Promise.withResolvers<() => void>();
   replaceSync(((_file, done) => asked.resolve(() => done(null))) as typeof fs.fdatasync);
-  const before = open.acquaintances.own().writes;
+  const before = open.peerRegistry.own().writes;
   let isComplete = false;
   const writing = open.write(append(1)).then(() => {
     isComplete = true;
@@ -258,13 +258,13 @@ it("a write is complete only when the disk has it", async () => {
   const goOn = await asked.promise;
   await new Promise(setImmediate);
   expect(isComplete).toBe(false);
-  expect(open.acquaintances.own().writes).toBe(before);
+  expect(open.peerRegistry.own().writes).toBe(before);
   goOn();
   await writing;
-  expect(open.acquaintances.own().writes).toBe(before + 1);
+  expect(open.peerRegistry.own().writes).toBe(before + 1);
 });
 
-it("after a sync that failed, nothing is written until the next start, which writes all", async () => {
+it("after a failed fsync nothing is written until the next start, which rewrites all", async () => {
   const options = newOptions();
   const open = Store.open(options);
   const fault = Object.assign(new Error("EIO: i/o error, fdatasync"), { code: "EIO" });

@@ -1,9 +1,9 @@
-/** Syncs on other systems than Linux, whose answers are imitated. */
+/** Fsync on systems other than Linux, whose errors are mocked. */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { afterEach, expect, it, vi } from "vitest";
 import { openDatabase } from "../../../shell/storage/database.ts";
-import { newFolder, newOptions, using } from "./places.ts";
+import { newFolder, newOptions, using } from "./directories.ts";
 
 const { platform } = process;
 afterEach(() => {

@@ -116,7 +116,7 @@ describe("certificates of a transport that runs", () => {
     expect(await shown(n1, await of(fresh, "n2"))).toBe(fingerprint(b1));
   });
 
-  it("stay where others would not do", async () => {
+  it("stay if the replacements are invalid", async () => {
     const [a1, a2] = [await of(old, "n1"), await of(old, "n2")];
     const expired = await old.issue({ names: [identityUri(CLUSTER, "n1")], expired: true });
     const n1 = await open(secured("n1", a1));

@@ -72,7 +72,7 @@ describe("a peer", () => {
     expect(joiner.counters()["outbound"]).toBe(0);
   });
 
-  it("is answered at its latest word, though its older connection closes later", async () => {
+  it("is answered at its latest claimed address, though its older connection closes later", async () => {
     const [first, second] = [await silent(), await silent()];
     const node = await open(plain("n1"));
     const old = await says(node, "n5", at(first.port));
@@ -98,7 +98,7 @@ describe("a peer", () => {
     await until(() => claimed.sockets.length === 1);
   });
 
-  it("does not lose a good connection over what it says", async () => {
+  it("keeps a good connection whatever address it claims", async () => {
     const [n1, n2, elsewhere] = [await open(plain("n1")), await open(plain("n2")), await silent()];
     n1.transport.setPeers(new Map([["n2", at(n2.port)]]));
     await until(() => n1.counters()["outbound"] === 1);

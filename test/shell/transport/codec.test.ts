@@ -1,10 +1,10 @@
-/** Messages as bytes: they come back exactly, and nothing else is let in. */
+/** The message codec: exact round trips, and the refusal of anything else. */
 import * as Result from "effect/Result";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../../kernel/index.ts";
-import { Admission } from "../../../shell/transport/admission.ts";
 import { decode, decoderOf, encode } from "../../../shell/transport/codec.ts";
+import { MessageFilter } from "../../../shell/transport/message-filter.ts";
 import { HelloSchema } from "../../../shell/transport/schema.ts";
 import { settingsOf } from "../../../shell/transport/settings.ts";
 import {
@@ -55,7 +55,7 @@ function changed(value: unknown, path: readonly string[], to: unknown): unknown 
 
 /** What a server n1 makes of bytes from n2. */
 function arrived(bytes: Uint8Array): Message | string {
-  return new Admission(settingsOf(plain("n1"))).admit(decode(bytes), "n2");
+  return new MessageFilter(settingsOf(plain("n1"))).admit(decode(bytes), "n2");
 }
 
 describe("messages as bytes", () => {

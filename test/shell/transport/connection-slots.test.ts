@@ -2,13 +2,13 @@
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";
-import { ConnectionSlots, holderOf } from "../../../shell/transport/connection-slots.ts";
+import { ConnectionSlots, clientKeyOf } from "../../../shell/transport/connection-slots.ts";
 
 function socketFrom(remoteAddress: string, remotePort: number): Socket {
   return Object.assign(new EventEmitter(), { remoteAddress, remotePort }) as unknown as Socket;
 }
 
-test("a flood from one address takes places from that address only", () => {
+test("a flood from one address evicts connections of that address only", () => {
   const places = new ConnectionSlots(4, 1);
   const client = socketFrom("10.0.0.1", 1);
   expect(places.enter(client)).toBe(null);
@@ -44,5 +44,5 @@ test.each([
   ["::1", "0:0:0:0"],
   [undefined, ""],
 ])("%s holds its places as %s", (address, holder) => {
-  expect(holderOf(address)).toBe(holder);
+  expect(clientKeyOf(address)).toBe(holder);
 });

@@ -1,4 +1,4 @@
-/** Streams cut into frames, however they come, and streams that are none. */
+/** Framing of arbitrarily split streams, and malformed streams. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -89,7 +89,7 @@ describe("frames", () => {
 });
 
 describe("random bytes", () => {
-  it("are no preamble, or frames, or a fault that is named: never anything else", () => {
+  it("give frames or a FrameError, and nothing else", () => {
     const faults = new Set<string | null>();
     const bytes = fc.uint8Array({ maxLength: 60 });
     fc.assert(

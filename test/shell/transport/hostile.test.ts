@@ -1,4 +1,4 @@
-/** Whatever comes from outside: it is refused and counted, and the next in line is served. */
+/** Hostile input is refused and counted, and the next connection is served. */
 import { afterEach, describe, expect, it } from "vitest";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, frameHead, PREAMBLE } from "../../../shell/transport/frames.ts";
@@ -37,7 +37,7 @@ async function stillServes(node: Node): Promise<void> {
   await until(() => termsOf(node).includes(77));
 }
 
-describe("a connection that does not begin well", () => {
+describe("a bad handshake", () => {
   const version = Buffer.concat([PREAMBLE.subarray(0, -1), Buffer.from([2])]);
   it.each<[string, Buffer, string, string]>([
     [
@@ -70,7 +70,7 @@ describe("a connection that does not begin well", () => {
     expect(answer.toString()).toContain(why);
     expect(node.counters()[counter]).toBe(1);
     expect(node.counters()["accepts"]).toBeUndefined();
-    // Strangers cannot fill the log.
+    // The log is throttled.
     await saying(node, bytes);
     expect(node.told).toEqual([expect.stringMatching(/^refused a server at .*127\.0\.0\.1: /)]);
     await stillServes(node);
@@ -96,7 +96,7 @@ describe("a connection that does not begin well", () => {
     expect(node.received).toEqual([]);
   });
 
-  it("silence is ended in time, wherever in a hello it falls", async () => {
+  it("a hello that stalls at any byte times out", async () => {
     const node = await open(plain("n2", { limits: { handshakeMs: 300 } }));
     const bytes = hello("n1", "n2");
     const cut = Array.from({ length: bytes.length }, (_, at) => bytes.subarray(0, at));
@@ -106,7 +106,7 @@ describe("a connection that does not begin well", () => {
     await stillServes(node);
   });
 
-  it("strangers who fill all places lose their oldest one to a server", async () => {
+  it("a peer evicts the oldest unauthenticated connection if all slots are taken", async () => {
     const node = await open(plain("n2", { limits: { maxInboundConnections: 3 } }));
     const taken = [await raw(node), await raw(node), await raw(node)];
     const { socket } = await raw(node);
@@ -114,7 +114,7 @@ describe("a connection that does not begin well", () => {
     await until(() => node.received.length === 1);
     await closed(taken[0]?.socket as typeof socket);
     expect(node.counters()).toMatchObject({ refused_too_many_connections: 1, inbound: 3 });
-    // A server that has said who it is holds no place of theirs.
+    // An authenticated peer holds none of their slots.
     for (let i = 0; i < 9; i++) await raw(node);
     socket.write(MESSAGE);
     await until(() => node.received.length === 2);
@@ -133,7 +133,7 @@ describe("a connection that does not begin well", () => {
   });
 });
 
-describe("a welcome connection", () => {
+describe("an authenticated connection", () => {
   it("takes frames cut at every byte, whole", async () => {
     const node = await open(plain("n2"));
     const { socket } = await raw(node);
@@ -195,7 +195,7 @@ describe("a welcome connection", () => {
     expect(node.counters()[counter]).toBe(1);
   });
 
-  it("terms may go as far as others have led them", async () => {
+  it("the limit on term jumps follows the highest term seen", async () => {
     const node = await open(plain("n2", { limits: { maxTermJump: 10 } }));
     const { socket } = await raw(node);
     const terms = [10, 21, 20, 30, 41, 40];

@@ -23,7 +23,7 @@ import {
   tcpTransport,
 } from "../../../shell/transport/index.ts";
 
-/** What a node of a test was brought. */
+/** What a node has received. */
 export interface Arrived {
   readonly message: InstallSnapshotRequest;
   readonly data: Uint8Array;
@@ -36,7 +36,7 @@ export interface Node {
   readonly transport: typeof Transport.Service;
   readonly certificates: typeof TransportCertificates.Service;
   readonly requests: typeof PeerRequests.Service;
-  /** What the node told people. */
+  /** The node's log. */
   readonly told: string[];
   readonly received: Received[];
   readonly snapshots: Arrived[];
@@ -90,7 +90,7 @@ export async function open(
     const requests = Context.get(context, PeerRequests);
     const receiver = {
       ...(behaviour.timeouts && { timeouts: behaviour.timeouts }),
-      tell: (_level: string, _event: string, text: string) => void told.push(text),
+      log: (_level: string, _event: string, text: string) => void told.push(text),
       receive: (arrival: Received) => {
         if (behaviour.room?.(arrival) === false) return false;
         received.push(arrival);

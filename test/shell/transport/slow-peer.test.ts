@@ -1,4 +1,4 @@
-/** A peer that takes nothing: what waits for it is bounded, and in the end it is left. */
+/** Backpressure: the queue for a peer that reads nothing is bounded, and its connection closes. */
 
 import type { AddressInfo } from "node:net";
 import { createServer, type Socket } from "node:net";
@@ -59,7 +59,7 @@ describe("a peer that reads nothing", () => {
     close();
   });
 
-  it("is left after a while, reported, and dialled again", async () => {
+  it("is disconnected after a timeout, reported, and dialled again", async () => {
     const { port, close } = await sleeper();
     const limits = { maxQueuedBytes: 1 << 25, stallMs: 300 };
     const node = await open(plain("n1", { limits }));

@@ -1,4 +1,4 @@
-/** Snapshots: whole or not at all, through cuts, and never in the way of messages. */
+/** Snapshot transfers are atomic, resume after a broken connection, and never block messages. */
 import { createHash, randomBytes } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import { connect, createServer, type Server, type Socket } from "node:net";
@@ -254,7 +254,7 @@ describe("a sender that does not keep to the protocol", () => {
     expect(await begin()).toContain('{"offset":0}');
   });
 
-  it("that stands still is left", async () => {
+  it("that stalls is disconnected", async () => {
     const node = await open(plain("n2", { limits: { stallMs: 100 } }));
     await saying(node, header(), chunk(data.subarray(0, 10)));
     expect(node.counters()["stalled"]).toBe(1);

@@ -1,4 +1,4 @@
-/** Who may speak: each server by its own certificate, and nobody else. */
+/** Mutual TLS: a server is authenticated by its own certificate only. */
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { validateIdentity } from "../../../shell/transport/certificates.ts";
@@ -63,7 +63,7 @@ describe("mutual TLS", () => {
     expect(termsOf(b)).toEqual([3]);
   });
 
-  it("refuses who says to be another server than its certificate does", async () => {
+  it("refuses a peer whose hello and certificate name different servers", async () => {
     const b = await open(secured("n2"));
     const answer = await impostor(b, certificates.get("n3") ?? {});
     expect(answer[4]).toBe(FRAME.refusal);
@@ -105,7 +105,7 @@ describe("mutual TLS", () => {
     expect(b.counters()["handshake_failures_identity"]).toBe(1);
   });
 
-  it("a dialler leaves who is not the server that it meant", async () => {
+  it("a dialler refuses a certificate of another server", async () => {
     const [a, c] = [await open(secured("n1")), await open(secured("n3"))];
     a.transport.setPeers(new Map([["n2", `127.0.0.1:${c.port}`]]));
     await until(() => (a.counters()["handshake_failures_connect"] ?? 0) >= 2);
@@ -113,7 +113,7 @@ describe("mutual TLS", () => {
     expect(c.counters()["accepts"]).toBeUndefined();
   });
 
-  it("refuses who speaks plainly, and a secured dialler gets nothing from a plain port", async () => {
+  it("refuses plain TCP, in both directions", async () => {
     const [b, c] = [await open(secured("n2")), await open(plain("n3"))];
     const { socket, answer } = await raw(b);
     socket.write(hello("n1", "n2"));
@@ -126,8 +126,8 @@ describe("mutual TLS", () => {
   });
 });
 
-describe("who has not come through TLS yet", () => {
-  it("is left in time", async () => {
+describe("an incomplete TLS handshake", () => {
+  it("times out", async () => {
     const limits = { handshakeMs: 150 };
     const node = await open({ ...secured("n2"), limits });
     const { socket } = await raw(node);

@@ -84,7 +84,7 @@ export function busyWorkload(c: Cluster, rounds: number, crashes = 0.01): void {
     if (leader !== undefined && c.random() < 0.01) {
       const ids = c.servers.map(({ id }) => id).filter(() => c.random() < 0.8);
       const ask = { kind: "propose-configuration", voters: ids, learners: [], answer } as const;
-      c.input(leader, { kind: "ask", ask });
+      c.input(leader, { kind: "request", request: ask });
     }
     const arriving = c.network.filter(() => c.random() < 0.9);
     c.network = c.network.filter((it) => !arriving.includes(it) && c.random() < 0.5);

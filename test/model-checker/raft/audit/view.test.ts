@@ -27,7 +27,7 @@ function removedWhileAway(c: Cluster): void {
   c.isolated = away.id;
   const voters = c.servers.filter((it) => it !== away).map(({ id }) => id);
   const ask = { kind: "propose-configuration", voters, learners: [], answer: () => {} } as const;
-  c.input(leader, { kind: "ask", ask });
+  c.input(leader, { kind: "request", request: ask });
   for (let i = 0; i < 10; i++) {
     pass(c, 5);
     c.ask(leader, "write");
@@ -58,7 +58,10 @@ function overtakenTwice(c: Cluster): void {
   write(second, 2);
   pass(c, 10);
   const to = c.servers.find((it) => it !== first && it !== second)?.id ?? "";
-  c.input(second, { kind: "ask", ask: { kind: "transfer-leadership", to, answer: () => {} } });
+  c.input(second, {
+    kind: "request",
+    request: { kind: "transfer-leadership", to, answer: () => {} },
+  });
   leads();
   c.isolated = null;
   pass(c, 100);

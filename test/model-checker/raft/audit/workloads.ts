@@ -14,7 +14,7 @@ function burstyWorkload(c: Cluster, rounds: number): void {
       if (i !== 7) continue;
       const learners = c.random() < 0.5 ? ["n4"] : [];
       const ask = { kind: "propose-configuration", voters: ["n1", "n2", "n3"], learners } as const;
-      c.input(leader, { kind: "ask", ask: { ...ask, answer: () => {} } });
+      c.input(leader, { kind: "request", request: { ...ask, answer: () => {} } });
     }
     if (leader !== undefined && c.random() < 0.1) c.ask(leader, "read");
     const arriving = c.network.filter(({ message }) => {
@@ -56,11 +56,11 @@ function reconfiguringWorkload(c: Cluster, rounds: number): void {
       const voters = ids.filter(() => c.random() < 0.7);
       const learners = ids.filter((id) => !voters.includes(id) && c.random() < 0.5);
       const ask = { kind: "propose-configuration", voters, learners, answer: () => {} } as const;
-      c.input(leader, { kind: "ask", ask });
+      c.input(leader, { kind: "request", request: ask });
     }
     if (leader !== undefined && c.random() < 0.1) {
       const ask = { kind: "transfer-leadership", to: one(ids), answer: () => {} } as const;
-      c.input(leader, { kind: "ask", ask });
+      c.input(leader, { kind: "request", request: ask });
     }
     if (c.random() < 0.3) c.ask(one(c.servers), "read");
     busyWorkload(c, 1, 0.02);

@@ -73,7 +73,7 @@ afterEach(async () => {
 });
 
 function directory(): string {
-  const path = mkdtempSync(join(tmpdir(), "quorate-careless-"));
+  const path = mkdtempSync(join(tmpdir(), "quorate-misuse-"));
   closing.push(() => rmSync(path, { recursive: true }));
   return path;
 }

@@ -1,4 +1,4 @@
-/** What a state loses in its snapshot: JSON turns dates into text, and maps into empty objects. */
+/** Finds types that a snapshot loses: JSON turns dates into text, and maps into empty objects. */
 
 /** Whether objects with this prototype are plain data, which JSON keeps. */
 function isPlain(prototype: object | null): boolean {
@@ -12,10 +12,15 @@ function hasMethods(prototype: object | null): boolean {
 }
 
 /**
- * The first part of `was` that is plain data in `is`, and was more than that, such as
- * `a Date at .until is a string now`, or null. What `is` lacks is no fault: it may be a cache.
+ * The first part of `was` that is plain data in `is`, and was more than that, such as `a Date at
+ * .until is a string now`, or null. A part that `is` lacks is allowed: it may be a cache.
  */
-export function lossOf(was: unknown, is: unknown, path = "", seen = new Set()): string | null {
+export function findTypeLoss(
+  was: unknown,
+  is: unknown,
+  path = "",
+  seen = new Set(),
+): string | null {
   const place = path === "" ? "" : ` at ${path}`;
   if (typeof was === "number" && !Number.isFinite(was) && is === null) {
     return `${was}${place} is null now`;
@@ -32,11 +37,11 @@ export function lossOf(was: unknown, is: unknown, path = "", seen = new Set()): 
   if (typeof is !== "object") return null;
   if (was instanceof Map && is instanceof Map) {
     return firstLoss([...was], ([key, part]) => {
-      return lossOf(part, is.get(key), `${path}.get(${JSON.stringify(key)})`, seen);
+      return findTypeLoss(part, is.get(key), `${path}.get(${JSON.stringify(key)})`, seen);
     });
   }
   return firstLoss(Object.entries(was), ([name, part]) => {
-    return lossOf(part, (is as Record<string, unknown>)[name], `${path}.${name}`, seen);
+    return findTypeLoss(part, (is as Record<string, unknown>)[name], `${path}.${name}`, seen);
   });
 }
 

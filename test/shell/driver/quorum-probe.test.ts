@@ -18,8 +18,8 @@ function removal(dying: "nobody" | "the removed" | "the other") {
   cluster.isolated = { nobody: null, "the removed": removed, "the other": other }[dying];
   const answers: unknown[] = [];
   cluster.input(leader, {
-    kind: "ask",
-    ask: {
+    kind: "request",
+    request: {
       kind: "propose-configuration",
       voters: [leader.id, other],
       learners: [],

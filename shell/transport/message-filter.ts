@@ -1,12 +1,12 @@
-/** Which messages from peers are let in. */
+/** Validates inbound messages: their shape, sender, receiver and term. */
 import { type Message, type ServerId, validateMessage } from "../../kernel/index.ts";
 import type { Settings } from "./settings.ts";
 
 /** Why a message was refused, as the name of a counter. */
 export type Refusal = "malformed" | "wrong_sender" | "wrong_receiver" | "term_jump";
 
-/** Judges messages, and remembers the highest term of those that were let in or sent. */
-export class Admission {
+/** Tracks the highest term of the messages that were admitted or sent. */
+export class MessageFilter {
   private readonly settings: Settings;
   private highestTerm = 0;
 

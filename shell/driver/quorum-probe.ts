@@ -1,7 +1,7 @@
 /**
- * Holds a change of members back until the servers that must agree have answered since it was
- * asked for. The kernel only knows who answered in its last two election timeouts. A server may
- * have died since, and a change that needs a dead server stops the cluster for ever.
+ * Delays a membership change until the servers that it needs have answered a fresh heartbeat. The
+ * kernel only knows who answered in its last two election timeouts. A server may have died since,
+ * and a change that needs a dead server blocks the cluster for ever.
  */
 import {
   configurationOf,
@@ -23,8 +23,7 @@ interface Held<C> {
   readonly heard: Set<ServerId>;
 }
 
-/** The changes that wait for answers. */
-export class RollCall<C extends Change> {
+export class QuorumProbe<C extends Change> {
   readonly #config: KernelConfig;
   readonly #timeout: number;
   readonly #now: () => number;
@@ -70,7 +69,7 @@ export class RollCall<C extends Change> {
     return all.filter(({ isOver }) => isOver);
   }
 
-  /** Gives up all changes. The caller answers them. */
+  /** Removes all waiting changes. The caller answers them. */
   clear(): readonly C[] {
     return this.#held.splice(0).map(({ change }) => change);
   }

@@ -1,6 +1,6 @@
 /**
- * Runs the admission protocol in one server: it stores what must be durable, tells the transport
- * whom to admit, and tells a leader which identity records are due.
+ * Runs the admission protocol in one server: it persists the identity, decides which peers the
+ * transport admits, and computes the identity records that a leader must propose.
  */
 import {
   type Configuration,
@@ -36,14 +36,13 @@ import {
 } from "./identity.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
 
-/** What a gate needs of its server. */
-export interface GateHost {
+export interface AdmissionHost {
   readonly store: IdentityStore;
   readonly own: () => DataIdentity;
   readonly isRemoved: (id: ServerId) => boolean;
   /** Whether the transport calls `meet`. If not, nobody is held back. */
   readonly isChecked: boolean;
-  readonly tell: LogFunction;
+  readonly log: LogFunction;
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
   /** This server must take no part any more. */
@@ -56,12 +55,12 @@ interface Admitted {
   readonly at: number;
 }
 
-/** A peer that has said nothing for so many milliseconds may have another directory by now. */
-const FRESH = 1000;
+/** After this long without credentials, a peer may have another incarnation. */
+const MAX_AGE_MS = 1000;
 
-/** The gate of one server. Its methods throw `StorageError` if the identity cannot be stored. */
-export class Gate implements PeerGate {
-  readonly #host: GateHost;
+/** Its methods throw `StorageError` if the identity cannot be stored. */
+export class AdmissionController implements PeerGate {
+  readonly #host: AdmissionHost;
   #self: Admission;
   #configuration: Configuration = noConfiguration;
   /** The peers that were last admitted, unless they were blank. */
@@ -72,19 +71,19 @@ export class Gate implements PeerGate {
   #awaits = "";
 
   /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
-  constructor(host: GateHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
+  constructor(host: AdmissionHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
     this.#host = host;
     const found = host.store.read();
     const stored = backup === null || found.cluster ? found : { backup, ...found };
     const self = started({ ...start, data: host.own(), stored });
     this.#self = { ...self, stored: found, excluded: null };
     this.#lockOutEarlierReleases();
-    this.#become(host.isChecked ? self : { ...self, blank: null });
+    this.#transition(host.isChecked ? self : { ...self, blank: null });
     const isNew = !hasWritten(self.data) && found.cluster === undefined;
-    if (isNew && self.stored.cluster !== undefined) this.#tellBootstrap();
+    if (isNew && self.stored.cluster !== undefined) this.#logBootstrap();
   }
 
-  /** Whether the kernel may run: a blank server neither hears, speaks nor writes. */
+  /** Whether the kernel may run: a blank server neither receives, sends nor writes. */
   get isOpen(): boolean {
     return this.#self.blank === null;
   }
@@ -102,7 +101,7 @@ export class Gate implements PeerGate {
     return this.#self.stored.isAdded === true;
   }
 
-  /** The fields of `Status` that the gate knows. */
+  /** The fields of `Status` that concern identity. */
   get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
     const { id, stored, blank, excluded } = this.#self;
     const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
@@ -130,10 +129,14 @@ export class Gate implements PeerGate {
     return { data, identity: { ...identity, cluster: shorter, isPartial: isHandshake } };
   };
 
-  readonly meet = (id: ServerId, said: Credentials, hasWelcomed = false): PeerRefusal | null => {
+  readonly meet = (
+    id: ServerId,
+    presented: Credentials,
+    hasWelcomed = false,
+  ): PeerRefusal | null => {
     const before = { ...this.#self, data: this.#host.own() };
-    const { next, refusal } = meet(before, { ...said, id, hasWelcomed });
-    const { data, identity } = said;
+    const { next, refusal } = meet(before, { ...presented, id, hasWelcomed });
+    const { data, identity } = presented;
     if (refusal !== null || identity?.founding !== undefined) this.#admitted.delete(id);
     else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
     else {
@@ -142,29 +145,28 @@ export class Gate implements PeerGate {
     }
     if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
     else this.#foreign.set(id, refusal.reason);
-    this.#become(next);
+    this.#transition(next);
     const hasFounded = next.blank === null && !next.stored.isAdded;
-    if (before.blank?.founders.length && hasFounded) this.#tellBootstrap();
+    if (before.blank?.founders.length && hasFounded) this.#logBootstrap();
     return refusal;
   };
 
-  readonly admits = (id: ServerId, said: Credentials): boolean =>
-    meet({ ...this.#self, data: this.#host.own() }, { ...said, id }).refusal === null;
+  readonly admits = (id: ServerId, presented: Credentials): boolean =>
+    meet({ ...this.#self, data: this.#host.own() }, { ...presented, id }).refusal === null;
 
   readonly refusedForGood = (why: string): void => {
-    this.#become(afterFinalRefusal({ ...this.#self, data: this.#host.own() }, why));
+    this.#transition(afterFinalRefusal({ ...this.#self, data: this.#host.own() }, why));
   };
 
   readonly watch = (watcher: () => void): void => {
     this.#watcher = watcher;
   };
 
-  /** Lets peers learn how many writes this server has. Called every heartbeat interval. */
+  /** Sends the peers this server's write count. Called every heartbeat interval. */
   tick(): void {
     this.#watcher();
   }
 
-  /** The kernel's latest configuration is this one. */
   configured(configuration: Configuration): void {
     if (configuration === this.#configuration) return;
     this.#configuration = configuration;
@@ -174,9 +176,9 @@ export class Gate implements PeerGate {
   /** A record of the log is committed. */
   applied({ id, incarnations }: IdentityRecord): void {
     const before = this.#self.stored.cluster;
-    this.#become(afterRecord(this.#self, { id, incarnations, isLogged: true }));
+    this.#transition(afterRecord(this.#self, { id, incarnations, isLogged: true }));
     if (before !== undefined) return;
-    this.#host.tell("info", "identity", `belongs to the cluster ${id}`, { clusterId: id });
+    this.#host.log("info", "identity", `belongs to the cluster ${id}`, { clusterId: id });
   }
 
   /**
@@ -195,7 +197,7 @@ export class Gate implements PeerGate {
     const now = this.#host.wallClock();
     const present = members.flatMap((member) => {
       const found = this.#admitted.get(member);
-      const isPresent = typeof found === "object" && Math.abs(now - found.at) < FRESH;
+      const isPresent = typeof found === "object" && Math.abs(now - found.at) < MAX_AGE_MS;
       return isPresent ? [{ member, ...found }] : [];
     });
     // A restored cluster admits no earlier release. In any other, a member that is down may be one.
@@ -211,22 +213,22 @@ export class Gate implements PeerGate {
     return isFirstAfterRestore ? { ...record, floor: floorAt(this.#host.wallClock()) } : record;
   }
 
-  #become(next: Admission): void {
+  #transition(next: Admission): void {
     const before = this.#self;
     const { cluster, backup, promised, excluded } = next.stored;
     // Peers hear of these before any message that depends on them, and only once they are durable.
-    const isNews =
+    const hasChanged =
       cluster !== before.stored.cluster ||
       backup !== before.stored.backup ||
       promised !== before.stored.promised ||
       excluded !== before.stored.excluded ||
       (next.blank === null) !== (before.blank === null);
-    if (next.stored !== before.stored) this.#host.store.write(next.stored, isNews);
+    if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
     this.#self = next;
-    if (isNews) this.#lockOutEarlierReleases();
+    if (hasChanged) this.#lockOutEarlierReleases();
     if (next.excluded !== null && before.excluded === null) this.#host.exclude(next.excluded);
-    this.#tellAwaited();
-    if (isNews || next.excluded !== before.excluded) this.#watcher();
+    this.#logAwaited();
+    if (hasChanged || next.excluded !== before.excluded) this.#watcher();
   }
 
   #lockOutEarlierReleases(): void {
@@ -243,19 +245,19 @@ export class Gate implements PeerGate {
     return members.map((member) => this.#foreign.get(member)).find(Boolean) ?? null;
   }
 
-  #tellAwaited(): void {
+  #logAwaited(): void {
     const { awaits = [] } = this.status;
     if (awaits.length === 0 || awaits.join() === this.#awaits) return;
     this.#awaits = awaits.join();
     const text = "is new: it takes part once all other founders have welcomed it";
-    this.#host.tell("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
+    this.#host.log("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
   }
 
-  /** If all disks were lost at once, no server is left that could know better. But people may. */
-  #tellBootstrap(): void {
+  /** If all disks were lost at once, only an operator can tell that this bootstrap is wrong. */
+  #logBootstrap(): void {
     if (!this.#host.isChecked) return;
     const advice = "if there was one with data, stop all servers and mount their disks";
     const { clusterId } = this.status;
-    this.#host.tell("warn", "founding", `founds a new, empty cluster: ${advice}`, { clusterId });
+    this.#host.log("warn", "founding", `founds a new, empty cluster: ${advice}`, { clusterId });
   }
 }

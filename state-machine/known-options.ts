@@ -1,7 +1,11 @@
-/** A misspelt option would change nothing, and the test would pass. */
+/** Rejects unknown options: a misspelt one would change nothing, and the test would pass. */
 
-/** Throws RangeError if `options`, which are those of `what`, have a name not in `known`. */
-export function demandNames(what: string, options: object, known: Record<string, unknown>): void {
+/** Throws RangeError if `options`, passed to `what`, have a name that is not in `known`. */
+export function assertKnownOptions(
+  what: string,
+  options: object,
+  known: Record<string, unknown>,
+): void {
   if (typeof options !== "object" || options === null) {
     throw new RangeError(`${what}: expected an object with options, got ${String(options)}`);
   }

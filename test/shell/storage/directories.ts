@@ -1,4 +1,4 @@
-/** Directories of their own for tests, and what they run in them. */
+/** Temporary data directories for tests. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { Storage } from "../../../shell/driver/services.ts";
 import { conformanceFounding } from "../../../shell/storage/conformance.ts";
 import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 
-/** Where a sync takes no time, if there is such a place: for tests that start very often. */
+/** Where fsync takes no time, if there is such a place: for tests that start very often. */
 export const FAST = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 
 /** A folder that is removed after the test. */

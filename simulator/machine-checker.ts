@@ -1,7 +1,7 @@
-/** What is checked of a state machine: alone, and while a cluster replicates it. */
+/** The checks of the user's state machine: determinism, the invariant, and linearizability. */
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability } from "../linearizability/index.ts";
-import { demanding } from "../state-machine/contract.ts";
+import { withContractChecks } from "../state-machine/contract.ts";
 import {
   checkDeterminism,
   type SessionResponse,
@@ -9,11 +9,11 @@ import {
   type StateMachine,
   withSessions,
 } from "../state-machine/index.ts";
-import { pure } from "../state-machine/outside.ts";
+import { callPure } from "../state-machine/purity.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
-import { besideEachOther, orderOf, quoted, shown } from "./format.ts";
+import { commandTextOf, diffExcerpts, quoted, shown } from "./format.ts";
 import { findClientAnomaly } from "./history.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
@@ -21,13 +21,13 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 export type Machine<S> = StateMachine<Sessions<S>, SessionResponse<string>>;
 type OuterStep<S> = Step<Sessions<S>, SessionResponse<string>>;
 
-/** Steps of the search for an order that a model allows. */
+/** The step limit of the linearizability search. */
 const MODEL_STEPS = 1_000_000;
 
 const OWN_RULE = "Your State Machine";
 
-/** What is wrong with the machine alone: no cluster is needed to see that. Null if nothing is. */
-export function faultAlone<S, R>(
+/** The violation that `checkDeterminism` finds without a cluster; null if there is none. */
+export function checkWithoutCluster<S, R>(
   { machine }: SystemUnderTest<S, R>,
   commands: readonly string[],
 ): Finding | null {
@@ -36,9 +36,8 @@ export function faultAlone<S, R>(
   return what === null ? null : { rule: OWN_RULE, what, details: [] };
 }
 
-/** The state machine of a run, with all that is checked about it. */
-export class Examination<S, R> {
-  readonly #subject: SystemUnderTest<S, R>;
+export class MachineChecker<S, R> {
+  readonly #system: SystemUnderTest<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #find: (finding: Finding) => void;
   readonly #effects = new Map<string, { readonly index: LogIndex; readonly response: R }>();
@@ -46,9 +45,9 @@ export class Examination<S, R> {
   /** The response of the user's machine, if the present command reached it. */
   #reached: { readonly response: R } | null = null;
 
-  constructor(subject: SystemUnderTest<S, R>, find: (finding: Finding) => void) {
-    this.#subject = subject;
-    this.#machine = demanding(subject.machine);
+  constructor(system: SystemUnderTest<S, R>, find: (finding: Finding) => void) {
+    this.#system = system;
+    this.#machine = withContractChecks(system.machine);
     this.#find = find;
   }
 
@@ -56,22 +55,22 @@ export class Examination<S, R> {
   machineForServer(): Machine<S> {
     const own = this.#machine;
     // Any response can be compared as a text, and sessions store only plain JSON.
-    const told: StateMachine<S, string> = {
+    const wrapped: StateMachine<S, string> = {
       ...own,
       // Each server has its own, as in real processes.
       initial: own.restore(own.snapshot(own.initial)),
       apply: (before, command, index) => {
-        const { state, response } = this.#held(quoted(command), () =>
+        const { state, response } = this.#guarded(quoted(command), () =>
           own.apply(before, command, index),
         );
         this.#reached = { response };
         return { state, response: textOf(response) };
       },
-      snapshot: (state) => this.#held("a snapshot", () => own.snapshot(state)),
-      restore: (text) => this.#held("a snapshot", () => own.restore(text)),
+      snapshot: (state) => this.#guarded("a snapshot", () => own.snapshot(state)),
+      restore: (text) => this.#guarded("a snapshot", () => own.restore(text)),
     };
-    const make = this.#subject.bugs?.kernel?.withSessions ?? withSessions;
-    const outer = make(told, { maxSessions: 1000 });
+    const make = this.#system.bugs?.kernel?.withSessions ?? withSessions;
+    const outer = make(wrapped, { maxSessions: 1000 });
     return {
       ...outer,
       apply: (state, command, index) => {
@@ -81,8 +80,8 @@ export class Examination<S, R> {
     };
   }
 
-  /** What the user's machine throws ends the run. A server would go on without the command. */
-  #held<T>(what: string, work: () => T): T {
+  /** An exception of the user's machine ends the run. A real server would skip the command. */
+  #guarded<T>(what: string, work: () => T): T {
     try {
       return work();
     } catch (error) {
@@ -91,9 +90,8 @@ export class Examination<S, R> {
     }
   }
 
-  /** Checks the initial state. */
   begin({ initial }: Machine<S>): void {
-    this.#demand(initial.machine, initial.machine, "in the initial state", "");
+    this.#checkInvariant(initial.machine, initial.machine, "in the initial state", "");
   }
 
   /** Checks a command that took effect for the first time. */
@@ -102,37 +100,37 @@ export class Examination<S, R> {
     const { command, index, state, before } = step;
     if (this.#reached === null) return;
     const earlier = this.#effects.get(command);
-    const text = orderOf(command);
+    const text = commandTextOf(command);
     if (earlier !== undefined) {
       const what = `${text} took effect twice, as entries ${earlier.index} and ${index}`;
       return this.#find({ rule: "Commands Take Effect Once", what, details: [] });
     }
     this.#effects.set(command, { index, response: this.#reached.response });
-    this.#demand(state.machine, before.machine, `after ${text}`, ` (entry ${index})`);
+    this.#checkInvariant(state.machine, before.machine, `after ${text}`, ` (entry ${index})`);
   }
 
-  #demand(state: S, before: S, when: string, where: string): void {
+  #checkInvariant(state: S, before: S, when: string, where: string): void {
     const text = this.#machine.snapshot(state);
     let reason = "";
-    let isHeld = true;
+    let holds = true;
     try {
-      const said: unknown = pure(
-        () => this.#subject.invariant?.(state, before),
+      const said: unknown = callPure(
+        () => this.#system.invariant?.(state, before),
         (used) => new Error(`it uses ${used}, so the same run could end in another way`),
       );
       if (said instanceof Promise) throw new TypeError("it must not be asynchronous");
       // A function of assertions returns nothing.
-      isHeld = said === undefined || Boolean(said);
+      holds = said === undefined || Boolean(said);
     } catch (error) {
-      isHeld = false;
+      holds = false;
       reason = `: ${error instanceof Error ? error.message : String(error)}`;
     }
     if (this.#machine.snapshot(state) !== text) {
       const what = `the invariant changes the state ${when}${where}. Let it look at a copy`;
       return this.#find({ rule: "Your Invariant", what, details: [] });
     }
-    if (isHeld) return;
-    const [old, now] = besideEachOther(shown(before), shown(state));
+    if (holds) return;
+    const [old, now] = diffExcerpts(shown(before), shown(state));
     const details = [`before: ${old}`, `after:  ${now}`];
     const what = `the invariant does not hold ${when}${where}${reason}`;
     this.#find({ rule: "Your Invariant", what, details });
@@ -140,7 +138,7 @@ export class Examination<S, R> {
 
   /** Checks what the clients saw, once all have their answers. */
   end(operations: readonly Operation[], machine: Machine<S>): void {
-    const fault = findClientAnomaly({
+    const anomaly = findClientAnomaly({
       operations,
       steps: this.#steps,
       initial: machine.snapshot(machine.initial),
@@ -148,8 +146,8 @@ export class Examination<S, R> {
         response.kind === "answered" ? response.response : response.kind,
       show: (text) => shown(machine.restore(text).machine),
     });
-    if (fault !== null) return this.#find(fault);
-    if (this.#subject.model !== undefined) this.#compare(this.#subject.model, operations);
+    if (anomaly !== null) return this.#find(anomaly);
+    if (this.#system.model !== undefined) this.#compare(this.#system.model, operations);
   }
 
   #compare(

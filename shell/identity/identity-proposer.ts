@@ -1,4 +1,4 @@
-/** Connects a gate with the log: a leader proposes the identity records that are due. */
+/** Connects the admission controller with the log: a leader proposes the identity records. */
 import {
   configurationOf,
   type Entry,
@@ -9,30 +9,29 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
-import type { Gate } from "./gate.ts";
+import type { AdmissionController } from "./admission-controller.ts";
 import { recordCommand, recordOf } from "./record.ts";
 
-/** The identity records of one server. */
-export class Registrar {
-  readonly #gate: Gate;
+export class IdentityProposer {
+  readonly #admission: AdmissionController;
   /** The record that this leader has proposed last. One is under way at a time. */
   #proposed: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
   #applied: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
 
-  constructor(gate: Gate) {
-    this.#gate = gate;
+  constructor(admission: AdmissionController) {
+    this.#admission = admission;
   }
 
   /** Called after each step of the kernel. */
   stepped(state: State): void {
-    this.#gate.configured(configurationOf(state));
+    this.#admission.configured(configurationOf(state));
   }
 
   /** Called for each committed entry. Throws `StorageError`. */
   applied(entry: Entry): void {
     this.#applied = entry;
     const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
-    if (record !== null) this.#gate.applied(record);
+    if (record !== null) this.#admission.applied(record);
   }
 
   /** Proposes the record that is due, if one is. `propose` says whether the kernel has taken it. */
@@ -40,7 +39,7 @@ export class Registrar {
     const { role, currentTerm: term, log } = state;
     if (role.kind !== "leader" || role.transferTo !== null) return;
     if (this.#proposed.term === term && this.#proposed.index > this.#applied.index) return;
-    const record = this.#gate.due(this.#applied.term === term);
+    const record = this.#admission.due(this.#applied.term === term);
     if (record === null) return;
     // After a refusal, the next attempt waits until the log has moved on.
     const isTaken = propose(recordCommand(record));
@@ -53,7 +52,7 @@ export class Registrar {
    */
   mustWait(state: State, voters: readonly ServerId[]): boolean {
     if (state.role.kind !== "leader") return false;
-    const due = this.#gate.due(this.#applied.term === state.currentTerm)?.incarnations ?? {};
+    const due = this.#admission.due(this.#applied.term === state.currentTerm)?.incarnations ?? {};
     return voters.some((id) => Object.hasOwn(due, id) && !isVoter(configurationOf(state), id));
   }
 }

@@ -1,4 +1,4 @@
-/** Whether a directory can become a data directory. The root of a fresh volume is never empty. */
+/** Whether a directory counts as empty. The root of a fresh volume always has system files. */
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { snapshotsFolder } from "./snapshot-file.ts";
@@ -15,7 +15,10 @@ const SYSTEM_NAMES: ReadonlySet<string> = new Set([
  * files does not, such as that of a new journal. The folder of snapshots always does: a restore
  * that failed half-way leaves it.
  */
-export function occupantOf(directory: string, mayHold: readonly string[] = []): string | undefined {
+export function firstDataEntry(
+  directory: string,
+  mayHold: readonly string[] = [],
+): string | undefined {
   const snapshots = basename(snapshotsFolder(directory));
   return readdirSync(directory).find((name) => {
     if (mayHold.includes(name) || SYSTEM_NAMES.has(name)) return false;

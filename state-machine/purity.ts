@@ -1,12 +1,11 @@
 /**
- * Notices when a function uses what differs on each server: a clock, chance, or the outside. All
- * servers apply the same commands, so a state machine must use nothing but its state and the
- * command (thesis §2.1).
+ * Detects impure functions: those that use a clock, randomness, timers or the network. A state
+ * machine must depend only on its state and the command (thesis §2.1).
  */
-import { placeOf } from "./place-of.ts";
+import { sourceLocationOf } from "./source-location.ts";
 
 /** Enough to find the user's line below those of libraries. */
-const MOST_FRAMES = 20;
+const MAX_FRAMES = 20;
 
 type Owner = Record<string, unknown>;
 
@@ -26,34 +25,34 @@ const BUILT_IN: Readonly<Record<string, readonly string[]>> = {
   "node:os": ["freemem", "hostname", "loadavg", "networkInterfaces", "uptime", "userInfo"],
 };
 
-/** What the present call of a machine has used first. Null between such calls. */
+/** The first impure function that the current call has used. Null between calls. */
 let call: { used: string | null } | null = null;
 let isWatching = false;
 
-function note(name: string, trap: object): void {
+function record(name: string, trap: object): void {
   if (call === null || call.used !== null) return;
   const here: { stack?: string } = {};
   Error.captureStackTrace?.(here, trap as () => void);
-  call.used = `${name}${placeOf(here)}`;
+  call.used = `${name}${sourceLocationOf(here)}`;
 }
 
-/** `target`, which does the same, and takes note of each call. */
-function noting(name: string, target: () => unknown): unknown {
+/** A proxy of `target` that records each call. */
+function recording(name: string, target: () => unknown): unknown {
   const apply: ProxyHandler<() => unknown>["apply"] = (it, self, given) => {
-    note(`${name}()`, apply as object);
+    record(`${name}()`, apply as object);
     return Reflect.apply(it, self, given);
   };
   return new Proxy(target, { apply });
 }
 
-function notingDate(): DateConstructor {
-  const now = noting("Date.now", Date.now);
+function recordingDate(): DateConstructor {
+  const now = recording("Date.now", Date.now);
   const construct = (it: DateConstructor, given: [], newTarget: () => void): Date => {
-    if (given.length === 0) note("new Date()", construct);
+    if (given.length === 0) record("new Date()", construct);
     return Reflect.construct(it, given, newTarget);
   };
   const apply = (it: DateConstructor): string => {
-    note("Date()", apply);
+    record("Date()", apply);
     return it();
   };
   const get = (it: DateConstructor, name: string): unknown =>
@@ -76,9 +75,9 @@ function swaps(): readonly Swap[] {
       const target = owner?.[it];
       const label = name === "globalThis" ? it : `${name.replace("node:", "")}.${it}`;
       if (owner === undefined || typeof target !== "function") return [];
-      return [[owner, it, noting(label, target as () => unknown)]];
+      return [[owner, it, recording(label, target as () => unknown)]];
     });
-  const date = notingDate();
+  const date = recordingDate();
   return [
     [globalThis, "Date", date],
     // Programs that copy data compare constructors.
@@ -90,19 +89,19 @@ function swaps(): readonly Swap[] {
   ];
 }
 
-/** While `work` runs, `pure` notices what functions use. */
-export function watching<T>(work: () => T): T {
+/** Instruments the impure functions while `work` runs, so that `callPure` detects their use. */
+export function withPurityChecks<T>(work: () => T): T {
   if (isWatching) return work();
   const made = swaps();
   const before = made.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
-  // Programs have imported functions of Node by name: this renews them.
-  const renew = globalThis.process?.getBuiltinModule?.("node:module")?.syncBuiltinESMExports;
+  // Programs have imported functions of Node by name: this updates those bindings.
+  const syncExports = globalThis.process?.getBuiltinModule?.("node:module")?.syncBuiltinESMExports;
   isWatching = true;
   try {
     for (const [owner, name, value] of made) {
       Object.defineProperty(owner, name, { value, configurable: true, writable: true });
     }
-    renew?.();
+    syncExports?.();
     return work();
   } finally {
     isWatching = false;
@@ -111,16 +110,16 @@ export function watching<T>(work: () => T): T {
       if (own === undefined) Reflect.deleteProperty(owner, name);
       else Object.defineProperty(owner, name, own);
     }
-    renew?.();
+    syncExports?.();
   }
 }
 
-/** Calls `work`. Throws what `refuse` makes of the name of a clock or so, if `work` used one. */
-export function pure<T>(work: () => T, refuse: (used: string) => Error): T {
+/** Calls `work`. If it used an impure function, throws `refuse` of that function's name. */
+export function callPure<T>(work: () => T, refuse: (used: string) => Error): T {
   const outer = call;
   const own: { used: string | null } = { used: null };
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MOST_FRAMES;
+  Error.stackTraceLimit = MAX_FRAMES;
   call = own;
   try {
     const result = work();

@@ -1,5 +1,5 @@
-/** Whether `value` is a promise. If it fails, nobody hears of it, and the process goes on. */
-export function isLeftPromise(value: unknown): boolean {
+/** Whether `value` is a promise. If so, its rejection is swallowed, and cannot end the process. */
+export function silenceIfPromise(value: unknown): boolean {
   if (typeof (value as PromiseLike<unknown> | null | undefined)?.then !== "function") return false;
   (value as PromiseLike<unknown>).then(undefined, () => {});
   return true;

@@ -1,15 +1,14 @@
-/** Makes the gate of a server from what its storage and its transport can do. */
+/** Builds a server's admission controller from the capabilities of its storage and transport. */
 import { createHash } from "node:crypto";
 import { type Durable, otherMembers, type ServerId } from "../../kernel/index.ts";
 import type { IdentityStore, PeerRegistry, Receiver } from "../driver/services.ts";
-import { Gate, type GateHost } from "./gate.ts";
+import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";
 import { hasWritten, type StoredIdentity } from "./identity.ts";
 
-/** What a server has when it starts. */
-export interface GateOptions
-  extends Pick<GateHost, "isChecked" | "tell" | "wallClock" | "exclude"> {
+export interface AdmissionOptions
+  extends Pick<AdmissionHost, "isChecked" | "log" | "wallClock" | "exclude"> {
   readonly id: ServerId;
-  readonly acquaintances: PeerRegistry;
+  readonly peerRegistry: PeerRegistry;
   readonly durable: Durable;
   /** The bytes of the durable snapshot, if there is one. */
   readonly data: Uint8Array | null;
@@ -18,16 +17,16 @@ export interface GateOptions
   readonly fail: (error: unknown) => void;
 }
 
-/** A gate, and the part of a `Receiver` by which a transport uses it. */
-export interface OpenGate {
-  readonly gate: Gate;
-  readonly receiver: Pick<Receiver, "gate" | "acquaintances" | "welcomed" | "outcast">;
+/** The controller, and the members of `Receiver` through which a transport uses it. */
+export interface AdmissionSetup {
+  readonly controller: AdmissionController;
+  readonly receiver: Pick<Receiver, "gate" | "peerRegistry" | "welcomed" | "outcast">;
 }
 
 /** Throws `StorageError` if the identity cannot be stored. */
-export function openGate(options: GateOptions): OpenGate {
-  const { id, acquaintances, durable, data, isRecordHarmless } = options;
-  const { own, isRemoved, identity } = acquaintances;
+export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
+  const { id, peerRegistry, durable, data, isRecordHarmless } = options;
+  const { own, isRemoved, identity } = peerRegistry;
   const { lastIndex, lastTerm, configuration } = durable.snapshot;
   const voters = configuration.voters.toSorted();
   const founders = voters.includes(id) ? voters : [];
@@ -37,38 +36,38 @@ export function openGate(options: GateOptions): OpenGate {
     otherMembers(configuration, id).length === 0 &&
     durable.entries.every(({ payload }) => payload.kind !== "configuration");
   const isRestored = data !== null && !hasWritten(own()) && identity !== undefined;
-  const gate = new Gate(
+  const controller = new AdmissionController(
     { ...options, own, isRemoved, store: identity ?? volatileStore() },
     { id, founders, founding, isAlone, isRecordHarmless },
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
-  const meet: Gate["meet"] = (peer, said, hasWelcomed) => {
+  const meet: AdmissionController["meet"] = (peer, presented, hasWelcomed) => {
     try {
-      return gate.meet(peer, said, hasWelcomed);
+      return controller.meet(peer, presented, hasWelcomed);
     } catch (error) {
       options.fail(error);
       return { reason: `${id} cannot store its identity`, isFinal: false };
     }
   };
-  const { credentials, admits, refusedForGood, watch } = gate;
+  const { credentials, admits, refusedForGood, watch } = controller;
   // For a transport or a storage that was written for an earlier release: it acts as one.
-  const earlier: OpenGate["receiver"] = {
-    acquaintances: {
+  const earlier: AdmissionSetup["receiver"] = {
+    peerRegistry: {
       own,
       isRemoved,
-      removed: acquaintances.removed,
-      remove: acquaintances.remove,
-      meet: (peer, said) =>
-        (identity ? null : acquaintances.meet(peer, said)) ??
-        meet(peer, { data: said })?.reason ??
+      removed: peerRegistry.removed,
+      remove: peerRegistry.remove,
+      meet: (peer, presented) =>
+        (identity ? null : peerRegistry.meet(peer, presented)) ??
+        meet(peer, { data: presented })?.reason ??
         null,
     },
     welcomed: (peer) => void meet(peer, {}, true),
     outcast: options.exclude,
   };
-  if (identity === undefined) return { gate, receiver: earlier };
+  if (identity === undefined) return { controller, receiver: earlier };
   return {
-    gate,
+    controller,
     receiver: { ...earlier, gate: { credentials, meet, admits, refusedForGood, watch } },
   };
 }
