@@ -10,7 +10,6 @@ import {
 /** The maximum number of open sessions. It must never change: old logs depend on it. */
 const MAX_SESSIONS = 10_000;
 
-/** The machine that every server of the service runs. */
 export function serviceMachine(): StateMachine<
   ClusterState<KeyValueState>,
   ClusterResponse<KeyValueResponse>

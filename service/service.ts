@@ -11,7 +11,7 @@ import { memberOf } from "../shell/driver/deprecated-members.ts";
 import { transferLeadership } from "../shell/driver/leadership-transfer.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/driver/log.ts";
 import { makeServer } from "../shell/driver/make-server.ts";
-import type { Server, Stopped } from "../shell/driver/server.ts";
+import type { Stopped } from "../shell/driver/server.ts";
 import {
   type JournalError,
   Storage,
@@ -32,6 +32,7 @@ import {
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
 import { Durations } from "./api/durations.ts";
+import type { KeyValueServer } from "./api/handler.ts";
 import {
   type ApiError,
   type ApiOptions,
@@ -41,8 +42,8 @@ import {
 } from "./api/server.ts";
 import { expiryOf, expiryWarning, watchExpiry } from "./expiry.ts";
 import { serviceMachine } from "./machine.ts";
-import type { Address, ClusterResponse, ClusterState } from "./machines/cluster.ts";
-import type { KeyValueResponse, KeyValueState } from "./machines/key-value.ts";
+import type { Address, ClusterState } from "./machines/cluster.ts";
+import type { KeyValueState } from "./machines/key-value.ts";
 import { RecentEvents } from "./recent-events.ts";
 import { timedStorage } from "./timed-storage.ts";
 
@@ -79,7 +80,7 @@ export interface ServiceOptions {
 }
 
 /** The server of the service. */
-export type ServiceServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
+export type ServiceServer = KeyValueServer;
 
 /** A running server of the service. */
 export interface Service {

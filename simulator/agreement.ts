@@ -16,11 +16,9 @@ export interface Finding {
   readonly details: readonly string[];
 }
 
-/** The result of applying a command. */
 export interface Step<S, R> {
   readonly index: LogIndex;
   readonly command: string;
-  /** The state before the command. */
   readonly before: S;
   readonly state: S;
   readonly response: R;

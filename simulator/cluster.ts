@@ -41,7 +41,6 @@ export interface Server<S, R> {
   driver: Driver<S, R> | null;
   /** The write in flight, and how many writes of the kernel it stands for. */
   writing: { readonly write: PersistEffect; readonly count: number } | null;
-  /** The snapshot that is being stored. */
   saving: { readonly snapshot: Snapshot; readonly parts: Iterable<string> } | null;
   /** The writes asked for in this run that are not durable yet. */
   awaited: PersistEffect[];
@@ -72,7 +71,6 @@ export type CrashKind = "kept" | "lost" | "torn";
 
 export interface ClusterOptions<S, R> {
   readonly machineOf: (id: ServerId) => StateMachine<S, R>;
-  /** A state as text, for display. */
   readonly show?: (state: S) => string;
   readonly servers: number;
   /** Servers that are no members at first. */
@@ -105,7 +103,6 @@ export class Cluster<S, R> {
   readonly random: () => number;
   /** What the servers applied, as far as they agree. */
   readonly agreement: Agreement<S, R>;
-  /** The violations so far. */
   readonly findings: Finding[] = [];
 
   constructor(options: ClusterOptions<S, R>) {
@@ -201,10 +198,8 @@ export class Cluster<S, R> {
       work();
     } catch (error) {
       server.driver = null;
-      this.find(
-        "Servers Run",
-        `${server.id} stopped: ${String((error as Error).message ?? error)}`,
-      );
+      const why = String((error as Error).message ?? error);
+      this.find("Servers Run", `${server.id} stopped: ${why}`);
     }
   }
 
@@ -229,7 +224,6 @@ export class Cluster<S, R> {
     };
   }
 
-  /** Called after each step of a kernel. */
   protected stepped(
     _server: Server<S, R>,
     ..._step: Parameters<(typeof Journal.Service)["stepped"]>
@@ -343,7 +337,6 @@ export class Cluster<S, R> {
     this.input(server, { kind: "written" });
   }
 
-  /** The snapshot that a server stores becomes durable. */
   completeSnapshot(server: Server<S, R>): void {
     if (server.saving === null) return;
     const { snapshot, parts } = server.saving;

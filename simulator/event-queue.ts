@@ -11,7 +11,6 @@ export class EventQueue {
     this.#items.splice(at, 0, { time, act });
   }
 
-  /** The time of the next event. */
   get next(): number {
     return this.#items.at(-1)?.time ?? Number.POSITIVE_INFINITY;
   }

@@ -3,7 +3,6 @@ import type { ServerId } from "../kernel/index.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import type { Fault, FaultKind } from "./plan.ts";
 
-/** A fault that has begun, and the server that it hits. */
 export interface ActiveFault {
   readonly fault: Fault;
   readonly server: ServerId;
@@ -51,7 +50,6 @@ export class FaultInjector {
     return this.#active.has(active);
   }
 
-  /** The fault of `kind` that hits `server` now. */
   find(kind: FaultKind, server?: ServerId): ActiveFault | undefined {
     for (const it of this.#active) {
       if (it.fault.kind === kind && (server === undefined || it.server === server)) return it;
@@ -59,7 +57,6 @@ export class FaultInjector {
     return undefined;
   }
 
-  /** The PRNG of this name. */
   prng(name: string): () => number {
     const known = this.#prngs.get(name);
     if (known !== undefined) return known;
@@ -69,7 +66,6 @@ export class FaultInjector {
     return made;
   }
 
-  /** On which side of a partition a server is. */
   sideOf({ fault, server }: ActiveFault, id: ServerId): boolean {
     // Half of the partitions cut off one server alone.
     if ((fault.pick >> 1) % 2 === 0) return id === server;

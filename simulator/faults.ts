@@ -18,6 +18,7 @@ const OTHER_SETTINGS = {
 
 /** What a crash leaves of the write in flight. */
 const CRASHES = { crash: "kept", "lost-write": "lost", "torn-write": "torn" } as const;
+const CRASH_KINDS = Object.keys(CRASHES) as (keyof typeof CRASHES)[];
 
 export interface FaultContext<S, R> {
   readonly cluster: Cluster<S, R>;
@@ -110,9 +111,7 @@ export class Faults<S, R> {
       for (const other of this.#cluster.servers)
         if (other.settings) this.#restart(other, undefined);
     }
-    const isDown = Object.keys(CRASHES).some((it) => {
-      return this.#injector.find(it as keyof typeof CRASHES, server.id);
-    });
+    const isDown = CRASH_KINDS.some((it) => this.#injector.find(it, server.id));
     if (server.driver !== null || isDown) return;
     this.#cluster.start(server);
     this.#trace(`${server.id} starts again`);
@@ -155,7 +154,6 @@ export class Faults<S, R> {
     this.#events.after(PAUSE, () => this.#changeMembers(active));
   }
 
-  /** Requests a leadership transfer to another voter. */
   #transfer({ pick }: Fault): void {
     const leader = this.#cluster.leader();
     const { voters = [] } = leader?.driver?.status.configuration ?? {};

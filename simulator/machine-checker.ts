@@ -21,7 +21,6 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 export type Machine<S> = StateMachine<Sessions<S>, SessionResponse<string>>;
 type OuterStep<S> = Step<Sessions<S>, SessionResponse<string>>;
 
-/** The step limit of the linearizability search. */
 const MODEL_STEPS = 1_000_000;
 
 const OWN_RULE = "Your State Machine";

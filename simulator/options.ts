@@ -63,12 +63,8 @@ export function assertSimulatable<S, R>({
   const error = validateMachine(machine);
   if (error !== null) throw new TypeError(error);
   const { initial } = machine;
-  if (
-    typeof initial === "object" &&
-    initial !== null &&
-    "opened" in initial &&
-    "table" in initial
-  ) {
+  const isObject = typeof initial === "object" && initial !== null;
+  if (isObject && "opened" in initial && "table" in initial) {
     throw new TypeError("the simulator adds sessions: give it the machine without `withSessions`");
   }
   if (invariant !== undefined && typeof invariant !== "function") {

@@ -154,7 +154,6 @@ function generateCommand(
   );
 }
 
-/** The plan of a seed. */
 export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const { servers, clients, commands, length, faults } = settings;
   const random = randomNumbers(seed);
@@ -215,7 +214,6 @@ export function checked(command: string): string {
 /** Tokens of another format begin with another character. */
 const FORMAT = "1";
 
-/** The replay token of a plan. */
 export function tokenOf({ seed, servers, leases, orders, faults }: Plan): string {
   const data = [
     seed,

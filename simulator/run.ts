@@ -49,7 +49,6 @@ const PAUSE = 100;
 /** Milliseconds. With clocks that drift, a slow leader's lease still ends before others vote. */
 const LEASE = 250;
 
-/** A cluster that reports each step of its kernels. */
 class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
   onStep: (server: Outer<S>, step: Journaled) => void = () => {};
 

@@ -13,7 +13,6 @@ export function sizeOf({ orders, faults }: Plan): string {
   return `${counted(orders.length, "command")} and ${counted(faults.length, "fault")}`;
 }
 
-/** A smaller plan that still fails. */
 export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
   let best = plan;
   let attempts = 0;

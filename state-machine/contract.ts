@@ -149,7 +149,6 @@ function textFrom(name: "snapshot" | "snapshotParts", text: unknown): string {
   return text;
 }
 
-/** What a value is, in words. */
 function kindOf(value: unknown): string {
   if (value === undefined || value === null) return String(value);
   if (silenceIfPromise(value)) return "a promise: it must not be async";

@@ -4,7 +4,6 @@
  */
 import { createHash } from "node:crypto";
 
-/** The style of all pages of a server. */
 export const PAGE_STYLE = `
 :root{color-scheme:light dark;--paper:light-dark(#faf9f6,#131519);--panel:light-dark(#fff,#1c1f25);
 --ink:light-dark(#1b1d21,#e9ebee);--soft:light-dark(#63676f,#9aa1ad);

@@ -56,7 +56,6 @@ export class Connections {
   }
 }
 
-/** A request whose turn it is. */
 export interface Turn {
   readonly client: string;
   /** Called when the client has the answer, or has left. */

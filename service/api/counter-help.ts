@@ -40,7 +40,6 @@ const BY_PREFIX: Readonly<Record<string, string>> = {
   transport_refused_: "Connections, frames and messages that were refused",
 };
 
-/** What the counter of this name counts. */
 export function counterHelp(name: string): string {
   const words = (text: string): string => text.replace(/[_-]/g, " ");
   const [prefix, about] = Object.entries(BY_PREFIX).find(([it]) => name.startsWith(it)) ?? [];

@@ -2,7 +2,6 @@
 import { VERSION } from "../../shell/version.ts";
 import type { Operation, operations } from "./operations.ts";
 
-/** A request and its answer. */
 export interface Example {
   /** The path with its parameters and query. */
   readonly path: string;
@@ -14,7 +13,6 @@ export interface Example {
 
 type Groups = typeof operations;
 
-/** Where the server of the examples is. */
 export const EXAMPLE_URL = "http://127.0.0.1:8101";
 
 /** Where others reach that server. */
@@ -128,7 +126,6 @@ export const examples = {
   },
 } as const satisfies { readonly [G in keyof Groups]: Record<keyof Groups[G], Example> };
 
-/** The command that makes the request of an example. */
 export function curlOf({ method }: Operation, { path, body, header }: Example): string {
   const url = `${EXAMPLE_URL}${path}`;
   const isImplied = method === "GET" || (method === "POST" && body !== undefined);

@@ -84,7 +84,6 @@ export function askOther(
   return peers === null ? Effect.succeed(null) : askPeer(peers, id, name);
 }
 
-/** The same, with a body. */
 export function askPeer(
   peers: NonNullable<ApiContext["peers"]>,
   id: string,
@@ -146,7 +145,6 @@ export function answerForwarded(
     });
 }
 
-/** Runs an operation within the forwarded timeout. */
 function answered(
   context: ApiContext,
   { handler, operation }: Named,

@@ -11,7 +11,6 @@ import type { MetricSources } from "./metrics.ts";
 import type { AnswerTo, Operation, Parameters } from "./operations.ts";
 import { type LeaderHint, Problem } from "./problem.ts";
 
-/** A server of keys and values, as the API serves it. */
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
 export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
@@ -41,7 +40,6 @@ export interface ApiRequest<O extends Operation = Operation> {
   readonly query: URLSearchParams;
   /** The fields of the body: only those that the operation has, but of any type. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** The header Idempotency-Key. */
   readonly idempotencyKey: string | undefined;
   /** Milliseconds after which an operation that waits should report its progress. */
   readonly patience: number;
@@ -51,7 +49,6 @@ export interface ApiRequest<O extends Operation = Operation> {
   readonly atLeader?: (url: string) => void;
 }
 
-/** How an operation that answers with `A` ends. */
 export type Answer<A> = Effect.Effect<A, Problem | RequestError>;
 
 export type Handler<O extends Operation> = (
@@ -59,7 +56,6 @@ export type Handler<O extends Operation> = (
   request: ApiRequest<O>,
 ) => Answer<AnswerTo<O>>;
 
-/** A handler for each operation of a group. */
 export type Handlers<G> = {
   readonly [N in keyof G]: G[N] extends Operation ? Handler<G[N]> : never;
 };

@@ -18,7 +18,6 @@ interface Answered {
 
 export class HttpMetrics {
   readonly #byRoute = new Map<string, Answered>();
-  /** The requests that are not answered yet. */
   inFlight = 0;
 
   /** A request for `route`, such as `GET /v1/kv/:key`, was answered after `seconds`. */
@@ -114,11 +113,8 @@ function addProcess(registry: Registry): void {
   const { rss, heapUsed } = process.memoryUsage();
   registry.gauge("process_resident_memory_bytes", rss, "Resident memory");
   registry.gauge("quorate_heap_used_bytes", heapUsed, "JavaScript's heap in use");
-  registry.gauge(
-    "quorate_uptime_seconds",
-    Math.round(process.uptime()),
-    "Seconds since the process started",
-  );
+  const uptime = Math.round(process.uptime());
+  registry.gauge("quorate_uptime_seconds", uptime, "Seconds since the process started");
 }
 
 export interface MetricSources {
@@ -133,7 +129,6 @@ export interface MetricSources {
   readonly expiry: number | null;
 }
 
-/** The metrics of a server, its API and its process. */
 export function metricsText(sources: MetricSources): string {
   const { status, counters, disk, http, writes, expiry } = sources;
   const registry = new Registry();

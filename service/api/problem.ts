@@ -61,7 +61,6 @@ export interface LeaderHint {
   readonly url: string | null;
 }
 
-/** A failure on its way to a client. */
 export class Problem extends Schema.TaggedError<Problem>()("Problem", {
   code: Schema.String as Schema.Schema<ProblemCode>,
   detail: Schema.String,
@@ -83,7 +82,6 @@ const REFUSALS: { readonly [R in Refused["reason"]]?: ProblemCode } = {
   "timed-out": "outcome-unknown",
 };
 
-/** The problem that an operation ended with. */
 export function problemIn(
   cause: Cause.Cause<Problem | RequestError>,
   operation: Operation,

@@ -13,18 +13,15 @@ export interface CallOptions {
   readonly deadline: number;
   /** For one attempt. If it takes longer, another server is tried. */
   readonly attemptTimeout: number;
-  /** Make a single attempt. */
   readonly once?: boolean;
 }
 
 interface Progress {
   /** An attempt may have taken effect. */
   isUnknown: boolean;
-  /** A server has answered. */
   isAnswered: boolean;
   /** Why the latest attempt has not succeeded; null before the first attempt. */
   latest: string | null;
-  /** Servers whose certificates are not trusted. */
   readonly untrusted: Set<string>;
   /** When the call began, in milliseconds. */
   readonly startedAt: number;
@@ -86,7 +83,6 @@ export function call(
   });
 }
 
-/** The failure of a call at its deadline. */
 function ended(
   { isUnknown, isAnswered, latest }: Progress,
   { endpoints, deadline }: CallOptions,

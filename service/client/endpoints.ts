@@ -31,7 +31,6 @@ export class Endpoints {
     return [...this.#circuits.keys()];
   }
 
-  /** The server to ask at `now`. */
   pick(now: number): string {
     const openUntil = (url: string) => (this.#circuits.get(url) as Circuit).openUntil;
     if (this.#leader !== null && openUntil(this.#leader) <= now) return this.#leader;

@@ -24,7 +24,6 @@ export type Repeat =
   /** It could take effect twice: the outcome of the call is unknown. */
   | "harmful";
 
-/** How one attempt at one server ended. */
 export type Attempt =
   | {
       readonly kind: "answer";
@@ -40,7 +39,6 @@ export type Attempt =
   /** The request may have been sent, but no answer came. */
   | { readonly kind: "broken"; readonly detail: string };
 
-/** What an attempt means for its call. */
 export type Verdict =
   | { readonly kind: "success"; readonly body: unknown }
   /** The command had no effect, for this reason. */

@@ -11,7 +11,6 @@ import type * as Scope from "effect/Scope";
 import { LEADER_HEADER } from "../api/operations.ts";
 import type { Attempt } from "./outcome.ts";
 
-/** A request to any server. */
 export interface Outgoing {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
   /** The path and the query. */

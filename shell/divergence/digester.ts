@@ -71,7 +71,6 @@ export class Digester<S> {
   }
 }
 
-/** The incremental hash of a lazily generated text. */
 class TextHash {
   readonly #hash = createHash("sha256");
   readonly #text: () => Iterable<string>;

@@ -41,12 +41,10 @@ export class Failures {
   /** The last entry that has succeeded here, and whose failure elsewhere is confirmed. */
   #outvotedAt: LogIndex = 0;
 
-  /** The replica starts after entry `index`. */
   constructor(index: LogIndex) {
     this.#knownAfter = index;
   }
 
-  /** `apply` threw at entry `index`. */
   add(index: LogIndex, now: number): OpenFailure {
     this.#indexes.push(index);
     if (this.#indexes.length > 2 * REMEMBERED && this.#open.size < REMEMBERED) {

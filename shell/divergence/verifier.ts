@@ -15,7 +15,6 @@ import { type ReplicaReport, ReplicaSet } from "./report.ts";
 const UNCONFIRMED = 10;
 const ADVICE = "run the same state machine on all servers, and restart this one";
 
-/** How a replica reaches the others. */
 export interface Reporting<S> {
   readonly send: (peer: ServerId, report: ReplicaReport) => void;
   /** Begins a digest, for `digested`. Null: states are not compared. */

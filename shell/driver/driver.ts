@@ -97,11 +97,8 @@ export class Driver<S, R> {
         if (this.#verifier.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
       },
     });
-    this.#members = new Members(
-      durable.snapshot,
-      options.peerRegistry,
-      () => options.admission?.isAdded ?? false,
-    );
+    const isAdded = (): boolean => options.admission?.isAdded ?? false;
+    this.#members = new Members(durable.snapshot, options.peerRegistry, isAdded);
     this.#log = host.log ?? (() => {});
     this.#health = new Health(options.timing.electionTimeout, this.#log);
     this.#announcements = new Announcements(
@@ -253,7 +250,6 @@ export class Driver<S, R> {
     this.#batcher.abandon(reason);
   }
 
-  /** Answers requests that came after the server stopped. */
   refuseAll(inputs: readonly Input<S, R>[]): void {
     const message = this.#stopped ?? this.#trouble ?? "";
     const failure = Effect.fail(new Stopped({ message }));

@@ -5,7 +5,6 @@
  */
 import type { Effect, PersistEffect } from "../../kernel/index.ts";
 
-/** Any effect that is not a write. */
 export type Action = Exclude<Effect, PersistEffect>;
 
 /** A write, and the effects that wait until it is durable. */
@@ -14,7 +13,6 @@ interface Barrier<T> {
   readonly waiting: T[];
 }
 
-/** Whether `effect` may overtake the writes before it. */
 export function overtakes(effect: Action): boolean {
   if (effect.kind === "send") return effect.early;
   return effect.kind === "reset-timer" || effect.kind === "send-snapshot";

@@ -13,7 +13,7 @@ export function successorOf({ id, role, peers, configuration }: Status): ServerI
   if (role !== "leader") return null;
   const others = peers.filter((peer) => peer.id !== id && configuration.voters.includes(peer.id));
   const replicates = ({ mode }: PeerStatus): number => (mode === "replicate" ? 1 : 0);
-  // A frozen server keeps its connection, and in an idle cluster also its place in the log.
+  // A frozen server keeps its connection, and in an idle cluster also its match index.
   const [best] = others.toSorted(
     (a, b) =>
       (a.silentMs ?? 0) - (b.silentMs ?? 0) ||

@@ -297,17 +297,8 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     inbox,
     maxArrivals,
   );
-  yield* transport
-    .start(
-      withAliases({
-        ...receiver,
-        ...identity?.receiver,
-        ...(reporting && { reported }),
-        timeouts,
-        log,
-      }),
-    )
-    .pipe(Scope.provide(scope));
+  const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }) };
+  yield* Scope.provide(transport.start(withAliases({ ...members, timeouts, log })), scope);
   if (admission !== undefined) {
     const tick = Effect.sync(() => admission.tick());
     fork(
@@ -355,7 +346,6 @@ function work<S, R>(
   );
 }
 
-/** Wakes the driver when a timer may have run out. */
 function runTimers<S, R>(
   driver: Driver<S, R>,
   clock: Clock.Clock,

@@ -28,7 +28,6 @@ export class Members {
     this.#peerRegistry = peerRegistry;
   }
 
-  /** `configuration` is committed. */
   commit(configuration: Configuration): void {
     const names = namesIn(configuration);
     // The bootstrap configuration of a server that was added never took effect.

@@ -74,7 +74,6 @@ export class RequestBatcher<S, R> {
     else this.#submit(request);
   }
 
-  /** Passes a peer's message to the quorum probe. */
   heard(message: Message): void {
     this.#host.quorumProbe.heard(message, this.#host.state().currentTerm);
   }

@@ -30,7 +30,6 @@ export type ServerRequest<S, R> =
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
-/** The error for a rejection by the kernel. */
 export function failureOf({ request, reason, leaderId, silent }: RejectEffect): RequestError {
   if (reason === "not-leader") return new NotLeader({ leaderId });
   // The other server may already campaign, so it may still be elected.

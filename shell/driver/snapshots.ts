@@ -38,7 +38,6 @@ export interface SnapshotPolicy {
 /** The last entry that was applied to the machine. */
 type At = Omit<Restored<unknown>, "state">;
 
-/** What the driver does for `Snapshots`. */
 export interface SnapshotWork {
   /** Begins to store the machine's present state. Then `saved` or `impossible` is called. */
   readonly save: (snapshot: Snapshot) => void;

@@ -124,7 +124,6 @@ export class Subscriptions<S, R> {
     this.#at = at;
   }
 
-  /** The server has applied `entry`, which led to `at`. */
   applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
     this.#at = at;
     if (this.#all.size === 0 || payload.kind !== "command") return;
@@ -142,7 +141,6 @@ export class Subscriptions<S, R> {
     for (const subscription of this.#all) subscription.offer(event, at.state);
   }
 
-  /** A snapshot has replaced the state by `at`. */
   installed(at: Restored<S>): void {
     this.#at = at;
     for (const subscription of this.#all) subscription.skip("snapshot", at.index, at.state);

@@ -101,7 +101,6 @@ export class AdmissionController implements PeerGate {
     return this.#self.stored.isAdded === true;
   }
 
-  /** The fields of `Status` that concern identity. */
   get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
     const { id, stored, blank, excluded } = this.#self;
     const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
@@ -173,7 +172,6 @@ export class AdmissionController implements PeerGate {
     this.#watcher();
   }
 
-  /** A record of the log is committed. */
   applied({ id, incarnations }: IdentityRecord): void {
     const before = this.#self.stored.cluster;
     this.#transition(afterRecord(this.#self, { id, incarnations, isLogged: true }));

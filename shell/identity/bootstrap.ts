@@ -75,7 +75,6 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   });
 }
 
-/** The founders that a blank founder waits for. */
 export function awaitedFounders(id: ServerId, { founders, met }: Blank): readonly ServerId[] {
   const others = founders.filter((other) => other !== id);
   const missing = others.filter((other) => !isReady(valueFor(met, other)));

@@ -22,7 +22,6 @@ export class IdentityProposer {
     this.#admission = admission;
   }
 
-  /** Called after each step of the kernel. */
   stepped(state: State): void {
     this.#admission.configured(configurationOf(state));
   }

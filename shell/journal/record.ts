@@ -45,7 +45,6 @@ export interface Header {
   } | null;
 }
 
-/** 16 bytes of SHA-256, in hexadecimal. */
 function shortHash(text: string): string {
   return hash("sha256", text, "hex").slice(0, 32);
 }

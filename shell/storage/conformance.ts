@@ -253,7 +253,7 @@ function randomCheck(newPlace: () => StoragePlace, seed: number): StorageCheck {
 }
 
 /**
- * All checks. `newPlace` gives a new, empty place with the founding configuration
+ * All checks. `newPlace` gives a new, empty location with the bootstrap configuration
  * `conformanceFounding`.
  */
 export function storageChecks(newPlace: () => StoragePlace): readonly StorageCheck[] {

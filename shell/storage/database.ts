@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 
-/** The format of the directory, checked on opening. */
 export const FORMAT = 1;
 /** A flag that is added to the format: the log needs a release that knows identity records. */
 const HAS_IDENTITY_RECORDS = 256;
@@ -77,7 +76,6 @@ export function takeOverFsync(database: DatabaseSync, directory: string): number
   return log;
 }
 
-/** Opens the database of a stopped server to read it. */
 export function openToRead(directory: string): DatabaseSync {
   const path = databasePath(directory);
   if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");

@@ -52,7 +52,6 @@ export class Mark {
     return mark;
   }
 
-  /** Notes that write `sequence` is durable. */
   note(sequence: number): void {
     writeSync(this.#file, slotText(this.#owner, sequence), SLOT * (sequence % 2));
   }

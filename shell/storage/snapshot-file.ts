@@ -52,7 +52,6 @@ export function snapshotPath(
   return join(snapshotsFolder(directory), `${padded(lastIndex)}-${padded(lastTerm)}.snapshot`);
 }
 
-/** A snapshot file, known by its name. */
 export interface ListedSnapshot {
   readonly path: string;
   readonly lastIndex: LogIndex;

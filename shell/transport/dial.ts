@@ -103,7 +103,6 @@ function open(
   return socket;
 }
 
-/** Sends the hello, and waits for the welcome. */
 function greet(
   socket: Socket,
   connected: "connect" | "secureConnect",

@@ -33,7 +33,6 @@ export const FRAME = {
   report: 12,
 } as const;
 
-/** The bytes cannot be a frame. */
 export class FrameError extends Error {
   readonly reason: "preamble" | "version" | "frame-size";
   constructor(reason: FrameError["reason"], message: string) {
@@ -42,7 +41,6 @@ export class FrameError extends Error {
   }
 }
 
-/** The bytes of a frame before its body. */
 export function frameHead(type: number, length: number): Buffer {
   const head = Buffer.allocUnsafe(FRAME_OVERHEAD);
   head.writeUInt32BE(length + 1, 0);

@@ -34,7 +34,6 @@ export class Outbound {
   /** Called when an established connection broke. */
   private readonly onLost: () => void;
   private socket: Socket | null = null;
-  /** The peer's greeting on this connection. */
   private welcome: Greeting = {};
   /** The connection errors that were logged since the peer was last connected. */
   private readonly logged = new Set<string>();

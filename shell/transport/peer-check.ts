@@ -16,7 +16,6 @@ export class PeerCheck {
     this.peerRegistry = memberOf(receiver, "peerRegistry");
   }
 
-  /** The greeting in a hello to `peer`. */
   greeting(peer: ServerId): Greeting {
     const [{ gate, reported }, peerRegistry] = [this.receiver, this.peerRegistry];
     const credentials =

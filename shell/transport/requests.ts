@@ -56,7 +56,6 @@ function write(socket: Socket, bytes: Buffer): void {
 class RequestChannel {
   readonly #settings: Settings;
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
-  /** Requests that wait for the connection. */
   readonly #unsent = new Map<number, Buffer>();
   #socket: Socket | null = null;
   /** How all requests end once there is no connection any more. */
@@ -168,7 +167,6 @@ export class Requests {
     });
   }
 
-  /** Serves the requests on an inbound connection. */
   readonly handler = (fork: Fork): ConnectionHandler => {
     const { limits, counts } = this.#settings;
     return (peer, socket, reader) => {

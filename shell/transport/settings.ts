@@ -22,9 +22,7 @@ export interface Settings {
   /** For new connections. It changes when certificates are replaced. */
   tls: TlsSettings | null;
   readonly counts: Counts;
-  /** Null if the storage has none. */
   peerRegistry: PeerRegistry | null;
-  /** Null if the receiver gives none. */
   timeouts: ElectionTimeouts | null;
   log: LogFunction;
   peerCheck: PeerCheck;

@@ -52,7 +52,6 @@ export class SnapshotReceiver {
     for (const peer of [...this.partials.keys()]) this.forget(peer);
   }
 
-  /** Receives one snapshot on an inbound connection. */
   readonly handler: ConnectionHandler = (peer, socket, reader) => {
     const { limits, counts } = this.settings;
     reader.maxBody = Math.max(limits.maxFrameBytes, limits.snapshotChunkBytes);

@@ -232,7 +232,6 @@ class TcpTransport {
   }
 }
 
-/** Completes when the server listens. */
 function listening(
   server: Server,
   { host, port }: TransportOptions["listen"],
