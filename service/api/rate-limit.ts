@@ -15,8 +15,8 @@ interface Bucket {
 const maxBuckets = 10_000;
 
 /**
- * Counts a request of client `name` at `now`, in milliseconds. Returns 0 if it is allowed, otherwise
- * the seconds until one is.
+ * Counts a request of client `name` at `now`, in milliseconds. Returns 0 if it is allowed,
+ * otherwise the seconds until one is.
  */
 export type TakeToken = (name: string, now: number) => number;
 

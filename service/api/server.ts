@@ -106,8 +106,8 @@ export interface ServedApi {
   /** `http://host:port` or `https://host:port`. */
   readonly url: string;
   /**
-   * Checks a new certificate, and returns a function that puts it into use for new connections. Fails
-   * if it cannot be used, and changes nothing.
+   * Checks a new certificate, and returns a function that puts it into use for new connections.
+   * Fails if it cannot be used, and changes nothing.
    */
   readonly readyCertificate: (tls: ApiTls) => Effect.Effect<() => void, ApiError>;
   /** Accepts these tokens from now on, and no others. Throws RangeError if there are none. */

@@ -73,7 +73,8 @@ function answerTo<S, R>(
       try {
         return { response: serialize(response).toString("base64") };
       } catch (error) {
-        const message = `the command is applied, but its response cannot be sent: ${messageOf(error)}`;
+        const why = messageOf(error);
+        const message = `the command is applied, but its response cannot be sent: ${why}`;
         return { failure: new OutcomeUnknown({ message }) };
       }
     },
