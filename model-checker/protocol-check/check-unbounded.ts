@@ -1,5 +1,5 @@
 /** Safety of any protocol for any number of messages, duplicates, losses and crashes. */
-import { demandNames } from "../../state-machine/known-names.ts";
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
@@ -57,7 +57,7 @@ export async function checkProtocolUnbounded<P, M, I, F, H, V>(
   givenBounds: ProtocolBounds = {},
   options: UnboundedOptions<P, M> = {},
 ): Promise<UnboundedProtocolResult<P, M, I, H>> {
-  demandNames("options", options, OPTIONS);
+  assertKnownOptions("options", options, OPTIONS);
   const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
   const own = options.partitioning as Partitioning<unknown, unknown> | undefined;
   const [coarsest, ...finer] = [...(own === undefined ? [] : [own]), ...REFINEMENTS];
@@ -103,7 +103,7 @@ export async function verifyProtocolCertificate<P, M, I, F, H, V>(
   certificate: Certificate,
   options: Omit<UnboundedOptions<P, M>, "partitioning"> = {},
 ): Promise<CertificateResult> {
-  demandNames("options", options, OPTIONS);
+  assertKnownOptions("options", options, OPTIONS);
   const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
   const result = await runVerification(checked.protocol, bounds, certificate, options);
   if (result.verdict === "accepted") await checked.contracts.recheck();
