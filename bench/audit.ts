@@ -1,4 +1,4 @@
-/** What a journal costs a server at each step, and how fast journals are audited. */
+/** The cost of journalling a step, and the throughput of audits. */
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,18 +31,18 @@ export interface AuditFigures {
   readonly auditedPerSecond: number;
 }
 
-/** What a kernel did, to be written down again and again. */
-type Did = readonly (readonly [Event, State, readonly Effect[]])[];
+/** The recorded steps of a kernel, to be journalled repeatedly. */
+type RecordedSteps = readonly (readonly [Event, State, readonly Effect[]])[];
 
-function load(directory: string): Did {
+function load(directory: string): RecordedSteps {
   const writers: JournalWriter[] = [];
-  const did: (readonly [Event, State, readonly Effect[]])[] = [];
+  const steps: (readonly [Event, State, readonly Effect[]])[] = [];
   const journalOf = (server: string) => {
     const options = { directory, cluster: "bench", server };
     const writer = new JournalWriter(options, previousRun(directory, server));
     writers.push(writer);
     const stepped: JournalWriter["stepped"] = (event, state, effects) => {
-      if (server === "n1") did.push([event, state, effects]);
+      if (server === "n1") steps.push([event, state, effects]);
       writer.stepped(event, state, effects);
     };
     const started: JournalWriter["started"] = (...start) => writer.started(...start);
@@ -66,18 +66,18 @@ function load(directory: string): Did {
     if (round % 20 === 0) cluster.pass(20);
   }
   for (const writer of writers) writer.close();
-  return did;
+  return steps;
 }
 
-/** Seconds to write down `did`, flushed at every eighth step as a busy driver does. */
-function written(directory: string, did: Did): number {
+/** Seconds to journal the steps, flushed at every eighth step as a busy driver does. */
+function written(directory: string, steps: RecordedSteps): number {
   const config = kernelConfig("n1");
   const durable = initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] });
   const options = { directory, cluster: "bench", server: "n1" };
   const writer = new JournalWriter(options, previousRun(directory, "n1"));
   writer.started(config, durable, recover(config, durable).state);
   const started = performance.now();
-  did.forEach(([event, state, effects], i) => {
+  steps.forEach(([event, state, effects], i) => {
     writer.stepped(event, state, effects);
     if (i % 8 === 0) writer.flush();
   });
@@ -85,13 +85,12 @@ function written(directory: string, did: Did): number {
   return (performance.now() - started) / 1000;
 }
 
-/** Journals of a cluster under load: how fast they are written, replayed and audited. */
 export async function auditFigures(): Promise<AuditFigures> {
   const directory = mkdtempSync(join(tmpdir(), "audit-"));
   const scratch = mkdtempSync(join(tmpdir(), "journal-"));
   try {
-    const did = load(directory);
-    const writing = Array.from({ length: 5 }, () => written(scratch, did));
+    const recorded = load(directory);
+    const writing = Array.from({ length: 5 }, () => written(scratch, recorded));
     const names = readdirSync(directory);
     const bytes = names.reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
     const rate = async (conformance: boolean): Promise<readonly [number, number]> => {
@@ -106,7 +105,7 @@ export async function auditFigures(): Promise<AuditFigures> {
     return {
       steps,
       bytesPerStep: bytes / steps,
-      writtenPerSecond: did.length / median(writing),
+      writtenPerSecond: recorded.length / median(writing),
       replayedPerSecond,
       auditedPerSecond,
     };

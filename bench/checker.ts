@@ -1,4 +1,4 @@
-/** How fast the checker is, against its oracle, and what it needs. */
+/** The model checker's speed, against the reference search, and its memory. */
 
 import { check } from "../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../model-checker/raft/check/result.ts";
@@ -9,7 +9,7 @@ import { explore } from "../model-checker/search/reference-search.ts";
 import { median } from "./measure.ts";
 import { workloads } from "./workloads.ts";
 
-/** The rate and the needs of the engine on the workload `four messages`. */
+/** Throughput and memory of the engine on the workload `four messages`. */
 export interface EngineFigures {
   readonly verdict: CheckResult["verdict"];
   readonly distinct: number;
@@ -25,7 +25,6 @@ export interface EngineFigures {
   readonly bounds: Bounds;
 }
 
-/** The engine on `four messages`, up to `maxStates`. */
 export async function engineFigures(maxStates: number): Promise<EngineFigures> {
   const before = process.memoryUsage.rss();
   const result = await check({ bounds: workloads["four messages"].bounds, maxStates });
@@ -44,7 +43,6 @@ export async function engineFigures(maxStates: number): Promise<EngineFigures> {
   };
 }
 
-/** Engine and oracle on the same scope. */
 export interface Comparison {
   readonly bounds: Bounds;
   readonly symmetry: boolean;

@@ -1,4 +1,4 @@
-/** What it costs to check that a step of a server is one of the specification. */
+/** The cost of checking that a server's step refines the specification. */
 
 import { loadConformance } from "../model-checker/raft/conformance/conformance.ts";
 import { defaultBounds } from "../model-checker/raft/model/bounds.ts";
@@ -15,7 +15,7 @@ export interface ConformanceFigures {
   readonly stepsPerSecond: number;
   /** The same steps made once, by the kernel and the world around it. */
   readonly worldStepsPerSecond: number;
-  /** How many times longer checking takes than happening. */
+  /** The time to check a step, divided by the time to take it. */
   readonly ratio: number;
 }
 
@@ -37,7 +37,7 @@ function wander(): readonly ServerStep[] {
   return steps;
 }
 
-/** Checks the steps of random runs, several times; the abstraction is made anew each time. */
+/** Checks the steps of random runs, several times; the abstraction is made again each time. */
 export async function conformanceFigures(): Promise<ConformanceFigures> {
   const made: number[] = [];
   const checked: number[] = [];

@@ -16,8 +16,8 @@ import {
 import { nanoseconds, type Work } from "./measure.ts";
 
 const config = kernelConfig("n1", { preVote: false, checkQuorum: false });
-const founding = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };
-const { snapshot } = initialDurable(founding);
+const bootstrap = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };
+const { snapshot } = initialDurable(bootstrap);
 
 /** One operation: how many steps of the kernel it takes, and how many nanoseconds. */
 export interface StepCost {
@@ -26,7 +26,6 @@ export interface StepCost {
   readonly nanoseconds: number;
 }
 
-/** The cost of one operation at growing lengths of the log. */
 export interface Flatness {
   readonly name: string;
   readonly nanoseconds: readonly number[];
@@ -34,7 +33,6 @@ export interface Flatness {
   readonly ratio: number;
 }
 
-/** The lengths at which the cost of a step is compared. */
 export const lengths: readonly number[] = [1e2, 1e3, 1e4, 1e5, 1e6];
 
 function entriesUpTo(length: number): Entry[] {
@@ -105,7 +103,6 @@ function commit(leader: State): Work {
   };
 }
 
-/** A follower takes one entry. */
 function take(follower: State): Work {
   return (count) => {
     let state = follower;

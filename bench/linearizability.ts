@@ -1,4 +1,4 @@
-/** How fast histories of a map are decided, and that twice as long takes about twice the time. */
+/** The speed of the linearizability check on key-value histories, and its scaling with length. */
 import {
   checkLinearizability,
   type History,
@@ -10,7 +10,7 @@ import { lehmer, median } from "./measure.ts";
 
 type KeyValueOperation = Operation<KeyValueInput, string | null>;
 
-/** What makes a history: so many clients without pause, on so many keys. */
+/** A workload: closed-loop clients on a number of keys. */
 export interface Load {
   readonly operations: number;
   readonly clients: number;
@@ -57,8 +57,8 @@ export function historyOf({ operations, clients, keys }: Load): readonly KeyValu
   });
 }
 
-/** A history with one read, late in it, of a value that was there before and is replaced. */
-export function spoiled(history: readonly KeyValueOperation[]): readonly KeyValueOperation[] {
+/** Injects one stale read late in a history. */
+export function withStaleRead(history: readonly KeyValueOperation[]): readonly KeyValueOperation[] {
   const late = history.findLastIndex(({ input, response }, at) => {
     return at < history.length * 0.9 && input.kind === "get" && response?.output !== "";
   });
@@ -68,7 +68,6 @@ export function spoiled(history: readonly KeyValueOperation[]): readonly KeyValu
   });
 }
 
-/** One load: the time for the history, for one twice as long, and for one that is violated. */
 export interface LinearizabilityFigures {
   readonly load: Load;
   readonly steps: number;
@@ -102,7 +101,6 @@ function timed(
   return { seconds: median(seconds), steps };
 }
 
-/** Each load, decided three times. */
 export function linearizabilityFigures(): readonly LinearizabilityFigures[] {
   return LOADS.map((load) => {
     const history = historyOf(load);
@@ -114,7 +112,7 @@ export function linearizabilityFigures(): readonly LinearizabilityFigures[] {
       seconds,
       operationsPerSecond: load.operations / seconds,
       doubled: longer.seconds / seconds,
-      violatedSeconds: timed(spoiled(history), "violated").seconds,
+      violatedSeconds: timed(withStaleRead(history), "violated").seconds,
     };
   });
 }

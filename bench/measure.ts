@@ -1,12 +1,11 @@
 /** Timing: warm up, then several rounds of which the median counts. */
 
-/** What is run `count` times; what it returns is kept, so that nothing is optimised away. */
+/** Runs `count` iterations. Its result is kept, so that nothing is optimised away. */
 export type Work = (count: number) => unknown;
 
 const ROUNDS = 9;
 let kept: unknown;
 
-/** The middle of `numbers`. */
 export function median(numbers: readonly number[]): number {
   const sorted = [...numbers].sort((a, b) => a - b);
   const middle = sorted.length >> 1;
@@ -34,7 +33,7 @@ export function nanoseconds(works: readonly Work[], count: number): readonly num
   return rounds.map(median);
 }
 
-/** A generator of numbers that are the same in every run (Lehmer's, modulus 2^31 - 1). */
+/** A deterministic PRNG (Lehmer's, modulus 2^31 - 1). */
 export function lehmer(first = 20_141_119): (below: number) => number {
   let seed = first;
   return (below) => {

@@ -13,7 +13,7 @@ function figure(value: number): string {
   return value.toLocaleString("en-US", { maximumFractionDigits: value < 100 ? 1 : 0 });
 }
 
-/** Numbers, rounded, below the name of what they are of. */
+/** Prints rounded figures under a heading. */
 function print(name: string, figures: object): void {
   console.log(name);
   for (const [key, value] of Object.entries(figures)) {

@@ -1,6 +1,6 @@
 /**
- * What 10,000 clients cost that wait for a read at one follower: with a name for each of them, and
- * with one name for all, as the driver asks.
+ * The cost of 10,000 clients that wait for a read at one follower: with one ReadIndex request each,
+ * and with one for all, as the driver does.
  */
 import {
   type Event,
@@ -13,10 +13,8 @@ import {
 } from "../kernel/index.ts";
 import { nanoseconds } from "./measure.ts";
 
-/** Clients that wait for an answer. */
 export const READERS = 10_000;
 
-/** What a leader pays while these reads are pending. */
 export interface ReadCost {
   readonly name: string;
   /** The reads that the kernels know. */
@@ -45,7 +43,7 @@ function forwarded(read: string): Event {
 
 /** n1 leads, and runs a round for `count` reads of n2. */
 function leaderWith(count: number): State {
-  const founding = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };
   const head = { from: "n2", to: "n1", term: 1 } as const;
   const first = { origin: "n2", read: "first" };
   const events: readonly Event[] = [
@@ -59,11 +57,10 @@ function leaderWith(count: number): State {
     ...Array.from({ length: count }, (_, i) => forwarded(`run.${i}`)),
     arrival({ kind: "heartbeat-response", ...head, context: [first] }),
   ];
-  const { state } = recover(config, initialDurable(founding));
+  const { state } = recover(config, initialDurable(bootstrap));
   return events.reduce((before, event) => step(config, before, event).state, state);
 }
 
-/** The cost of `READERS` clients, in both ways. */
 export function readCosts(): readonly ReadCost[] {
   const rows = [
     { name: "a name for each client", pending: READERS },

@@ -46,7 +46,7 @@ function grouped(n: number): string {
   return Math.round(n).toLocaleString("en-US");
 }
 
-/** What is measured in the first column, and figures. */
+/** Labels in the first column, figures in the others. */
 function table(rows: readonly (readonly string[])[]): readonly string[] {
   return tableLines(rows, { words: 1, isIndented: true });
 }

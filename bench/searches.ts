@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { check } from "../model-checker/raft/check/check.ts";
 import { type Workload, workloads } from "./workloads.ts";
 
-/** What one of them needed. */
+/** The cost of one search. */
 export interface SearchCost {
   readonly reduce: boolean;
   readonly threads: number;
@@ -22,7 +22,6 @@ export interface SearchCost {
 
 const file = fileURLToPath(import.meta.url);
 
-/** All of them on the whole workload `name`. */
 export async function searchCosts(name: Workload): Promise<readonly SearchCost[]> {
   const costs: SearchCost[] = [];
   for (const reduce of [false, true]) {

@@ -7,7 +7,6 @@ import {
 } from "../state-machine/index.ts";
 import { nanoseconds, type Work } from "./measure.ts";
 
-/** The cost of one kind of command at growing numbers of sessions. */
 export interface SessionCost {
   readonly name: string;
   readonly nanoseconds: readonly number[];
@@ -15,7 +14,6 @@ export interface SessionCost {
   readonly ratio: number;
 }
 
-/** The numbers of sessions at which the cost is compared. */
 export const sessionCounts: readonly number[] = [1e2, 1e3, 1e4, 1e5];
 
 /** Does next to nothing, so that the sessions are what is measured. */
@@ -26,7 +24,6 @@ const machine: StateMachine<number, number> = {
   restore: Number,
 };
 
-/** `sessions` open ones, each with a command. */
 function busy(sessions: number) {
   const wrapped = withSessions(machine, { maxSessions: sessions });
   let state = wrapped.initial;
@@ -48,7 +45,6 @@ function inTurn(it: ReturnType<typeof busy>, textOf: (client: number, at: number
   };
 }
 
-/** Cost of each kind of command, the machine's own work included. */
 export function sessionCosts(): readonly SessionCost[] {
   const tables = sessionCounts.map(busy);
   const rows: readonly (readonly [string, (client: number, at: number) => string])[] = [

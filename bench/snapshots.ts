@@ -1,4 +1,4 @@
-/** How long a server stands still at most, by itself and while it takes a snapshot of many keys. */
+/** The longest event-loop pause of a server, without and during a snapshot of many keys. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -74,7 +74,6 @@ async function measure(server: PromiseServer<unknown, unknown>): Promise<Snapsho
   };
 }
 
-/** The figures of a server of one, under puts by many clients at once, on a disk. */
 export async function snapshotFigures(): Promise<SnapshotFigures> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };

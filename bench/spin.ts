@@ -1,5 +1,5 @@
 /**
- * Two-phase commit in this engine, in Spin, and in TLC, where they are at hand: all must visit as
+ * Two-phase commit in this engine, in Spin, and in TLC, if they are installed: all must visit as
  * many states. For Spin: `apt-get install spin gcc`. For TLC: TLA2TOOLS, as in `tla.ts`.
  */
 import { execFileSync, spawnSync } from "node:child_process";
@@ -9,7 +9,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkProtocol, type Protocol, toAll } from "../model-checker/index.ts";
 
-/** One search of every state, by one thread. */
 export interface ToolFigures {
   readonly tool: string;
   readonly distinct: number;

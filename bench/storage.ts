@@ -1,6 +1,6 @@
 /**
- * What durable storage does in a second: commits of one entry, and entries in full messages. And
- * what it would cost to keep snapshots in the database.
+ * Storage throughput, for single entries and for full messages, and the cost of keeping snapshots
+ * in the database.
  */
 import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -106,7 +106,6 @@ async function costOf(work: () => Promise<unknown>): Promise<Cost> {
   return { threadTime: (user + system) / 1000, longestPause };
 }
 
-/** A place for one snapshot. */
 interface Place {
   readonly write: (data: Uint8Array) => Promise<void>;
   readonly read: () => Promise<unknown>;

@@ -1,4 +1,4 @@
-/** How fast the evaluator of TLA+ is; against TLC with one worker, where it is at hand. */
+/** How fast the evaluator of TLA+ is; against TLC with one worker, if it is installed. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,6 @@ import { fileURLToPath } from "node:url";
 import { explore } from "../tla-checker/exploration/explore.ts";
 import { loadFile } from "../tla-checker/load.ts";
 
-/** The evaluator on one model of Raft.tla. */
 export interface TlaFigures {
   readonly config: string;
   readonly distinct: number;

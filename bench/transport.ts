@@ -1,4 +1,4 @@
-/** What the transport can do on one machine: the codec alone, and messages over loopback. */
+/** Transport throughput: the codec alone, and messages over loopback. */
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
@@ -41,15 +41,14 @@ const accepted: Message = {
 function codecEntriesPerSecond(): number {
   const message = appendEntries();
   const once = (count: number): unknown => {
-    let fault: unknown;
-    for (let i = 0; i < count; i++) fault = validateMessage(decode(encode(message)));
-    if (fault !== null) throw new Error(`the message came back with a fault: ${fault}`);
-    return fault;
+    let error: unknown;
+    for (let i = 0; i < count; i++) error = validateMessage(decode(encode(message)));
+    if (error !== null) throw new Error(`the message came back with an error: ${error}`);
+    return error;
   };
   return (1e9 * ENTRIES) / (nanoseconds([once], 100)[0] ?? Number.NaN);
 }
 
-/** Starts a transport within the scope, and gives it with its address. */
 const open = Effect.fnUntraced(function* (id: string, receiver: Receiver) {
   const scope = yield* Effect.scope;
   const listen = { host: "127.0.0.1", port: 0 };

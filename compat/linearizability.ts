@@ -9,4 +9,6 @@ export {
   type HistoryError as Fault,
   /** @deprecated Use `isHistoryError`. */
   isHistoryError as isFault,
+  /** @deprecated Use `ParsedCall`. */
+  type ParsedCall as Reading,
 } from "../linearizability/index.ts";

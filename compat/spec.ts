@@ -3,8 +3,12 @@ export * from "../spec/index.ts";
 export {
   /** @deprecated Use `exactlyOnceViolation`. */
   exactlyOnceViolation as exactlyOnceFault,
+  /** @deprecated Use `Fail`. */
+  type Fail as Fault,
   /** @deprecated Use `invariant`. */
   invariant as must,
+  /** @deprecated Use `PastAction`. */
+  type PastAction as Deed,
   /** @deprecated Use `quiescence`. */
   quiescence as atRest,
 } from "../spec/index.ts";

@@ -22,8 +22,8 @@ export const noConfiguration: Configuration = { voters: [], outgoingVoters: [], 
  * What a new server has stored. All first members of a cluster start with the same configuration. A
  * server that joins later starts with `noConfiguration`, and does nothing until a leader finds it.
  */
-export function initialDurable(founding: Configuration): Durable {
-  const snapshot = { lastIndex: 0, lastTerm: 0, configuration: founding };
+export function initialDurable(bootstrap: Configuration): Durable {
+  const snapshot = { lastIndex: 0, lastTerm: 0, configuration: bootstrap };
   return { currentTerm: 0, votedFor: null, snapshot, entries: [] };
 }
 

@@ -6,7 +6,7 @@ import { validateConfiguration } from "./configuration.ts";
 import type { Durable } from "./types.ts";
 import { isCount, isName, isRecord, validatePayload } from "./validate-message.ts";
 
-/** The first fault of `value` as stored state, after the name of its field; or null. O(log). */
+/** The first error in `value` as stored state, after the name of its field; or null. O(log). */
 export function validateDurable(value: unknown): string | null {
   if (!isRecord(value)) return "the stored state is not a record";
   const { currentTerm, votedFor, leasePromise = 0, snapshot, entries } = value;

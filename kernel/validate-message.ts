@@ -49,7 +49,7 @@ const TYPES: ReadonlyMap<unknown, readonly (readonly [field: string, type: Type]
   Object.entries(FIELDS).map(([kind, own]) => [kind, Object.entries({ ...ENVELOPE, ...own })]),
 );
 
-/** The first fault of `value` as a message, or null. Never throws, whatever the plain data is. */
+/** The first error in `value` as a message, or null. Never throws, whatever the plain data is. */
 export function validateMessage(value: unknown): string | null {
   if (!isRecord(value)) return "not a record";
   const fields = TYPES.get(value["kind"]);
@@ -147,7 +147,7 @@ function validateEntries(message: Fields): string | null {
   return null;
 }
 
-/** The first fault of `value` as the payload of an entry, or null. */
+/** The first error in `value` as the payload of an entry, or null. */
 export function validatePayload(value: unknown): string | null {
   if (!isRecord(value)) return "a malformed payload";
   const { kind, command, configuration } = value;

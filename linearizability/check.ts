@@ -1,4 +1,4 @@
-/** Whether a history is linearizable: every object by itself, in turns. */
+/** The linearizability check. Partitions are checked independently (P-compositionality). */
 
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
@@ -7,32 +7,32 @@ import { itemsOf, type PersistentQueue, persistentQueue } from "./persistent-que
 import { Search } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
 
-/** When to give up. Without limits the check ends by itself, or remembers too much. */
+/** Limits of a check. Without them it runs until it has a verdict or reaches the memory limit. */
 export interface CheckLimits {
-  /** Over all objects; the search for an explanation has limits of its own. */
+  /** Total over all partitions. Shrinking a counterexample has its own limits. */
   readonly maxSteps?: number;
-  /** What may be remembered at once of what was tried, roughly: 1 GiB by default. */
+  /** Approximate memory for visited configurations: 1 GiB by default. */
   readonly maxMemoryBytes?: number;
-  /** Asked every few thousand steps; true ends the check, or the search for an explanation. */
+  /** Polled every few thousand steps; true ends the check, or the shrinking. */
   readonly shouldStop?: () => boolean;
 }
 
-/** An order of the operations on one object that explains every response. */
+/** A valid sequential order of the operations in one partition. */
 export interface Linearization<Input, Output> {
-  /** The object; undefined where the model does not tell objects apart. */
+  /** undefined if the model has no partitions. */
   readonly partition: string | undefined;
-  /** Every operation with a response, and those without that have taken effect. */
+  /** Every completed operation, and the pending ones that took effect. */
   readonly order: History<Input, Output>;
 }
 
-/** Why there is no verdict: which limit was met. */
+/** The limit that prevented a verdict. */
 export type UnknownReason = "steps" | "memory" | "stopped";
 
 /** The outcome of a check. */
 export type LinearizabilityResult<State, Input, Output> = {
   /** A measure of work: about how many times an operation was tried. */
   readonly steps: number;
-  /** How many objects there are. */
+  /** The number of independent objects. */
   readonly partitions: number;
 } & (
   | {
@@ -43,35 +43,34 @@ export type LinearizabilityResult<State, Input, Output> = {
   | {
       readonly verdict: "unknown";
       readonly reason: UnknownReason;
-      /** How many objects were decided; each of them is linearizable. */
+      /** Partitions shown to be linearizable so far. */
       readonly decided: number;
     }
 );
 
-/** How far a check has come. */
+/** The progress of a check. */
 export interface LinearizabilityProgress {
   readonly steps: number;
   readonly partitions: number;
   readonly decided: number;
-  /** Whether a violation is found, and the smallest part of it is looked for. */
+  /** Whether a violation was found and is being shrunk. */
   readonly isExplaining: boolean;
 }
 
-/** Steps between two questions whether to stop. */
+/** Steps between two calls of `shouldStop`. */
 const SLICE = 4096;
-/** The steps that each object gets in the first round, and how many times more in each next. */
+/** The step budget of each partition in the first round, and its growth factor per round. */
 const FIRST_LIMIT = 1 << 16;
 const GROWTH = 4;
 const MAX_MEMORY_BYTES = 2 ** 30;
 
-/** An object and the operations on it. */
-type Part<Input, Output> = readonly [string | undefined, History<Input, Output>];
+type Partition<Input, Output> = readonly [string | undefined, History<Input, Output>];
 
-/** The operations on each object, the fewest first; where they are as many, by appearance. */
-function partsOf<State, Input, Output>(
+/** The operations of each partition, smallest partition first; ties in order of appearance. */
+function partitionsOf<State, Input, Output>(
   { partition }: Model<State, Input, Output>,
   history: History<Input, Output>,
-): readonly Part<Input, Output>[] {
+): readonly Partition<Input, Output>[] {
   if (partition === undefined) return history.length === 0 ? [] : [[undefined, history]];
   const parts = new Map<string | undefined, History<Input, Output>[number][]>();
   for (const operation of history) {
@@ -84,7 +83,7 @@ function partsOf<State, Input, Output>(
 }
 
 /** @throws RangeError for an operation that ends before it starts, or has no times. */
-function demandIntervals<Input, Output>(history: History<Input, Output>): void {
+function assertIntervals<Input, Output>(history: History<Input, Output>): void {
   for (const [at, { process, invoked, response }] of history.entries()) {
     const end = response === null ? invoked : response.at;
     if (Number.isFinite(invoked) && Number.isFinite(end) && invoked <= end) continue;
@@ -113,13 +112,13 @@ export function checkLinearizability<State, Input, Output>(
   }
 }
 
-/** The same check in slices of a few milliseconds: between two, a program can do other things. */
+/** The same check as a generator that yields every few milliseconds. */
 export function* linearizabilityInSlices<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   limits: CheckLimits = {},
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
-  demandIntervals(history);
+  assertIntervals(history);
   if (!Object.is(model, queue)) return yield* decideAll(model, history, limits);
   // The states of `queue` are arrays for its users, and are shared only within the search.
   const shared = persistentQueue as unknown as Model<PersistentQueue, Input, Output>;
@@ -139,14 +138,14 @@ function* decideAll<State, Input, Output>(
   history: History<Input, Output>,
   limits: CheckLimits,
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
-  const parts = partsOf(model, history);
+  const parts = partitionsOf(model, history);
   const partitions = parts.length;
-  const run = new Run(model, limits, partitions);
+  const run = new CheckRun(model, limits, partitions);
   let open = parts;
-  // An object that is hard to decide must keep neither the others from their turns nor its
-  // memory: a search that has used up its limit is dropped, and begins anew in the next round.
+  // A hard partition must not starve the others of time or memory: a search that exhausts its
+  // budget is dropped, and restarts in the next round.
   for (let limit = FIRST_LIMIT; open.length > 0 && run.stoppedBy === null; limit *= GROWTH) {
-    const undecided: Part<Input, Output>[] = [];
+    const undecided: Partition<Input, Output>[] = [];
     for (const part of open) {
       const verdict = yield* run.decide(part, limit);
       if (run.failure !== null) {
@@ -159,20 +158,19 @@ function* decideAll<State, Input, Output>(
     open = undecided;
   }
   const { linearizations, steps } = run;
-  const reason = run.stoppedBy ?? (run.hasGivenUp ? "memory" : null);
+  const reason = run.stoppedBy ?? (run.isOutOfMemory ? "memory" : null);
   if (reason === null) return { verdict: "linearizable", linearizations, steps, partitions };
   return { verdict: "unknown", reason, decided: linearizations.length, steps, partitions };
 }
 
-/** What a check has found so far. */
-class Run<State, Input, Output> {
+/** The state of one check. */
+class CheckRun<State, Input, Output> {
   steps = 0;
   readonly linearizations: Linearization<Input, Output>[] = [];
   failure: Failure<State, Input, Output> | null = null;
-  /** What ends the whole check. */
   stoppedBy: "steps" | "stopped" | null = null;
-  /** Whether some object needs too much memory. */
-  hasGivenUp = false;
+  /** Whether some partition exceeded the memory limit. */
+  isOutOfMemory = false;
   readonly #model: Model<State, Input, Output>;
   readonly #partitions: number;
   readonly #maxSteps: number;
@@ -187,9 +185,9 @@ class Run<State, Input, Output> {
     this.#shouldStop = limits.shouldStop ?? (() => false);
   }
 
-  /** Decides one object within `limit` steps; null where it should get another turn. */
+  /** Decides one partition within `limit` steps; null if it needs another round. */
   *decide(
-    [partition, history]: Part<Input, Output>,
+    [partition, history]: Partition<Input, Output>,
     limit: number,
   ): Generator<LinearizabilityProgress, boolean | null, undefined> {
     const model = this.#model;
@@ -201,7 +199,7 @@ class Run<State, Input, Output> {
       else if (this.steps >= this.#maxSteps) this.stoppedBy = "steps";
       if (this.stoppedBy !== null) return null;
       if (search.memoryBytes >= this.#maxMemoryBytes) {
-        this.hasGivenUp = true;
+        this.isOutOfMemory = true;
         return false;
       }
       verdict = search.run(Math.min(limit, search.steps + SLICE, this.#maxSteps - before));

@@ -1,6 +1,6 @@
-/** Plain data, as inputs, outputs and states of the models are made of: when it is the same. */
+/** Structural equality and hashing of the inputs, outputs and states of models. */
 
-/** What JSON can say. */
+/** A JSON value. */
 export type Data =
   | null
   | boolean
@@ -9,7 +9,7 @@ export type Data =
   | readonly Data[]
   | { readonly [name: string]: Data };
 
-/** Whether values are the same by content; what is not plain data is the same as itself only. */
+/** Deep equality of plain data; other values are compared by identity. */
 export function sameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) {
@@ -31,37 +31,34 @@ function isPlain(value: object): value is Readonly<Record<string, unknown>> {
 
 const SEED = 0x811c9dc5 | 0;
 
-/**
- * A 32-bit hash of a text (FNV-1a over UTF-16 units). That of `a + b` is that of `b` begun with
- * that of `a`, so that a text which grows is not read again.
- */
-export function hashText(text: string, begun = SEED): number {
-  let hash = begun;
+/** 32-bit FNV-1a over UTF-16 units. Incremental: `hashText(a + b) = hashText(b, hashText(a))`. */
+export function hashText(text: string, seed = SEED): number {
+  let hash = seed;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return hash;
 }
 
-/** Stirs `value` into `hash`: both count in every bit of what comes out. */
-export function mixed(hash: number, value: number): number {
+/** Mixes `value` into `hash`, with avalanche. */
+export function mixHash(hash: number, value: number): number {
   let it = Math.imul(hash ^ value, 0x9e3779b1);
   it = Math.imul(it ^ (it >>> 15), 0x85ebca6b);
   return it ^ (it >>> 13);
 }
 
-/** A 32-bit hash of any value: values that are the same have the same. */
+/** A 32-bit hash that is consistent with `sameData`. */
 export function hashData(value: unknown): number {
   if (typeof value === "string") return hashText(value);
   if (typeof value === "number") {
-    return value === (value | 0) ? mixed(1, value | 0) : mixed(2, hashText(String(value)));
+    return value === (value | 0) ? mixHash(1, value | 0) : mixHash(2, hashText(String(value)));
   }
   if (Array.isArray(value)) {
-    return value.reduce((hash: number, it) => mixed(hash, hashData(it)), value.length);
+    return value.reduce((hash: number, it) => mixHash(hash, hashData(it)), value.length);
   }
-  if (typeof value !== "object" || value === null) return mixed(3, hashText(String(value)));
-  if (!isPlain(value)) return mixed(4, 0);
-  // A sum, for names have no order.
+  if (typeof value !== "object" || value === null) return mixHash(3, hashText(String(value)));
+  if (!isPlain(value)) return mixHash(4, 0);
+  // A sum, so that the order of keys does not matter.
   return Object.keys(value).reduce(
-    (hash, name) => (hash + mixed(hashText(name), hashData(value[name]))) | 0,
-    mixed(5, 0),
+    (hash, name) => (hash + mixHash(hashText(name), hashData(value[name]))) | 0,
+    mixHash(5, 0),
   );
 }

@@ -1,11 +1,11 @@
-/** What a history is checked against, and what a history is. */
+/** Sequential specifications (models) and concurrent histories. */
 
-/** Stands for an output that nobody knows. */
+/** The output of an operation whose result is indeterminate. */
 export const unknown: unique symbol = Symbol("unknown");
 export type Unknown = typeof unknown;
 
-/** Stands for a state from which nothing can be explained any more. */
-export const deadState: unique symbol = Symbol("hopeless");
+/** A state from which the rest of the history cannot be linearized. */
+export const deadState: unique symbol = Symbol("deadState");
 export type DeadState = typeof deadState;
 
 /**
@@ -16,34 +16,31 @@ export interface Model<State, Input, Output> {
   readonly name: string;
   readonly initial: State;
   /**
-   * The states in which `input` may leave the object if it answers `output`; none where it
-   * cannot answer that. With `unknown`: the states for all that it may answer, taken together.
+   * The possible states after `input` returns `output`; empty if it cannot return that. For
+   * `unknown`, the union over all outputs.
    */
   readonly step: (state: State, input: Input, output: Output | Unknown) => readonly State[];
   /**
-   * Which of several independent objects `input` is for; undefined for one that has no name. A
-   * state is that of one object: linearizability is local (Herlihy and Wing 1990, theorem 1), so
-   * each object is checked by itself.
+   * The independent object that `input` addresses; undefined for the unnamed one. A state is that
+   * of one object: linearizability is local (Herlihy and Wing 1990, theorem 1), so each partition
+   * is checked separately (P-compositionality).
    */
   readonly partition?: (input: Input) => string | undefined;
   /**
-   * Whether `input`, when it answers `output`, never changes any state. Such an operation is
-   * linearised as soon as its answer is right; one without response says nothing, and is left
-   * out. Without this function nothing is known to be so.
+   * Whether `input` with `output` never changes the state. Such an operation is linearized as soon
+   * as its output is legal, and is dropped if it is pending. Default: false.
    */
   readonly isReadOnly?: (input: Input, output: Output | Unknown) => boolean;
   /**
-   * The state in which `input` leaves the object if it answers `output`, where that does not
-   * depend on the state before: a write does, and a read that says what is there. Else `unknown`.
-   * With `outlook`, this finds impossible answers at a glance.
+   * The state after `input` returns `output`, if it is independent of the state before, as for a
+   * write or a read of the whole value; else `unknown`. With `outlook`, this enables the pre-check.
    */
   readonly stateAfter?: (input: Input, output: Output | Unknown) => State | Unknown;
   /**
-   * What `state` is worth, where `input` is to answer `output` next. `deadState`: it cannot, after
-   * none of the operations that `hasOther` finds, in any order. Else the state, or one in its place
-   * from which the same operations can follow up to that response. The search asks this of the next
-   * read-only operation to respond. This cuts off what leads nowhere: where answers name the writes
-   * before them, a search without it tries those in every order.
+   * Lookahead to the next read-only operation to respond, `input` with `output`. Returns
+   * `deadState` if no sequence of the operations that `hasOther` finds makes that output legal.
+   * Otherwise returns `state`, or one that is equivalent up to that response. Without this pruning,
+   * the search tries every order of the writes whose order a later read reveals.
    */
   readonly outlook?: (
     state: State,
@@ -62,13 +59,13 @@ export interface Model<State, Input, Output> {
  * is closed: operations of which one ends when the other starts are concurrent.
  */
 export interface Operation<Input, Output> {
-  /** Who invoked it. */
+  /** The client that invoked it. */
   readonly process: string;
   readonly input: Input;
   readonly invoked: number;
   /**
-   * null where there was none, or none that tells: then the operation takes effect at any time
-   * after its invocation, or never.
+   * null for a pending or indeterminate operation, which takes effect at any time after its
+   * invocation, or never.
    */
   readonly response: {
     readonly at: number;

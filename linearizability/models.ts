@@ -1,13 +1,12 @@
 /**
- * Sequential specifications of common objects. `key` names one of several that are independent;
- * every model checks each by itself. Outputs are null where there is nothing to answer.
+ * Sequential specifications of common objects. `key` selects one of several independent objects. An
+ * operation without a result has the output null.
  */
 import { type Data, hashData, hashText, sameData } from "./data.ts";
 import { deadState, type Model, type Unknown, unknown } from "./model.ts";
 
-/** One of several objects. */
 export interface Keyed {
-  /** Which of several objects; without it, the only one. */
+  /** The partition; absent for a single object. */
   readonly key?: string;
 }
 
@@ -82,8 +81,8 @@ export type KeyValueInput = { readonly key: string } & (
 );
 
 /**
- * The value of one key, and its hash: that of a text which grows is not made anew. undefined
- * stands for any text that will be replaced before anyone reads it.
+ * The value of one key, with its incremental hash. undefined stands for any text that will be
+ * overwritten before it is read.
  */
 export interface KeyValueState {
   readonly value: Data | undefined;
@@ -98,7 +97,7 @@ function begins(start: Data | undefined, output: Data | Unknown, at = 0): boolea
 
 type Outlook = NonNullable<Model<KeyValueState, KeyValueInput, Data>["outlook"]>;
 
-/** A read names all that was appended since the last put, and its order. */
+/** A read reveals all appends since the last put, and their order. */
 const keyValueOutlook: Outlook = (state, { kind }, output, hasOther) => {
   if (kind !== "get") return state;
   const { value } = state;

@@ -58,7 +58,7 @@ function frontOf({ last, length }: PersistentQueue): Data {
   return link.value;
 }
 
-/** The state as the model `queue` has it. */
+/** The state as an array, as in the model `queue`. */
 export function itemsOf({ last, length }: PersistentQueue): readonly Data[] {
   const items: Data[] = [];
   for (let link = last; items.length < length; link = link.previous ?? ROOT) items.push(link.value);

@@ -1,14 +1,13 @@
 /**
- * What a glance decides: an answer that nothing around it can have led to. A value that nobody
- * wrote is one, and a value that was certainly replaced before the read began.
+ * A pre-check that refutes a history without a search. It finds an output that no nearby operation
+ * can explain: a value that was never written, or was overwritten before the read began.
  */
 import { deadState, type Model, type Operation, unknown } from "./model.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**
- * Whether some answer is impossible, whatever the order of the other operations. Each is looked at
- * by itself, from the last moment before it at which the state is known. False also where more
- * than `most` operations would have to be looked at.
+ * Whether some output is impossible in every order of the other operations. Each is checked
+ * separately, from the last known state before it. False after examining `most` operations.
  */
 export function failsPreCheck<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -43,7 +42,7 @@ export function failsPreCheck<State, Input, Output>(
         looks++;
         return other !== number && test(...answerOf(operations[other] as Operation<Input, Output>));
       };
-      // What explains an answer mostly ended just before it. So only the others cost a long look.
+      // The operation that explains an output mostly ended just before it, so scan backwards.
       for (let other = number - 1; other >= first && looks < most; other--) {
         if (passes(other)) return true;
       }

@@ -1,11 +1,11 @@
 /**
- * The search for a linearization of the operations on one object: that of Wing and Gong (1993),
- * with Lowe's memory of what was tried ("Testing for linearizability", 2017).
+ * The Wing-Gong/Lowe search for a linearization of one partition: the backtracking of Wing and Gong
+ * (1993), with Lowe's memoisation of configurations ("Testing for linearizability", 2017).
  *
- * A configuration is what was linearised so far and the state it led to. From each, any operation
- * may be next that was invoked before the earliest response which is still to be explained, the
- * `level`. Everything that responded before the level is linearised, so that a configuration is
- * the level, a mask of the few operations that are open there, and a state.
+ * A configuration is a set of linearized operations and the resulting state. Its `level` is the
+ * earliest response that is not linearized; any operation invoked before that may be next. All
+ * earlier responses are linearized, so a configuration is stored as the level, a mask of the few
+ * operations that are open there, and the state.
  */
 import { hashData, sameData } from "./data.ts";
 import {
@@ -20,13 +20,13 @@ import { failsPreCheck } from "./pre-check.ts";
 import type { Timeline } from "./timeline.ts";
 import { Visited } from "./visited.ts";
 
-/** One operation linearised, and what else could have been done instead. */
+/** A frame of the backtracking stack: one linearized operation, and its alternatives. */
 interface Frame<State> {
   readonly operation: number;
   /** The states it may lead to, and which of them was taken. */
   readonly states: readonly State[];
   readonly taken: number;
-  /** Whether nothing else needs to be tried in its place. */
+  /** Whether no alternative needs to be tried. */
   readonly forced: boolean;
   /** The state and the level before it. */
   readonly state: State;
@@ -35,7 +35,7 @@ interface Frame<State> {
 
 type Choice<State> = Pick<Frame<State>, "operation" | "states" | "taken" | "forced">;
 
-/** A configuration: its state, and the operations that are not linearised in it. */
+/** A configuration: its state, and the operations that are not linearized in it. */
 export interface Start<State> {
   /** By their numbers in the timeline. */
   readonly left: ReadonlySet<number>;
@@ -43,46 +43,45 @@ export interface Start<State> {
 }
 
 /**
- * After so many steps for each operation, a search is worth a glance. Most linearizable histories
- * need fewer, so they do not pay for it.
+ * The pre-check runs after this many steps per operation. Most linearizable histories need fewer.
  */
-const GLANCE_AFTER = 64;
+const PRE_CHECK_AFTER = 64;
 
 /** Level, hash, slots, and a small state. */
 const BYTES_PER_CONFIGURATION = 96;
 
-/** A search that is carried on in slices. */
+/** A resumable search. */
 export class Search<State, Input, Output> {
-  /** A measure of work: operations tried, or asked whether they can help a read, and masks. */
+  /** A measure of work: operations tried or examined by the lookahead, and masks. */
   steps = 0;
-  /** Responses that some order explains, of the earliest ones. */
+  /** The highest level reached: this many of the earliest responses can be linearized. */
   reached = 0;
   readonly #model: Model<State, Input, Output>;
   readonly #timeline: Timeline<Input, Output>;
   readonly #equal: (a: State, b: State) => boolean;
   readonly #visited: Visited<State>;
-  /** After how many steps to glance, once. */
-  #glanceAt: number;
-  /** The operations with a response that are not linearised, by invocation: a ring. */
+  /** The step count at which the pre-check runs, once. */
+  #preCheckAt: number;
+  /** The completed operations that are not linearized, by invocation: a circular linked list. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #head: number;
-  /** Which of those without response are linearised. */
+  /** Which pending operations are linearized. */
   readonly #isTaken: Uint8Array;
   readonly #mask: Int32Array;
   readonly #stack: Frame<State>[] = [];
   #state: State;
   #level = 0;
-  /** What was undone last, to go on after it; null in a configuration that is new. */
+  /** The frame that was popped last; null in a new configuration. */
   #undone: Frame<State> | null = null;
   /** The operations of the best stack so far, and how much of it the present one shares. */
   readonly #best: number[] = [];
   #bestLevel = 0;
   #bestState: State;
   #shared = 0;
-  /** The level at which it turns back, if it only looks how that can be reached. */
+  /** The level at which a search for `starts` backtracks. */
   readonly #horizon: number;
-  /** The first configurations, on each way, at that level or beyond. */
+  /** The first configuration on each path at or beyond that level. */
   readonly starts: Start<State>[] = [];
 
   constructor(
@@ -93,7 +92,7 @@ export class Search<State, Input, Output> {
     this.#model = model;
     this.#timeline = timeline;
     this.#horizon = horizon;
-    this.#glanceAt = GLANCE_AFTER * timeline.operations.length;
+    this.#preCheckAt = PRE_CHECK_AFTER * timeline.operations.length;
     const { operations, completed, byInvocation, words } = timeline;
     const { equal = sameData, hash = hashData } = model;
     this.#equal = equal;
@@ -116,21 +115,20 @@ export class Search<State, Input, Output> {
     this.#bestState = model.initial;
   }
 
-  /** How many operations there are. */
   get length(): number {
     return this.#timeline.operations.length;
   }
 
-  /** How much it remembers, roughly. */
+  /** An estimate. */
   get memoryBytes(): number {
     return this.#visited.size * (BYTES_PER_CONFIGURATION + 4 * this.#mask.length);
   }
 
-  /** Goes on until it has made `steps` steps in all: true or false, or null if undecided then. */
+  /** Continues up to `steps` steps in total. Returns the verdict, or null if still undecided. */
   run(steps: number): boolean | null {
     while (this.#level < this.#timeline.completed) {
       if (this.steps >= steps) return null;
-      if (this.steps >= this.#glanceAt && this.glance()) return false;
+      if (this.steps >= this.#preCheckAt && this.failsPreCheck()) return false;
       const choice = this.#undone === null ? this.#first() : this.#after(this.#undone);
       if (choice !== null) this.#take(choice);
       else if (this.#stack.length === 0) return false;
@@ -140,11 +138,10 @@ export class Search<State, Input, Output> {
     return true;
   }
 
-  /** Whether a glance shows that it will fail. */
-  glance(): boolean {
-    this.#glanceAt = Infinity;
+  failsPreCheck(): boolean {
+    this.#preCheckAt = Infinity;
     if (this.#horizon !== Infinity) return false;
-    const most = GLANCE_AFTER * this.length;
+    const most = PRE_CHECK_AFTER * this.length;
     return failsPreCheck(this.#model, this.#timeline, most);
   }
 
@@ -156,8 +153,8 @@ export class Search<State, Input, Output> {
   }
 
   /**
-   * What to try in a configuration that is new. An operation that never changes a state is taken
-   * as soon as its answer is right: every order that has it later goes as well with it here.
+   * The first choice in a new configuration. A read-only operation is taken as soon as its output
+   * is legal: any linearization that has it later stays valid with it here.
    */
   #first(): Choice<State> | null {
     const { respondedAt, invokedAt, isReadOnly } = this.#timeline;
@@ -176,7 +173,7 @@ export class Search<State, Input, Output> {
     return first ?? this.#pendingFrom(this.#timeline.completed);
   }
 
-  /** What to try in the place of `undone`. */
+  /** The next alternative to `undone`. */
   #after({ operation, states, taken, forced }: Frame<State>): Choice<State> | null {
     if (forced) return null;
     if (taken + 1 < states.length) return { operation, states, taken: taken + 1, forced };
@@ -194,7 +191,7 @@ export class Search<State, Input, Output> {
     return this.#pendingFrom(completed);
   }
 
-  /** The next operation without response, from that number on, that leads to another state. */
+  /** The next pending operation, from that number on, that changes the state. */
   #pendingFrom(first: number): Choice<State> | null {
     const { operations, respondedAt, invokedAt, twin } = this.#timeline;
     const end = respondedAt[this.#level] as number;
@@ -218,8 +215,8 @@ export class Search<State, Input, Output> {
     const states = this.#stepFrom(this.#state, operation);
     const last = this.#stack.at(-1);
     if (last === undefined || last.operation < this.#timeline.completed) return states;
-    // The last one had no response. Where this one leads to the same state without it, that was in
-    // vain: the order without it is tried too, and can still make use of it later.
+    // The last operation was pending. If this one reaches the same state without it, prune: the
+    // order without it is tried too, and can still use it later.
     const without = this.#stepFrom(last.state, operation);
     return states.filter((state) => !without.some((it) => this.#equal(it, state)));
   }
@@ -229,7 +226,7 @@ export class Search<State, Input, Output> {
     return this.#model.step(state, input, response === null ? unknown : response.output);
   }
 
-  /** Linearises an operation, unless that leads where the search has been. */
+  /** Linearizes an operation, unless the resulting configuration was visited. */
   #take({ operation, states, taken, forced }: Choice<State>): void {
     const state = this.#state;
     const level = this.#level;
@@ -261,7 +258,7 @@ export class Search<State, Input, Output> {
     return { left, state: this.#state };
   }
 
-  /** What the present state is worth to the read that is the next to respond. */
+  /** The model's lookahead from the current state to the next read to respond. */
   #outlook(): State | DeadState {
     const { operations, completed, nextRead, respondedAt } = this.#timeline;
     const { outlook } = this.#model;
@@ -275,7 +272,7 @@ export class Search<State, Input, Output> {
     return outlook(this.#state, input, response.output, (test) => this.#hasOther(read, end, test));
   }
 
-  /** Whether an operation that is not linearised, and was invoked by `end`, passes `test`. */
+  /** Whether an operation that is not linearized, and was invoked by `end`, passes `test`. */
   #hasOther(
     read: number,
     end: number,
@@ -310,7 +307,7 @@ export class Search<State, Input, Output> {
     this.#shared = Math.min(this.#shared, this.#stack.length);
   }
 
-  /** Takes an operation out of the ring, and raises the level over what is explained now. */
+  /** Unlinks an operation, and advances the level past the linearized responses. */
   #lift(operation: number): void {
     const { bit, completed } = this.#timeline;
     this.#isTaken[operation] = 1;
@@ -326,7 +323,7 @@ export class Search<State, Input, Output> {
     }
   }
 
-  /** Undoes what taking `frame` did. */
+  /** Undoes `frame`. */
   #restore(frame: Frame<State>): void {
     const { bit, completed } = this.#timeline;
     const { operation, state, level } = frame;
@@ -347,7 +344,7 @@ export class Search<State, Input, Output> {
     this.#mask[bit >> 5] = (this.#mask[bit >> 5] as number) ^ (1 << (bit & 31));
   }
 
-  /** Keeps the present stack if it explains more than the best one; copies what is new of it. */
+  /** Saves the stack if it reaches a higher level than the best one; copies only the new frames. */
   #recordBest(): void {
     const length = this.#stack.length;
     if (this.#level < this.#bestLevel) return;

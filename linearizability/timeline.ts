@@ -1,36 +1,35 @@
-/** The operations on one object, in the order of time, as the search needs them. */
+/** The operations of one partition, indexed by time for the search. */
 import { hashData, sameData } from "./data.ts";
 import { type History, type Model, type Operation, unknown } from "./model.ts";
 
 /**
- * Operations by number: first those with a response, in the order of their responses, then those
- * without, in the order of their invocations. Moments are places in the sequence of all
- * invocations and responses.
+ * Operations by number: completed ones in response order, then pending ones in invocation order. A
+ * moment is a position in the sequence of all invocations and responses.
  */
 export interface Timeline<Input, Output> {
   readonly operations: History<Input, Output>;
-  /** How many have a response. */
+  /** The number of completed operations. */
   readonly completed: number;
   /** The moment of each invocation. */
   readonly invokedAt: Int32Array;
   /** The moment of each response. */
   readonly respondedAt: Int32Array;
-  /** The numbers of those with a response, in the order of their invocations. */
+  /** The numbers of the completed operations, in invocation order. */
   readonly byInvocation: Int32Array;
   /**
-   * A bit for each operation; no two that are open at the same moment share one. So what was
-   * linearised, beyond all that responded before some moment, is a mask of few words.
+   * A mask bit for each operation. Overlapping operations have different bits, so the linearized
+   * operations beyond a level fit in a few words.
    */
   readonly bit: Int32Array;
-  /** The words of such a mask: first those of operations with a response, then the others. */
+  /** The words of a mask: first for completed operations, then for pending ones. */
   readonly words: { readonly completed: number; readonly pending: number };
   /** Which operations never change a state. */
   readonly isReadOnly: Uint8Array;
-  /** For each response, and for their end: the first one from there on of such an operation. */
+  /** For each level, the last included: the next read-only operation to respond. */
   readonly nextRead: Int32Array;
   /**
-   * For one without response: the last one before it with the same input, or -1. Of two such
-   * the earlier can always play the part of the later, so the later is tried only after it.
+   * For a pending operation: the previous pending one with the same input, or -1. The earlier can
+   * always replace the later, so by symmetry the later is tried only after it.
    */
   readonly twin: Int32Array;
 }
@@ -42,7 +41,7 @@ function isReadOnlyIn<State, Input, Output>(
   return isReadOnly?.(input, response === null ? unknown : response.output) ?? false;
 }
 
-/** Operations in the order of their responses, and those without, if they may do anything. */
+/** Completed operations in response order, and the pending ones that may change the state. */
 function ordered<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -54,7 +53,6 @@ function ordered<State, Input, Output>(
   return [completed, pending];
 }
 
-/** Lays out the operations on one object. */
 export function timelineOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
@@ -86,7 +84,7 @@ function nextReads(isReadOnly: Uint8Array, completed: number): Int32Array {
   return next;
 }
 
-/** Walks through time: invocations before responses of the same time, for intervals are closed. */
+/** Sweeps through time. Intervals are closed, so at equal times invocations precede responses. */
 function moments<Input, Output>(
   operations: History<Input, Output>,
   completed: number,

@@ -1,7 +1,6 @@
-/** The configurations that a search has seen: a hash table in typed arrays, exact. */
-import { mixed } from "./data.ts";
+/** The visited set of configurations: an exact hash table in typed arrays. */
+import { mixHash } from "./data.ts";
 
-/** How states are told apart. */
 export interface Identity<State> {
   readonly equal: (a: State, b: State) => boolean;
   readonly hash: (state: State) => number;
@@ -15,22 +14,22 @@ function grown(old: Int32Array, length: number): Int32Array<ArrayBuffer> {
   return array;
 }
 
-/** The words of a mask: `exact` ones, and then those of operations that may never take effect. */
+/** The words of a mask: `exact` ones, then those of pending operations. */
 export interface Width {
   readonly exact: number;
   readonly optional: number;
 }
 
 /**
- * A set of configurations: a level, a mask, and a state. An operation that may never take effect
- * is better kept for later: a configuration counts as seen if one was that used fewer of them.
+ * A set of configurations (level, mask, state), with subsumption: a configuration counts as visited
+ * if one that used only a subset of its pending operations was.
  */
 export class Visited<State> {
   size = 0;
   readonly #width: number;
   readonly #exact: number;
   readonly #identity: Identity<State>;
-  /** By hash: the number of an entry plus one, or 0. Twice as long as entries have room. */
+  /** By hash: the entry number plus one, or 0. The load factor is at most 1/2. */
   #slots = new Int32Array(2 * FIRST_CAPACITY);
   #hashes = new Int32Array(FIRST_CAPACITY);
   #levels = new Int32Array(FIRST_CAPACITY);
@@ -45,10 +44,10 @@ export class Visited<State> {
     this.#masks = new Int32Array(width * FIRST_CAPACITY);
   }
 
-  /** Adds a configuration; false where it was seen, or a better one. The mask is copied. */
+  /** Adds a configuration; false if it was visited or is subsumed. The mask is copied. */
   add(level: number, mask: Int32Array, state: State): boolean {
-    let hash = mixed(level, this.#identity.hash(state));
-    for (let word = 0; word < this.#exact; word++) hash = mixed(hash, mask[word] as number);
+    let hash = mixHash(level, this.#identity.hash(state));
+    for (let word = 0; word < this.#exact; word++) hash = mixHash(hash, mask[word] as number);
     const last = this.#slots.length - 1;
     let slot = hash & last;
     for (

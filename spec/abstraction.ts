@@ -1,7 +1,7 @@
 /**
- * How a server looks to `tla/Raft.tla`: it turns the kernel's state, its disk, and the effects that
- * wait for the disk into the variables of the specification. Some things have no variable there:
- * where to send next, windows, hints for going back, and who was heard.
+ * The refinement mapping to `tla/Raft.tla`: from the kernel's state, its disk, and the effects that
+ * wait for the disk to the variables of the specification. It omits nextIndex, flow-control
+ * windows, conflict hints, and which peers were heard.
  *
  * Plain data: a `Map` is a function, an array a sequence, a `Set` a set, an object a record, and
  * null is `Nil`. Messages and entries in it are the kernel's, abstracted in the same way.
@@ -140,7 +140,7 @@ export function abstractNames(names: readonly ReadName[]): Abstract {
   return names.map(({ origin, read }) => ({ origin, read }));
 }
 
-/** What a leader knows of its peers, and of itself: what is durable. Of strangers, nothing. */
+/** The leader's matchIndex for each peer, and its own durable index. Nothing for non-members. */
 function matchOf(
   self: ServerId,
   { peers, durableIndex }: LeaderRole,
@@ -173,7 +173,6 @@ function replacesAll(write: PersistEffect): write is PersistEffect & Durable {
   return write.snapshot !== null && write.replaceFrom === write.snapshot.lastIndex + 1;
 }
 
-/** What is on a disk. */
 const abstractDurable = once(
   ({ currentTerm, votedFor, snapshot, entries, leasePromise }: Durable) => ({
     currentTerm,
@@ -211,7 +210,7 @@ const abstractConfiguration = once(({ voters, outgoingVoters, learners }: Config
   learners: new Set(learners),
 }));
 
-/** A message, without what only helps: hints where to go on, and who was removed. */
+/** A message without its optimisations: conflict hints and removal notices. */
 export function abstractMessage(message: Message): Abstract {
   switch (message.kind) {
     case "append-entries-request":

@@ -1,4 +1,4 @@
-/** What a crash must not take away. Thesis §3.8, §10.2.1. TLA+: DurabilityInv. */
+/** Durability of committed entries. Thesis §3.8, §10.2.1. TLA+: DurabilityInv. */
 import { entryName, hasCommitted } from "./logs.ts";
 import { invariant } from "./property.ts";
 import { committed, SERVER } from "./reason.ts";
@@ -12,13 +12,13 @@ export const committedEntriesAreDurable = invariant(
   "quorum-history",
   "Durability",
   "An acknowledged entry survives any minority of crashes: a quorum has stored it.",
-  (fault, { stored }, history) => {
+  (fail, { stored }, history) => {
     const { length } = history.committed;
     const last = history.committed.at(-1);
     return (
       last === undefined ||
       hasCommitted(stored, length, last) ||
-      fault`Entry ${length}, ${entryName(last.entry)}, was committed${committed(length)},
+      fail`Entry ${length}, ${entryName(last.entry)}, was committed${committed(length)},
         but is not on the disk of ${SERVER}: no majority has stored it`
     );
   },

@@ -1,6 +1,6 @@
 /**
- * The end-to-end properties: what any Raft owes its clients, however it is built. Step rules and
- * conformance restate our design, so they share its flaws. These properties do not.
+ * The end-to-end properties, which any Raft implementation must satisfy. Step rules and conformance
+ * restate our design, so they share its flaws. These properties do not.
  */
 import { committedEntriesAreDurable } from "./durability.ts";
 import { entryAt, entryName, sameEntry, spanOf } from "./logs.ts";
@@ -19,18 +19,18 @@ import { exactlyOnce } from "./sessions.ts";
 const { name, rule } = stateMachineSafety;
 
 /** A state machine that skips or repeats an entry diverges, even if all logs agree. */
-const appliesItsLogInOrder = invariant("step", name, rule, (fault, { host, after, effects }) => {
+const appliesItsLogInOrder = invariant("step", name, rule, (fail, { host, after, effects }) => {
   let { applied } = host;
   for (const effect of effects) {
     if (effect.kind === "install-snapshot") applied = effect.snapshot.lastIndex;
     for (const entry of effect.kind === "apply" ? effect.entries : []) {
       const { index } = entry;
       if (index !== applied + 1) {
-        return fault`${SERVER} applies entry ${index}, but entry ${applied + 1} is due`;
+        return fail`${SERVER} applies entry ${index}, but entry ${applied + 1} is due`;
       }
       const own = index <= after.commitIndex ? entryAt(spanOf(after), index) : undefined;
       if (own === undefined || !sameEntry(entry, own)) {
-        return fault`${SERVER} applies ${entryName(entry)} at index ${index}, where it has
+        return fail`${SERVER} applies ${entryName(entry)} at index ${index}, where it has
           committed ${entryName(own)}`;
       }
       applied = index;
@@ -44,13 +44,13 @@ const restoresCommittedEntries = invariant(
   "server-history",
   name,
   rule,
-  (fault, { log }, history) => {
+  (fail, { log }, history) => {
     const { lastIndex: index, lastTerm } = log.base;
     const entry = history.committed[index - 1]?.entry;
     return (
       index === 0 ||
       entry?.term === lastTerm ||
-      fault`The snapshot of ${SERVER} ends with an entry of term ${lastTerm} at index ${index},
+      fail`The snapshot of ${SERVER} ends with an entry of term ${lastTerm} at index ${index},
       where ${entryName(entry)} was committed${committed(index)}`
     );
   },

@@ -11,11 +11,11 @@ import {
   type Peer,
   type State,
 } from "../kernel/index.ts";
+import { inFlightTo } from "./in-flight.ts";
 import { charsOf, entryAt, spanOf } from "./logs.ts";
 import { type Always, invariant, whileUp } from "./property.ts";
 import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, proposed, received, sends } from "./steps.ts";
-import { underWayTo } from "./under-way.ts";
 
 export const flowInvariants: readonly Always[] = [
   invariant(
@@ -24,7 +24,7 @@ export const flowInvariants: readonly Always[] = [
     "A leader takes a command if it is short enough and not too much is uncommitted, and only " +
       "then. It takes a batch if it would take each command in turn. One that hands over takes " +
       "none (§10.2).",
-    (fault, { event, config, before, after }) => {
+    (fail, { event, config, before, after }) => {
       const commands = proposed(event);
       if (commands === null || before.role.kind !== "leader") return true;
       if (before.role.transferTo !== null) return true;
@@ -42,7 +42,7 @@ export const flowInvariants: readonly Always[] = [
       const what = commands.length === 1 ? "a command" : "a batch";
       return (
         isTaken === mustTake ||
-        fault`${SERVER} ${isTaken ? "takes" : "refuses"} ${what} of ${total - waiting} characters
+        fail`${SERVER} ${isTaken ? "takes" : "refuses"} ${what} of ${total - waiting} characters
           with ${waiting} uncommitted; the limits are ${maxCommandChars} and ${maxUncommittedChars}`
       );
     },
@@ -51,7 +51,7 @@ export const flowInvariants: readonly Always[] = [
     "step",
     "A Batch Is Taken Whole And In Order",
     "A leader appends exactly the commands that were proposed, in their order, or none (§10.2.2).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       const commands = proposed(event);
       const [first, last] = [lastIndex(before.log) + 1, lastIndex(after.log)];
       if (commands === null || last < first) return true;
@@ -60,7 +60,7 @@ export const flowInvariants: readonly Always[] = [
       );
       return (
         (taken.length === commands.length && taken.every((it, i) => it === commands[i])) ||
-        fault`${SERVER} is asked for ${commands.join(" ")}, and appends ${taken.join(" ")}`
+        fail`${SERVER} is asked for ${commands.join(" ")}, and appends ${taken.join(" ")}`
       );
     },
   ),
@@ -69,7 +69,7 @@ export const flowInvariants: readonly Always[] = [
     "Messages Are As Full As They May Be",
     "An AppendEntries has as many entries as its limits of entries and characters allow, and no " +
       "more. A single entry may have more characters. Into a full window go none (§10.2).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "append-entries-request") return true;
         const { log } = step.after;
@@ -88,7 +88,7 @@ export const flowInvariants: readonly Always[] = [
         const rest = next > end ? [] : entriesBetween(log, next, next);
         return (
           (fits(entries) && (rest.length === 0 || !fits([...entries, ...rest]))) ||
-          fault`${SERVER} sends ${to} ${entries.length} entries with ${charsOf(entries)} characters
+          fail`${SERVER} sends ${to} ${entries.length} entries with ${charsOf(entries)} characters
             of a log that ends at ${lastIndex(log)}; the limits are ${maxEntriesPerMessage} and
             ${maxCharsPerMessage}`
         );
@@ -99,7 +99,7 @@ export const flowInvariants: readonly Always[] = [
     "Every AppendEntries Is Answered",
     "A follower accepts entries that follow an entry of its log, also when it has them already. " +
       "It rejects all others, and leaves none unanswered (§3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       if (message?.kind !== "append-entries-request") return true;
       if (isIgnored(step, "stale-term") || isRefused(step)) return true;
@@ -115,7 +115,7 @@ export const flowInvariants: readonly Always[] = [
           answer.matchIndex === prevLogIndex + entries.length;
       return (
         (isRight && answer?.to === from && more.length === 0) ||
-        fault`${SERVER} must ${isRejected ? "reject" : "accept"} what ${from} sent to follow index
+        fail`${SERVER} must ${isRejected ? "reject" : "accept"} what ${from} sent to follow index
           ${prevLogIndex}, but answers ${answerText(answer)}`
       );
     },
@@ -125,7 +125,7 @@ export const flowInvariants: readonly Always[] = [
     "A Pipeline Sends Nothing Twice",
     "When a peer acknowledges entries of a pipeline, its leader sends it only what it has not " +
       "sent yet (§10.2.2).",
-    (fault, step) => {
+    (fail, step) => {
       const { before } = step;
       const message = received(step);
       if (message?.kind !== "append-entries-accepted") return true;
@@ -138,7 +138,7 @@ export const flowInvariants: readonly Always[] = [
           sent.to === peer.id &&
           sent.entries.some(({ index }) => index < peer.nextIndex),
       );
-      return !again || fault`${SERVER} sends ${peer.id} entries again that are still in flight`;
+      return !again || fail`${SERVER} sends ${peer.id} entries again that are still in flight`;
     },
   ),
   invariant(
@@ -146,7 +146,7 @@ export const flowInvariants: readonly Always[] = [
     "What Is Sent Is In Flight",
     "A leader counts every AppendEntries that has entries as in flight, with its characters " +
       "(§10.2.2).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "append-entries-request" || message.entries.length === 0) return true;
         const { entries, prevLogIndex, to } = message;
@@ -155,7 +155,7 @@ export const flowInvariants: readonly Always[] = [
         return (
           peer === undefined ||
           peer.inFlight.some((it) => it.lastIndex === end && it.chars === chars) ||
-          fault`${SERVER} sends ${to} ${chars} characters up to index ${end}, and does not count
+          fail`${SERVER} sends ${to} ${chars} characters up to index ${end}, and does not count
             them as in flight`
         );
       }),
@@ -165,7 +165,7 @@ export const flowInvariants: readonly Always[] = [
     "A Broken Connection Loses What Was In Flight",
     "A leader that loses the connection to a peer goes on after what the peer has acknowledged. " +
       "A probe goes on where it was (§10.2.2).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       if (event.kind !== "peer-unreachable") return true;
       const [was, now] = [before, after].map((it) =>
         leadersPeers(it).find(({ id }) => id === event.peer),
@@ -174,7 +174,7 @@ export const flowInvariants: readonly Always[] = [
       const next = was.mode === "probe" ? was.nextIndex : was.matchIndex + 1;
       return (
         (now?.mode === "probe" && now.nextIndex === next && now.inFlight.length === 0) ||
-        fault`${SERVER} lost the connection to ${event.peer} and must go on at index ${next}`
+        fail`${SERVER} lost the connection to ${event.peer} and must go on at index ${next}`
       );
     },
   ),
@@ -183,7 +183,7 @@ export const flowInvariants: readonly Always[] = [
     "A Retry Frees Only The Room It Needs",
     "When a peer answers a heartbeat, the leader counts messages in flight as lost only while " +
       "the window is full (§10.2.2).",
-    (fault, { event, config, before, after }) => {
+    (fail, { event, config, before, after }) => {
       if (event.kind !== "message" || event.message.kind !== "heartbeat-response") return true;
       const { from } = event.message;
       const [was, now] = [before, after].map((it) =>
@@ -194,7 +194,7 @@ export const flowInvariants: readonly Always[] = [
         ({ lastIndex: end }, i) =>
           now.inFlight.some((it) => it.lastIndex === end) ||
           isFull(config, was.mode, was.inFlight.slice(i)) ||
-          fault`${SERVER} forgets that entries up to index ${end} are in flight to ${from}`,
+          fail`${SERVER} forgets that entries up to index ${end} are in flight to ${from}`,
       );
     },
   ),
@@ -202,16 +202,16 @@ export const flowInvariants: readonly Always[] = [
     "The Window Is Kept And Used",
     "A leader sends a peer more only while less is in flight than the limits of messages and " +
       "characters. In a pipeline it sends all that they allow (§10.2.2).",
-    (fault, { state, config }) =>
+    (fail, { state, config }) =>
       leadersPeers(state).every(({ id, mode, nextIndex, inFlight }) => {
         if (isFull(config, mode, inFlight.slice(0, -1))) {
-          return fault`${SERVER} sent ${id} more although what was in flight had reached a limit`;
+          return fail`${SERVER} sent ${id} more although what was in flight had reached a limit`;
         }
         return (
           mode !== "replicate" ||
           nextIndex > lastIndex(state.log) ||
           isFull(config, mode, inFlight) ||
-          fault`${SERVER} does not send ${id} the entry at ${nextIndex}, although it may`
+          fail`${SERVER} does not send ${id} the entry at ${nextIndex}, although it may`
         );
       }),
   ),
@@ -219,12 +219,12 @@ export const flowInvariants: readonly Always[] = [
     "The Network Holds No More Than The Window",
     "The AppendEntries with entries that a leader has sent a peer, and that are neither answered " +
       "nor known to be lost, stay within the limits of messages and characters (§10.2.2).",
-    (fault, { state, config, host }) =>
+    (fail, { state, config, host }) =>
       leadersPeers(state).every(({ id, mode }) => {
-        const underWay = underWayTo(id, state, host);
+        const underWay = inFlightTo(id, state, host);
         return (
           !isFull(config, mode, underWay.slice(0, -1)) ||
-          fault`${SERVER} has ${underWay.length} AppendEntries under way to ${id}: more than its
+          fail`${SERVER} has ${underWay.length} AppendEntries under way to ${id}: more than its
             window allows`
         );
       }),

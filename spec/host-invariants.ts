@@ -1,4 +1,4 @@
-/** The kernel beside what its host knows. Thesis §3.4, §4.2.3, §6.2. */
+/** Invariants that relate the kernel to its host's record. Thesis §3.4, §4.2.3, §6.2. */
 import { configurationOf, otherVoters, type State, type Timer } from "../kernel/index.ts";
 import {
   asksForMembership,
@@ -16,10 +16,10 @@ export const hostInvariants: readonly Always[] = [
   whileUp(
     "Needed Timers Run",
     "Every timer that a server waits for was started, and did not run out since (§3.4, §6.2).",
-    (fault, { state, config, host }) => {
+    (fail, { state, config, host }) => {
       const missing = neededTimers(config, state).find((timer) => !host.timers.includes(timer));
       return (
-        missing === undefined || fault`${SERVER} waits for its ${missing} timer, which does not run`
+        missing === undefined || fail`${SERVER} waits for its ${missing} timer, which does not run`
       );
     },
   ),
@@ -27,20 +27,20 @@ export const hostInvariants: readonly Always[] = [
     "The State Machine Has What Is Committed",
     "A host has given its state machine all that its server has committed, and nothing else. " +
       "After a restart it begins with the stored snapshot (§3.5, §5.1).",
-    (fault, { state: { commitIndex }, host: { applied } }) =>
+    (fail, { state: { commitIndex }, host: { applied } }) =>
       applied === commitIndex ||
-      fault`${SERVER} has committed up to index ${commitIndex}, but its state machine has
+      fail`${SERVER} has committed up to index ${commitIndex}, but its state machine has
         ${applied < 0 ? "a snapshot without bytes" : `index ${applied}`}`,
   ),
   whileUp(
     "Awaited Snapshots Are Under Way",
     "A leader waits only for a snapshot that it asked its host to send, and on which the host " +
       "has not reported yet (§5.1).",
-    (fault, { state, host }) => {
+    (fail, { state, host }) => {
       const lost = awaitedTransfers(state).find((it) => !isAmong(host.transfers, it));
       return (
         lost === undefined ||
-        fault`${SERVER} waits for its snapshot up to index ${lost.lastIndex} to reach ${lost.peer},
+        fail`${SERVER} waits for its snapshot up to index ${lost.lastIndex} to reach ${lost.peer},
           but nobody is sending it`
       );
     },
@@ -49,13 +49,13 @@ export const hostInvariants: readonly Always[] = [
     "step",
     "A Late Report Changes Nothing",
     "A leader ignores a report on a snapshot for which it does not wait (§5.1).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       const report = reportOf(event);
       return (
         report === null ||
         before === after ||
         isAmong(awaitedTransfers(before), report) ||
-        fault`${SERVER} does not wait for its snapshot up to index ${report.lastIndex} to reach
+        fail`${SERVER} does not wait for its snapshot up to index ${report.lastIndex} to reach
           ${report.peer}, and reacts to the report on it`
       );
     },
@@ -65,7 +65,7 @@ export const hostInvariants: readonly Always[] = [
     "A Transfer Is Awaited To Its End",
     "A leader waits for a snapshot to arrive until its host reports on the transfer, or the peer " +
       "has all that it brings (§5.1).",
-    (fault, { before, after, event }) => {
+    (fail, { before, after, event }) => {
       if (after.role.kind !== "leader") return true;
       const ended = awaitedTransfers(before).find((it) => !isAmong(awaitedTransfers(after), it));
       const peer = after.role.peers.find(({ id }) => id === ended?.peer);
@@ -74,7 +74,7 @@ export const hostInvariants: readonly Always[] = [
         peer === undefined ||
         reportOf(event)?.peer === ended.peer ||
         peer.matchIndex >= ended.lastIndex ||
-        fault`${SERVER} stops waiting for its snapshot to reach ${ended.peer}, which is under way`
+        fail`${SERVER} stops waiting for its snapshot to reach ${ended.peer}, which is under way`
       );
     },
   ),
@@ -83,15 +83,15 @@ export const hostInvariants: readonly Always[] = [
     "A Report Says Where To Go On",
     "After a snapshot arrived, its leader goes on after it. After a failure, the leader goes on " +
       "after what the peer is known to have (§5.1).",
-    (fault, { event, before, after: { role } }) => {
+    (fail, { event, before, after: { role } }) => {
       const report = reportOf(event);
       if (report === null || !isAmong(awaitedTransfers(before), report)) return true;
       const peer = role.kind === "leader" && role.peers.find(({ id }) => id === report.peer);
-      if (!peer) return fault`${SERVER} forgets ${report.peer}, which got a snapshot`;
+      if (!peer) return fail`${SERVER} forgets ${report.peer}, which got a snapshot`;
       const known = event.kind === "snapshot-sent" ? report.lastIndex : peer.matchIndex;
       return (
         (peer.mode === "probe" && peer.nextIndex === known + 1) ||
-        fault`${SERVER} must go on with ${peer.id} at index ${known + 1}, not ${peer.nextIndex}`
+        fail`${SERVER} must go on with ${peer.id} at index ${known + 1}, not ${peer.nextIndex}`
       );
     },
   ),
@@ -101,14 +101,14 @@ export const hostInvariants: readonly Always[] = [
     "A server starts its election timer anew when it hears its leader, votes, campaigns, begins " +
       "or ends to lead, hands over, or has checked its quorum, and at no other time. The same " +
       "goes for the other timers (§3.4, §4.2.3, §6.2).",
-    (fault, step) => {
+    (fail, step) => {
       const started = startedTimers(step.effects);
       const wrong = mustStart.find(([timer, isDue]) => started.includes(timer) !== isDue(step));
       if (wrong === undefined) return true;
       const [timer] = wrong;
       return started.includes(timer)
-        ? fault`${SERVER} starts its ${timer} timer again without a reason`
-        : fault`${SERVER} does not start its ${timer} timer again`;
+        ? fail`${SERVER} starts its ${timer} timer again without a reason`
+        : fail`${SERVER} does not start its ${timer} timer again`;
     },
   ),
   invariant(
@@ -116,7 +116,7 @@ export const hostInvariants: readonly Always[] = [
     "Every Other Voter Is Asked",
     "A server that campaigns asks all other voters. So does a learner that hears no leader, to " +
       "learn whether it is still a member (§3.4, §9.6).",
-    (fault, step) => {
+    (fail, step) => {
       const { config, before, after } = step;
       const isElection = after.role.kind === "candidate" && after.currentTerm > before.currentTerm;
       if (!isElection && !campaigns(step)) return true;
@@ -127,14 +127,14 @@ export const hostInvariants: readonly Always[] = [
       );
       const others = otherVoters(configurationOf(after), config.id);
       const missed = others.find((id) => !asked.includes(id));
-      return missed === undefined || fault`${SERVER} campaigns, but does not ask ${missed}`;
+      return missed === undefined || fail`${SERVER} campaigns, but does not ask ${missed}`;
     },
   ),
 ];
 
 /**
- * When a step must start a timer anew. Leases are left out: a lease timer that started earlier only
- * ends the lease earlier.
+ * When a step must start a timer again. Leases are left out: a lease timer that started earlier
+ * only ends the lease earlier.
  */
 const mustStart: readonly (readonly [Timer, (step: KernelStep) => boolean])[] = [
   ["election", (step) => hearsLeader(step) || votes(step) || campaigns(step) || leads(step)],

@@ -1,6 +1,6 @@
 /**
- * What a host knows of its server without asking it: from the events that it gave and the effects
- * that came out. Checkers keep this record beside the kernel's state, and compare the two.
+ * The host's record of a server: ghost state derived from its events and effects alone. Checkers
+ * keep this record beside the kernel's state, and compare the two.
  *
  * The record only keeps what the server still waits for. Everything else may happen late or never,
  * and must change nothing. So with a correct kernel the record follows from the state, and a search
@@ -21,15 +21,15 @@ import {
   type Timer,
   transferOf,
 } from "../kernel/index.ts";
+import { inFlightAfter } from "./in-flight.ts";
 import type { HostRecord, KernelStep } from "./property.ts";
-import { underWayAfter } from "./under-way.ts";
 
 export const allTimers: readonly Timer[] = ["election", "minimum-election", "heartbeat", "lease"];
 
 /** The last entry of a state machine that was given a snapshot without bytes. */
 const UNUSABLE = -1;
 
-/** Of a server that is down. */
+/** The record of a server that is down. */
 export const nothingKnown: HostRecord = { timers: [], transfers: [], heard: [], applied: 0 };
 
 /** Whether a leader answers reads by its clock, or will once the round is confirmed (§6.4.1). */
@@ -65,7 +65,6 @@ export function timerOf({ kind }: { readonly kind: string }): Timer | null {
   return allTimers.find((timer) => kind === `${timer}-timeout`) ?? null;
 }
 
-/** The timers that `effects` start. */
 export function startedTimers(effects: readonly Effect[]): readonly Timer[] {
   return effects.flatMap((effect) => (effect.kind === "reset-timer" ? [effect.timer] : []));
 }
@@ -97,7 +96,7 @@ export function hostAfter(step: KernelStep): HostRecord {
     transfers: awaitedTransfers(after).filter((it) => isAmong(open, it)),
     heard: heardAfter(step),
     applied: appliedAfter(host.applied, effects),
-    ...underWayAfter(step),
+    ...inFlightAfter(step),
   };
 }
 
@@ -109,7 +108,6 @@ export function awaitedTransfers({ role, currentTerm: term }: State): readonly S
     .map(({ id, nextIndex }) => ({ peer: id, term, lastIndex: nextIndex - 1 }));
 }
 
-/** Whether `transfers` hold this one. */
 export function isAmong(
   transfers: readonly SnapshotTransfer[],
   { peer, term, lastIndex }: SnapshotTransfer,

@@ -1,5 +1,5 @@
 /**
- * What must hold of a cluster.
+ * The properties of a Raft cluster.
  * @module quorate/spec
  */
 import { oneChangeAtATime } from "./changes.ts";

@@ -1,6 +1,6 @@
 /**
- * Changes of the members, judged in the checker's own words. Thesis §4.1 (in force when appended),
- * §4.2.1 (catching up), §4.2.2 (removing the leader), §4.3 (joint consensus).
+ * Invariants of membership changes, stated independently of the kernel's code. Thesis §4.1 (in
+ * force when appended), §4.2.1 (catching up), §4.2.2 (removing the leader), §4.3 (joint consensus).
  */
 import {
   type Configuration,
@@ -22,7 +22,7 @@ function latest({ configurations }: State): { index: number; configuration: Conf
 
 const NOBODY: Configuration = { voters: [], outgoingVoters: [], learners: [] };
 
-function holdsMost(half: readonly ServerId[], members: readonly ServerId[]): boolean {
+function isMajority(half: readonly ServerId[], members: readonly ServerId[]): boolean {
   return half.filter((id) => members.includes(id)).length * 2 > half.length;
 }
 
@@ -30,8 +30,8 @@ function holdsMost(half: readonly ServerId[], members: readonly ServerId[]): boo
 function isMajorityOfEach(configuration: Configuration, members: readonly ServerId[]): boolean {
   const { voters, outgoingVoters } = configuration;
   return (
-    holdsMost(voters, members) &&
-    (outgoingVoters.length === 0 || holdsMost(outgoingVoters, members))
+    isMajority(voters, members) &&
+    (outgoingVoters.length === 0 || isMajority(outgoingVoters, members))
   );
 }
 
@@ -75,13 +75,13 @@ export const membershipInvariants: readonly Always[] = [
     "Voters Change By Joint Consensus",
     "Voters change in two steps: to the joint configuration of both, then to the new alone " +
       "(thesis §4.3).",
-    (fault, { state: { configurations } }) =>
+    (fail, { state: { configurations } }) =>
       configurations.every(({ index, configuration }, i) => {
         const before = configurations[i - 1]?.configuration;
         return (
           before === undefined ||
           mayFollow(before, configuration) ||
-          fault`${SERVER} has the members ${membersText(configuration)} at index ${index} right
+          fail`${SERVER} has the members ${membersText(configuration)} at index ${index} right
             after ${membersText(before)}`
         );
       }),
@@ -89,7 +89,7 @@ export const membershipInvariants: readonly Always[] = [
   whileUp(
     "The Log Decides Who Is A Member",
     "The configurations in force are those of the log's entries, and no others (thesis §4.1).",
-    (fault, { state: { configurations, log } }) => {
+    (fail, { state: { configurations, log } }) => {
       const written = entriesOf(log).flatMap(({ payload }) =>
         payload.kind === "configuration" ? [payload.configuration] : [],
       );
@@ -98,7 +98,7 @@ export const membershipInvariants: readonly Always[] = [
         const inLog = written[i];
         return (
           (inLog !== undefined && sameConfiguration(inLog, configuration)) ||
-          fault`${SERVER} uses the members ${membersText(configuration)} of index ${index}, but its
+          fail`${SERVER} uses the members ${membersText(configuration)} of index ${index}, but its
             log says ${inLog === undefined ? "nothing" : membersText(inLog)}`
         );
       });
@@ -108,7 +108,7 @@ export const membershipInvariants: readonly Always[] = [
     "A Joint Configuration Is Left Once Committed",
     "A leader leaves a joint configuration as soon as that is committed, and not before " +
       "(thesis §4.3).",
-    (fault, { state }) => {
+    (fail, { state }) => {
       const { role, configurations, commitIndex, log, currentTerm } = state;
       if (role.kind !== "leader") return true;
       const { index, configuration } = latest(state);
@@ -116,7 +116,7 @@ export const membershipInvariants: readonly Always[] = [
         return (
           index > commitIndex ||
           !hasCommittedInTerm(state) ||
-          fault`${SERVER} has committed the joint configuration at index ${index}, and stays in it`
+          fail`${SERVER} has committed the joint configuration at index ${index}, and stays in it`
         );
       }
       const before = configurations.at(-2);
@@ -125,7 +125,7 @@ export const membershipInvariants: readonly Always[] = [
       return (
         termAt(log, index) !== currentTerm ||
         before.index <= commitIndex ||
-        fault`${SERVER} leaves the joint configuration at index ${before.index}, but has committed
+        fail`${SERVER} leaves the joint configuration at index ${before.index}, but has committed
           only up to ${commitIndex}`
       );
     },
@@ -134,14 +134,14 @@ export const membershipInvariants: readonly Always[] = [
     "A Removed Leader Hands Over",
     "Once a configuration without it is committed, a leader hands over to one of its voters " +
       "(thesis §3.10, §4.2.2).",
-    (fault, { id, state }) => {
+    (fail, { id, state }) => {
       const { index, configuration } = latest(state);
       return (
         state.role.kind !== "leader" ||
         !hasCommittedInTerm(state) ||
         !isRemoved(state, id) ||
         configuration.voters.includes(state.role.transferTo ?? "") ||
-        fault`${SERVER} leads on although the members at index ${index}, which are committed, are
+        fail`${SERVER} leads on although the members at index ${index}, which are committed, are
           ${membersText(configuration)}`
       );
     },
@@ -151,13 +151,13 @@ export const membershipInvariants: readonly Always[] = [
     "A Leader Leads Until Its Removal Is Committed",
     "A leader steps down for a later term, a lost quorum, or its own removal once that is " +
       "committed. Nothing else ends its term (thesis §4.2.2).",
-    (fault, { before, after, event, config }) => {
+    (fail, { before, after, event, config }) => {
       if (before.role.kind !== "leader" || after.role.kind === "leader") return true;
       if (after.currentTerm > before.currentTerm || event.kind === "election-timeout") return true;
       const { index, configuration } = latest(after);
       return (
         (index <= after.commitIndex && !configuration.voters.includes(config.id)) ||
-        fault`${SERVER} stops leading term ${after.currentTerm} with no reason to`
+        fail`${SERVER} stops leading term ${after.currentTerm} with no reason to`
       );
     },
   ),
@@ -166,7 +166,7 @@ export const membershipInvariants: readonly Always[] = [
     "A Majority Of Each Half Elects",
     "A candidate wins with a majority of the voters. In a joint configuration it needs one " +
       "of the old voters and one of the new (thesis §3.4, §4.3).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, event, config } = step;
       if (before.role.kind === "leader" || after.role.kind !== "leader") return true;
       const voters = before.role.kind === "candidate" ? [...before.role.votesGranted] : [];
@@ -179,7 +179,7 @@ export const membershipInvariants: readonly Always[] = [
       const { configuration } = latest(before);
       return (
         isMajorityOfEach(configuration, voters) ||
-        fault`${SERVER} wins term ${after.currentTerm} with the votes of ${voters}; the voters are
+        fail`${SERVER} wins term ${after.currentTerm} with the votes of ${voters}; the voters are
           ${membersText(configuration)}`
       );
     },
@@ -187,12 +187,12 @@ export const membershipInvariants: readonly Always[] = [
   whileUp(
     "Enough Votes Win",
     "Nobody goes on asking for votes that has a majority of each half (thesis §3.4, §4.3, §9.6).",
-    (fault, { state }) => {
+    (fail, { state }) => {
       const { role } = state;
       if (role.kind !== "candidate" && role.kind !== "pre-candidate") return true;
       return (
         !isMajorityOfEach(latest(state).configuration, role.votesGranted) ||
-        fault`${SERVER} is still ${role.kind} with the votes of ${role.votesGranted}`
+        fail`${SERVER} is still ${role.kind} with the votes of ${role.votesGranted}`
       );
     },
   ),
@@ -201,14 +201,14 @@ export const membershipInvariants: readonly Always[] = [
     "A Majority Of Each Half Keeps A Leader",
     "A leader steps down if it has not heard a majority of each set of voters for an election " +
       "timeout, and only then (thesis §6.2, §4.3).",
-    (fault, { before, after, event, config, host: { heard } }) => {
+    (fail, { before, after, event, config, host: { heard } }) => {
       if (event.kind !== "election-timeout" || before.role.kind !== "leader") return true;
       if (!config.checkQuorum || isRemoved(before, config.id)) return true;
       const { configuration } = latest(before);
       const isHeard = isMajorityOfEach(configuration, [config.id, ...heard]);
       return (
         isHeard === (after.role.kind === "leader") ||
-        fault`${SERVER} heard ${heard} since its last check and
+        fail`${SERVER} heard ${heard} since its last check and
           ${isHeard ? "steps down" : "leads on"}; the voters are ${membersText(configuration)}`
       );
     },
@@ -217,13 +217,13 @@ export const membershipInvariants: readonly Always[] = [
     "step",
     "A Removed Leader Leaves In Time",
     "A leader that was removed leads for at most another election timeout (thesis §4.2.2).",
-    (fault, { before, after, event, config }) => {
+    (fail, { before, after, event, config }) => {
       const isLeaving = before.role.kind === "leader" && isRemoved(before, config.id);
       return (
         event.kind !== "election-timeout" ||
         after.role.kind !== "leader" ||
         !isLeaving ||
-        fault`${SERVER} was removed, and leads on after an election timeout`
+        fail`${SERVER} was removed, and leads on after an election timeout`
       );
     },
   ),
@@ -232,7 +232,7 @@ export const membershipInvariants: readonly Always[] = [
     "A Leader Counts Silence",
     "A leader counts its election timeouts since each peer answered it in this term, up to two " +
       "(thesis §6.2).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, event } = step;
       if (before.role.kind !== "leader" || after.role.kind !== "leader") return true;
       const known = new Map(before.role.peers.map(({ id, silentFor }) => [id, silentFor]));
@@ -246,7 +246,7 @@ export const membershipInvariants: readonly Always[] = [
       });
       return (
         wrong === undefined ||
-        fault`${SERVER} counts ${wrong.silentFor} election timeouts since ${wrong.id} answered, but
+        fail`${SERVER} counts ${wrong.silentFor} election timeouts since ${wrong.id} answered, but
           there were ${known.get(wrong.id) ?? 2} before this step`
       );
     },
@@ -256,7 +256,7 @@ export const membershipInvariants: readonly Always[] = [
     "A Change Needs Servers That Answer",
     "A leader starts a change only if a majority of each set of voters, and each new voter, have " +
       "answered lately, unless an operator insists: nothing can undo a change (§4.1).",
-    (fault, { before, after, event, config }) => {
+    (fail, { before, after, event, config }) => {
       if (event.kind !== "propose-configuration" || event.force) return true;
       if (before.role.kind !== "leader" || lastIndex(after.log) === lastIndex(before.log))
         return true;
@@ -267,7 +267,7 @@ export const membershipInvariants: readonly Always[] = [
       const unheard = event.voters.filter((id) => !voters.includes(id) && !alive.includes(id));
       return (
         (isMajorityOfEach(next, alive) && unheard.length === 0) ||
-        fault`${SERVER} starts a change to the voters ${event.voters}, but only ${alive} have
+        fail`${SERVER} starts a change to the voters ${event.voters}, but only ${alive} have
           answered lately`
       );
     },
@@ -278,7 +278,7 @@ export const membershipInvariants: readonly Always[] = [
     "A leader takes a change of the members if it knows what is committed, no change or transfer " +
       "is open, and the members differ. Only silence and missing entries may speak against it, " +
       "and an operator may insist (§4.1, §4.2.1).",
-    (fault, { before, after, event }) => {
+    (fail, { before, after, event }) => {
       const { role, commitIndex } = before;
       if (event.kind !== "propose-configuration" || role.kind !== "leader") return true;
       const { index, configuration } = latest(before);
@@ -295,7 +295,7 @@ export const membershipInvariants: readonly Always[] = [
       return (
         mayRefuse ||
         lastIndex(after.log) > lastIndex(before.log) ||
-        fault`${SERVER} refuses to change the voters to ${event.voters} without a reason`
+        fail`${SERVER} refuses to change the voters to ${event.voters} without a reason`
       );
     },
   ),
@@ -304,7 +304,7 @@ export const membershipInvariants: readonly Always[] = [
     "A Removed Server Is Told",
     "A refused vote says since when the candidate is no member, if a committed configuration " +
       "leaves it out. Nothing that is not committed counts (thesis §4.2.3).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         const isAnswer =
           message.kind === "pre-vote-response" || message.kind === "request-vote-response";
@@ -317,7 +317,7 @@ export const membershipInvariants: readonly Always[] = [
         const since = isMember || index === 0 ? undefined : index;
         return (
           message.removedAt === since ||
-          fault`${SERVER} tells ${message.to} that it was removed at
+          fail`${SERVER} tells ${message.to} that it was removed at
             ${message.removedAt ?? "no index"}; the members committed at ${index} are
             ${membersText(configuration)}`
         );
@@ -328,7 +328,7 @@ export const membershipInvariants: readonly Always[] = [
     "Every Candidate Is Answered",
     "A server answers whoever asks it for a vote. It may leave out a member that disturbs the " +
       "leader, because that leader will be heard (thesis §3.4, §4.2.3).",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       if (request?.kind !== "request-vote-request" && request?.kind !== "pre-vote-request")
         return true;
@@ -342,7 +342,7 @@ export const membershipInvariants: readonly Always[] = [
       return (
         mayIgnore ||
         sends(step).some(({ message }) => message.to === request.from) ||
-        fault`${SERVER} does not answer ${request.from}, which asks for its vote in term
+        fail`${SERVER} does not answer ${request.from}, which asks for its vote in term
           ${request.term}`
       );
     },
@@ -351,7 +351,7 @@ export const membershipInvariants: readonly Always[] = [
     "step",
     "A Removed Server Learns It",
     "A server that is told of its removal tells its host, unless it knows a later configuration.",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       const isAnswer =
         message?.kind === "pre-vote-response" || message?.kind === "request-vote-response";
@@ -359,7 +359,7 @@ export const membershipInvariants: readonly Always[] = [
       const isNews = since > 0 && since >= latest(step.before).index;
       return (
         step.effects.some(({ kind }) => kind === "removed") === isNews ||
-        fault`${SERVER} is told that it was removed at ${since}, knows the members of
+        fail`${SERVER} is told that it was removed at ${since}, knows the members of
           ${latest(step.before).index}, and ${isNews ? "does not tell" : "tells"} its host`
       );
     },
@@ -369,7 +369,7 @@ export const membershipInvariants: readonly Always[] = [
     "Only Caught-Up Learners Are Promoted",
     "A learner becomes a voter only once it holds all that is committed, or more than its round " +
       "brings, unless an operator insists (thesis §4.2.1).",
-    (fault, { before, after, event }) => {
+    (fail, { before, after, event }) => {
       if (event.kind !== "propose-configuration" || event.force) return true;
       if (before.role.kind !== "leader") return true;
       const { voters } = latest(after).configuration;
@@ -381,7 +381,7 @@ export const membershipInvariants: readonly Always[] = [
         return (
           !voters.includes(id) ||
           (peer !== undefined && keepsPace(peer, before.commitIndex)) ||
-          fault`${SERVER} makes ${id} a voter, but ${id} has only ${matchIndex} of
+          fail`${SERVER} makes ${id} a voter, but ${id} has only ${matchIndex} of
             ${before.commitIndex} committed entries`
         );
       });

@@ -1,6 +1,6 @@
 /**
- * What correct servers may say, and what others may make of it. This holds of clusters, not of the
- * kernel alone: a kernel that is sent nonsense refuses it.
+ * Invariants of the messages between correct servers. They hold for clusters, not for one kernel
+ * with arbitrary input, which refuses invalid messages.
  */
 import type { IgnoreReason } from "../kernel/index.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
@@ -51,13 +51,13 @@ export const messageInvariants: readonly Always[] = [
     "Nothing Impossible Arrives",
     "In a correct cluster no server receives a message that it must refuse as impossible " +
       "(thesis §3.6.3).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       const reason = IMPOSSIBLE.find((it) => isIgnored(step, it));
       return (
         message === null ||
         reason === undefined ||
-        fault`${SERVER} is sent what no correct server sends: ${message.kind} of term
+        fail`${SERVER} is sent what no correct server sends: ${message.kind} of term
           ${message.term} from ${message.from} (${reason})`
       );
     },
@@ -67,13 +67,13 @@ export const messageInvariants: readonly Always[] = [
     "A Follower Commits What Its Leader Vouched For",
     "A follower commits no more than its leader did, and nothing of its own log that the same " +
       "message has not compared (thesis Figure 3.1).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after } = step;
       const limit = Math.max(before.commitIndex, vouchedFor(step));
       return (
         before.role.kind === "leader" ||
         after.commitIndex <= limit ||
-        fault`${SERVER} commits up to index ${after.commitIndex}, but may only up to ${limit}`
+        fail`${SERVER} commits up to index ${after.commitIndex}, but may only up to ${limit}`
       );
     },
   ),
@@ -82,13 +82,13 @@ export const messageInvariants: readonly Always[] = [
     "An Acknowledgement Vouches For Its Message",
     "A follower acknowledges exactly what the message has compared and brought. After a snapshot " +
       "it acknowledges the snapshot's end, or its commit index if that is higher (thesis §3.5).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "append-entries-accepted") return true;
         const index = acknowledgeable(step);
         return (
           message.matchIndex === index ||
-          fault`${SERVER} acknowledges index ${message.matchIndex} to ${message.to}, but may
+          fail`${SERVER} acknowledges index ${message.matchIndex} to ${message.to}, but may
             acknowledge ${index ?? "nothing"}`
         );
       }),

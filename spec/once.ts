@@ -1,8 +1,8 @@
-/** Results that are remembered with the object they were made from. */
+/** Memoisation by object identity. */
 
 /**
- * `make`, called once for each object. Data of the kernel never changes, so the first result holds
- * for good. It is frozen: whoever gets it may remember what they make of it in turn.
+ * `make`, called once for each object. Kernel data is immutable, so the result stays valid. It is
+ * frozen, so that it can be a memoisation key in turn.
  */
 export function once<From extends object, To extends object>(
   make: (from: From) => To,

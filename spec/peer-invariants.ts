@@ -1,4 +1,4 @@
-/** What a leader notes of its peers for later: who is lost, and learners' rounds. Thesis §4.2.1. */
+/** Invariants of a leader's peer tracking: unreachable peers and catch-up rounds. Thesis §4.2.1. */
 import { configurationOf, isVoter, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { awaitedTransfers, isAmong, isAnswerToLeader } from "./host.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
@@ -29,11 +29,11 @@ export const peerInvariants: readonly Always[] = [
     "A Lost Peer Stays Lost Until It Answers",
     "After a broken connection or a failed snapshot, a leader counts the peer as unreachable " +
       "until its next answer, and at no other time.",
-    (fault, step) =>
+    (fail, step) =>
       peersOf(step.after).every(
         ({ id, isUnreachable = false }) =>
           isUnreachable === isLost(step, id) ||
-          fault`${SERVER} counts ${id} as ${isUnreachable ? "unreachable" : "reachable"}, against
+          fail`${SERVER} counts ${id} as ${isUnreachable ? "unreachable" : "reachable"}, against
             what it was told last`,
       ),
   ),
@@ -41,12 +41,12 @@ export const peerInvariants: readonly Always[] = [
     "step",
     "A Lost Peer Gets No Snapshot",
     "A leader starts no snapshot transfer to a peer that is lost and has not answered (§5.1).",
-    (fault, step) =>
+    (fail, step) =>
       step.effects.every(
         (effect) =>
           effect.kind !== "send-snapshot" ||
           !isLost(step, effect.message.to) ||
-          fault`${SERVER} sends ${effect.message.to} a snapshot, although it has lost that peer`,
+          fail`${SERVER} sends ${effect.message.to} a snapshot, although it has lost that peer`,
       ),
   ),
   invariant(
@@ -54,7 +54,7 @@ export const peerInvariants: readonly Always[] = [
     "A Round Lasts An Election Timeout",
     "A learner's round brings the whole log as it was at the leader's last election timeout, or " +
       "when the leader began to track the learner (§4.2.1).",
-    (fault, { before, after, event }) =>
+    (fail, { before, after, event }) =>
       peersOf(after).every(({ id, roundEnd }) => {
         if (isVoter(configurationOf(after), id)) return true;
         const was = peersOf(before).find((it) => it.id === id);
@@ -64,7 +64,7 @@ export const peerInvariants: readonly Always[] = [
         const end = isNew ? lastIndex(after.log) : kept;
         return (
           roundEnd === end ||
-          fault`${SERVER} ends the round of ${id} at index ${roundEnd ?? "none"}, not
+          fail`${SERVER} ends the round of ${id} at index ${roundEnd ?? "none"}, not
             ${end ?? "none"}`
         );
       }),

@@ -22,17 +22,17 @@ import type { Named, RunningServer } from "./property.ts";
 /** The name under which a state from which the goals cannot be reached is reported. */
 export const PROGRESS = "Progress";
 
-/** What Progress demands, in a sentence. */
+/** The statement of Progress. */
 export const PROGRESS_RULE =
   "From every reachable state, if faults stop (no crash, no loss, no duplicate, no partition, no " +
   "election timeout under a leader of the highest term), there is a way to a state in which one " +
   "leader is followed by all, every log is its log and committed, changes of the members, " +
   "transfers and reads have ended, and a new command is committed (§3.9).";
 
-/** The name under which a cluster is reported that may never get back to work, although it can. */
+/** The name under which a fair run that never reaches the goals is reported. */
 export const FAIR_PROGRESS = "Progress In Every Fair Run";
 
-/** What that demands, in a sentence. */
+/** The statement of fair progress. */
 export const FAIR_PROGRESS_RULE =
   "From every reachable state, if faults stop, every run gets to such a state in which messages " +
   "arrive, writes complete, and each timer that can fire again and again does (§3.9).";
@@ -63,7 +63,7 @@ export function holdsNewCommand({ log, currentTerm }: State): boolean {
   return false;
 }
 
-/** What holds of a cluster that has nothing left to do. */
+/** The goals of a quiescent cluster. */
 export const quiescence: readonly Goal[] = [
   {
     name: "Leader Followed",

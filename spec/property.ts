@@ -1,6 +1,6 @@
 /**
- * Properties as data. Each names the narrowest view of a cluster that decides it, so that a
- * checker may remember its verdict for that view, and a naive evaluator needs no knowledge of it.
+ * Properties as data. Each names the narrowest view of a cluster that decides it, so that a checker
+ * may memoise its verdict by that view, and a naive evaluator needs no special cases.
  */
 import type {
   Configuration,
@@ -18,7 +18,7 @@ import type {
   Timer,
 } from "../kernel/index.ts";
 import type { withSessions } from "../state-machine/index.ts";
-import { type Fault, type Reason, reasonOf, silent } from "./reason.ts";
+import { type Fail, type Reason, reasonOf, silent } from "./reason.ts";
 
 /** What a host knows of its server without asking the kernel: see `host.ts`. */
 export interface HostRecord {
@@ -71,7 +71,7 @@ export interface CommittedEntry {
   readonly committedInTerm: Term;
 }
 
-/** What became of a read that a client asked for. */
+/** The outcome of a client's read. */
 export interface ReadRecord {
   readonly read: string;
   /** How many entries were committed when it was asked; 0 once it ended well. */
@@ -82,17 +82,14 @@ export interface ReadRecord {
   readonly index?: LogIndex;
 }
 
-/** The entries that were committed, and what was in force before the first of them. */
+/** The committed entries, and the bootstrap configuration. */
 export interface CommittedHistory {
   readonly founding: Configuration;
   /** The first entry to be committed at index i + 1. */
   readonly committed: readonly CommittedEntry[];
 }
 
-/**
- * What has happened so far, and only proofs need: history variables in TLA+'s sense. A pure
- * fold of what servers can be seen to do.
- */
+/** History variables in TLA+'s sense: a pure fold of the servers' observable steps. */
 export interface History extends CommittedHistory {
   /** Who was elected in term i + 1, each name once, sorted. */
   readonly leaders: readonly (readonly ServerId[])[];
@@ -106,7 +103,7 @@ export interface LogSpan {
   readonly entries: readonly Entry[];
 }
 
-/** What the properties over logs see of a server: nothing else may sway them. */
+/** The projection of a server that log properties may depend on. */
 export interface LogView {
   /** The server's log; while it is down, what it stored of it. */
   readonly log: LogSpan;
@@ -121,11 +118,11 @@ export interface LogView {
 /** What all properties have. */
 export interface Named {
   readonly name: string;
-  /** What is demanded, in a sentence, with its source. */
+  /** The property in a sentence, with its source. */
   readonly rule: string;
 }
 
-/** What a property may look at, by the word that says so. */
+/** The arguments of a property, by kind of view. */
 export interface Views {
   /** Every server, up or down. */
   readonly server: [server: ServerView];
@@ -146,7 +143,7 @@ export interface AlwaysOver<Over extends keyof Views> extends Named {
   readonly kind: "always";
   readonly over: Over;
   readonly holds: (...view: Views[Over]) => boolean;
-  /** Why it does not hold; null where it does. The same rule, asked for its words. */
+  /** The reason for a violation; null if the property holds. */
   readonly why: (...view: Views[Over]) => Reason | null;
 }
 
@@ -154,22 +151,22 @@ export interface AlwaysOver<Over extends keyof Views> extends Named {
 export type Always = { readonly [Over in keyof Views]: AlwaysOver<Over> }[keyof Views];
 
 /**
- * A property. `demand` is its rule: true, or false after it told `fault` what is wrong. Checkers
+ * Declares a safety property. `predicate` returns true, or false through the tag `fail`. Checkers
  * call `holds` for every view, and `why` once, for the view that fails.
  */
 export function invariant<Over extends keyof Views>(
   over: Over,
   name: string,
   rule: string,
-  demand: (fault: Fault, ...view: Views[Over]) => boolean,
+  predicate: (fail: Fail, ...view: Views[Over]) => boolean,
 ): AlwaysOver<Over> {
   return {
     kind: "always",
     over,
     name,
     rule,
-    holds: (...view) => demand(silent, ...view),
-    why: (...view) => reasonOf((fault) => demand(fault, ...view)),
+    holds: (...view) => predicate(silent, ...view),
+    why: (...view) => reasonOf((fail) => predicate(fail, ...view)),
   };
 }
 
@@ -177,17 +174,17 @@ export function invariant<Over extends keyof Views>(
 export function whileUp(
   name: string,
   rule: string,
-  demand: (fault: Fault, server: RunningServer) => boolean,
+  predicate: (fail: Fail, server: RunningServer) => boolean,
 ): AlwaysOver<"server"> {
-  return invariant("server", name, rule, (fault, server) => {
-    return server.state === null || demand(fault, server as RunningServer);
+  return invariant("server", name, rule, (fail, server) => {
+    return server.state === null || predicate(fail, server as RunningServer);
   });
 }
 
 /** What a change of the members may do. */
 export type KindOfChange = "changes voters" | "adds" | "removes" | "promotes" | "demotes";
 
-/** The least a run must allow before it can be asked to reach something. */
+/** The minimum bounds under which a `sometimes` property must be reached. */
 export interface Needs {
   readonly servers?: number;
   readonly terms?: number;
@@ -230,5 +227,5 @@ export type Sometimes = Named & { readonly kind: "sometimes"; readonly needs: Ne
     | { readonly over: "restart"; readonly reached: (server: ServerView) => boolean }
   );
 
-/** Something demanded of a cluster. */
+/** A safety or reachability property. */
 export type Property = Always | Sometimes;

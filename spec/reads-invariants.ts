@@ -78,7 +78,7 @@ export const readsInvariants: readonly Always[] = [
     "Reads Are Confirmed By A Quorum",
     "A leader answers a read only after a quorum has confirmed it since the read was asked, or " +
       "under a lease (thesis §6.4).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, config } = step;
       const round = readsOf(before)?.round ?? null;
       const isInRound = (name: ReadName): boolean =>
@@ -89,7 +89,7 @@ export const readsInvariants: readonly Always[] = [
         return (
           (!isInRound(name) && mayBeLeased) ||
           isQuorum(configurationOf(after), members) ||
-          fault`${SERVER} answers read ${name.read}, which only ${members} confirmed`
+          fail`${SERVER} answers read ${name.read}, which only ${members} confirmed`
         );
       });
     },
@@ -99,14 +99,14 @@ export const readsInvariants: readonly Always[] = [
     "A Lease Starts With Its Round",
     "The lease timer starts when a round begins, before its heartbeats leave. Only a round that " +
       "began with the timer gives a lease (thesis §6.4.1).",
-    (fault, { before, after, effects }) => {
+    (fail, { before, after, effects }) => {
       const [was, is] = [readsOf(before), readsOf(after)];
       const isStarted = effects.some(startsLeaseTimer);
       const isNewRound = is?.round?.givesLease === true && is.round.context !== was?.round?.context;
       const isNewLease = is?.lease === true && was?.lease !== true;
       return (
         ((!isNewRound || isStarted) && (!isNewLease || isStarted || !!was?.round?.givesLease)) ||
-        fault`${SERVER} ${isNewLease ? "has a lease" : "begins a round"} without the lease timer`
+        fail`${SERVER} ${isNewLease ? "has a lease" : "begins a round"} without the lease timer`
       );
     },
   ),
@@ -115,7 +115,7 @@ export const readsInvariants: readonly Always[] = [
     "A Lease Ends In Time",
     "No lease is left when the lease timer runs out, or when other members may elect " +
       "(thesis §6.4.1).",
-    (fault, { before, event, after, effects }) => {
+    (fail, { before, event, after, effects }) => {
       const isChanged = !sameConfiguration(configurationOf(before), configurationOf(after));
       if (event.kind !== "lease-timeout" && !isChanged) return true;
       const reads = readsOf(after);
@@ -123,7 +123,7 @@ export const readsInvariants: readonly Always[] = [
       return (
         !isLeased ||
         effects.some(startsLeaseTimer) ||
-        fault`${SERVER} keeps its lease although ${isChanged ? "the members change" : "it ran out"}`
+        fail`${SERVER} keeps its lease although ${isChanged ? "the members change" : "it ran out"}`
       );
     },
   ),
@@ -132,7 +132,7 @@ export const readsInvariants: readonly Always[] = [
     "A Told Target Costs The Term's Leases",
     "A leader that uses leases remembers for the rest of its term that it told another server to " +
       "campaign: that server may obey at any later time (thesis §4.2.3).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, config } = step;
       if (after.role.kind !== "leader" || !config.leaseReads || !config.checkQuorum) return true;
       const isTold = sends(step).some(({ message }) => message.kind === "timeout-now-request");
@@ -140,7 +140,7 @@ export const readsInvariants: readonly Always[] = [
       return (
         after.role.sentTimeoutNow ||
         !(isTold || wasTold) ||
-        fault`${SERVER} forgets that it told another server to campaign in term
+        fail`${SERVER} forgets that it told another server to campaign in term
           ${after.currentTerm}`
       );
     },
@@ -150,7 +150,7 @@ export const readsInvariants: readonly Always[] = [
     "A Lease Rests On Promises",
     "Each heartbeat of a round that may give a lease asks for a promise. A follower notes it, " +
       "runs its election timers for that long, and keeps it until they run out (thesis §6.4.1).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, event, effects, config } = step;
       const round = readsOf(after)?.round;
       const wanted = config.minimumElectionTimeout ?? 0;
@@ -160,7 +160,7 @@ export const readsInvariants: readonly Always[] = [
           round?.givesLease &&
           leaseRequestOf(message) !== wanted,
       );
-      if (isLeftOut) return fault`${SERVER} wants a lease, and asks for no promise of ${wanted} ms`;
+      if (isLeftOut) return fail`${SERVER} wants a lease, and asks for no promise of ${wanted} ms`;
       const message = received(step);
       const isHeard = message?.kind === "heartbeat-request" && hearsLeader(step);
       const asked = isHeard ? leaseRequestOf(message) : null;
@@ -173,11 +173,11 @@ export const readsInvariants: readonly Always[] = [
             it.kind === "reset-timer" && it.timer === timer && (it.atLeast ?? 0) >= (asked ?? 0),
         );
       if (asked !== null && !(isLong("election") && isLong("minimum-election"))) {
-        return fault`${SERVER} starts a timer that is shorter than its promise`;
+        return fail`${SERVER} starts a timer that is shorter than its promise`;
       }
       return (
         after.leasePromise === due ||
-        fault`${SERVER} notes the promise ${after.leasePromise ?? "none"}, not ${due ?? "none"}`
+        fail`${SERVER} notes the promise ${after.leasePromise ?? "none"}, not ${due ?? "none"}`
       );
     },
   ),
@@ -186,7 +186,7 @@ export const readsInvariants: readonly Always[] = [
     "A Read Is Taken To The Leader",
     "A follower forwards a read to the leader at once, and again when its heartbeat timer " +
       "runs out, but at no other time (thesis §6.4).",
-    (fault, step) => {
+    (fail, step) => {
       const { after, event } = step;
       const { role, leaderId } = after;
       if (role.kind !== "follower") return true;
@@ -197,12 +197,12 @@ export const readsInvariants: readonly Always[] = [
       );
       const needless = forwarded.find((read) => !due.includes(read));
       if (needless !== undefined) {
-        return fault`${SERVER} forwards read ${needless} again before it can know that it was lost`;
+        return fail`${SERVER} forwards read ${needless} again before it can know that it was lost`;
       }
       return due.every(
         (read) =>
           forwarded.includes(read) ||
-          fault`${SERVER} does not forward read ${read} to ${leaderId ?? "a leader"}`,
+          fail`${SERVER} does not forward read ${read} to ${leaderId ?? "a leader"}`,
       );
     },
   ),
@@ -211,7 +211,7 @@ export const readsInvariants: readonly Always[] = [
     "Reads Are Taken Within Limits",
     "A server takes a read if it is new, few enough of the server that asks are pending, and a " +
       "leader is known, and only then (§6.4).",
-    (fault, step) => {
+    (fail, step) => {
       const asked = askedIn(step);
       if (asked === null) return true;
       const { config, before, after } = step;
@@ -228,7 +228,7 @@ export const readsInvariants: readonly Always[] = [
       const isTaken = isNew && (isAnswered || open.some((name) => isSame(name, asked)));
       return (
         isTaken === mustTake ||
-        fault`${SERVER} ${isTaken ? "takes" : "refuses"} read ${asked.read} of ${asked.origin} with
+        fail`${SERVER} ${isTaken ? "takes" : "refuses"} read ${asked.read} of ${asked.origin} with
           ${pending.length} pending; the limit is ${config.maxPendingReads}`
       );
     },
@@ -236,21 +236,21 @@ export const readsInvariants: readonly Always[] = [
   whileUp(
     "Followers Wait For Their Leader",
     "A follower has open reads only while it knows of a leader to answer them (thesis §6.4).",
-    (fault, { state: { role, leaderId } }) =>
+    (fail, { state: { role, leaderId } }) =>
       role.kind !== "follower" ||
       role.reads.length === 0 ||
       leaderId !== null ||
-      fault`${SERVER} knows no leader, but keeps the reads ${role.reads}`,
+      fail`${SERVER} knows no leader, but keeps the reads ${role.reads}`,
   ),
   whileUp(
     "Confirmed Reads Are Answered",
     "A leader does not keep a round open that the members in force have confirmed (thesis §6.4).",
-    (fault, { state, id }) => {
+    (fail, { state, id }) => {
       const members = [id, ...(readsOf(state)?.round?.acknowledgedBy ?? [])];
       return (
         !readsOf(state)?.round ||
         !isQuorum(configurationOf(state), members) ||
-        fault`${SERVER} does not answer a round that ${members} confirmed`
+        fail`${SERVER} does not answer a round that ${members} confirmed`
       );
     },
   ),
@@ -259,7 +259,7 @@ export const readsInvariants: readonly Always[] = [
     "A round has the name of one read of the leader's own, or of all its reads. Only the first " +
       "kind of name is unique, so only such a round may give a lease. Late answers to an earlier " +
       "round with the other kind confirm the same reads, but promise nothing (thesis §6.4.1).",
-    (fault, { state, id }) => {
+    (fail, { state, id }) => {
       const round = readsOf(state)?.round ?? null;
       if (round === null) return true;
       const { context, reads, givesLease } = round;
@@ -268,7 +268,7 @@ export const readsInvariants: readonly Always[] = [
       const isTaken = reads.some((name) => first !== undefined && isSame(name, first));
       return (
         (isOwn ? isTaken : !givesLease && isSameList(context, reads)) ||
-        fault`${SERVER} has a round named ${namesOf(context)} for the reads ${namesOf(reads)}
+        fail`${SERVER} has a round named ${namesOf(context)} for the reads ${namesOf(reads)}
           ${givesLease ? "that may give a lease" : "that gives no lease"}`
       );
     },

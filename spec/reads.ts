@@ -1,7 +1,7 @@
 /**
  * What a client may rely on when it reads. Thesis §6.3, §6.4. TLA+: ReadsAreLinearizableInv.
  *
- * The property judges each read by itself. Why does that make whole histories linearizable? All
+ * The property checks each read by itself. Why does that make whole histories linearizable? All
  * operations must fit into one order that respects real time and gives each the answer of a single
  * state machine. This order does: the committed entries as in the log, and each read after the last
  * entry that its server had applied when it answered. Reads at the same place keep the order of
@@ -18,7 +18,7 @@
  *
  * The property demands more than it must: `floor` counts what any server had committed, not what
  * clients were told. It does not see the host, the state machine or retries. `linearizability/`
- * judges those, by what clients saw.
+ * checks those, by what clients saw.
  */
 import { invariant } from "./property.ts";
 import { answered, asked, committed, SERVER } from "./reason.ts";
@@ -27,15 +27,15 @@ export const readsAreLinearizable = invariant(
   "history",
   "Reads Are Linearizable",
   "A read is answered once, with at least what was committed when it was asked (thesis §6.4).",
-  (fault, { reads }) =>
+  (fail, { reads }) =>
     reads.every(({ read, outcome, floor, index = 0 }) => {
       if (outcome === "answered twice") {
-        return fault`${SERVER} answers read ${read} again. It was answered or
+        return fail`${SERVER} answers read ${read} again. It was answered or
           rejected${answered(read)}`;
       }
       return (
         outcome !== "stale" ||
-        fault`${SERVER} answers read ${read} from its log up to entry ${index}. But entry ${floor}
+        fail`${SERVER} answers read ${read} from its log up to entry ${index}. But entry ${floor}
           was committed${committed(floor)}, before a client asked${asked(read)}`
       );
     }),

@@ -20,11 +20,11 @@ export const electionSafety = invariant(
   "history",
   "Election Safety",
   "At most one leader can be elected in a given term (thesis §3.4).",
-  (fault, { leaders }) =>
+  (fail, { leaders }) =>
     leaders.every(([one, other], i) => {
       if (one === undefined || other === undefined) return true;
       const term = i + 1;
-      return fault`${one} was elected leader of term ${term}${elected(one, term)},
+      return fail`${one} was elected leader of term ${term}${elected(one, term)},
         and so was ${other}${elected(other, term)}`;
     }),
 );
@@ -33,13 +33,13 @@ export const leaderAppendOnly = invariant(
   "step",
   "Leader Append-Only",
   "A leader never overwrites or deletes entries in its log; it only appends (thesis §3.5).",
-  (fault, { before, after }) => {
+  (fail, { before, after }) => {
     if (before.role.kind !== "leader" || after.role.kind !== "leader") return true;
     if (before.currentTerm !== after.currentTerm) return true;
     const index = firstDifference(before.log, after.log, lastIndex(before.log));
     if (index === null) return true;
     const [was, is] = [before, after].map((state) => entryName(entryAt(spanOf(state), index)));
-    return fault`${SERVER} leads term ${after.currentTerm} and changes its own log:
+    return fail`${SERVER} leads term ${after.currentTerm} and changes its own log:
       entry ${index} was ${was as string}, and is now ${is as string}`;
   },
 );
@@ -49,7 +49,7 @@ export const logMatching = invariant(
   "Log Matching",
   "If two logs contain an entry with the same index and term, then the logs are identical in " +
     "all entries up through the given index (thesis §3.5).",
-  (fault, mine, theirs) => {
+  (fail, mine, theirs) => {
     const shared = mine.entries.findLast(
       ({ index, term }) => entryAt(theirs, index)?.term === term,
     );
@@ -60,7 +60,7 @@ export const logMatching = invariant(
       const other = entryAt(theirs, index);
       return (
         (other !== undefined && sameEntry(entry, other)) ||
-        fault`${SERVER} and ${OTHER} both have an entry of term ${shared.term} at index
+        fail`${SERVER} and ${OTHER} both have an entry of term ${shared.term} at index
           ${shared.index}, but at index ${index} ${SERVER} has ${entryName(entry)}
           and ${OTHER} has ${entryName(other)}`
       );
@@ -78,7 +78,7 @@ export const leaderCompleteness = invariant(
   "Leader Completeness",
   "If a log entry is committed in a given term, then that entry will be present in the logs of " +
     "the leaders for all higher-numbered terms (thesis §3.6.3).",
-  (fault, { log, leadsTerm }, history) => {
+  (fail, { log, leadsTerm }, history) => {
     if (leadsTerm === null) return true;
     const index =
       history.committed.findLastIndex((first, i) => {
@@ -86,7 +86,7 @@ export const leaderCompleteness = invariant(
       }) + 1;
     return (
       index === 0 ||
-      fault`${SERVER} leads term ${leadsTerm} without
+      fail`${SERVER} leads term ${leadsTerm} without
         ${entryName(history.committed[index - 1]?.entry)}, which was committed at index
         ${index}${committed(index)}. It has ${entryName(entryAt(log, index))} there`
     );
@@ -99,14 +99,14 @@ export const stateMachineSafety = invariant(
   "State Machine Safety",
   "If a server has applied a log entry at a given index to its state machine, no other server " +
     "will ever apply a different log entry for the same index (thesis §3.6.3).",
-  (fault, { log, commitIndex }, history) =>
+  (fail, { log, commitIndex }, history) =>
     log.entries.every((entry) => {
       const { index } = entry;
       const first = history.committed[index - 1];
       return (
         index > commitIndex ||
         (first !== undefined && isCommittedEntry(entry, first)) ||
-        fault`${SERVER} applies ${entryName(entry)} at index ${index}, where
+        fail`${SERVER} applies ${entryName(entry)} at index ${index}, where
           ${entryName(first?.entry)} was committed${committed(index)}`
       );
     }),

@@ -13,7 +13,7 @@ import {
 } from "../state-machine/index.ts";
 import { invariant } from "./property.ts";
 
-/** Whose sessions are judged. */
+/** The session layer under test. */
 export interface ExactlyOnceOptions {
   /** Most sessions open at a time; 2 unless given. */
   readonly maxSessions?: number;
@@ -31,7 +31,7 @@ const recorder: StateMachine<readonly string[], number> = {
 
 type Recording = StateMachine<Sessions<readonly string[]>, SessionResponse<number>>;
 
-/** One command of the sequence, and what came of it. */
+/** One command of the sequence, and its result. */
 interface Outcome {
   readonly response: string;
   /** Commands that took effect by it. */
@@ -39,13 +39,12 @@ interface Outcome {
 }
 
 /**
- * What is wrong with the sessions over `commands`, the whole log from its first command on; null if
- * nothing is. Commands are counted from 0.
+ * The first violation of exactly-once in `commands`, the whole log from its first command on; or
+ * null. Commands are counted from 0.
  *
  * - A command takes effect at most once: the first time that it is answered.
  * - Every retry gets that same answer, or is refused.
- * - A server that starts from a snapshot gives the same answers with the same effects, wherever the
- *   snapshot was taken.
+ * - A server that starts from any snapshot gives the same answers with the same effects.
  *
  * Pure. O(n^2) for n commands.
  */
@@ -61,8 +60,8 @@ export function exactlyOnceViolation(
   for (const [i, command] of commands.entries()) {
     const next = machine.apply(state, command, i + 1);
     const effects = effectsOf(state, next.state);
-    const fault = effectViolation(command, next.response, effects, answers);
-    if (fault !== null) return `command ${i} ${JSON.stringify(command)}: ${fault}`;
+    const violation = effectViolation(command, next.response, effects, answers);
+    if (violation !== null) return `command ${i} ${JSON.stringify(command)}: ${violation}`;
     outcomes.push({ response: JSON.stringify(next.response), effects });
     states.push(next.state);
     state = next.state;
@@ -87,7 +86,7 @@ function effectsOf(before: State, after: State): readonly string[] {
   return after.machine.slice(before.machine.length);
 }
 
-/** What is wrong with one command's outcome; `answers` gains the answer of its number. */
+/** The violation in one command's outcome, or null. Records its answer in `answers`. */
 function effectViolation(
   text: string,
   response: SessionResponse<number>,
@@ -144,11 +143,11 @@ export const exactlyOnce = invariant(
   "Exactly Once",
   "A client's command takes effect at most once, and every replica answers it alike, from a " +
     "snapshot or from the log (thesis §6.3).",
-  (fault, { committed }, wrap = withSessions) => {
+  (fail, { committed }, wrap = withSessions) => {
     const commands = committed.flatMap(({ entry: { payload } }) =>
       payload.kind === "command" ? [payload.command] : [],
     );
     const wrong = commands.includes(openSession) ? exactlyOnceViolation(commands, { wrap }) : null;
-    return wrong === null || fault`Of the committed commands, ${wrong}`;
+    return wrong === null || fail`Of the committed commands, ${wrong}`;
   },
 );

@@ -1,7 +1,4 @@
-/**
- * What snapshots do to a log, and when a leader sends them. Thesis §5.1. What a snapshot may
- * stand for is in `snapshots.ts`.
- */
+/** Invariants of log compaction and snapshot transfer. Thesis §5.1. See also `snapshots.ts`. */
 import { baseIndex, type Entry, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { entryAt, sameConfiguration, sameEntry, spanOf } from "./logs.ts";
 import { type Always, invariant, type KernelStep, type LogSpan, whileUp } from "./property.ts";
@@ -22,7 +19,7 @@ function sameEntries(a: readonly Entry[], b: readonly Entry[]): boolean {
   return a.length === b.length && a.every((entry, i) => sameEntry(entry, b[i] as Entry));
 }
 
-/** Whether a log knows the entry of that index and term: as what it begins after, or in full. */
+/** Whether the entry of that index and term is in a log, or is its base. */
 function knows(log: LogSpan, index: number, term: number): boolean {
   const { base } = log;
   return index === base.lastIndex ? base.lastTerm === term : entryAt(log, index)?.term === term;
@@ -49,11 +46,11 @@ export const snapshotInvariants: readonly Always[] = [
     "step",
     "A Write Tells All That Changed",
     "A disk that did every write of a server has its log: base, members and entries (§3.8, §5.1).",
-    (fault, step) => {
+    (fail, step) => {
       const [disk, log] = [written(step), spanOf(step.after)];
       return (
         sameSpan(disk, log) ||
-        fault`After this step the log of ${SERVER} is ${spanText(log)}, but its writes give
+        fail`After this step the log of ${SERVER} is ${spanText(log)}, but its writes give
           ${spanText(disk)}`
       );
     },
@@ -62,13 +59,13 @@ export const snapshotInvariants: readonly Always[] = [
     "step",
     "Compaction Keeps What Follows",
     "A snapshot that a server takes removes the log up to its end, and nothing else (§5.1).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       if (event.kind !== "snapshot-taken") return true;
       const base = baseIndex(after.log);
       const rest = spanOf(before).entries.filter(({ index }) => index > base);
       return (
         (sameEntries(spanOf(after).entries, rest) && before.commitIndex === after.commitIndex) ||
-        fault`${SERVER} takes a snapshot up to index ${event.lastIndex}, and its log becomes
+        fail`${SERVER} takes a snapshot up to index ${event.lastIndex}, and its log becomes
           ${spanText(spanOf(after))} instead of ${spanText({ ...spanOf(after), entries: rest })}`
       );
     },
@@ -78,14 +75,14 @@ export const snapshotInvariants: readonly Always[] = [
     "A Snapshot Replaces Or Is Known",
     "A leader's snapshot replaces a log that does not have the snapshot's last entry. It leaves " +
       "any other log as it is (§5.1).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       const { before, after, effects } = step;
       const installs = effects.some(({ kind }) => kind === "install-snapshot");
       if (message?.kind !== "install-snapshot-request") {
         return (
           (!installs && (step.event.kind === "snapshot-taken" || sameBase(step))) ||
-          fault`${SERVER} replaces the beginning of its log, but received no snapshot`
+          fail`${SERVER} replaces the beginning of its log, but received no snapshot`
         );
       }
       const { snapshot } = message;
@@ -94,7 +91,7 @@ export const snapshotInvariants: readonly Always[] = [
       const expected = installs ? { base: snapshot, entries: [] } : spanOf(before);
       return (
         ((!installs || (isNews && !isKnown)) && sameSpan(spanOf(after), expected)) ||
-        fault`${SERVER} ${installs ? "installs" : "does not install"} the snapshot of
+        fail`${SERVER} ${installs ? "installs" : "does not install"} the snapshot of
           ${message.from} up to index ${snapshot.lastIndex}, and its log becomes
           ${spanText(spanOf(after))}; it was ${spanText(spanOf(before))}`
       );
@@ -105,12 +102,12 @@ export const snapshotInvariants: readonly Always[] = [
     "A Snapshot Is Installed Or Entries Are Applied",
     "No step gives the state machine both a snapshot and entries: their order would be open " +
       "(§5.1).",
-    (fault, { effects }) => {
+    (fail, { effects }) => {
       const installs = effects.filter(({ kind }) => kind === "install-snapshot").length;
       return (
         installs === 0 ||
         (installs === 1 && !effects.some(({ kind }) => kind === "apply")) ||
-        fault`${SERVER} installs a snapshot and gives its state machine more in the same step`
+        fail`${SERVER} installs a snapshot and gives its state machine more in the same step`
       );
     },
   ),
@@ -119,7 +116,7 @@ export const snapshotInvariants: readonly Always[] = [
     "A Snapshot Is Acknowledged",
     "A follower that receives its leader's snapshot acknowledges at least the snapshot's end, " +
       "and no more than its log then holds (§5.1).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       if (message?.kind !== "install-snapshot-request" || isUnheard(step)) return true;
       const [answer, ...more] = sends(step);
@@ -128,7 +125,7 @@ export const snapshotInvariants: readonly Always[] = [
           answer?.message.kind === "append-entries-accepted" &&
           answer.message.matchIndex >= message.snapshot.lastIndex &&
           answer.message.matchIndex <= lastIndex(step.after.log)) ||
-        fault`${SERVER} must acknowledge the snapshot of ${message.from} up to index
+        fail`${SERVER} must acknowledge the snapshot of ${message.from} up to index
           ${message.snapshot.lastIndex}, but answers ${answerText(answer?.message)}`
       );
     },
@@ -138,7 +135,7 @@ export const snapshotInvariants: readonly Always[] = [
     "A Leader Sends Its Own Snapshot",
     "A leader sends the snapshot that its log begins after, once, and only to a peer that needs " +
       "compacted entries (§5.1).",
-    (fault, { before, after, effects }) =>
+    (fail, { before, after, effects }) =>
       effects.every((effect) => {
         if (effect.kind !== "send-snapshot") return true;
         const { to, snapshot } = effect.message;
@@ -151,7 +148,7 @@ export const snapshotInvariants: readonly Always[] = [
           (isDue &&
             isSentAnew &&
             sameSpan({ base: snapshot, entries: [] }, { base, entries: [] })) ||
-          fault`${SERVER} sends ${to} a snapshot up to index ${snapshot.lastIndex}. Its log begins
+          fail`${SERVER} sends ${to} a snapshot up to index ${snapshot.lastIndex}. Its log begins
             after index ${base.lastIndex}, and ${to} has ${peer?.matchIndex ?? "nothing"}`
         );
       }),
@@ -161,7 +158,7 @@ export const snapshotInvariants: readonly Always[] = [
     "A Peer That Lags Is Served",
     "When a peer that lacks entries answers a heartbeat, the leader sends it some, unless a " +
       "snapshot is on its way (§3.5, §5.1).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       if (message?.kind !== "heartbeat-response") return true;
       const { from, term } = message;
@@ -176,7 +173,7 @@ export const snapshotInvariants: readonly Always[] = [
             (effect.kind === "send" || effect.kind === "send-snapshot") &&
             effect.message.to === from,
         ) ||
-        fault`${SERVER} sends ${from} nothing, although ${from} has only ${peer.matchIndex} of
+        fail`${SERVER} sends ${from} nothing, although ${from} has only ${peer.matchIndex} of
           ${end} entries`
       );
     },
@@ -185,12 +182,12 @@ export const snapshotInvariants: readonly Always[] = [
     "A Transfer Brings What Is Missing",
     "A leader waits for a snapshot to arrive only if the peer lacks part of it, and only if the " +
       "leader's log begins after that snapshot (§5.1).",
-    (fault, { state }) =>
+    (fail, { state }) =>
       peerOf(state).every(
         ({ id, mode, matchIndex, nextIndex }) =>
           mode !== "snapshot" ||
           (matchIndex + 1 < nextIndex && nextIndex <= baseIndex(state.log) + 1) ||
-          fault`${SERVER} waits for ${id} to get a snapshot up to index ${nextIndex - 1}. ${id} has
+          fail`${SERVER} waits for ${id} to get a snapshot up to index ${nextIndex - 1}. ${id} has
             ${matchIndex} entries, and the log of ${SERVER} begins after ${baseIndex(state.log)}`,
       ),
   ),

@@ -1,8 +1,8 @@
-/** What pipelines and limits must be seen to do. Thesis §10.2. */
+/** Reachability properties of pipelining and flow control. Thesis §10.2. */
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 import { received, sometimesStep } from "./steps.ts";
 
-/** What of a pipeline is in flight to each peer. */
+/** The AppendEntries in flight to each peer. */
 function inFlight({ role }: KernelStep["after"]): ReadonlyMap<string, number> {
   if (role.kind !== "leader") return new Map();
   const piped = role.peers.filter(({ mode }) => mode === "replicate");

@@ -1,6 +1,6 @@
 /**
- * What a cluster whose members change must be seen to do. Thesis §4.1, §4.2, §4.3. Each is demanded
- * where `changes` allows a change of that kind.
+ * Reachability properties of membership changes. Thesis §4.1, §4.2, §4.3. Each is required if
+ * `changes` allows a change of that kind.
  */
 import {
   type Configuration,
@@ -28,7 +28,6 @@ function committed(step: KernelStep): readonly Configuration[] {
   );
 }
 
-/** The configurations that a step appends to a leader's log. */
 function appended({ before, after }: KernelStep): readonly Configuration[] {
   const entries = entriesBetween(after.log, lastIndex(before.log) + 1, lastIndex(after.log));
   return entries.flatMap(({ payload }) =>
@@ -36,7 +35,6 @@ function appended({ before, after }: KernelStep): readonly Configuration[] {
   );
 }
 
-/** The reason for which a change was refused, if it was. */
 function refused({ effects }: KernelStep, reason: string): boolean {
   return effects.some(
     (effect) =>
@@ -104,7 +102,7 @@ export const membershipSometimes: readonly Sometimes[] = [
     "vote for a stranger",
     "A server votes for a candidate that is no member by its own log (§4.2.1).",
     { ...voters, changeThat: "adds", terms: 2, log: 5 },
-    (s) => grants(s) && isOfStranger(s),
+    (s) => grants(s) && isFromNonMember(s),
   ),
   sometimesStep(
     "vote of a server that is no voter",
@@ -134,7 +132,7 @@ export const membershipSometimes: readonly Sometimes[] = [
     "removed server disturbs nobody",
     "A server that was not told of its removal campaigns, and is not listened to (§4.2.3).",
     { ...voters, changeThat: "removes", terms: 2, checkQuorum: true },
-    (s) => isIgnored(s, "leader-contact") && isOfStranger(s),
+    (s) => isIgnored(s, "leader-contact") && isFromNonMember(s),
   ),
   sometimesStep(
     "change refused because servers are silent",
@@ -184,7 +182,7 @@ function grants(step: KernelStep): boolean {
 }
 
 /** Whether a step's message is of a server that is no member by the receiver's log. */
-function isOfStranger(step: KernelStep): boolean {
+function isFromNonMember(step: KernelStep): boolean {
   const message = received(step);
   return message !== null && !isMember(configurationOf(step.before), message.from);
 }

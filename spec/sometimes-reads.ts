@@ -1,4 +1,4 @@
-/** What runs with reads, leases and transfers must reach to be worth anything. */
+/** Reachability properties of reads, leases and leadership transfers. */
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 import { isIgnored, received, sends, sometimesStep } from "./steps.ts";
 

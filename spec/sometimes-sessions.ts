@@ -1,4 +1,4 @@
-/** What clients with sessions must be seen to do: try again, and come late. Thesis §6.3. */
+/** Reachability properties of client sessions: retries and late commands. Thesis §6.3. */
 import { parseSessionCommand } from "../state-machine/index.ts";
 import { entriesOf } from "./logs.ts";
 import type { KernelStep, Sometimes } from "./property.ts";

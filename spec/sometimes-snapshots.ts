@@ -1,4 +1,4 @@
-/** What logs that are compacted must be seen to do. Thesis §5.1. */
+/** Reachability properties of snapshots. Thesis §5.1. */
 import { baseIndex, configurationOf, isJoint, lastIndex, type Peer } from "../kernel/index.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 import { isIgnored, received, sends, sometimesStep } from "./steps.ts";
@@ -26,7 +26,7 @@ function isInstalling({ effects }: KernelStep): boolean {
   return effects.some(({ kind }) => kind === "install-snapshot");
 }
 
-/** What it takes that a follower lags behind what its leader has compacted, and is told. */
+/** The bounds that let a follower lag behind its leader's snapshot, and be sent it. */
 const lagging: Needs = { terms: 2, log: 2, messages: 3 };
 
 export const snapshotsSometimes: readonly Sometimes[] = [

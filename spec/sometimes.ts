@@ -1,7 +1,7 @@
 /**
- * What a run must reach to be worth anything: a model in which nothing happens satisfies every
- * invariant. Each names what a run must allow before this can be demanded of it. TLA+: the
- * `Debug...` properties of `tla/Raft.tla`.
+ * Reachability properties guard against vacuity: a model in which nothing happens satisfies every
+ * invariant. Each names the bounds that it needs. TLA+: the `Debug...` properties of
+ * `tla/Raft.tla`.
  */
 import {
   baseIndex,

@@ -1,6 +1,6 @@
 /**
- * What must be true of every step of the kernel. TLA+: the `...Prop` of `tla/Raft.tla`. Election
- * Safety and the rest of the five are in `safety.ts`.
+ * Action properties of every kernel step. TLA+: the `...Prop` of `tla/Raft.tla`. Election Safety
+ * and the rest of the five are in `safety.ts`.
  */
 import {
   type AppendEntriesRejected,
@@ -31,7 +31,7 @@ function carriesTerm(message: Message): boolean {
   return !(message.kind === "pre-vote-response" && message.voteGranted);
 }
 
-/** What may promise something, or names a term that must be stored first. */
+/** The messages that may carry a promise, or a term that must be stored first. */
 const MAY_WAIT: readonly Message["kind"][] = [
   "request-vote-request",
   "request-vote-response",
@@ -63,7 +63,6 @@ function hadLeader({ before }: KernelStep): boolean {
   return before.role.kind === "leader" || before.leaderContact;
 }
 
-/** Why a server must not vote, for a sentence. */
 function whyNoVote({ before }: KernelStep): string {
   return before.role.kind === "leader" ? "leads" : `hears ${before.leaderId ?? "a leader"}`;
 }
@@ -73,28 +72,28 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Monotonic Term",
     "A server's current term never falls (thesis §3.3).",
-    (fault, { before, after }) =>
+    (fail, { before, after }) =>
       after.currentTerm >= before.currentTerm ||
-      fault`${SERVER} goes back from term ${before.currentTerm} to ${after.currentTerm}`,
+      fail`${SERVER} goes back from term ${before.currentTerm} to ${after.currentTerm}`,
   ),
   invariant(
     "step",
     "Monotonic Commit",
     "A commit index never falls, and what is committed never changes (thesis §3.5).",
-    (fault, { before, after }) => {
+    (fail, { before, after }) => {
       if (after.commitIndex < before.commitIndex) {
-        return fault`${SERVER} goes back from commit index ${before.commitIndex} to
+        return fail`${SERVER} goes back from commit index ${before.commitIndex} to
           ${after.commitIndex}`;
       }
       const index = firstDifference(before.log, after.log, before.commitIndex);
-      return index === null || fault`${SERVER} changes entry ${index}, which it has committed`;
+      return index === null || fail`${SERVER} changes entry ${index}, which it has committed`;
     },
   ),
   invariant(
     "step",
     "Applies What It Commits",
     "A server gives its state machine what it commits, once and in order (thesis §3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const applied = step.effects.flatMap((effect) =>
         effect.kind === "apply" ? effect.entries : [],
       );
@@ -108,7 +107,7 @@ export const stepInvariants: readonly Always[] = [
             const given = applied[i];
             return given?.index === entry.index && sameEntry(given, entry);
           })) ||
-        fault`${SERVER} commits ${indexesOf(committed)} and applies ${indexesOf(applied)}`
+        fail`${SERVER} commits ${indexesOf(committed)} and applies ${indexesOf(applied)}`
       );
     },
   ),
@@ -116,13 +115,13 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "One Vote Per Term",
     "Each server will vote for at most one candidate in a given term (thesis §3.4).",
-    (fault, { before, after }) => {
+    (fail, { before, after }) => {
       const { currentTerm: term, votedFor } = before;
       return (
         after.currentTerm !== term ||
         votedFor === null ||
         after.votedFor === votedFor ||
-        fault`${SERVER} changes its vote in term ${term}: it voted for
+        fail`${SERVER} changes its vote in term ${term}: it voted for
           ${votedFor}${voted(SERVER, term)}, and now for ${after.votedFor ?? "nobody"}`
       );
     },
@@ -132,7 +131,7 @@ export const stepInvariants: readonly Always[] = [
     "Higher Terms Are Adopted",
     "A server that learns of a higher term updates its own (thesis §3.3), unless it must not be " +
       "disrupted (§4.2.3).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       if (message === null || !carriesTerm(message)) return true;
       const refused =
@@ -142,7 +141,7 @@ export const stepInvariants: readonly Always[] = [
       return (
         refused ||
         step.after.currentTerm >= message.term ||
-        fault`${SERVER} hears of term ${message.term} and stays in term ${step.after.currentTerm}`
+        fail`${SERVER} hears of term ${message.term} and stays in term ${step.after.currentTerm}`
       );
     },
   ),
@@ -151,7 +150,7 @@ export const stepInvariants: readonly Always[] = [
     "Changes Are Persisted First",
     "Term, vote and log are on their way to the disk before anything else is done. Nothing is " +
       "written twice (thesis §3.8).",
-    (fault, { before, after, effects }) => {
+    (fail, { before, after, effects }) => {
       const isChanged =
         before.currentTerm !== after.currentTerm ||
         before.votedFor !== after.votedFor ||
@@ -161,7 +160,7 @@ export const stepInvariants: readonly Always[] = [
         !samePrefix(before.log, after.log, lastIndex(before.log));
       const persists = effects.filter((effect) => effect.kind === "persist");
       const [first] = effects;
-      if (!isChanged) return persists.length === 0 || fault`${SERVER} writes what it has written`;
+      if (!isChanged) return persists.length === 0 || fail`${SERVER} writes what it has written`;
       return (
         (persists.length === 1 &&
           first?.kind === "persist" &&
@@ -169,7 +168,7 @@ export const stepInvariants: readonly Always[] = [
           first.votedFor === after.votedFor &&
           first.leasePromise === after.leasePromise &&
           first.lastIndex === lastIndex(after.log)) ||
-        fault`${SERVER} changes its term, vote or log, but does not write all of that first`
+        fail`${SERVER} changes its term, vote or log, but does not write all of that first`
       );
     },
   ),
@@ -177,12 +176,12 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Promises Wait For The Disk",
     "A vote or an acknowledgement is never sent before it is durable (thesis §3.8).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(
         (effect) =>
           !effect.early ||
           !isPromise(effect) ||
-          fault`${SERVER} sends a promise to ${effect.message.to} before it is on the disk:
+          fail`${SERVER} sends a promise to ${effect.message.to} before it is on the disk:
             ${effect.message.kind} of term ${effect.message.term}`,
       ),
   ),
@@ -190,19 +189,19 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Only Promises Wait For The Disk",
     "What a leader sends to its peers, and what promises nothing, leaves at once (§10.2.1).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(
         ({ early, message: { kind, to } }) =>
           early ||
           MAY_WAIT.includes(kind) ||
-          fault`${SERVER} sends ${to} a message only after it wrote to its disk: ${kind}`,
+          fail`${SERVER} sends ${to} a message only after it wrote to its disk: ${kind}`,
       ),
   ),
   invariant(
     "step",
     "Pre-Vote Promises Nothing",
     "Answering a pre-vote changes nothing: no term, no vote, no timer (thesis §9.6).",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       if (request?.kind !== "pre-vote-request") return true;
       const { before, after, effects } = step;
@@ -212,7 +211,7 @@ export const stepInvariants: readonly Always[] = [
           before.leaderContact === after.leaderContact &&
           before.role.kind === after.role.kind &&
           effects.every((effect) => effect.kind === "send" || effect.kind === "ignored")) ||
-        fault`${SERVER} does more than answer the pre-vote of ${request.from}`
+        fail`${SERVER} does more than answer the pre-vote of ${request.from}`
       );
     },
   ),
@@ -220,13 +219,13 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "No Pre-Vote Under A Leader",
     "A server that leads, or hears a leader, grants no pre-vote (thesis §9.6).",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       return (
         request?.kind !== "pre-vote-request" ||
         !hadLeader(step) ||
         !grantsVote(step) ||
-        fault`${SERVER} grants ${request.from} a pre-vote although it ${whyNoVote(step)}`
+        fail`${SERVER} grants ${request.from} a pre-vote although it ${whyNoVote(step)}`
       );
     },
   ),
@@ -235,7 +234,7 @@ export const stepInvariants: readonly Always[] = [
     "No Vote Under A Leader",
     "With CheckQuorum, a server that leads, or hears a leader, grants no vote, unless that " +
       "leader asked for the campaign (thesis §4.2.3). Nor does one on which a lease may rest.",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       const hasPromised = step.before.leaderContact && step.before.leasePromise !== undefined;
       return (
@@ -244,7 +243,7 @@ export const stepInvariants: readonly Always[] = [
         request.leadershipTransfer ||
         !hadLeader(step) ||
         !grantsVote(step) ||
-        fault`${SERVER} votes for ${request.from} in term ${request.term} although it
+        fail`${SERVER} votes for ${request.from} in term ${request.term} although it
           ${whyNoVote(step)}`
       );
     },
@@ -253,7 +252,7 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Pre-Vote Grants Can Be Counted",
     "A granted pre-vote names the campaign's term, a refused one the responder's (thesis §9.6).",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       if (request?.kind !== "pre-vote-request") return true;
       return sends(step).every(({ message }) => {
@@ -262,7 +261,7 @@ export const stepInvariants: readonly Always[] = [
         const answer = message.voteGranted ? "grants" : "refuses";
         return (
           message.term === term ||
-          fault`${SERVER} ${answer} the pre-vote of ${request.from} in term ${message.term}
+          fail`${SERVER} ${answer} the pre-vote of ${request.from} in term ${message.term}
             instead of ${term}`
         );
       });
@@ -273,7 +272,7 @@ export const stepInvariants: readonly Always[] = [
     "Votes Follow The Election Restriction",
     "A server refuses a (pre-)vote if the candidate's log is less up-to-date than its own. It " +
       "refuses none because of a log that is up-to-date (thesis §3.6.1).",
-    (fault, step) => {
+    (fail, step) => {
       const request = received(step);
       if (request?.kind !== "request-vote-request" && request?.kind !== "pre-vote-request") {
         return true;
@@ -285,7 +284,7 @@ export const stepInvariants: readonly Always[] = [
       const mustGrant = isUpToDate && term > currentTerm && !hadLeader(step) && !isIgnored(step);
       return (
         (isGranted ? isUpToDate : !mustGrant) ||
-        fault`${SERVER} ${isGranted ? "grants" : "refuses"} ${from} its vote. The log of ${SERVER}
+        fail`${SERVER} ${isGranted ? "grants" : "refuses"} ${from} its vote. The log of ${SERVER}
           ends with index ${lastIndex(log)} of term ${lastTerm(log)}, that of ${from} with index
           ${lastLogIndex} of term ${lastLogTerm}`
       );
@@ -295,13 +294,13 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "A Campaign Starts Without A Leader",
     "A server that campaigns knows no leader and hears none (thesis §3.4, §9.6).",
-    (fault, { before, after }) => {
+    (fail, { before, after }) => {
       const campaigns = after.role.kind === "pre-candidate" || after.role.kind === "candidate";
       return (
         !campaigns ||
         before.role === after.role ||
         !(after.leaderContact || after.leaderId) ||
-        fault`${SERVER} campaigns, but still follows ${after.leaderId ?? "a leader"}`
+        fail`${SERVER} campaigns, but still follows ${after.leaderId ?? "a leader"}`
       );
     },
   ),
@@ -309,13 +308,13 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "A Campaign Starts With No Votes",
     "A pre-candidate starts with its own pre-vote, a candidate with none (thesis §3.4, §9.6).",
-    (fault, { event, after: { role }, config }) => {
+    (fail, { event, after: { role }, config }) => {
       if (event.kind !== "election-timeout" && event.kind !== "campaign") return true;
       if (role.kind !== "candidate" && role.kind !== "pre-candidate") return true;
       const expected = role.kind === "candidate" ? "" : config.id;
       return (
         role.votesGranted.join() === expected ||
-        fault`${SERVER} starts as ${role.kind} with the votes of ${role.votesGranted}`
+        fail`${SERVER} starts as ${role.kind} with the votes of ${role.votesGranted}`
       );
     },
   ),
@@ -324,7 +323,7 @@ export const stepInvariants: readonly Always[] = [
     "Elections Start By Timeout Or Pre-Vote",
     "Only a campaign raises the term: after a timeout, after a quorum of pre-votes for that very " +
       "term (thesis §3.4, §9.6), or because the leader asked for it (§3.10).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after, event } = step;
       if (after.currentTerm === before.currentTerm || after.role.kind !== "candidate") return true;
       if (event.kind === "election-timeout" || event.kind === "campaign") return true;
@@ -336,7 +335,7 @@ export const stepInvariants: readonly Always[] = [
           message.term === after.currentTerm &&
           before.role.kind === "pre-candidate" &&
           isQuorum(configurationOf(before), [...before.role.votesGranted, message.from])) ||
-        fault`${SERVER} starts a campaign in term ${after.currentTerm} with no reason to`
+        fail`${SERVER} starts a campaign in term ${after.currentTerm} with no reason to`
       );
     },
   ),
@@ -344,13 +343,13 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "A Current Leader Is Followed",
     "A server that hears the leader of its term becomes its follower (thesis §3.4).",
-    (fault, step) => {
+    (fail, step) => {
       const message = received(step);
       if (message === null || !hearsLeader(step)) return true;
       const { role, leaderId } = step.after;
       return (
         (role.kind === "follower" && leaderId === message.from) ||
-        fault`${SERVER} hears ${message.from}, leader of term ${message.term}, but is ${role.kind}
+        fail`${SERVER} hears ${message.from}, leader of term ${message.term}, but is ${role.kind}
           and follows ${leaderId ?? "nobody"}`
       );
     },
@@ -360,7 +359,7 @@ export const stepInvariants: readonly Always[] = [
     "Only A Rejection Moves Back",
     "Within a term a peer's matchIndex never falls. Its nextIndex falls only when the peer " +
       "rejects what was last tried (thesis §3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after } = step;
       if (before.role.kind !== "leader" || after.role.kind !== "leader") return true;
       const { peers } = before.role;
@@ -368,14 +367,14 @@ export const stepInvariants: readonly Always[] = [
         const was = peers.find(({ id }) => id === now.id);
         if (was === undefined) return true;
         if (now.matchIndex < was.matchIndex) {
-          return fault`${SERVER} lowers the matchIndex of ${now.id} from ${was.matchIndex} to
+          return fail`${SERVER} lowers the matchIndex of ${now.id} from ${was.matchIndex} to
             ${now.matchIndex}`;
         }
         return (
           now.nextIndex >= was.nextIndex ||
           now.mode === "snapshot" ||
           mayMoveBack(step, was) ||
-          fault`${SERVER} lowers the nextIndex of ${now.id} from ${was.nextIndex} to
+          fail`${SERVER} lowers the nextIndex of ${now.id} from ${was.nextIndex} to
             ${now.nextIndex} without a rejection`
         );
       });
@@ -385,7 +384,7 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "A Stale Rejection Changes Nothing",
     "A rejection of what is acknowledged, or was not last tried, moves nothing (thesis §3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const rejection = rejectionIn(step);
       if (rejection === null || rejection.isCurrent) return true;
       const { message, was, now } = rejection;
@@ -395,7 +394,7 @@ export const stepInvariants: readonly Always[] = [
           now.mode === was.mode &&
           now.nextIndex === was.nextIndex &&
           JSON.stringify(now.inFlight) === JSON.stringify(was.inFlight)) ||
-        fault`${SERVER} reacts to a stale rejection: ${message.from} lacked entry
+        fail`${SERVER} reacts to a stale rejection: ${message.from} lacked entry
           ${message.prevLogIndex}, but its matchIndex is ${was.matchIndex} and its nextIndex
           ${was.nextIndex}`
       );
@@ -406,7 +405,7 @@ export const stepInvariants: readonly Always[] = [
     "A Stale Acknowledgement Changes Nothing",
     "An acknowledgement of what a leader knows to be stored moves nothing, unless it says that " +
       "the logs agree where a probe in flight begins (thesis §3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after } = step;
       const message = received(step);
       if (message?.kind !== "append-entries-accepted" || before.role.kind !== "leader") return true;
@@ -419,7 +418,7 @@ export const stepInvariants: readonly Always[] = [
       const now = peers.find(({ id }) => id === message.from);
       return (
         (now?.mode === was.mode && now.nextIndex === was.nextIndex && sends(step).length === 0) ||
-        fault`${SERVER} reacts to a stale acknowledgement of index ${message.matchIndex} by
+        fail`${SERVER} reacts to a stale acknowledgement of index ${message.matchIndex} by
           ${message.from}, which has ${was.matchIndex}`
       );
     },
@@ -429,7 +428,7 @@ export const stepInvariants: readonly Always[] = [
     "A Rejection Leads To Where The Logs May Agree",
     "After a rejection a leader goes back to the last entry that the peer may have, as far as " +
       "the conflict tells, and no further. It sends what follows at once (thesis §3.5).",
-    (fault, step) => {
+    (fail, step) => {
       const rejection = rejectionIn(step);
       if (rejection === null || !rejection.isCurrent) return true;
       const { message, was, now } = rejection;
@@ -439,7 +438,7 @@ export const stepInvariants: readonly Always[] = [
         (isCompacted
           ? now?.mode === "snapshot"
           : now?.mode === "probe" && now.nextIndex === next && now.inFlight.length === 1) ||
-        fault`${SERVER} continues with ${message.from} at index ${now?.nextIndex ?? 0} instead of
+        fail`${SERVER} continues with ${message.from} at index ${now?.nextIndex ?? 0} instead of
           ${next}`
       );
     },
@@ -449,7 +448,7 @@ export const stepInvariants: readonly Always[] = [
     "A Rejection Skips A Conflicting Term",
     "A rejection names the conflicting term and its first index, or the end of a short log " +
       "(thesis §3.5).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "append-entries-rejected") return true;
         const { prevLogIndex, conflictIndex, conflictTerm } = message;
@@ -460,7 +459,7 @@ export const stepInvariants: readonly Always[] = [
         while (first > start && termAt(log, first - 1) === term) first -= 1;
         return (
           (conflictIndex === first && conflictTerm === term) ||
-          fault`${SERVER} rejects what follows index ${prevLogIndex} because of term
+          fail`${SERVER} rejects what follows index ${prevLogIndex} because of term
             ${conflictTerm} from index ${conflictIndex} on; it should name term ${term} and index
             ${first}`
         );
@@ -470,19 +469,19 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "No Proposal While Handing Over",
     "A leader that hands over appends no command and starts no change (thesis §3.10).",
-    (fault, { before, event, after }) =>
+    (fail, { before, event, after }) =>
       !event.kind.startsWith("propose") ||
       before.role.kind !== "leader" ||
       before.role.transferTo === null ||
       lastIndex(after.log) === lastIndex(before.log) ||
-      fault`${SERVER} appends entry ${lastIndex(after.log)} while it hands over to
+      fail`${SERVER} appends entry ${lastIndex(after.log)} while it hands over to
         ${before.role.transferTo}`,
   ),
   invariant(
     "step",
     "Only A Full Log Takes Over",
     "A leader tells another to campaign only when that one has its whole log (thesis §3.10).",
-    (fault, step) =>
+    (fail, step) =>
       sends(step).every(({ message }) => {
         if (message.kind !== "timeout-now-request") return true;
         const { role, log } = step.after;
@@ -491,7 +490,7 @@ export const stepInvariants: readonly Always[] = [
         const matchIndex = peers.find(({ id }) => id === message.to)?.matchIndex;
         return (
           (transferTo === message.to && matchIndex === lastIndex(log)) ||
-          fault`${SERVER} tells ${message.to} to campaign, but ${message.to} has only
+          fail`${SERVER} tells ${message.to} to campaign, but ${message.to} has only
             ${matchIndex ?? 0} of ${lastIndex(log)} entries`
         );
       }),
@@ -501,17 +500,17 @@ export const stepInvariants: readonly Always[] = [
     "Changes Start In A Committed Term",
     "A change of members starts only after the leader has committed an entry of its term, and " +
       "while no other change is open (thesis §4.1; Ongaro, 2015).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       const isAppended = lastIndex(after.log) !== lastIndex(before.log);
       if (event.kind !== "propose-configuration" || !isAppended) return true;
       const { index, configuration } = latestConfiguration(before);
       if (termAt(before.log, before.commitIndex) !== before.currentTerm) {
-        return fault`${SERVER} starts a change of members before it has committed an entry of its
+        return fail`${SERVER} starts a change of members before it has committed an entry of its
           term ${before.currentTerm}`;
       }
       return (
         (index <= before.commitIndex && !isJoint(configuration)) ||
-        fault`${SERVER} starts a change of members while that at index ${index} is open`
+        fail`${SERVER} starts a change of members while that at index ${index} is open`
       );
     },
   ),
@@ -519,7 +518,7 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Reads Wait For A Commit In The Term",
     "A leader answers no read before it has committed an entry of its term (thesis §6.4).",
-    (fault, step) => {
+    (fail, step) => {
       const { after, before, effects } = step;
       if (before.role.kind !== "leader" || after.role.kind !== "leader") return true;
       const answers =
@@ -528,7 +527,7 @@ export const stepInvariants: readonly Always[] = [
       return (
         !answers ||
         termAt(after.log, after.commitIndex) === after.currentTerm ||
-        fault`${SERVER} answers a read before it has committed an entry of its term
+        fail`${SERVER} answers a read before it has committed an entry of its term
           ${after.currentTerm}`
       );
     },
@@ -537,7 +536,7 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Every Read Is Answered Or Rejected",
     "A read that a server was asked for is pending, ready or rejected after every step (§6.4).",
-    (fault, { event, before, after, config, effects }) => {
+    (fail, { event, before, after, config, effects }) => {
       const asked = event.kind === "read" ? [event.read] : [];
       const open = [...pendingReads(before, config.id), ...asked];
       const done = effects.flatMap((effect) =>
@@ -547,12 +546,11 @@ export const stepInvariants: readonly Always[] = [
       );
       const still = [...pendingReads(after, config.id), ...done];
       const lost = open.find((read) => !still.includes(read));
-      return lost === undefined || fault`${SERVER} forgets read ${lost}`;
+      return lost === undefined || fail`${SERVER} forgets read ${lost}`;
     },
   ),
 ];
 
-/** The entries' indexes, for a sentence. */
 function indexesOf(entries: readonly Entry[]): string {
   return entries.length === 0 ? "nothing" : `index ${entries.map(({ index }) => index).join(", ")}`;
 }
@@ -606,7 +604,7 @@ function pendingReads({ role }: State, id: ServerId): readonly string[] {
   return all.filter(({ origin }) => origin === id).map(({ read }) => read);
 }
 
-/** The election restriction in the checker's own words: it must not trust the kernel's. */
+/** The election restriction, restated so that the check does not depend on the kernel's code. */
 function isAsUpToDate({ before }: KernelStep, term: number, index: number): boolean {
   // A log may end where its snapshot does, without an entry.
   const own = lastTerm(before.log);

@@ -1,8 +1,8 @@
-/** What properties ask of a step: what it was given, and what it did. */
+/** Helpers for properties that inspect the event and effects of a step. */
 import type { Effect, Event, Message, SendEffect } from "../kernel/index.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 
-/** What some step must do wherever `needs` is met. */
+/** A reachability property of steps. */
 export function sometimesStep(
   name: string,
   rule: string,
@@ -12,7 +12,6 @@ export function sometimesStep(
   return { kind: "sometimes", name, rule, needs, over: "step", reached };
 }
 
-/** The message of a step, if it was one. */
 export function received(step: KernelStep): Message | null {
   return step.event.kind === "message" ? step.event.message : null;
 }
@@ -23,7 +22,6 @@ export function proposed(event: Event): readonly string[] | null {
   return event.kind === "propose-batch" ? event.commands : null;
 }
 
-/** The messages a step sends. */
 export function sends(step: KernelStep): readonly SendEffect[] {
   return step.effects.filter((effect): effect is SendEffect => effect.kind === "send");
 }
@@ -57,7 +55,6 @@ export function hearsLeader(step: KernelStep): boolean {
   return isLeaders && message.term >= step.before.currentTerm && !isRefused(step);
 }
 
-/** An answer in words, for sentences. */
 export function answerText(answer: Message | undefined): string {
   if (answer === undefined) return "nothing";
   const index = "matchIndex" in answer ? ` up to index ${answer.matchIndex}` : "";

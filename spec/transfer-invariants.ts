@@ -41,7 +41,7 @@ export const transferInvariants: readonly Always[] = [
     "A Full Log Is Told",
     "A leader tells the target of a transfer to campaign as soon as the target has the whole " +
       "log, and again with each answer to a heartbeat (thesis §3.10).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after } = step;
       const to = leaderOf(after)?.transferTo ?? null;
       if (to === null || !isTargetReady(after)) return true;
@@ -54,7 +54,7 @@ export const transferInvariants: readonly Always[] = [
       return (
         (!isBegun && !isHeard && isTargetReady(before)) ||
         sends(step).some(({ message }) => message.kind === "timeout-now-request") ||
-        fault`${SERVER} hands over to ${to}, which has the whole log, but does not tell it`
+        fail`${SERVER} hands over to ${to}, which has the whole log, but does not tell it`
       );
     },
   ),
@@ -62,7 +62,7 @@ export const transferInvariants: readonly Always[] = [
     "step",
     "A Target Is Brought Up To Date",
     "A leader that begins to hand over has what the target lacks on its way (thesis §3.10).",
-    (fault, { event, before, after }) => {
+    (fail, { event, before, after }) => {
       const leader = leaderOf(after);
       if (event.kind !== "transfer-leadership" || leader?.transferTo !== event.to) return true;
       if (leaderOf(before)?.transferTo === event.to) return true;
@@ -72,7 +72,7 @@ export const transferInvariants: readonly Always[] = [
         isServed ||
         (target.isUnreachable === true && target.nextIndex <= baseIndex(after.log)) ||
         isTargetReady(after) ||
-        fault`${SERVER} hands over to ${event.to}, but does not send what it lacks`
+        fail`${SERVER} hands over to ${event.to}, but does not send what it lacks`
       );
     },
   ),
@@ -80,7 +80,7 @@ export const transferInvariants: readonly Always[] = [
     "step",
     "A Transfer Ends In Time",
     "A leader gives a transfer up after an election timeout, and says so (thesis §3.10).",
-    (fault, { before, event, after, effects }) => {
+    (fail, { before, event, after, effects }) => {
       const to = leaderOf(before)?.transferTo ?? null;
       if (event.kind !== "election-timeout" || to === null) return true;
       const isTold = effects.some(
@@ -88,7 +88,7 @@ export const transferInvariants: readonly Always[] = [
       );
       return (
         (isTold && (leaderOf(after)?.transferTo ?? null) === null) ||
-        fault`${SERVER} does not give up handing over to ${to}, or does not say so`
+        fail`${SERVER} does not give up handing over to ${to}, or does not say so`
       );
     },
   ),
@@ -97,7 +97,7 @@ export const transferInvariants: readonly Always[] = [
     "A Leader's Wish Is Obeyed",
     "A voter campaigns at once, without a pre-vote, when the leader of its term tells it to. Its " +
       "vote requests say that the leader asked, and no others do (thesis §3.10, §4.2.3).",
-    (fault, step) => {
+    (fail, step) => {
       const { before, after } = step;
       const message = received(step);
       const isWish = ({ message }: ReturnType<typeof sends>[number]): boolean =>
@@ -105,14 +105,14 @@ export const transferInvariants: readonly Always[] = [
       if (message?.kind !== "timeout-now-request") {
         return (
           !sends(step).some(isWish) ||
-          fault`${SERVER} asks for votes in the name of a leader that did not ask it to`
+          fail`${SERVER} asks for votes in the name of a leader that did not ask it to`
         );
       }
       const { from, term } = message;
       if (isIgnored(step)) {
         return (
           after.currentTerm === Math.max(before.currentTerm, term) ||
-          fault`${SERVER} refuses to campaign for ${from}, but changes to term ${after.currentTerm}`
+          fail`${SERVER} refuses to campaign for ${from}, but changes to term ${after.currentTerm}`
         );
       }
       const requests = sends(step).filter(({ message }) => message.kind === "request-vote-request");
@@ -120,7 +120,7 @@ export const transferInvariants: readonly Always[] = [
         (after.currentTerm === term + 1 &&
           after.role.kind === "candidate" &&
           requests.every(isWish)) ||
-        fault`${from}, leader of term ${term}, tells ${SERVER} to campaign, but ${SERVER} becomes
+        fail`${from}, leader of term ${term}, tells ${SERVER} to campaign, but ${SERVER} becomes
           ${after.role.kind} of term ${after.currentTerm}`
       );
     },
@@ -129,23 +129,23 @@ export const transferInvariants: readonly Always[] = [
     "step",
     "No Campaign On Request Under A Leader",
     "A server that hears a leader refuses to campaign: it promised not to (thesis §4.2.3).",
-    (fault, { before, event, after }) =>
+    (fail, { before, event, after }) =>
       event.kind !== "campaign" ||
       !before.leaderContact ||
       after.role === before.role ||
-      fault`${SERVER} campaigns on request although it hears ${before.leaderId ?? "a leader"}`,
+      fail`${SERVER} campaigns on request although it hears ${before.leaderId ?? "a leader"}`,
   ),
   invariant(
     "step",
     "Every Request Is Taken Or Rejected",
     "A server does what a client or an operator asks for, or tells them why it does not.",
-    (fault, step) => {
+    (fail, step) => {
       const { event, effects } = step;
       const isTaken = takes(step);
       if (isTaken === null) return true;
       const isRejected = effects.some((it) => it.kind === "reject" && it.request === event.kind);
       const what = isTaken ? "does what it rejects" : "ignores what it is asked for";
-      return isTaken !== isRejected || fault`${SERVER} ${what} (${event.kind})`;
+      return isTaken !== isRejected || fail`${SERVER} ${what} (${event.kind})`;
     },
   ),
   invariant(
@@ -153,7 +153,7 @@ export const transferInvariants: readonly Always[] = [
     "What Is Rejected Is Not Taken",
     "A server rejects a proposal or a change of members in the step that asks for it, or never. " +
       "The log then stays as it was, so a rejected request never happens later.",
-    (fault, { before, event, after, effects }) =>
+    (fail, { before, event, after, effects }) =>
       effects.every((effect) => {
         if (effect.kind !== "reject") return true;
         if (!effect.request.startsWith("propose")) return true;
@@ -163,7 +163,7 @@ export const transferInvariants: readonly Always[] = [
         const but = isSameLog ? "in a later step" : "and changes its log";
         return (
           (event.kind === effect.request && isSameLog) ||
-          fault`${SERVER} rejects a request (${effect.request}) ${but}`
+          fail`${SERVER} rejects a request (${effect.request}) ${but}`
         );
       }),
   ),

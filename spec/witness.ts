@@ -1,7 +1,7 @@
-/** From a reason to a sentence: names of servers, and the steps in which they did things. */
+/** Formats a violation message, with the names of servers and the steps of their actions. */
 import type { LogIndex, ServerId } from "../kernel/index.ts";
 import type { KernelStep } from "./property.ts";
-import type { Deed, Part, Reason } from "./reason.ts";
+import type { Part, PastAction, Reason } from "./reason.ts";
 
 /** Why a property is violated: plain data, for a text, a chart or a page. */
 export interface Witness {
@@ -18,26 +18,29 @@ export interface Witness {
 /** The calls of the kernel in each step of a run, up to the one that violates. */
 export type Run = readonly (readonly KernelStep[])[];
 
-/** Whether `step` is the deed. */
-function isDeed(deed: Deed, { config, event, before, after, effects }: KernelStep): boolean {
-  switch (deed.did) {
+/** Whether `step` performs the action. */
+function performs(
+  action: PastAction,
+  { config, event, before, after, effects }: KernelStep,
+): boolean {
+  switch (action.did) {
     case "commit":
-      return before.commitIndex < deed.index && after.commitIndex >= deed.index;
+      return before.commitIndex < action.index && after.commitIndex >= action.index;
     case "win": {
       const isNew = before.role.kind !== "leader" && after.role.kind === "leader";
-      return isNew && config.id === deed.server && after.currentTerm === deed.term;
+      return isNew && config.id === action.server && after.currentTerm === action.term;
     }
     case "vote": {
-      const isNew = before.votedFor === null || before.currentTerm !== deed.term;
-      const isCast = after.votedFor !== null && after.currentTerm === deed.term;
-      return isNew && isCast && config.id === deed.server;
+      const isNew = before.votedFor === null || before.currentTerm !== action.term;
+      const isCast = after.votedFor !== null && after.currentTerm === action.term;
+      return isNew && isCast && config.id === action.server;
     }
     case "ask":
-      return event.kind === "read" && event.read === deed.read;
+      return event.kind === "read" && event.read === action.read;
     case "answer":
       return effects.some(
         (effect) =>
-          (effect.kind === "read-ready" || effect.kind === "reject") && effect.read === deed.read,
+          (effect.kind === "read-ready" || effect.kind === "reject") && effect.read === action.read,
       );
   }
 }
@@ -48,26 +51,26 @@ function listOf(names: readonly string[]): string {
   return names.length < 2 ? last : `${names.slice(0, -1).join(", ")} and ${last}`;
 }
 
-/** One part of a sentence, and what it names. */
 type Piece = { readonly text: string } & Partial<Omit<Witness, "sentence">>;
 
 /** What `SERVER` stands for, then what `OTHER` does: mostly one server each. */
 export type Subjects = readonly (readonly ServerId[])[];
 
-/** When a deed was done, and by whom where the sentence does not say so; empty if not in `run`. */
-function deedPiece(told: Deed, subjects: Subjects, run: Run): Piece {
+/** The step of an action, and its server unless the sentence names it; empty if not in `run`. */
+function actionPiece(told: PastAction, subjects: Subjects, run: Run): Piece {
   const isOfSubject = "server" in told && typeof told.server === "object";
   const server = isOfSubject ? (subjects[told.server.subject]?.[0] ?? "") : null;
-  const deed = server === null ? told : { ...told, server };
+  const action = server === null ? told : { ...told, server };
   const named = {
-    ...("server" in deed ? { servers: [deed.server as ServerId] } : {}),
-    ...("index" in deed ? { indexes: [deed.index] } : {}),
+    ...("server" in action ? { servers: [action.server as ServerId] } : {}),
+    ...("index" in action ? { indexes: [action.index] } : {}),
   };
-  const at = run.findIndex((calls) => calls.some((step) => isDeed(deed, step)));
-  const step = run[at]?.find((it) => isDeed(deed, it));
+  const at = run.findIndex((calls) => calls.some((step) => performs(action, step)));
+  const step = run[at]?.find((it) => performs(action, it));
   if (step === undefined) return { text: "", ...named };
   const text = ` in step ${at + 1}`;
-  if (deed.did !== "commit" && deed.did !== "answer") return { text, ...named, steps: [at + 1] };
+  if (action.did !== "commit" && action.did !== "answer")
+    return { text, ...named, steps: [at + 1] };
   const { id } = step.config;
   const { role, currentTerm } = step.after;
   const rank = role.kind === "leader" ? `, leader of term ${currentTerm}` : "";
@@ -76,12 +79,12 @@ function deedPiece(told: Deed, subjects: Subjects, run: Run): Piece {
 
 function pieceOf(part: Part, subjects: Subjects, run: Run): Piece {
   if (typeof part !== "object") return { text: String(part) };
-  if ("did" in part) return deedPiece(part, subjects, run);
+  if ("did" in part) return actionPiece(part, subjects, run);
   const servers = "subject" in part ? (subjects[part.subject] ?? []) : part;
   return { text: listOf(servers), servers };
 }
 
-/** The sentence for `reason`. Deeds that are not in `run` are told without their step. */
+/** The sentence for `reason`. Actions that are not in `run` appear without a step. */
 export function witnessOf(reason: Reason, subjects: Subjects, run: Run = []): Witness {
   const pieces = reason.map((part) => pieceOf(part, subjects, run));
   const numbers = (all: readonly number[]): readonly number[] =>

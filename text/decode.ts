@@ -1,6 +1,6 @@
-/** From the bytes that an editor saved to text. No byte is replaced or dropped in silence. */
+/** Strict decoding of text files: no byte is silently replaced or dropped. */
 
-/** Why a file is not read, and where in it. */
+/** Why a file cannot be read, with the position. */
 export class TextError extends Error {
   override readonly name = "TextError";
   readonly reason: string;
@@ -24,7 +24,6 @@ export function encodingOf([a, b, c]: Uint8Array): readonly [Encoding, number] {
   return ["utf-8", a === 0xef && b === 0xbb && c === 0xbf ? 3 : 0];
 }
 
-/** The text with LF for every CRLF and CR. */
 export function withLineFeeds(text: string): string {
   return text.replace(/\r\n?/g, "\n");
 }

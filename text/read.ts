@@ -14,7 +14,7 @@ export const MAX_BYTES = {
   other: 16 * MIB,
 };
 
-function demandSize(bytes: number, most: number): void {
+function assertSize(bytes: number, most: number): void {
   if (bytes > most) throw new TextError(`larger than the limit of ${most / MIB} MiB`);
 }
 
@@ -22,14 +22,14 @@ function demandSize(bytes: number, most: number): void {
 export function readText(path: string, most = MAX_BYTES.other): string {
   const file = openSync(path, "r");
   try {
-    demandSize(fstatSync(file).size, most);
+    assertSize(fstatSync(file).size, most);
     // A pipe has no size, and may have no end.
     const buffer = Buffer.allocUnsafe(2 ** 16);
     const chunks: Buffer[] = [];
     let size = 0;
     for (let length = readSync(file, buffer); length > 0; length = readSync(file, buffer)) {
       size += length;
-      demandSize(size, most);
+      assertSize(size, most);
       chunks.push(Buffer.from(buffer.subarray(0, length)));
     }
     return decodeText(Buffer.concat(chunks));
@@ -44,7 +44,7 @@ export async function readStream(stream: AsyncIterable<Uint8Array>, most: number
   let size = 0;
   for await (const chunk of stream) {
     size += chunk.length;
-    demandSize(size, most);
+    assertSize(size, most);
     chunks.push(chunk);
   }
   return decodeText(Buffer.concat(chunks));

@@ -26,8 +26,8 @@ export {
   type TlaViolation,
   type Verdict,
 } from "./exploration/explore.ts";
+export type { Fingerprint } from "./exploration/fingerprint.ts";
 export type { MonitoredGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
-export type { Fingerprint } from "./exploration/identity.ts";
 export type { LeftOut, TlaAction, TlaModel } from "./exploration/model.ts";
 export { gapsOf, withReductionsTested } from "./exploration/premises.ts";
 export {

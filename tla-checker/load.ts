@@ -1,4 +1,4 @@
-/** From files to a model: the module, what it extends and instantiates, and its configuration. */
+/** Loads a model from files: the module, its dependencies, and its configuration. */
 
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -125,7 +125,7 @@ interface Needed {
   readonly at: Span;
 }
 
-/** The modules that `module` names, those inside it left out. */
+/** The modules that `module` depends on, except its inner modules. */
 function neededBy(module: Module): {
   readonly extended: readonly Needed[];
   readonly instanced: readonly Needed[];

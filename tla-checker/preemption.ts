@@ -1,7 +1,6 @@
 /** Time limits and Ctrl-C for synchronous work, which lets no timer or signal handler run. */
 import { createContext, type RunningScriptOptions, Script } from "node:vm";
 
-/** When to stop. */
 export interface Limits {
   readonly maxSeconds?: number;
   readonly signal?: AbortSignal;
@@ -9,7 +8,7 @@ export interface Limits {
   readonly breakOnSigint?: boolean;
 }
 
-/** Work was ended from outside. What it was changing may be half changed. */
+/** Work was interrupted, and may have left its data inconsistent. */
 export class Preempted extends Error {
   override readonly name = "Preempted";
   readonly reason: "seconds" | "interrupted";

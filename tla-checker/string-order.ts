@@ -9,7 +9,6 @@ import { BUILT_IN, type ModuleWords } from "./standard/index.ts";
 import type { ConfigValue, ModelConfig } from "./syntax/config.ts";
 import { internToken } from "./values/index.ts";
 
-/** Numbers the values of a configuration. */
 export function numberValues({ constants }: ModelConfig): void {
   const visit = (value: ConfigValue): void => {
     if (value.kind === "string") internToken(value.value);
@@ -19,7 +18,6 @@ export function numberValues({ constants }: ModelConfig): void {
   for (const { value } of constants) visit(value);
 }
 
-/** Numbers the names and strings of `root` and of all it needs. */
 export function numberTexts(root: string, modules: ReadonlyMap<string, ModuleWords>): void {
   BUILT_IN.split(" ").forEach(internToken);
   const found = (names: readonly string[]) => names.filter((name) => modules.has(name));

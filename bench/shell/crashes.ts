@@ -1,4 +1,4 @@
-/** What a crash costs: until a leader works again, until the server itself does. */
+/** Failover time and restart time after a crash. */
 import { median } from "../measure.ts";
 import { ask, type System, type Template, until } from "./system.ts";
 
@@ -47,7 +47,6 @@ async function restart(system: System, server: number): Promise<Restart> {
 
 const readyRequest = ({ ready: path }: System): Template => ({ method: "GET", path, body: "" });
 
-/** Waits until a server is ready for clients. */
 export async function ready(system: System, server: number): Promise<void> {
   const url = system.urls[server] as string;
   await until(`${system.name}: server ${server} ready`, TRY_MS, async () => {

@@ -31,7 +31,7 @@ function startMember(place: string, at: number): ChildProcess {
   };
   const words = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
   const child = start("etcd", words, { detached: true, stdio: ["ignore", "ignore", "pipe"] });
-  // It warns of every client that leaves: what it said matters only where it ends.
+  // etcd warns of every client that leaves, so its output is shown only if it exits.
   let said = "";
   child.stderr?.on("data", (chunk: Buffer) => {
     said = `${said}${chunk}`.slice(-1000);
@@ -54,7 +54,6 @@ function keyField(key: number): Buffer {
   return bytesField(1, Buffer.from(String(key).padStart(KEY_DIGITS, "0"), "base64"));
 }
 
-/** Starts the cluster; its data goes to `place`. */
 export function startEtcd(place: string): System {
   const members = SERVERS.map((at) => startMember(place, at));
   const value = Buffer.from(VALUE).toString("base64");

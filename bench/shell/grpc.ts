@@ -43,7 +43,6 @@ function headerBlocks(authority: string, path: string): readonly [first: Buffer,
   return [Buffer.from(first), Buffer.from(later)];
 }
 
-/** What all connections of a run share. */
 interface Tally {
   readonly end: number;
   readonly latenciesUs: number[];

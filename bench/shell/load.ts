@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { start } from "./process.ts";
 import { ask, KEY_DIGITS, type System, type Template } from "./system.ts";
 
-/** What one run of the load came to; latencies in microseconds. */
+/** The result of one load run; latencies in microseconds. */
 export interface Point {
   /** Requests that were answered with success: in all, and a second. */
   readonly done: number;
@@ -82,7 +82,7 @@ export async function runLoad(
   return { done, perSecond: done / (microseconds / 1e6), p50, p99, errors };
 }
 
-/** How many requests the loader has under way. */
+/** How many requests the loader has in flight. */
 const AT_ONCE = 256;
 
 /** Puts each of the keys below `keys` once, at the leader; throws where one is refused. */

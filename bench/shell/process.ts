@@ -1,4 +1,4 @@
-/** Processes and places of a run; whatever happens, none of them stays behind. */
+/** The child processes and temporary directories of a run, and their clean-up. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,6 @@ const running = new Set<ChildProcess>();
 const places = new Set<string>();
 let isEnding = false;
 
-/** Whether `command` is installed. */
 export function isInstalled(command: string): boolean {
   return spawnSync(command, ["--version"], { stdio: "ignore" }).error === undefined;
 }

@@ -16,7 +16,6 @@ interface Note {
   readonly text: string;
 }
 
-/** Starts the cluster; its data goes to `place`. */
 export function startQuorate(place: string): System {
   const pids: number[] = [];
   const waiting = new Map<number, (at: number) => void>();

@@ -1,4 +1,4 @@
-/** What is compared: a cluster of three processes that keeps values by key. */
+/** The system under test: a key-value cluster of three processes. */
 
 /** A method such as `/etcdserverpb.KV/Put`, and its request for a key in Protocol Buffers. */
 export interface GrpcCall {
@@ -25,7 +25,6 @@ export const VALUE = "v".repeat(256);
 /** The servers of a cluster are numbered from 0. */
 export interface System {
   readonly name: string;
-  /** Where clients reach each server. */
   readonly urls: readonly string[];
   readonly put: Template;
   /** A linearizable read. */
@@ -80,7 +79,6 @@ export async function until<A>(
   throw new Error(`${what}: not within two minutes`);
 }
 
-/** Waits for a leader, and gives its number. */
 export function leaderOf(system: System): Promise<number> {
   return until(`a leader of ${system.name}`, 50, () => system.leader());
 }

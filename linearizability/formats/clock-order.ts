@@ -5,7 +5,7 @@
 import type { HistoryEvent } from "./events.ts";
 import { type Form, FormError } from "./scanner.ts";
 
-/** An invocation, by a clock and in the file. */
+/** The timestamp and line of an invocation. */
 interface Stamp {
   readonly time: number;
   readonly line: number;

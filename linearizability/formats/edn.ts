@@ -17,7 +17,7 @@ const COLLECTIONS = [
   ["#{", "}", "set"],
 ] as const;
 
-/** The values of a text, or the items of the one vector or list that it is. */
+/** The top-level values of a text, or the items of its single vector or list. */
 export function* ednRecords(text: string): Generator<Form> {
   const scanner = new Scanner(text);
   skip(scanner, 0);
@@ -26,7 +26,6 @@ export function* ednRecords(text: string): Generator<Form> {
   if (!closes(scanner, "", 0)) throw scanner.expected("the end of the history");
 }
 
-/** Reads the next value. */
 export function ednForm(scanner: Scanner, depth = 0): Form {
   if (depth > MAX_DEPTH) throw new FormError(scanner.at, `nested more than ${MAX_DEPTH} deep`);
   skip(scanner, depth);

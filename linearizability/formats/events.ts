@@ -1,9 +1,9 @@
-/** What every format says in its own words: events of processes, and the operations they make. */
+/** The events that all history formats share, and their pairing into calls. */
 import type { Data } from "../data.ts";
 
 /**
- * `ok`: it took effect and answered. `fail`: it did not take effect, and never will. `info`: nobody
- * knows; as for an operation whose end is not in the history.
+ * Jepsen's event types. `ok`: took effect and returned. `fail`: did not take effect, and never
+ * will. `info`: indeterminate, like an operation without a completion.
  */
 export type EventType = "invoke" | "ok" | "fail" | "info";
 export const eventTypes: readonly EventType[] = ["invoke", "ok", "fail", "info"];
@@ -24,20 +24,20 @@ export interface HistoryEvent {
   readonly value: Data | undefined;
 }
 
-/** What is wrong with a history, and where. */
+/** A validation error in a history, with its line. */
 export interface HistoryError {
   /** From 1. */
   readonly line: number;
   readonly fault: string;
 }
 
-/** An invocation and what it came to: null where nobody knows. Those that failed are left out. */
+/** An invocation and its completion, null if indeterminate. Failed calls are left out. */
 export interface Call {
   readonly invoke: HistoryEvent & { readonly f: string };
   readonly ok: HistoryEvent | null;
 }
 
-/** Whether something is what is wrong. */
+/** Type guard for `HistoryError`. */
 export function isHistoryError(it: object): it is HistoryError {
   return "fault" in it;
 }

@@ -9,13 +9,12 @@ import { eventTypes, type HistoryError, type HistoryEvent } from "./events.ts";
 import { FormError, Scanner } from "./scanner.ts";
 import { ValueReader } from "./values.ts";
 
-/** What stands before the number of a client process. */
+/** The log prefix before the number of a client process. */
 const PREFIX = /^\s*(?=\d+\s+:)|\bjepsen\.(?:util|print):?\s+(?:-\s+)?(?=\d+(?:\s|$))/;
 const COLUMNS = /^(\d+)\s+:(\S+)\s+:(\S+)\s+(\S.*)$/s;
 /** An event after any prefix. Skipping one could hide a violation. */
 const ANY_EVENT = /(?<!\S)(?!:nemesis\s|\S*:type\s)\S+\s+:(?:invoke|ok|fail|info)\s+:/;
 
-/** Whether a text has lines of such a log. */
 export function isJepsenLog(text: string): boolean {
   return /\bjepsen\.(?:util|print)\b|^[ \t]*\d+[ \t]+:invoke\s/m.test(text);
 }
@@ -39,7 +38,7 @@ export function parseJepsen(text: string): readonly HistoryEvent[] | HistoryErro
   return events;
 }
 
-/** A text says what is wrong. */
+/** A string result is an error message. */
 function eventOf(columns: string, line: number, values: ValueReader): HistoryEvent | string {
   const [, process, written, f = "", rest = ""] = COLUMNS.exec(columns) ?? [];
   if (process === undefined) return "expected process, :type, :operation and value";

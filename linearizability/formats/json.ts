@@ -5,7 +5,7 @@ const MAX_DEPTH = 500;
 const SPACE = /\s+/y;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 
-/** The values of a text, or the items of the one array that it is. */
+/** The top-level values of a text, or the items of its single array. */
 export function* jsonRecords(text: string): Generator<Form> {
   const scanner = new Scanner(text);
   try {

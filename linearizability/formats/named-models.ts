@@ -1,22 +1,22 @@
-/** The models by name, and how each reads its operations from events and writes them for people. */
+/** The built-in models by name, each with a parser and a printer for its operations. */
 import { type Data, sameData } from "../data.ts";
 import { type Model, type Operation, type Unknown, unknown } from "../model.ts";
 import { casRegister, keyValue, lock, queue, register } from "../models.ts";
 import { type Call, type HistoryError, type HistoryEvent, isHistoryError } from "./events.ts";
 import { unsplitPairs } from "./independent.ts";
 
-/** What a call asked, and what it answered: null where it answers nothing but that it is done. */
-export interface Reading<Input> {
+/** The input and output of a call; the output is null for a plain acknowledgement. */
+export interface ParsedCall<Input> {
   readonly input: Input;
   readonly output: Data | Unknown;
 }
 
-/** A model that can be asked for by name. */
+/** A model that `--model` can select. */
 export interface NamedModel<State, Input> {
   readonly model: Model<State, Input, Data>;
   /** Its operations: name, value and answer, for help texts. */
   readonly about: string;
-  readonly read: (call: Call) => Reading<Input> | HistoryError;
+  readonly read: (call: Call) => ParsedCall<Input> | HistoryError;
   readonly showState: (state: State) => string;
 }
 
@@ -39,7 +39,7 @@ function argument({ invoke, ok }: Call): { readonly value: NonNullable<Data> } |
   return { line: ok.line, fault: `${f} ${show(value)} completes with the value ${show(echo)}` };
 }
 
-/** What a call that asks for a value was given; nothing where it did not complete. */
+/** The value that a call returned; absent if it did not complete. */
 function answer({ invoke, ok }: Call): { readonly output: Data | Unknown } | HistoryError {
   if (ok === null) return { output: unknown };
   if (ok.value !== undefined) return { output: ok.value };
@@ -157,7 +157,7 @@ const lockNamed: NamedModel<string | null, Parameters<typeof lock.step>[1]> = {
   showState: (holder) => (holder === null ? "free" : `held by ${holder}`),
 };
 
-/** A model whose types only its own functions know: what `read` gives, `model` takes. */
+/** Erases the type parameters. This is safe because `model` only gets what `read` returns. */
 function erased<State, Input>(named: NamedModel<State, Input>): NamedModel<unknown, unknown> {
   return named as unknown as NamedModel<unknown, unknown>;
 }

@@ -1,4 +1,4 @@
-/** The formats by name, and which of them a text is in. */
+/** The history formats, and their detection. */
 
 import { ednRecords } from "./edn.ts";
 import {
@@ -34,8 +34,8 @@ export function formatOf(text: string): HistoryFormat | null {
 }
 
 /**
- * Reads the calls of a history. Never throws: garbage is a fault, with its line. So is a text
- * without any operation, for nothing can be said about nothing.
+ * Parses the calls of a history. Never throws: malformed input gives a `HistoryError`. So does a
+ * text without operations, which would pass vacuously.
  */
 export function parseHistory(
   text: string,

@@ -1,4 +1,4 @@
-/** What the readers of EDN and JSON share: a lossless syntax tree, and places in the text. */
+/** Shared by the EDN and JSON parsers: a lossless syntax tree, and a scanner. */
 
 /** A value as it is written. `at` is its offset in the text. */
 export type Form = { readonly at: number } & (
@@ -11,7 +11,7 @@ export type Form = { readonly at: number } & (
 /** EDN tells an `integer` from a `number`. An `opaque` atom can be skipped, but not compared. */
 export type AtomKind = "text" | "keyword" | "symbol" | "integer" | "number" | "opaque";
 
-/** What is wrong at an offset of the text. */
+/** A syntax error at an offset of the text. */
 export class FormError extends Error {
   readonly at: number;
   constructor(at: number, message: string) {
@@ -31,7 +31,6 @@ export class Scanner {
     this.text = text;
   }
 
-  /** The next character; "" at the end. */
   peek(): string {
     return this.text.charAt(this.at);
   }
@@ -45,7 +44,6 @@ export class Scanner {
     return this.text.slice(start, this.at);
   }
 
-  /** Consumes `word` if it is next. */
   accept(word: string): boolean {
     const isNext = this.text.startsWith(word, this.at);
     if (isNext) this.at += word.length;
@@ -58,7 +56,7 @@ export class Scanner {
     return new FormError(this.at, `expected ${what}, found ${found}`);
   }
 
-  /** What stands between quotes. A regular expression would overflow its stack on a long text. */
+  /** The text between quotes. A regular expression would overflow its stack on a long one. */
   quoted(): string {
     const start = this.at;
     let end = start + 1;
@@ -70,7 +68,6 @@ export class Scanner {
     return this.text.slice(start + 1, end);
   }
 
-  /** A string literal with its escapes resolved. */
   string(): Form {
     const { at } = this;
     const text = this.quoted().replace(/\\(u[0-9a-fA-F]{4}|.)/gs, (all, it: string, offset) => {
@@ -83,7 +80,6 @@ export class Scanner {
   }
 }
 
-/** The keys and values of a map. */
 export function pairsOf(items: readonly Form[]): readonly (readonly [Form, Form])[] {
   const pairs: [Form, Form][] = [];
   for (let at = 0; at < items.length; at += 2)

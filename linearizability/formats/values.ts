@@ -1,6 +1,6 @@
 /**
- * From written values to data, so that two are the same data only if they are the same value.
- * What `Data` lacks becomes an object with a reserved key: `{"#number": "9007199254740993"}`.
+ * Converts parsed forms to `Data` injectively. A value that JSON cannot express becomes an object
+ * with a reserved key: `{"#number": "9007199254740993"}`.
  */
 import type { Data } from "../data.ts";
 import { type AtomKind, type Form, FormError, pairsOf } from "./scanner.ts";

@@ -176,15 +176,15 @@ const logs: fc.Arbitrary<readonly Entry[]> = fc
   );
 
 /** The configuration in force by the definition: the last one in the log (§4.1). */
-function lastOf(founding: Configuration, log: readonly Entry[]): Configuration {
+function lastOf(bootstrap: Configuration, log: readonly Entry[]): Configuration {
   for (const { payload } of [...log].reverse()) {
     if (payload.kind === "configuration") return payload.configuration;
   }
-  return founding;
+  return bootstrap;
 }
 
 describe("a server that lags behind several configurations", () => {
-  const founding = cluster(3);
+  const bootstrap = cluster(3);
 
   it("a server uses the last configuration in its log, however the entries arrive", () => {
     fc.assert(
@@ -195,8 +195,8 @@ describe("a server that lags behind several configurations", () => {
           prevLogTerm: have.length === 0 ? 0 : 1,
           entries: log.slice(cut),
         });
-        const { state } = receive(server({ founding, log: have, currentTerm: 1 }), append);
-        expect(configurationOf(state)).toEqual(lastOf(founding, log));
+        const { state } = receive(server({ bootstrap, log: have, currentTerm: 1 }), append);
+        expect(configurationOf(state)).toEqual(lastOf(bootstrap, log));
       }),
     );
   });
@@ -211,8 +211,8 @@ describe("a server that lags behind several configurations", () => {
           prevLogTerm: kept.length === 0 ? 0 : 1,
           entries: [command(kept.length + 1, 2)],
         });
-        const { state } = receive(server({ founding, log, currentTerm: 1 }), append);
-        expect(configurationOf(state)).toEqual(lastOf(founding, kept));
+        const { state } = receive(server({ bootstrap, log, currentTerm: 1 }), append);
+        expect(configurationOf(state)).toEqual(lastOf(bootstrap, kept));
         expect(lastIndex(state.log)).toBe(kept.length + 1);
       }),
     );
@@ -223,24 +223,24 @@ describe("a server that lags behind several configurations", () => {
     fc.assert(
       fc.property(logs, fc.nat(8), (log, at) => {
         const index = Math.min(at, log.length);
-        const founded = initialDurable(founding);
-        const running = recover(config, { ...founded, currentTerm: 1, entries: log }).state;
+        const bootstrapped = initialDurable(bootstrap);
+        const running = recover(config, { ...bootstrapped, currentTerm: 1, entries: log }).state;
         const committed: State = { ...running, commitIndex: log.length };
         const { state, effects } = step(config, committed, {
           kind: "snapshot-taken",
           lastIndex: index,
         });
         const persist = effects.find((effect) => effect.kind === "persist");
-        const snapshot = persist?.snapshot ?? founded.snapshot;
-        expect(snapshot.configuration).toEqual(lastOf(founding, log.slice(0, snapshot.lastIndex)));
+        const snapshot = persist?.snapshot ?? bootstrapped.snapshot;
+        expect(snapshot.configuration).toEqual(lastOf(bootstrap, log.slice(0, snapshot.lastIndex)));
         const restarted = recover(config, {
-          ...founded,
+          ...bootstrapped,
           currentTerm: 1,
           snapshot,
           entries: entriesOf(state.log),
         }).state;
         expect(restarted.configurations).toEqual(state.configurations);
-        expect(configurationOf(restarted)).toEqual(lastOf(founding, log));
+        expect(configurationOf(restarted)).toEqual(lastOf(bootstrap, log));
       }),
     );
   });

@@ -71,20 +71,20 @@ export function entries(terms: readonly Term[], first: LogIndex = 1): readonly E
 interface Situation extends Partial<Omit<State, "log" | "configurations">> {
   /** The terms of the log's entries, or the entries themselves. */
   readonly log?: readonly (Term | Entry)[];
-  readonly founding?: Configuration;
-  /** What the log follows, if not the founding configuration. */
+  readonly bootstrap?: Configuration;
+  /** What the log follows, if not the bootstrap configuration. */
   readonly snapshot?: Snapshot;
 }
 
 /** The server n1, a follower in the term of its last entry unless told otherwise. */
 export function server(situation: Situation = {}): State {
-  const { log = [], founding = cluster(3), snapshot: given, ...fields } = situation;
-  const founded = initialDurable(founding);
-  const snapshot = given ?? founded.snapshot;
+  const { log = [], bootstrap = cluster(3), snapshot: given, ...fields } = situation;
+  const bootstrapped = initialDurable(bootstrap);
+  const snapshot = given ?? bootstrapped.snapshot;
   const first = snapshot.lastIndex + 1;
   const stored = log.map((it, at) => (typeof it === "number" ? command(first + at, it) : it));
   const currentTerm = fields.currentTerm ?? stored.at(-1)?.term ?? snapshot.lastTerm;
-  const durable: Durable = { ...founded, snapshot, currentTerm, entries: stored };
+  const durable: Durable = { ...bootstrapped, snapshot, currentTerm, entries: stored };
   return { ...recover(kernelConfig("n1"), durable).state, ...fields };
 }
 
@@ -168,16 +168,16 @@ export function receive(state: State, it: Message, options: Options = {}): Resul
 }
 
 /** n1 as a candidate of the next term whose vote for itself is durable and counted. */
-export function candidateOf(founding: Configuration | number, situation: Situation = {}): State {
-  const configuration = typeof founding === "number" ? cluster(founding) : founding;
-  const state = server({ ...situation, founding: configuration });
+export function candidateOf(bootstrap: Configuration | number, situation: Situation = {}): State {
+  const configuration = typeof bootstrap === "number" ? cluster(bootstrap) : bootstrap;
+  const state = server({ ...situation, bootstrap: configuration });
   const candidate = happens(state, electionTimeout, { preVote: false }).state;
   return after(candidate, [allPersisted(candidate)], { preVote: false });
 }
 
 /** n1 as the leader of the next term, elected by everyone; its no-op is not durable yet. */
-export function leaderOf(founding: Configuration | number, situation: Situation = {}): State {
-  let state = candidateOf(founding, situation);
+export function leaderOf(bootstrap: Configuration | number, situation: Situation = {}): State {
+  let state = candidateOf(bootstrap, situation);
   const configuration = state.configurations.at(-1)?.configuration ?? cluster(0);
   const term = state.currentTerm;
   for (const from of otherMembers({ ...configuration, learners: [] }, "n1")) {

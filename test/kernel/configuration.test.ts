@@ -3,10 +3,10 @@ import { configurationsAfter, configurationsOfSnapshot } from "../../kernel/conf
 import { configurationOf, initialDurable } from "../../kernel/index.ts";
 import { cluster, command, configurationEntry, joint, message, receive, server } from "./build.ts";
 
-const founding = cluster(3);
+const bootstrap = cluster(3);
 const both = joint(["n1", "n2", "n3"], ["n1", "n4", "n5"]);
 const next = { voters: ["n1", "n4", "n5"], outgoingVoters: [], learners: [] };
-const history = configurationsAfter(configurationsOfSnapshot(initialDurable(founding).snapshot), [
+const history = configurationsAfter(configurationsOfSnapshot(initialDurable(bootstrap).snapshot), [
   command(1, 1),
   configurationEntry(2, 1, both),
   command(3, 1),
@@ -15,18 +15,18 @@ const history = configurationsAfter(configurationsOfSnapshot(initialDurable(foun
 
 describe("a server always uses the latest configuration in its log, committed or not (§4.1)", () => {
   it("the first configuration is in force while the log has no other", () => {
-    expect(configurationOf(server({ log: [1, 1], founding }))).toEqual(founding);
+    expect(configurationOf(server({ log: [1, 1], bootstrap }))).toEqual(bootstrap);
   });
 
   it("a recovered server uses the latest configuration in its log", () => {
     const log = [1, configurationEntry(2, 1, both), 1, configurationEntry(4, 1, next), 1];
-    expect(configurationOf(server({ log, founding }))).toEqual(next);
+    expect(configurationOf(server({ log, bootstrap }))).toEqual(next);
   });
 
   it("a configuration is in force as soon as its entry is appended", () => {
     const entries = [configurationEntry(2, 1, both)];
     const append = message("append-entries-request", { prevLogIndex: 1, prevLogTerm: 1, entries });
-    const { state } = receive(server({ log: [1], founding }), append);
+    const { state } = receive(server({ log: [1], bootstrap }), append);
     expect(state.commitIndex).toBe(0);
     expect(configurationOf(state)).toEqual(both);
   });
@@ -61,7 +61,7 @@ describe("a server falls back to the previous configuration when its entry is tr
       prevLogTerm: 1,
       entries: [command(2, 2)],
     });
-    const { state } = receive(server({ log, founding }), overwrite);
-    expect(configurationOf(state)).toEqual(founding);
+    const { state } = receive(server({ log, bootstrap }), overwrite);
+    expect(configurationOf(state)).toEqual(bootstrap);
   });
 });

@@ -98,10 +98,10 @@ describe("currentTerm, votedFor and the log are written before anything is answe
 });
 
 describe("`durableAfter` follows the contract of `persist`:", () => {
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
-  const stored: Durable = { ...initialDurable(founding), entries: entries([1, 1, 1]) };
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const stored: Durable = { ...initialDurable(bootstrap), entries: entries([1, 1, 1]) };
   const at = (index: number): Snapshot => {
-    return { lastIndex: index, lastTerm: 1, configuration: founding };
+    return { lastIndex: index, lastTerm: 1, configuration: bootstrap };
   };
 
   it.each<[string, LogIndex, Snapshot | null, readonly Entry[], readonly LogIndex[]]>([
@@ -220,8 +220,8 @@ function checkLeader({ before, host }: Taken): void {
 describe("in random runs with crashes and slow disks", () => {
   const holds = (check: (taken: Taken) => void) =>
     fc.assert(
-      fc.property(scenario, ({ founding, moves, ...options }) => {
-        const start = boot(kernelConfig("n1", options), initialDurable(founding));
+      fc.property(scenario, ({ bootstrap, moves, ...options }) => {
+        const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         for (const taken of run(start, moves)) check(taken);
       }),
       { numRuns: 300 },
@@ -256,8 +256,8 @@ describe("the random runs cover the rules", () => {
       for (const reason of ignoredFor(result)) seen.add(reason);
     };
     const all = fc.sample(scenario, { numRuns: 6000, seed: 1 });
-    for (const { founding, moves, ...options } of all) {
-      const start = boot(kernelConfig("n1", options), initialDurable(founding));
+    for (const { bootstrap, moves, ...options } of all) {
+      const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
       for (const taken of run(start, moves)) note(taken);
     }
     for (const it of [

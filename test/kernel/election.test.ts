@@ -57,8 +57,8 @@ describe("to begin an election, a follower increments its current term and trans
   });
 
   it("a candidate asks outgoing voters, but no learners", () => {
-    const founding = { ...joint(["n1", "n2"], ["n1", "n3"]), learners: ["l1"] };
-    const asked = sent(happens(server({ founding }), electionTimeout, plain));
+    const bootstrap = { ...joint(["n1", "n2"], ["n1", "n3"]), learners: ["l1"] };
+    const asked = sent(happens(server({ bootstrap }), electionTimeout, plain));
     expect(asked.map(({ to }) => to)).toEqual(["n3", "n2"]);
   });
 
@@ -71,8 +71,8 @@ describe("to begin an election, a follower increments its current term and trans
   it.each([
     ["a learner", cluster(3, { voters: ["n2", "n3"], learners: ["n1"] })],
     ["a server outside the configuration", cluster(3, { voters: ["n2", "n3"] })],
-  ])("%s starts no election", (_name, founding) => {
-    const state = server({ founding });
+  ])("%s starts no election", (_name, bootstrap) => {
+    const state = server({ bootstrap });
     const refused = happens(state, electionTimeout, plain);
     expect(sent(refused).filter(({ kind }) => kind !== "pre-vote-request")).toEqual([]);
     expect(refused.state).toEqual(state);
@@ -146,8 +146,8 @@ describe("if votedFor is null or candidateId, and candidate's log is at least as
   });
 
   it("a learner votes if asked, because the candidate may know a newer configuration (§4.1)", () => {
-    const founding = cluster(3, { voters: ["n2", "n3"], learners: ["n1"] });
-    const result = receive(server({ founding }), message("request-vote-request"));
+    const bootstrap = cluster(3, { voters: ["n2", "n3"], learners: ["n1"] });
+    const result = receive(server({ bootstrap }), message("request-vote-request"));
     expect(reply(result)).toMatchObject({ voteGranted: true });
   });
 });
@@ -228,7 +228,7 @@ describe("a single voter", () => {
   it.each([true, false])(
     "a single voter leads once its own vote is stored (preVote: %s)",
     (preVote) => {
-      const asked = happens(server({ founding: alone }), electionTimeout, { preVote });
+      const asked = happens(server({ bootstrap: alone }), electionTimeout, { preVote });
       expect(asked.state.role).toEqual({ kind: "candidate", votesGranted: [] });
       expect(persistOf(asked)).toMatchObject({ currentTerm: 1, votedFor: "n1" });
       expect(sent(asked)).toEqual([]);
@@ -238,7 +238,7 @@ describe("a single voter", () => {
   );
 
   it("a single voter does not lead because of a write of an earlier term", () => {
-    const asked = happens(server({ founding: alone, currentTerm: 3 }), electionTimeout).state;
+    const asked = happens(server({ bootstrap: alone, currentTerm: 3 }), electionTimeout).state;
     const stale = { ...allPersisted(asked), kind: "persisted" as const, currentTerm: 3 };
     const result = happens(asked, { ...stale, lastIndex: 0, lastTerm: 0 });
     expect(ignoredFor(result)).toEqual(["nothing-awaits-persistence"]);
@@ -246,8 +246,8 @@ describe("a single voter", () => {
   });
 
   it("a single voter with a learner leads alone and sends it the log", () => {
-    const founding = cluster(1, { learners: ["l1"] });
-    const asked = happens(server({ founding }), electionTimeout).state;
+    const bootstrap = cluster(1, { learners: ["l1"] });
+    const asked = happens(server({ bootstrap }), electionTimeout).state;
     const won = happens(asked, allPersisted(asked));
     expect(sent(won)).toMatchObject([{ kind: "append-entries-request", to: "l1" }]);
   });
@@ -283,8 +283,8 @@ describe("upon election", () => {
   });
 
   it("a new leader sends its no-op to every peer at once, learners included", () => {
-    const founding = cluster(2, { learners: ["l1"] });
-    const won = receive(candidateOf(founding), message("request-vote-response"));
+    const bootstrap = cluster(2, { learners: ["l1"] });
+    const won = receive(candidateOf(bootstrap), message("request-vote-response"));
     expect(won.effects.filter(isSend)).toMatchObject(
       ["l1", "n2"].map((to) => ({ early: true, message: { to, entries: [noOp(1, 1)] } })),
     );
@@ -335,18 +335,18 @@ describe("an operator asks for an election", () => {
 
   it("learners, strangers and servers that wait to join reject a request for an election", () => {
     const others = ["n2", "n3"];
-    for (const founding of [
+    for (const bootstrap of [
       cluster(0, { voters: others, learners: ["n1"] }),
       cluster(0, { voters: others }),
       cluster(0),
     ]) {
-      expect(rejectedFor(server({ founding }))).toEqual(refused("not-a-voter"));
+      expect(rejectedFor(server({ bootstrap }))).toEqual(refused("not-a-voter"));
     }
   });
 
   it("an outgoing voter starts an election on request (§4.3)", () => {
-    const founding = joint(["n1", "n2", "n3"], ["n2", "n3", "n4"]);
-    expect(happens(server({ founding }), campaign).state.role.kind).toBe("pre-candidate");
+    const bootstrap = joint(["n1", "n2", "n3"], ["n2", "n3", "n4"]);
+    expect(happens(server({ bootstrap }), campaign).state.role.kind).toBe("pre-candidate");
   });
 
   it("a removed server starts elections until it knows that its removal is committed (§4.2.2)", () => {
@@ -360,7 +360,7 @@ describe("an operator asks for an election", () => {
 describe("the election timeout of a server that does not vote", () => {
   it("a learner whose election timer runs out forgets its leader and changes nothing else", () => {
     const learner = server({
-      founding: cluster(0, { voters: ["n2", "n3"], learners: ["n1"] }),
+      bootstrap: cluster(0, { voters: ["n2", "n3"], learners: ["n1"] }),
       leaderId: "n2",
     });
     const result = happens(learner, electionTimeout, { preVote: false });

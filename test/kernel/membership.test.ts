@@ -44,9 +44,9 @@ function carefully(voters: readonly string[], learners: readonly string[] = []):
   return { kind: "propose-configuration", voters, learners };
 }
 
-/** n1 leads `founding` in term 1 and has committed its no-op, which all have. */
-function ready(founding: Configuration | number): State {
-  const leader = leaderOf(founding);
+/** n1 leads `bootstrap` in term 1 and has committed its no-op, which all have. */
+function ready(bootstrap: Configuration | number): State {
+  const leader = leaderOf(bootstrap);
   return acknowledgedBy(
     leader,
     leaderRoleOf(leader).peers.map(({ id }) => id),
@@ -133,8 +133,8 @@ describe("a change of learners alone changes no majority, and needs no second st
     ["one more learner", cluster(3), ["n4"]],
     ["one learner less", cluster(3, { learners: ["n4", "n5"] }), ["n5"]],
     ["another learner", cluster(3, { learners: ["n4"] }), ["n5"]],
-  ])("a change of learners needs no joint configuration: %s", (_, founding, learners) => {
-    const { state } = happens(ready(founding), change(n123, learners));
+  ])("a change of learners needs no joint configuration: %s", (_, bootstrap, learners) => {
+    const { state } = happens(ready(bootstrap), change(n123, learners));
     expect(configurationOf(state)).toEqual(cluster(3, { learners }));
     const done = acknowledgedBy(state, ["n2"]);
     expect(done.commitIndex).toBe(2);
@@ -239,8 +239,8 @@ describe("promotion and demotion (§4.2.1)", () => {
 
 describe("a change needs servers that answer, because nothing can undo it", () => {
   /** n1 leads, all have its no-op, and since then two quorum checks have passed. */
-  function silenced(founding: Configuration, silent: readonly string[]): State {
-    let state = ready(founding);
+  function silenced(bootstrap: Configuration, silent: readonly string[]): State {
+    let state = ready(bootstrap);
     for (const _ of [1, 2]) {
       const others = leaderRoleOf(state).peers.filter(({ id }) => !silent.includes(id));
       const answers = others.map(({ id }) => arrival(message("heartbeat-response", { from: id })));
@@ -270,8 +270,8 @@ describe("a change needs servers that answer, because nothing can undo it", () =
       ["n4", "n5"],
     ],
     ["remove itself and leave a dead voter", cluster(3), ["n3"], carefully(["n2", "n3"]), ["n3"]],
-  ])("a leader refuses to %s, and says who is silent", (_, founding, silent, event, named) => {
-    const state = silenced(founding, silent);
+  ])("a leader refuses to %s, and says who is silent", (_, bootstrap, silent, event, named) => {
+    const state = silenced(bootstrap, silent);
     const result = happens(state, event);
     expect(result.state).toEqual(state);
     expect(result.effects).toMatchObject([{ kind: "reject", reason: "silent", silent: named }]);
@@ -283,8 +283,8 @@ describe("a change needs servers that answer, because nothing can undo it", () =
     ["replace a dead voter by a learner", threeAndTwo, ["n3"], carefully(n124, ["n5"])],
     ["remove a dead learner", threeAndTwo, ["n5"], carefully(n123, ["n4"])],
     ["add a learner that nobody has seen", cluster(3), ["n3"], carefully(n123, ["n9"])],
-  ])("a leader agrees to %s", (_, founding, silent, event) => {
-    expect(reasonOf(happens(silenced(founding, silent), event))).toBeUndefined();
+  ])("a leader agrees to %s", (_, bootstrap, silent, event) => {
+    expect(reasonOf(happens(silenced(bootstrap, silent), event))).toBeUndefined();
   });
 
   it("a server that answered before the last election timeout counts as alive", () => {
@@ -419,7 +419,7 @@ describe("a change that an earlier leader began", () => {
 });
 
 describe("a server that lags behind several configurations", () => {
-  const stranger = server({ founding: noConfiguration });
+  const stranger = server({ bootstrap: noConfiguration });
   const two = joint(["n2"], ["n2", "n3"]);
   const three = joint(["n2", "n3"], n123);
   const entries = [

@@ -55,8 +55,8 @@ describe("the envelope names who sends to whom, and in which term", () => {
     ["a term beyond exact numbers", { ...it0, term: 2 ** 53 }, "term is not a whole number"],
     ["a term that is a text", { ...it0, term: "1" }, "term is not a whole number"],
     ["a term that is no number", { ...it0, term: Number.NaN }, "term is not a whole number"],
-  ])("a message is malformed if its envelope is wrong: %s", (_name, value, fault) => {
-    expect(validateMessage(value)).toBe(fault);
+  ])("a message is malformed if its envelope is wrong: %s", (_name, value, error) => {
+    expect(validateMessage(value)).toBe(error);
   });
 });
 
@@ -134,8 +134,8 @@ describe("entries continue (prevLogIndex, prevLogTerm) and never exceed the send
       { ...append, prevLogIndex: 0, prevLogTerm: 0, entries: [command(1, 0)] },
       "entry 1 has an impossible term",
     ],
-  ])("an AppendEntries is malformed if its entries are wrong: %s", (_name, value, fault) => {
-    expect(validateMessage(value)).toBe(fault);
+  ])("an AppendEntries is malformed if its entries are wrong: %s", (_name, value, error) => {
+    expect(validateMessage(value)).toBe(error);
   });
 
   it.each<[string, unknown]>([
@@ -171,8 +171,8 @@ describe("entries continue (prevLogIndex, prevLogTerm) and never exceed the send
       withConfiguration({ voters: ["n1"], learners: ["n1"] }),
       "n1 is both a voter and a learner",
     ],
-  ])("an entry is malformed if its configuration is or has %s", (_name, value, fault) => {
-    expect(validateMessage(value)).toBe(`entry 3 has a malformed configuration: ${fault}`);
+  ])("an entry is malformed if its configuration is or has %s", (_name, value, error) => {
+    expect(validateMessage(value)).toBe(`entry 3 has a malformed configuration: ${error}`);
   });
 });
 
@@ -201,13 +201,13 @@ describe("a field that no server knows is refused, wherever it is", () => {
       { ...heartbeat, context: [{ origin: "n1", read: "r1", more: 1 }] },
       "context holds something that is not a read",
     ],
-  ])("an unknown field is refused in %s", (_name, value, fault) => {
-    expect(validateMessage(value)).toBe(fault);
+  ])("an unknown field is refused in %s", (_name, value, error) => {
+    expect(validateMessage(value)).toBe(error);
   });
 });
 
 describe("validateMessage never throws, whatever it is given", () => {
-  it("validateMessage never throws, and finds a fault in anything that is no message", () => {
+  it("validateMessage never throws, and finds an error in anything that is no message", () => {
     fc.assert(
       fc.property(fc.anything({ withNullPrototype: true, withSparseArray: true }), (value) => {
         expect(typeof validateMessage(value)).toBe("string");
@@ -228,8 +228,8 @@ describe("validateMessage never throws, whatever it is given", () => {
     ];
     fc.assert(
       fc.property(fc.constantFrom(...fields), fc.anything(), (field, value) => {
-        const fault = validateMessage({ ...append, [field]: value });
-        expect(fault === null || fault.length > 0).toBe(true);
+        const error = validateMessage({ ...append, [field]: value });
+        expect(error === null || error.length > 0).toBe(true);
       }),
       { numRuns: 1000 },
     );

@@ -47,7 +47,7 @@ describe("a candidate only increments its term if it first learns from a majorit
   });
 
   it("a pre-candidate of five starts its election with the second granted pre-vote", () => {
-    const five = happens(server({ founding: cluster(5) }), electionTimeout).state;
+    const five = happens(server({ bootstrap: cluster(5) }), electionTimeout).state;
     const one = receive(five, message("pre-vote-response", { from: "n2" }));
     expect(one.state.role).toEqual({ kind: "pre-candidate", votesGranted: ["n1", "n2"] });
     const two = receive(one.state, message("pre-vote-response", { from: "n3" }));
@@ -57,15 +57,15 @@ describe("a candidate only increments its term if it first learns from a majorit
   });
 
   it("a repeated pre-vote counts once", () => {
-    const five = happens(server({ founding: cluster(5) }), electionTimeout).state;
+    const five = happens(server({ bootstrap: cluster(5) }), electionTimeout).state;
     const grant = message("pre-vote-response");
     const once = receive(five, grant).state;
     expect(receive(once, grant).state).toEqual(once);
   });
 
   it("a pre-candidate in a joint configuration needs a majority of each set", () => {
-    const founding = joint(["n1", "n2", "n3"], ["n1", "n4", "n5"]);
-    let state = happens(server({ founding }), electionTimeout).state;
+    const bootstrap = joint(["n1", "n2", "n3"], ["n1", "n4", "n5"]);
+    let state = happens(server({ bootstrap }), electionTimeout).state;
     for (const from of ["n2", "n3"]) {
       state = receive(state, message("pre-vote-response", { from })).state;
     }
@@ -75,12 +75,12 @@ describe("a candidate only increments its term if it first learns from a majorit
   });
 
   it("a single voter starts its election without asking", () => {
-    const { state } = happens(server({ founding: cluster(1) }), electionTimeout);
+    const { state } = happens(server({ bootstrap: cluster(1) }), electionTimeout);
     expect(state).toMatchObject({ currentTerm: 1, votedFor: "n1", role: { kind: "candidate" } });
   });
 
   it("a pre-candidate that times out asks again about the same term, and counts anew", () => {
-    const five = happens(server({ founding: cluster(5) }), electionTimeout).state;
+    const five = happens(server({ bootstrap: cluster(5) }), electionTimeout).state;
     const one = receive(five, message("pre-vote-response")).state;
     expect(happens(one, electionTimeout).state).toEqual(five);
   });
@@ -185,8 +185,8 @@ describe("only a grant of this very campaign counts", () => {
   });
 
   it("the pre-vote of a learner does not count", () => {
-    const founding = cluster(3, { learners: ["l1"] });
-    const asked = happens(server({ founding }), electionTimeout).state;
+    const bootstrap = cluster(3, { learners: ["l1"] });
+    const asked = happens(server({ bootstrap }), electionTimeout).state;
     const { state } = receive(asked, message("pre-vote-response", { from: "l1" }));
     expect(state.role.kind).toBe("pre-candidate");
   });

@@ -207,7 +207,7 @@ export const scenario = fc.record({
   preVote: fc.boolean(),
   checkQuorum: fc.boolean(),
   leaseReads: fc.boolean(),
-  founding: fc.constantFrom(
+  bootstrap: fc.constantFrom(
     { voters: ["n1"], outgoingVoters: [], learners: ["n2", "n3", "n4"] },
     { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: ["n4"] },
     { voters: ["n1", "n2"], outgoingVoters: ["n1", "n3", "n4"], learners: [] },

@@ -226,7 +226,7 @@ describe("a follower asks its leader, and waits (§6.4)", () => {
 
   it("a learner forwards a read to its leader", () => {
     const learner = server({
-      founding: cluster(2, { voters: ["n2", "n3"], learners: ["n1"] }),
+      bootstrap: cluster(2, { voters: ["n2", "n3"], learners: ["n1"] }),
       leaderId: "n2",
     });
     expect(reply(happens(learner, read("r1"))).to).toBe("n2");
@@ -290,7 +290,7 @@ describe("a follower asks its leader, and waits (§6.4)", () => {
 describe("every read is answered or rejected, never dropped", () => {
   const asked = after(follower, [read("r1"), read("r2")]);
   const voter = { voters: ["n2", "n3"], learners: ["n1"] };
-  const learner = after(server({ founding: cluster(2, voter), log: [1], leaderId: "n2" }), [
+  const learner = after(server({ bootstrap: cluster(2, voter), log: [1], leaderId: "n2" }), [
     read("r1"),
     read("r2"),
   ]);
@@ -384,9 +384,9 @@ describe("a message about reads that no server sends is malformed", () => {
     ],
     ["read is not a text", { ...message("read-index-request"), read: 1 }],
     ["index is not a whole number", { ...message("read-index-response"), index: -1 }],
-  ])("a message about reads is malformed: %s", (fault, it) => {
+  ])("a message about reads is malformed: %s", (error, it) => {
     const result = receive(follower, it as Message);
-    expect(result.effects).toEqual([{ kind: "ignored", reason: "malformed", detail: fault }]);
+    expect(result.effects).toEqual([{ kind: "ignored", reason: "malformed", detail: error }]);
   });
 });
 

@@ -95,10 +95,10 @@ describe("a removed server tells its host", () => {
 });
 
 describe("a learner that hears no leader", () => {
-  const founding = cluster(0, { voters: ["n2", "n3"], learners: ["n1"] });
+  const bootstrap = cluster(0, { voters: ["n2", "n3"], learners: ["n1"] });
 
   it("a learner asks the voters for pre-votes, only to learn whether it was removed", () => {
-    const result = happens(server({ founding }), electionTimeout);
+    const result = happens(server({ bootstrap }), electionTimeout);
     expect(sent(result).map(({ kind, to }) => `${kind} ${to}`)).toEqual([
       "pre-vote-request n2",
       "pre-vote-request n3",
@@ -109,8 +109,8 @@ describe("a learner that hears no leader", () => {
   });
 
   it("without PreVote a learner asks all the same", () => {
-    const result = happens(server({ founding }), electionTimeout, { preVote: false });
-    expect(result).toEqual(happens(server({ founding }), electionTimeout));
+    const result = happens(server({ bootstrap }), electionTimeout, { preVote: false });
+    expect(result).toEqual(happens(server({ bootstrap }), electionTimeout));
     expect(sent(result)).not.toEqual([]);
   });
 });

@@ -408,12 +408,12 @@ describe("if the logs differ in any way, the consistency check leads to the same
         const log = [...prefix, ...suffix(base + 2, own)];
         const otherLog = [...prefix, ...suffix(base + 1, other)];
         const term = Math.max(log.at(-1) ?? 1, otherLog.at(-1) ?? 1);
-        const founding = cluster(2);
+        const bootstrap = cluster(2);
         const won = receive(
-          candidateOf(founding, { log, currentTerm: term }),
+          candidateOf(bootstrap, { log, currentTerm: term }),
           message("request-vote-response", { term: term + 1 }),
         );
-        const behind = server({ log: otherLog, currentTerm: term, founding });
+        const behind = server({ log: otherLog, currentTerm: term, bootstrap });
         const { leader, follower, rejections } = exchange(won.state, behind, sent(won));
         expect(termsOf(follower)).toEqual([...log, term + 1]);
         expect(follower.log).toEqual(leader.log);

@@ -11,7 +11,7 @@ import {
 import { cluster, command, configurationEntry } from "./build.ts";
 
 const defaults = kernelConfig("n1");
-const founded = initialDurable(cluster(3));
+const bootstrapped = initialDurable(cluster(3));
 const settings = Object.keys(defaults).filter((name) => name !== "id");
 
 describe("a setting", () => {
@@ -31,7 +31,7 @@ describe("a setting", () => {
   it.each(bad)("%s is refused as %o", (name, value) => {
     const error = new RegExp(`^${name}: `);
     expect(() => kernelConfig("n1", { [name]: value })).toThrow(error);
-    expect(() => recover({ ...defaults, [name]: value }, founded)).toThrow(error);
+    expect(() => recover({ ...defaults, [name]: value }, bootstrapped)).toThrow(error);
   });
 
   it("must give the server a name", () => {
@@ -42,13 +42,13 @@ describe("a setting", () => {
     const { maxPendingReads: _, ...old } = kernelConfig("n1", {
       maxInFlight: Number.POSITIVE_INFINITY,
     });
-    expect(recover(old as KernelConfig, founded).state.role.kind).toBe("follower");
+    expect(recover(old as KernelConfig, bootstrapped).state.role.kind).toBe("follower");
   });
 });
 
 describe("stored state", () => {
   const twice = cluster(0, { voters: ["n1", "n1", "n2"] });
-  const based = (change: object) => ({ snapshot: { ...founded.snapshot, ...change } });
+  const based = (change: object) => ({ snapshot: { ...bootstrapped.snapshot, ...change } });
 
   it.each([
     ["snapshot.configuration: voters names n1 twice", initialDurable(twice)],
@@ -74,7 +74,7 @@ describe("stored state", () => {
     ["entries[0] has a malformed payload", { entries: [{ index: 1, term: 1, payload: "x" }] }],
     ["entries[0] has a malformed configuration", { entries: [configurationEntry(1, 1, twice)] }],
   ])("is refused: %s", (field, change) => {
-    const durable = { ...founded, currentTerm: 1, ...change } as Durable;
+    const durable = { ...bootstrapped, currentTerm: 1, ...change } as Durable;
     expect(() => recover(defaults, durable)).toThrow(field);
   });
 

@@ -132,9 +132,9 @@ describe("once a server has taken a snapshot, it discards the log up through its
   );
 
   it("a server takes no snapshot where it does not know the configuration", () => {
-    const founding = { voters: [], outgoingVoters: [], learners: [] };
+    const bootstrap = { voters: [], outgoingVoters: [], learners: [] };
     const log = [command(1, 1), configurationEntry(2, 1, cluster(3)), command(3, 1)];
-    const joined = server({ founding, log, commitIndex: 3 });
+    const joined = server({ bootstrap, log, commitIndex: 3 });
     expect(ignoredFor(happens(joined, snapshotTaken(1)))).toEqual(["impossible-snapshot"]);
     expect(baseIndex(happens(joined, snapshotTaken(2)).state.log)).toBe(2);
   });
@@ -438,7 +438,7 @@ describe("a follower that lacks what the snapshot stands for takes it in place o
   });
 
   it("a server that waits to join learns the configuration from a snapshot", () => {
-    const stranger = server({ founding: { voters: [], outgoingVoters: [], learners: [] } });
+    const stranger = server({ bootstrap: { voters: [], outgoingVoters: [], learners: [] } });
     const joined = receive(stranger, install(snapshot(5, 3))).state;
     expect(configurationOf(joined)).toEqual(cluster(3));
   });

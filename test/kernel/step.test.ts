@@ -41,7 +41,7 @@ const follower = server({ log: [1, 1], currentTerm: 3 });
 const following = server({ currentTerm: 3, leaderId: "n3", leaderContact: true });
 const asked = happens(server(), electionTimeout).state;
 const open = acknowledgedBy(leaderOf(2), ["n2"]);
-const stranger = server({ founding: cluster(3, { voters: ["n2", "n3"] }) });
+const stranger = server({ bootstrap: cluster(3, { voters: ["n2", "n3"] }) });
 const withLearner = acknowledgedBy(leaderOf(cluster(2, { learners: ["n3"] })), ["n2"]);
 const reading = receive(leaderOf(3), message("read-index-request")).state;
 const waiting = happens(following, { kind: "read", read: "r1" }).state;
@@ -176,9 +176,9 @@ describe("the checks of every message", () => {
   });
 
   it("a learner handles messages", () => {
-    const founding = cluster(3, { learners: ["l1"] });
+    const bootstrap = cluster(3, { learners: ["l1"] });
     const heard = message("append-entries-accepted", { from: "l1", term: 9 });
-    expect(receive(server({ founding }), heard).state.currentTerm).toBe(9);
+    expect(receive(server({ bootstrap }), heard).state.currentTerm).toBe(9);
   });
 });
 
@@ -207,7 +207,7 @@ describe("step is total: input from peers and clients never throws", () => {
     );
   });
 
-  it("a message with one wrong field does not make step throw, and the fault is named", () => {
+  it("a message with one wrong field does not make step throw, and the error is named", () => {
     const append = message("append-entries-request", {
       term: 3,
       prevLogIndex: 1,
@@ -233,10 +233,10 @@ describe("step is total: input from peers and clients never throws", () => {
         const fields = Object.keys(it);
         const field = fields[at % fields.length] as string;
         const near = { ...it, [field]: mild ? value : any } as Message;
-        const fault = validateMessage(near);
+        const error = validateMessage(near);
         const result = receive(state, near);
-        if (fault === null) return;
-        expect(result.effects).toEqual([{ kind: "ignored", reason: "malformed", detail: fault }]);
+        if (error === null) return;
+        expect(result.effects).toEqual([{ kind: "ignored", reason: "malformed", detail: error }]);
         expect(result.state).toBe(state);
       }),
       { numRuns: 3000 },
@@ -280,9 +280,9 @@ describe("a broken internal invariant always throws", () => {
 describe("step is pure", () => {
   it("step changes nothing that it is given, and equal input gives equal output", () => {
     fc.assert(
-      fc.property(scenario, ({ founding, moves, ...options }) => {
+      fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const config = deepFreeze(kernelConfig("n1", options));
-        const start = boot(config, deepFreeze(initialDurable(founding)));
+        const start = boot(config, deepFreeze(initialDurable(bootstrap)));
         // `run` freezes every state and event.
         for (const { before, event, result } of run(start, moves)) {
           const again = step(config, structuredClone(before), structuredClone(event));
@@ -295,8 +295,8 @@ describe("step is pure", () => {
 
   it("a state survives being written as JSON", () => {
     fc.assert(
-      fc.property(scenario, ({ founding, moves, ...options }) => {
-        const start = boot(kernelConfig("n1", options), initialDurable(founding));
+      fc.property(scenario, ({ bootstrap, moves, ...options }) => {
+        const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         const last = run(start, moves).at(-1)?.result ?? { state: start.state, effects: [] };
         expect(JSON.parse(JSON.stringify(last))).toEqual(last);
       }),
@@ -307,8 +307,8 @@ describe("step is pure", () => {
 describe("one server, whatever its peers say", () => {
   it("a term and a commit index never fall, and a vote never changes within its term", () => {
     fc.assert(
-      fc.property(scenario, ({ founding, moves, ...options }) => {
-        const start = boot(kernelConfig("n1", options), initialDurable(founding));
+      fc.property(scenario, ({ bootstrap, moves, ...options }) => {
+        const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         for (const { before, result } of run(start, moves)) {
           const { state } = result;
           expect(state.currentTerm).toBeGreaterThanOrEqual(before.currentTerm);

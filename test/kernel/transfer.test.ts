@@ -78,8 +78,8 @@ describe("the leader brings the target up to date, then tells it to campaign at 
   });
 
   it("an outgoing voter of a joint configuration may become leader", () => {
-    const founding = { voters: ["n1", "n2"], outgoingVoters: ["n1", "n3"], learners: [] };
-    const joint = leaderOf(founding);
+    const bootstrap = { voters: ["n1", "n2"], outgoingVoters: ["n1", "n3"], learners: [] };
+    const joint = leaderOf(bootstrap);
     expect(leaderRoleOf(transfer(joint, "n3")).transferTo).toBe("n3");
   });
 });
@@ -215,7 +215,7 @@ describe("the target of a transfer (§3.10, §4.2.3)", () => {
   });
 
   it("a single voter that gets a TimeoutNow leads once its vote is stored", () => {
-    const alone = server({ founding: cluster(1), currentTerm: 2 });
+    const alone = server({ bootstrap: cluster(1), currentTerm: 2 });
     const candidate = receive(alone, wish).state;
     expect(after(candidate, [allPersisted(candidate)]).role.kind).toBe("leader");
   });
@@ -225,7 +225,7 @@ describe("a TimeoutNow that must not be obeyed", () => {
   it.each<[string, State, number, string]>([
     [
       "to a learner",
-      server({ founding: cluster(2, { learners: ["n1"], voters: ["n2", "n3"] }), currentTerm: 2 }),
+      server({ bootstrap: cluster(2, { learners: ["n1"], voters: ["n2", "n3"] }), currentTerm: 2 }),
       2,
       "not-a-voter",
     ],
@@ -274,7 +274,7 @@ describe("an operator asks for an election (§4.2.3)", () => {
     ["a leader", leader, "already-leader"],
     [
       "a learner",
-      server({ founding: cluster(2, { voters: ["n2", "n3"], learners: ["n1"] }) }),
+      server({ bootstrap: cluster(2, { voters: ["n2", "n3"], learners: ["n1"] }) }),
       "not-a-voter",
     ],
     [

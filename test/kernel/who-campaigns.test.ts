@@ -16,23 +16,23 @@ import {
   server,
 } from "./build.ts";
 
-const founding = cluster(3);
+const bootstrap = cluster(3);
 const others = { voters: ["n2", "n3"], outgoingVoters: [], learners: [] };
 const leaving = joint(["n1", "n2", "n3"], ["n2", "n3"]);
-const during = server({ founding, log: [1, configurationEntry(2, 1, leaving)] });
+const during = server({ bootstrap, log: [1, configurationEntry(2, 1, leaving)] });
 const last = server({
-  founding,
+  bootstrap,
   log: [1, configurationEntry(2, 1, leaving), configurationEntry(3, 1, others)],
 });
 
 describe("who starts an election", () => {
   it.each([
-    ["a voter does", server({ founding }), true],
+    ["a voter does", server({ bootstrap }), true],
     ["an outgoing voter does", during, true],
     ["a removed server does while it does not know that its removal is committed", last, true],
     ["a removed server does not once it knows that", { ...last, commitIndex: 3 }, false],
-    ["a learner does not", server({ founding: { ...others, learners: ["n1"] } }), false],
-    ["a server that is no member does not", server({ founding: noConfiguration }), false],
+    ["a learner does not", server({ bootstrap: { ...others, learners: ["n1"] } }), false],
+    ["a server that is no member does not", server({ bootstrap: noConfiguration }), false],
   ])("an election timeout starts an election: %s", (_, state, expected) => {
     expect(mayCampaign(state, "n1")).toBe(expected);
     const { state: next } = happens(state, electionTimeout);
@@ -75,7 +75,7 @@ describe("a server that its latest configuration removes (§4.2.2)", () => {
 
 describe("a server that joins", () => {
   it("a joining server takes no snapshot where it does not know the configuration", () => {
-    const state = server({ founding: noConfiguration, log: [1, 1], commitIndex: 2 });
+    const state = server({ bootstrap: noConfiguration, log: [1, 1], commitIndex: 2 });
     const result = happens(state, { kind: "snapshot-taken", lastIndex: 1 });
     expect(result.state).toEqual(state);
     expect(ignoredFor(result)).toEqual(["impossible-snapshot"]);
@@ -83,7 +83,7 @@ describe("a server that joins", () => {
 
   it("a joining server takes snapshots from its first configuration on", () => {
     const log = [1, configurationEntry(2, 1, cluster(4)), 1];
-    const state = server({ founding: noConfiguration, log, commitIndex: 3 });
+    const state = server({ bootstrap: noConfiguration, log, commitIndex: 3 });
     const { state: next } = happens(state, { kind: "snapshot-taken", lastIndex: 2 });
     expect(next.configurations).toEqual([{ index: 2, configuration: cluster(4) }]);
   });

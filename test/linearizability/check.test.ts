@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizability, type Data, type History } from "../../linearizability/index.ts";
 import { anyHistory, atomicHistory, type Sample, samples } from "./histories.ts";
-import { faultOfOrder, isLinearizable } from "./oracle.ts";
+import { isLinearizable, validateOrder } from "./oracle.ts";
 
 const RUNS = 1500;
 
@@ -16,14 +16,14 @@ function verdictOf<State, Input>(
   if (result.verdict === "linearizable") {
     for (const { partition, order } of result.linearizations) {
       const part = history.filter(({ input }) => model.partition?.(input) === partition);
-      expect(faultOfOrder(model, part, order)).toBeNull();
+      expect(validateOrder(model, part, order)).toBeNull();
     }
   }
   return result.verdict;
 }
 
 describe.each(samples)("%s", (_, withSample) => {
-  it("is judged as by trying every order", () => {
+  it("gets the verdict of the brute-force oracle", () => {
     withSample((sample) => {
       const seen = { linearizable: 0, violated: 0 };
       fc.assert(
@@ -49,7 +49,7 @@ describe.each(samples)("%s", (_, withSample) => {
     });
   });
 
-  it("is judged as by trying every order where one answer of such an object is changed", () => {
+  it("gets the verdict of the brute-force oracle after one answer is changed", () => {
     withSample((sample) => {
       const changes = fc.record({ at: fc.nat(), output: sample.outputs });
       fc.assert(

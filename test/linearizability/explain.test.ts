@@ -10,7 +10,7 @@ import {
   register,
 } from "../../linearizability/index.ts";
 import { anyHistory, samples } from "./histories.ts";
-import { faultOfOrder, isLinearizable } from "./oracle.ts";
+import { isLinearizable, validateOrder } from "./oracle.ts";
 
 /** `history` in which only `responding` respond. */
 function only<Input>(
@@ -78,7 +78,7 @@ describe("a stale read", () => {
     expect(core.at(-1)).toBe(stale);
     expect(core).toHaveLength(3);
     expect(longest?.state).toBe(7);
-    expect(faultOfOrder(register, prefix.slice(0, -1), longest?.order ?? [])).toBeNull();
+    expect(validateOrder(register, prefix.slice(0, -1), longest?.order ?? [])).toBeNull();
   });
 
   it("after a long history is explained by the end of it", () => {

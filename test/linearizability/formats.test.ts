@@ -1,4 +1,4 @@
-/** The formats: what they say, and that garbage is a fault with its line, never an exception. */
+/** The formats: what they say, and that garbage is an error with its line, never an exception. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -12,7 +12,7 @@ import {
   unknown,
 } from "../../linearizability/index.ts";
 
-/** The operations of a text for a model, or its fault as `line: what`. */
+/** The operations of a text for a model, or its error as `line: what`. */
 function read(model: string, text: string, format: Parameters<typeof parseHistory>[1] = "auto") {
   const named = namedModels.get(model);
   if (named === undefined) throw new Error(`no model ${model}`);
@@ -127,8 +127,8 @@ describe("JSON lines", () => {
       `{"process":0,"type":"invoke","f":"write","value":${"[".repeat(200)}${"]".repeat(200)}}`,
       '1: "value" is nested more than 100 deep',
     ],
-  ])("%s: a fault names its line (%#)", (model, text, fault) => {
-    expect(read(model, text)).toContain(fault);
+  ])("%s: an error names its line (%#)", (model, text, error) => {
+    expect(read(model, text)).toContain(error);
   });
 });
 
@@ -163,8 +163,8 @@ describe("Jepsen's register logs", () => {
     ["INFO  jepsen.util - 0 :invoke :cas [0 3", '1: in the value, column 5: expected "]"'],
     ["INFO  jepsen.util - 0 :ok :read 1", "1: process 0 completes (ok) what it has not invoked"],
     ["INFO  jepsen.util done", "1: there is no operation in it"],
-  ])("%s is a fault", (text, fault) => {
-    expect(read("cas-register", text)).toContain(fault);
+  ])("%s is an error", (text, error) => {
+    expect(read("cas-register", text)).toContain(error);
   });
 });
 
@@ -197,8 +197,8 @@ describe("Porcupine's key-value logs", () => {
     ["{:a [1 2}", '1: expected a value, found "}" (column 9)'],
     ["[{:process 0 :type :invoke :f :get}", '1: expected "]"'],
     ["[]", "1: there is no operation in it"],
-  ])("%s is a fault", (text, fault) => {
-    expect(read("key-value", text, "porcupine")).toContain(fault);
+  ])("%s is an error", (text, error) => {
+    expect(read("key-value", text, "porcupine")).toContain(error);
   });
 });
 
@@ -245,7 +245,7 @@ describe("any text", () => {
     fc.json(),
   );
 
-  it("is read or is a fault with a line that it has, in every format and for every model", () => {
+  it("is read or is an error with a line that it has, in every format and for every model", () => {
     fc.assert(
       fc.property(texts, fc.constantFrom(...historyFormats, "auto" as const), (text, format) => {
         const calls = parseHistory(text, format);

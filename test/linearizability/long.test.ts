@@ -1,4 +1,4 @@
-/** Long histories with writes whose outcome is unknown are decided in a moment, by a glance. */
+/** Long histories with writes whose outcome is unknown are decided quickly, by the pre-check. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -15,7 +15,7 @@ import { anyHistory, samples } from "./histories.ts";
 import { andThenRead, longHistory } from "./long.ts";
 import { isLinearizable } from "./oracle.ts";
 
-/** Enough for the glance and the explanation; a search of all orders takes a thousand times more. */
+/** Enough for the pre-check and the shrinking; a full search takes a thousand times more. */
 const MOST_STEPS = 300_000;
 
 const LOADS = [
@@ -67,7 +67,7 @@ it("a queue that answers what nobody enqueued is a violation, however many used 
   expect(result.verdict).toBe("violated");
 });
 
-describe.each(samples)("a glance at a history of a %s", (_, withSample) => {
+describe.each(samples)("the pre-check of a history of a %s", (_, withSample) => {
   it("calls nothing impossible that some order explains", () => {
     withSample((sample) => {
       const { model } = sample;

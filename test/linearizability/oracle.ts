@@ -38,7 +38,7 @@ function precedes<Input, Output>(
 }
 
 /** Why `order` does not explain `history`, or null: for what a check gives as an explanation. */
-export function faultOfOrder<State, Input, Output>(
+export function validateOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   order: History<Input, Output>,

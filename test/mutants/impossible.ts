@@ -114,7 +114,7 @@ function essenceOf({ role, ...rest }: State): string {
 }
 
 /** What is wrong with how `kernel` takes impossible input in the place of `receipts`, or null. */
-export function faultOfImpossible(kernel: Kernel, receipts: readonly Receipt[]): string | null {
+export function checkImpossible(kernel: Kernel, receipts: readonly Receipt[]): string | null {
   for (const receipt of [...receipts, compactedLearner()]) {
     const before = essenceOf(receipt.state);
     for (const event of impossible(receipt)) {

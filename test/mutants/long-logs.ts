@@ -60,7 +60,7 @@ function replacing(index: LogIndex, count: number): Event {
 }
 
 /** What is wrong with the long logs of `kernel`, or null. */
-export function faultOfLongLogs(kernel: Kernel): string | null {
+export function checkLongLogs(kernel: Kernel): string | null {
   const ends = EDGES.flatMap((edge) => [edge - 1, edge, edge + 1]).filter((end) => end >= 0);
   const after = (state: State, event: Event): State | null => {
     const next = kernel.step(config, state, event).state;

@@ -126,7 +126,7 @@ const requests: readonly unknown[] = [
 ];
 
 /** What is wrong with how `kernel` takes malformed input in the place of these, or null. */
-export function faultOfMalformed(kernel: Kernel, receipts: readonly Receipt[]): string | null {
+export function checkMalformed(kernel: Kernel, receipts: readonly Receipt[]): string | null {
   for (const { config, state, message } of receipts) {
     /** Whether the server only says that the input is malformed. */
     const isRefused = (event: unknown): boolean => {

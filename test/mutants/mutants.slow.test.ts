@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
 import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.ts";
-import { type Judged, type JudgeOptions, judgeAll } from "./run.ts";
+import { type MutantResult, type TestOptions, testAll } from "./run.ts";
 
 /**
  * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets the
@@ -37,11 +37,11 @@ describe("a mutation", () => {
   });
 });
 
-describe("a judge", () => {
-  const answerTo = async (mutation: Mutation, limits: Partial<JudgeOptions>) => {
-    const answers: Judged["answer"][] = [];
+describe("the mutant tester", () => {
+  const answerTo = async (mutation: Mutation, limits: Partial<TestOptions>) => {
+    const answers: MutantResult["answer"][] = [];
     const options = { threads: 1, isThorough: false, ...limits };
-    await judgeAll([mutation], options, ({ answer }) => answers.push(answer));
+    await testAll([mutation], options, ({ answer }) => answers.push(answer));
     return answers;
   };
 
@@ -58,20 +58,20 @@ describe("a judge", () => {
 
 describe("the trials of mutants", () => {
   const drawn = sampled(all, SAMPLE.size, SAMPLE.seed);
-  const verdicts = new Map<Mutation, Judged["answer"]>();
+  const verdicts = new Map<Mutation, MutantResult["answer"]>();
   const options = { threads: 1, isThorough: false };
-  const judged = judgeAll([wrongMajority, equivalent, ...drawn], options, (it) => {
+  const tested = testAll([wrongMajority, equivalent, ...drawn], options, (it) => {
     verdicts.set(it.mutation, it.answer);
   });
 
   it("notice a quorum that is too small, and nothing in a mutant that is equivalent", async () => {
-    await judged;
+    await tested;
     expect(verdicts.get(wrongMajority)?.killedBy).not.toBeNull();
     expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
   });
 
   it("notice at least half of the mutants drawn at random", async () => {
-    await judged;
+    await tested;
     const survivors = drawn.filter((it) => !verdicts.get(it)?.killedBy);
     const diffs = survivors.map((it) => diffOf(sources, it)).join("\n");
     expect(drawn.length - survivors.length, diffs).toBeGreaterThanOrEqual(SAMPLE.threshold);

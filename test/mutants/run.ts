@@ -1,6 +1,6 @@
 /**
  * Mutation testing of the kernel: `npm run mutants -- --random 100 --seed 1`. Each mutant is the
- * kernel with one small fault. Properties, scopes and schedules must notice it; unit tests do not
+ * kernel with one small change. Properties, scopes and schedules must notice it; unit tests do not
  * count. Prints each mutant that survives, as a diff.
  */
 import { once } from "node:events";
@@ -15,23 +15,23 @@ import type { Answer, WorkerData } from "./worker.ts";
 
 const HELP = `npm run mutants -- [--random N] [--seed S] [--file NAME] [--json]
 
-  --random N   judge N mutants, drawn at random (100)
+  --random N   test N mutants, drawn at random (100)
   --seed S     which ones (1)
   --file NAME  only mutants of kernel/NAME, and all of them unless --random is given
   --json       print one line of JSON for each mutant
 `;
 
 /** A mutant and what became of it; null if the text is no program. */
-export interface Judged {
+export interface MutantResult {
   readonly mutation: Mutation;
   readonly answer: Answer;
   /** How often a kernel was called until then. */
   readonly calls: number;
 }
 
-/** How to judge mutants. */
-export interface JudgeOptions {
-  /** How many are judged at once. */
+/** How to test mutants. */
+export interface TestOptions {
+  /** How many are tested at once. */
   readonly threads: number;
   /** Without it there are only a few small scopes, and no schedules. */
   readonly isThorough: boolean;
@@ -47,17 +47,17 @@ const MAX_CALLS = 50_000_000;
 
 const undecided: Answer = { killedBy: null, differs: 1 };
 
-/** A thread that judges one mutant after another. It starts with the first. */
-class JudgeThread {
-  readonly #options: JudgeOptions;
+/** A thread that tests one mutant after another. It starts with the first. */
+class TestThread {
+  readonly #options: TestOptions;
   readonly #calls = new Int32Array(new SharedArrayBuffer(4));
   #worker: Worker | null = null;
 
-  constructor(options: JudgeOptions) {
+  constructor(options: TestOptions) {
     this.#options = options;
   }
 
-  async judge(mutation: Mutation): Promise<Judged> {
+  async test(mutation: Mutation): Promise<MutantResult> {
     const { isThorough } = this.#options;
     const workerData: WorkerData = { isThorough, calls: this.#calls };
     this.#worker ??= new Worker(new URL("./worker.ts", import.meta.url), { workerData });
@@ -98,17 +98,17 @@ class JudgeThread {
   }
 }
 
-/** Judges all `mutations`, and tells each verdict. */
-export async function judgeAll(
+/** Tests all `mutations`, and tells each verdict. */
+export async function testAll(
   mutations: readonly Mutation[],
-  options: JudgeOptions,
-  onJudged: (judged: Judged) => void,
+  options: TestOptions,
+  onResult: (result: MutantResult) => void,
 ): Promise<void> {
   const queue = [...mutations];
   const work = async (): Promise<void> => {
-    const thread = new JudgeThread(options);
+    const thread = new TestThread(options);
     for (let mutation = queue.shift(); mutation !== undefined; mutation = queue.shift()) {
-      onJudged(await thread.judge(mutation));
+      onResult(await thread.test(mutation));
     }
     await thread.end();
   };
@@ -139,15 +139,15 @@ async function main(): Promise<void> {
   if (all.length === 0) throw new RangeError(`no rule of the kernel is in "${values.file}"`);
   const count = wholeNumber("random", values.random ?? (values.file ? `${all.length}` : "100"));
   const drawn = sampled(all, count, wholeNumber("seed", values.seed));
-  const survivors: Judged[] = [];
+  const survivors: MutantResult[] = [];
   let killed = 0;
   const options = { threads: availableParallelism(), isThorough: true };
-  await judgeAll(drawn, options, (judged) => {
-    const { mutation, answer } = judged;
-    if (values.json) console.log(JSON.stringify({ ...judged, diff: diffOf(sources, mutation) }));
+  await testAll(drawn, options, (result) => {
+    const { mutation, answer } = result;
+    if (values.json) console.log(JSON.stringify({ ...result, diff: diffOf(sources, mutation) }));
     if (answer === null) return;
     if (answer.killedBy !== null) killed += 1;
-    else survivors.push(judged);
+    else survivors.push(result);
     if (process.stderr.isTTY) {
       process.stderr.write(`\r${killed} killed, ${survivors.length} survived `);
     }

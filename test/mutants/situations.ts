@@ -146,11 +146,11 @@ const specifications = new Map<string, Promise<Conformance>>();
 
 /** The specification for such a cluster. Its text is read once for all that are alike. */
 export async function specificationOf(bounds: Bounds): Promise<Conformance> {
-  const [names, founding] = [serverNames(bounds), bootstrapConfiguration(bounds)];
+  const [names, bootstrap] = [serverNames(bounds), bootstrapConfiguration(bounds)];
   const { preVote, checkQuorum, leaseReads } = bounds;
   const settings = { preVote, checkQuorum, leaseReads };
-  const key = JSON.stringify([names, founding, settings]);
-  const known = specifications.get(key) ?? loadConformanceOf(names, founding, settings);
+  const key = JSON.stringify([names, bootstrap, settings]);
+  const known = specifications.get(key) ?? loadConformanceOf(names, bootstrap, settings);
   specifications.set(key, known);
   return withoutFigures((await known).check.bind(await known));
 }
@@ -167,7 +167,7 @@ interface Situation {
   readonly call: number;
 }
 
-/** Different steps of a mutant that are judged in one scope. */
+/** Different steps of a mutant that are checked in one scope. */
 const MAX_STEPS = 40;
 
 /** All situations of one scope, in the order in which a search meets them. */
@@ -225,7 +225,7 @@ export class Situations {
   }
 
   /** What is wrong with what `kernel` does instead of `step`, or null. */
-  async faultIn(kernel: Kernel, step: ServerStep): Promise<string | null> {
+  async violationIn(kernel: Kernel, step: ServerStep): Promise<string | null> {
     const { process, steps, serverSteps, broken } = runStep(kernel, step, this.#bounds);
     if (broken !== null) return KERNEL_INVARIANTS;
     if (process.kind === "up" && !isPlain(process.state.log)) return "Equal Logs Are Equal Data";

@@ -1,5 +1,5 @@
 /**
- * The checks that judge a mutated kernel: small scopes, malformed input and random schedules, but
+ * The checks that test a mutated kernel: small scopes, malformed input and random schedules, but
  * no unit tests.
  *
  * Most of what they ask of a kernel is asked many times. So they remember what the right kernel
@@ -14,12 +14,12 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { KERNEL_INVARIANTS } from "../../model-checker/raft/model/evaluate.ts";
 import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 import { attack } from "../model-checker/raft/adversary/run.ts";
-import { faultOfImpossible } from "./impossible.ts";
-import { faultOfLongLogs } from "./long-logs.ts";
-import { faultOfMalformed, oneOfEachShape } from "./malformed.ts";
+import { checkImpossible } from "./impossible.ts";
+import { checkLongLogs } from "./long-logs.ts";
+import { checkMalformed, oneOfEachShape } from "./malformed.ts";
 import { Calls, Endless, Situations, specificationOf } from "./situations.ts";
 
-/** States that a scope visits at most: most faults show early. */
+/** States that a scope visits at most: most mutants fail early. */
 const MAX_STATES = 6000;
 /** The same for a quick look. */
 const FEW_STATES = 1500;
@@ -65,8 +65,8 @@ function once<T>(make: () => T): () => T {
   };
 }
 
-/** Judges mutants, one after another. It learns what the right kernel does as it needs it. */
-export class Judge {
+/** Tests mutants, one after another. It learns what the right kernel does as it needs it. */
+export class MutantTester {
   readonly #isThorough: boolean;
   readonly #right: Kernel;
   readonly #calls: Calls;
@@ -98,19 +98,19 @@ export class Judge {
       );
   }
 
-  async judge(kernel: Kernel): Promise<Verdict> {
+  async test(kernel: Kernel): Promise<Verdict> {
     try {
-      return await this.#judge(kernel);
+      return await this.#test(kernel);
     } catch (error) {
       if (error instanceof Endless) return endless;
       // A mutant may leave a log that no check can read. If the right kernel fails too, the fault
       // is in the trials, and this throws.
-      await this.#judge(this.#right);
+      await this.#test(this.#right);
       return { killedBy: { trial: "all trials", fault: `A check throws: ${error}` }, differs: 1 };
     }
   }
 
-  async #judge(kernel: Kernel): Promise<Verdict> {
+  async #test(kernel: Kernel): Promise<Verdict> {
     const answers = this.#calls.answersOf(kernel);
     const affected: Scope[] = [];
     const killed = (trial: string, fault: string): Verdict => {
@@ -120,19 +120,19 @@ export class Judge {
       const scope = await it();
       for (const step of scope.situations.different(answers)) {
         if (affected.at(-1) !== scope) affected.push(scope);
-        const fault = await scope.situations.faultIn(kernel, step);
+        const fault = await scope.situations.violationIn(kernel, step);
         if (fault === null) continue;
         // A step that no run takes may ask too much of any kernel.
-        const isFair = (await scope.situations.faultIn(this.#right, step)) === null;
+        const isFair = (await scope.situations.violationIn(this.#right, step)) === null;
         if (isFair) return killed(scope.name, fault);
       }
     }
     if (!isNew(kernel.initialDurable(NOBODY))) return killed("a new server", "Init");
-    const tangled = faultOrThrown(() => faultOfLongLogs(kernel));
+    const tangled = faultOrThrown(() => checkLongLogs(kernel));
     if (tangled !== null) return killed("long logs", tangled);
     const receipts = await this.#receipts();
     const refused = faultOrThrown(
-      () => faultOfMalformed(kernel, receipts) ?? faultOfImpossible(kernel, receipts),
+      () => checkMalformed(kernel, receipts) ?? checkImpossible(kernel, receipts),
     );
     if (refused !== null) return killed("wrong input", refused);
     for (const scope of affected.toSorted((a, b) => b.kills - a.kills).slice(0, MAX_SEARCHES)) {
@@ -141,10 +141,10 @@ export class Judge {
       scope.kills += 1;
       return killed(`${scope.name}, searched`, fault);
     }
-    return this.#isThorough ? this.#judgeByChance(kernel, affected.length) : unnoticed(affected);
+    return this.#isThorough ? this.#testRandomly(kernel, affected.length) : unnoticed(affected);
   }
 
-  #judgeByChance(kernel: Kernel, differs: number): Verdict {
+  #testRandomly(kernel: Kernel, differs: number): Verdict {
     const isAlike = this.#scheduled().answersOf(kernel).areAlike();
     const violation = isAlike ? null : attack({ ...SCHEDULES, kernel }).violation;
     const killedBy = violation && { trial: "schedules", fault: violation.property };

@@ -1,9 +1,9 @@
-/** Judges mutants in a thread of its own, one after another, and counts the calls of kernels. */
+/** Tests mutants in a thread of its own, one after another, and counts the calls of kernels. */
 import { parentPort, workerData } from "node:worker_threads";
 import { kernelFrom, kernelSources } from "../../model-checker/raft/bugs/load.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { type Mutation, withMutation } from "./mutations.ts";
-import { Judge, type Verdict } from "./trials.ts";
+import { MutantTester, type Verdict } from "./trials.ts";
 
 /** What the thread answers: null if the text is no program. */
 export type Answer = Verdict | null;
@@ -17,7 +17,7 @@ export interface WorkerData {
 
 const { isThorough, calls } = workerData as WorkerData;
 const sources = kernelSources();
-const judge = new Judge(counted(realKernel), isThorough);
+const tester = new MutantTester(counted(realKernel), isThorough);
 
 /** The same kernel. Each call counts when it begins. */
 function counted(kernel: Kernel): Kernel {
@@ -35,16 +35,16 @@ function counted(kernel: Kernel): Kernel {
   };
 }
 
-async function judged(mutation: Mutation): Promise<Answer> {
+async function testMutation(mutation: Mutation): Promise<Answer> {
   let kernel: Kernel;
   try {
     kernel = await kernelFrom(withMutation(sources, mutation), JSON.stringify(mutation));
   } catch {
     return null;
   }
-  return judge.judge(counted(kernel));
+  return tester.test(counted(kernel));
 }
 
 parentPort?.on("message", (mutation: Mutation) => {
-  void judged(mutation).then((answer) => parentPort?.postMessage(answer));
+  void testMutation(mutation).then((answer) => parentPort?.postMessage(answer));
 });

@@ -24,7 +24,7 @@ const compacted = after(acknowledgedBy(leaderOf(3, { log: [1, 1] }), ["n3"]), [
   { kind: "snapshot-taken", lastIndex: 3 },
 ]);
 const rejection = message("append-entries-rejected", { term: 2, prevLogIndex: 2 });
-const learner = server({ founding: { ...cluster(0), voters: ["n2"], learners: ["n1"] } });
+const learner = server({ bootstrap: { ...cluster(0), voters: ["n2"], learners: ["n1"] } });
 const sending = receive(compacted, rejection).state;
 const open = { peer: "n2", term: 2, lastIndex: 3 };
 const report = { kind: "snapshot-sent", ...open } as const;

@@ -74,7 +74,7 @@ const goodViews: readonly (readonly [string, ServerView])[] = [
   ["a leader that was removed", viewOf(gone.after)],
   ["a leader that found a change", viewOf(leaderOf(3, { log: logOf(both), commitIndex: 1 }))],
   ["a leader that found its end", viewOf(leaderOf(3, { log: logOf(both, after) }))],
-  ["a server that knew nobody", viewOf(server({ founding: cluster(0), log: logOf(both, after) }))],
+  ["a server that knew nobody", viewOf(server({ bootstrap: cluster(0), log: logOf(both, after) }))],
 ];
 
 const badViews: readonly (readonly [string, ServerView])[] = [

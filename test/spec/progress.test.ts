@@ -52,7 +52,7 @@ describe("the goals of Progress", () => {
     expect(failing(idle, idle)).toEqual(["New Command Committed"]);
   });
 
-  it("are those of a cluster at rest, and the new command", () => {
+  it("are those of a quiescent cluster, and the new command", () => {
     expect(goals.map(({ name }) => name)).toEqual([
       ...quiescence.map(({ name }) => name),
       "New Command Committed",

@@ -44,7 +44,7 @@ const misbehaviours: readonly (Patch & { readonly about: string })[] = [
   },
 ];
 
-/** A shortest sequence with a fault; null where none of the runs has one. */
+/** A shortest sequence with a violation; null where none of the runs has one. */
 function search(faultOf: (commands: readonly string[]) => string | null) {
   const property = fc.property(sessionCommands, (commands) => faultOf(commands) === null);
   const { counterexample } = fc.check(property, { numRuns: RUNS, seed: 1 });
@@ -77,7 +77,7 @@ describe("exactly-once", () => {
   });
 });
 
-describe("a fault says which command, and what is wrong", () => {
+describe("a violation says which command, and what is wrong", () => {
   const retried = [openSession, "session 1 1 x", "session 1 1 x"];
 
   it.each([
@@ -92,9 +92,9 @@ describe("a fault says which command, and what is wrong", () => {
       retried,
       'command 2 "session 1 1 x": answered with null, and with 1 before',
     ],
-  ])("%s", async (name, commands, fault) => {
+  ])("%s", async (name, commands, violation) => {
     const { withSessions: wrap } = await kernelWith(bugNamed(name));
-    expect(exactlyOnceViolation(commands, { wrap })).toContain(fault);
+    expect(exactlyOnceViolation(commands, { wrap })).toContain(violation);
   });
 
   it("a machine that takes what is no command of a session", () => {

@@ -88,7 +88,7 @@ describe("a property that a finite behaviour can break is checked", () => {
 const COUNT = ["VARIABLE x", "Init == x = 0", "Next == x' = x + 1", "Spec == Init /\\ [][Next]_x"];
 const RUN = "INIT Init NEXT Next";
 
-type Fault = readonly [
+type ErrorCase = readonly [
   what: string,
   lines: readonly string[],
   config: string,
@@ -96,7 +96,7 @@ type Fault = readonly [
   states: number,
 ];
 
-const FAULTS: readonly Fault[] = [
+const ERROR_CASES: readonly ErrorCase[] = [
   [
     "an Assert in an action",
     ["VARIABLE x", "Init == x = 0", 'Next == x\' = x + 1 /\\ Assert(x < 2, "big")'],
@@ -163,7 +163,7 @@ const FAULTS: readonly Fault[] = [
 ];
 
 describe("what has no value is found with the behaviour that leads there", () => {
-  it.each(FAULTS)("%s", async (_what, lines, config, kind, states) => {
+  it.each(ERROR_CASES)("%s", async (_what, lines, config, kind, states) => {
     const { verdict, violation } = await run(lines, config);
     expect(verdict).toBe(kind === "assertion" ? "violated" : "error");
     expect(violation?.kind).toBe(kind);

@@ -1,4 +1,4 @@
-/** TLC's configuration files: each statement, each value, each fault. */
+/** TLC's configuration files: each statement, each value, each error. */
 import { describe, expect, it } from "vitest";
 import { type ConfigValue, parseConfig } from "../../tla-checker/syntax/config.ts";
 
@@ -110,7 +110,7 @@ describe("comments are ignored", () => {
   });
 });
 
-describe("a fault is shown with its place and what was expected", () => {
+describe("an error is shown with its place and what was expected", () => {
   it.each([
     [
       "INVARIENT A",

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readModules } from "../../tla-checker/load.ts";
 import {
-  type Condition,
   obligationsOf,
   type Statement,
+  type VerificationCondition,
 } from "../../tla-checker/proof/conditions.ts";
 import { findCounterexample } from "../../tla-checker/proof/counterexample.ts";
 import { STEPS } from "../../tla-checker/proof/prove.ts";
@@ -66,7 +66,7 @@ export async function refutedAction(weakening: Weakening): Promise<string | unde
     const isIt = (own: string, goal: string) => own === action && goal === breaks;
     const { linked, sorts } = subject;
     const { conditions } = obligationsOf(linked, STATEMENT, sorts, null, isIt);
-    const [condition] = conditions as [Condition];
+    const [condition] = conditions as [VerificationCondition];
     const found = await findCounterexample(subject, condition, solver, STEPS);
     return found?.step?.action;
   } finally {

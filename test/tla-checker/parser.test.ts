@@ -1,4 +1,4 @@
-/** Each form of TLA+ and the abstract syntax it has; each kind of fault and where it is shown. */
+/** Each form of TLA+ and the abstract syntax it has; each kind of error and where it is shown. */
 import { describe, expect, it } from "vitest";
 import { loadParser } from "../../tla-checker/syntax/parser.ts";
 import type { Bound, Expression, Module, Pattern, Unit } from "../../tla-checker/syntax/tree.ts";
@@ -124,14 +124,14 @@ function showUnit(unit: Unit): string {
   }
 }
 
-function fault(parse: () => unknown): string {
+function errorIn(parse: () => unknown): string {
   try {
     parse();
   } catch (error) {
     if (error instanceof Error && error.name === "TlaError") return error.message;
     throw error;
   }
-  return "no fault";
+  return "no error";
 }
 
 describe("an expression has one form in the abstract syntax", () => {
@@ -286,7 +286,7 @@ describe("operators group by their precedence, and where it is unclear want pare
     ["a ^ b ^ c", 7, "^ and ^"],
   ])("%s", (text, column, operators) => {
     const message = `${operators} need parentheses: neither binds more tightly`;
-    expect(fault(() => parser.parseExpression(text))).toBe(`expression:1:${column}: ${message}`);
+    expect(errorIn(() => parser.parseExpression(text))).toBe(`expression:1:${column}: ${message}`);
   });
 
   it("a sum of a thousand terms is not too deep", () => {
@@ -406,7 +406,7 @@ describe("places count from 1, up to the last character", () => {
   });
 });
 
-describe("a fault is shown where no reading of the text can go on, with what was expected", () => {
+describe("an error is shown where no reading of the text can go on, with what was expected", () => {
   it.each([
     ["A == IF x THEN 2\nB == 3", "3:1: expected ELSE for the IF at 2:6, found B"],
     ["A == IF x\nB == 3", "3:1: expected THEN for the IF at 2:6, found B"],
@@ -439,7 +439,7 @@ describe("a fault is shown where no reading of the text can go on, with what was
     ["THEOREM A\n<1> QED BY )", "3:12: expected an expression, found )"],
     [`A == ${"(".repeat(1500)}1`, "3:1: expected ) for the ( at 2:1505, found the end"],
   ])("%s", (text, expected) => {
-    expect(fault(() => moduleOf(text))).toBe(`T.tla:${expected}`);
+    expect(errorIn(() => moduleOf(text))).toBe(`T.tla:${expected}`);
   });
 
   it.each([
@@ -448,7 +448,7 @@ describe("a fault is shown where no reading of the text can go on, with what was
     ["---- MODULE T ----\nA == 1", "1:1: this module has no end: expected a line of ==== after it"],
     ["---- MODULE T ---\nA == 1\n====", "1:15: expected ----, found ---"],
   ])("a file: %j", (text, expected) => {
-    expect(fault(() => parser.parseModule("T.tla", text))).toBe(`T.tla:${expected}`);
+    expect(errorIn(() => parser.parseModule("T.tla", text))).toBe(`T.tla:${expected}`);
   });
 
   it.each([
@@ -457,6 +457,6 @@ describe("a fault is shown where no reading of the text can go on, with what was
     ["1 x == 2", "1:3: expected one expression, found more"],
     ["LAMBDA x : x", "1:10: unexpected :"],
   ])("an expression: %s", (text, expected) => {
-    expect(fault(() => parser.parseExpression(text, "value"))).toBe(`value:${expected}`);
+    expect(errorIn(() => parser.parseExpression(text, "value"))).toBe(`value:${expected}`);
   });
 });

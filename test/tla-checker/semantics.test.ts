@@ -565,20 +565,20 @@ function check(lines: readonly string[]): CheckedModule {
   return checkModule("A", (name) => (name === "A" ? module : undefined));
 }
 
-function faultOf(run: () => unknown): string {
+function errorOf(run: () => unknown): string {
   try {
     run();
   } catch (error) {
     if (error instanceof Error && error.name === "TlaError") return error.message;
     throw error;
   }
-  return "no fault";
+  return "no error";
 }
 
 describe("what SANY refuses", () => {
   for (const [what, lines, message] of FAULTY) {
     it(what, () => {
-      expect(faultOf(() => check(lines))).toBe(`A.tla:${message}`);
+      expect(errorOf(() => check(lines))).toBe(`A.tla:${message}`);
     });
   }
 });
@@ -586,7 +586,7 @@ describe("what SANY refuses", () => {
 describe("what SANY accepts", () => {
   for (const [what, lines] of ACCEPTED) {
     it(what, () => {
-      expect(faultOf(() => check(lines))).toBe("no fault");
+      expect(errorOf(() => check(lines))).toBe("no error");
     });
   }
 });
@@ -600,28 +600,28 @@ describe("what a configuration names", () => {
     "Inv == x = 1",
     "ActionInv == [Next]_x",
   ];
-  const fault = (config: string): string =>
-    faultOf(() => checkConfiguration(check(lines), parseConfig("A.cfg", config)));
+  const errorIn = (config: string): string =>
+    errorOf(() => checkConfiguration(check(lines), parseConfig("A.cfg", config)));
 
   it("an invariant of one state is accepted", () => {
-    expect(fault("INIT Init\nNEXT Next\nINVARIANT Inv")).toBe("no fault");
+    expect(errorIn("INIT Init\nNEXT Next\nINVARIANT Inv")).toBe("no error");
   });
 
   it("an invariant with primes is refused", () => {
-    expect(fault("INIT Init\nNEXT Next\nINVARIANT Inv ActionInv")).toBe(
+    expect(errorIn("INIT Init\nNEXT Next\nINVARIANT Inv ActionInv")).toBe(
       "A.cfg:3:15: INVARIANT ActionInv should speak of one state, but it has primes",
     );
   });
 
   it("an operator with parameters is refused", () => {
-    expect(fault("INIT Init\nNEXT Step")).toBe(
+    expect(errorIn("INIT Init\nNEXT Step")).toBe(
       "A.cfg:2:6: NEXT Step should take no arguments, but it takes 1",
     );
   });
 
   it("of an invariant that is replaced, the replacement counts", () => {
-    expect(fault("INIT Init\nNEXT Next\nINVARIANT ActionInv\nCONSTANT ActionInv <- Inv")).toBe(
-      "no fault",
+    expect(errorIn("INIT Init\nNEXT Next\nINVARIANT ActionInv\nCONSTANT ActionInv <- Inv")).toBe(
+      "no error",
     );
   });
 });
@@ -631,27 +631,29 @@ describe("modules that need each other", () => {
     const text = texts[name];
     return text && parser.parseModule(`${name}.tla`, `---- MODULE ${name} ----\n${text}\n====`);
   };
-  const fault = (texts: Readonly<Record<string, string>>): string =>
-    faultOf(() => checkModule("A", (name) => modules(texts)(name) || undefined));
+  const errorIn = (texts: Readonly<Record<string, string>>): string =>
+    errorOf(() => checkModule("A", (name) => modules(texts)(name) || undefined));
 
-  it("a fault is reported in the file that has it", () => {
-    expect(fault({ A: "EXTENDS B", B: "P == Q" })).toBe("B.tla:2:6: Q is not defined or declared");
+  it("an error is reported in the file that has it", () => {
+    expect(errorIn({ A: "EXTENDS B", B: "P == Q" })).toBe(
+      "B.tla:2:6: Q is not defined or declared",
+    );
   });
 
   it("a definition that conflicts with one in another file names that file", () => {
-    expect(fault({ A: "EXTENDS B\nP == 1", B: "P == 2" })).toBe(
+    expect(errorIn({ A: "EXTENDS B\nP == 1", B: "P == 2" })).toBe(
       "A.tla:3:1: P is already defined or declared, in B.tla:2",
     );
   });
 
   it("a module that needs itself, and one that is not there", () => {
-    expect(fault({ A: "EXTENDS B", B: "EXTENDS A" })).toBe("B.tla:2:9: module A needs itself");
-    expect(fault({ A: "EXTENDS C" })).toBe("A.tla:2:9: module C was not found");
+    expect(errorIn({ A: "EXTENDS B", B: "EXTENDS A" })).toBe("B.tla:2:9: module A needs itself");
+    expect(errorIn({ A: "EXTENDS C" })).toBe("A.tla:2:9: module C was not found");
   });
 
   it("two definitions of one name may meet, but not a definition and a declaration", () => {
-    expect(fault({ A: "EXTENDS B, C", B: "P == 1", C: "P == 2" })).toBe("no fault");
-    expect(fault({ A: "EXTENDS B, C", B: "P == 1", C: "VARIABLE P" })).toBe(
+    expect(errorIn({ A: "EXTENDS B, C", B: "P == 1", C: "P == 2" })).toBe("no error");
+    expect(errorIn({ A: "EXTENDS B, C", B: "P == 1", C: "VARIABLE P" })).toBe(
       "A.tla:2:12: P is already defined or declared, in B.tla:2",
     );
   });

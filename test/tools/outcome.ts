@@ -44,7 +44,7 @@ export function finish(text: string, variables: NodeJS.ProcessEnv = {}): Promise
  * A command counts as one, or says itself how many passed and failed, in a line `N passed, N
  * failed`. Where it does not exit with 0, something has failed, whatever it says.
  */
-export function judgeCommand(text: string, { code, stdout }: Finished): Outcome {
+export function outcomeOfCommand(text: string, { code, stdout }: Finished): Outcome {
   const counts = /^(\d+) passed, (\d+) failed/m.exec(stdout)?.slice(1).map(Number);
   const [passed = 0, counted = 0] = counts ?? [code === 0 ? 1 : 0];
   const failed = counted === 0 && (code !== 0 || passed === 0) ? 1 : counted;

@@ -3,8 +3,8 @@ import { globSync, readFileSync } from "node:fs";
 import { join, matchesGlob } from "node:path";
 import { describe, expect, test } from "vitest";
 import config from "../../vitest.config.ts";
-import { judgeCommand, ROOT } from "./outcome.ts";
-import { type FileReport, judgeTests } from "./run-tests.ts";
+import { outcomeOfCommand, ROOT } from "./outcome.ts";
+import { type FileReport, outcomeOfTests } from "./run-tests.ts";
 import { sampled } from "./seed.ts";
 
 describe("every test runs in one of the tiers", () => {
@@ -51,12 +51,12 @@ describe("tests", () => {
   };
 
   test("count one by one", () => {
-    expect(judgeTests([good, good], [])).toEqual({ passed: 6, failed: 0, again: [] });
+    expect(outcomeOfTests([good, good], [])).toEqual({ passed: 6, failed: 0, again: [] });
   });
 
   test("that fail come with a command that runs them again", () => {
     const failures = ["a b is 1 (or 2)", "b"].map((name) => ({ name, why: "expected 1 to be 2" }));
-    const { passed, failed, again } = judgeTests([good, { ...good, failed: failures }], []);
+    const { passed, failed, again } = outcomeOfTests([good, { ...good, failed: failures }], []);
     expect([passed, failed]).toEqual([6, 2]);
     expect(again[0]).toMatch(
       /npx vitest run test\/a\.test\.ts -t "a b is 1 .or 2." # expected 1 to be 2$/,
@@ -64,9 +64,9 @@ describe("tests", () => {
   });
 
   test("fail with a file that is broken, by an error outside of them, and where none ran", () => {
-    expect(judgeTests([good, { ...good, isBroken: true }], [])).toMatchObject({ failed: 1 });
-    expect(judgeTests([good], ["a", "b"])).toMatchObject({ passed: 3, again: ["# a", "# b"] });
-    expect(judgeTests([], [])).toMatchObject({ passed: 0, failed: 1 });
+    expect(outcomeOfTests([good, { ...good, isBroken: true }], [])).toMatchObject({ failed: 1 });
+    expect(outcomeOfTests([good], ["a", "b"])).toMatchObject({ passed: 3, again: ["# a", "# b"] });
+    expect(outcomeOfTests([], [])).toMatchObject({ passed: 0, failed: 1 });
   });
 });
 
@@ -79,7 +79,7 @@ describe("a command", () => {
     [1, "12 passed, 0 failed\n", 12, 1],
     [0, "0 passed, 0 failed\n", 0, 1],
   ])("that exits with %i and says %j", (code, stdout, passed, failed) => {
-    expect(judgeCommand("it", { code, stdout })).toMatchObject({ passed, failed });
+    expect(outcomeOfCommand("it", { code, stdout })).toMatchObject({ passed, failed });
   });
 });
 

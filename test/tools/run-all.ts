@@ -4,7 +4,7 @@
  */
 import { randomInt } from "node:crypto";
 import { parseArgs } from "node:util";
-import { finish, judgeCommand, type Outcome } from "./outcome.ts";
+import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
 
 /** One thing to run. It prints its progress; test files that it ran are added to `files`. */
@@ -25,7 +25,7 @@ npm run test:nightly         hours: everything, with *.nightly.test.ts
 function command(name: string, text: string, seed?: string): Step {
   const again = `${seed === undefined ? "" : `QUORATE_SEED=${seed} `}npx ${text}`;
   const variables = seed === undefined ? {} : { QUORATE_SEED: seed };
-  return { name, run: async () => judgeCommand(again, await finish(text, variables)) };
+  return { name, run: async () => outcomeOfCommand(again, await finish(text, variables)) };
 }
 
 /** Test files by their names: see `vitest.config.ts`. */

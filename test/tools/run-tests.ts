@@ -42,7 +42,7 @@ export async function runTests(projects: readonly string[]): Promise<TestRun> {
     const missing = chosen.length - files.length;
     const errors = unhandledErrors.map((error) => `outside of tests: ${inOneLine(error)}`);
     if (missing > 0) errors.push(`${missing} test files did not run`);
-    return { files, outcome: judgeTests(files, errors) };
+    return { files, outcome: outcomeOfTests(files, errors) };
   } finally {
     await vitest.close();
   }
@@ -77,7 +77,7 @@ function inOneLine(error: unknown): string {
  * Counts every test, every file that is broken, and `errors` that belong to no file. If nothing
  * ran, that is a failure, too.
  */
-export function judgeTests(files: readonly FileReport[], errors: readonly string[]): Outcome {
+export function outcomeOfTests(files: readonly FileReport[], errors: readonly string[]): Outcome {
   const passed = files.reduce((sum, file) => sum + file.passed, 0);
   const again = [...files.flatMap(commandsFor), ...errors.map((error) => `# ${error}`)];
   return { passed, failed: passed === 0 ? Math.max(again.length, 1) : again.length, again };

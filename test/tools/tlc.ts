@@ -108,11 +108,11 @@ function figuresOf(output: string): Record<"generated" | "distinct" | "depth", n
   };
 }
 
-function rowOf(model: TlaCase, { output, seconds, graph }: Ran, faults: string[]): string {
+function rowOf(model: TlaCase, { output, seconds, graph }: Ran, mismatches: string[]): string {
   const { generated, distinct, depth } = figuresOf(output);
   const figures = [generated, distinct, depth].map((figure) => String(figure).padStart(9));
   const edges = graph === null ? "-" : `${graph.states}/${graph.edges}`;
-  const verdict = faults.length === 0 ? "agrees" : `DIFFERS: ${faults.join("; ")}`;
+  const verdict = mismatches.length === 0 ? "agrees" : `DIFFERS: ${mismatches.join("; ")}`;
   const columns = [model.config.padEnd(42), ...figures, edges.padStart(13)];
   return [...columns, `${seconds.toFixed(1)} s`.padStart(8), ` ${verdict}`].join(" ");
 }
@@ -139,9 +139,9 @@ async function main(args: readonly string[]): Promise<void> {
   console.log(`${"configuration".padEnd(42)} generated  distinct     depth  states/edges     time`);
   for (const model of models) {
     const ran = await runTlc(jar, model);
-    const faults = differences(model, ran, !isWriting);
-    if (faults.length > 0) differing += 1;
-    console.log(rowOf(model, ran, faults));
+    const mismatches = differences(model, ran, !isWriting);
+    if (mismatches.length > 0) differing += 1;
+    console.log(rowOf(model, ran, mismatches));
     if (isWriting && ran.graph !== null) writeGraph(model, ran.graph);
   }
   console.log(`${models.length - differing} of ${models.length} agree with TLC`);

@@ -21,14 +21,20 @@ import {
 } from "../values/index.ts";
 import { compileIndexed, compileRecursiveAction } from "./applied-actions.ts";
 import { assign, compileAny, type Generator, generators } from "./binders.ts";
-import { type Context, compile, compileAction, compileAll, type Probe, placed } from "./context.ts";
+import {
+  type Context,
+  compile,
+  compileAction,
+  compileAll,
+  type Probe,
+  withLocation,
+} from "./context.ts";
 import type { Act, Evaluate, Machine } from "./machine.ts";
-import { applyInPlace, compileLet, forgetting } from "./substitution.ts";
+import { clearingCaches, compileLet, inline } from "./substitution.ts";
 
-/** Where an action's continuation goes on. */
+/** The continuation of an action. */
 type Continue = Act;
 
-/** The closure that finds every way to satisfy `e` and goes on with `then` in each. */
 export function compileAsAction(e: Expression, c: Context, then: Continue): Act {
   if (c.probe !== undefined) return compileProbed(e, c, c.probe, then);
   const act = compileForm(e, c, then);
@@ -37,7 +43,7 @@ export function compileAsAction(e: Expression, c: Context, then: Continue): Act 
     try {
       return act(frame);
     } catch (error) {
-      throw placed(error, e.at);
+      throw withLocation(error, e.at);
     }
   };
 }
@@ -154,7 +160,7 @@ function compileExists(e: Quantifier, c: Context, then: Continue): Act {
   return (frame) => (machine.order === null ? fast(frame) : general(frame));
 }
 
-/** Whether `visit` says true for some element, in the machine's order. */
+/** Whether `visit` returns true for some element, in the machine's order. */
 function anyElement({ order }: Machine, set: SetValue, visit: (value: Value) => boolean): boolean {
   return order === null ? set.forEachUntil(visit) : order.elements(set.elements()).some(visit);
 }
@@ -180,7 +186,7 @@ function compileForall(e: Quantifier, c: Context, then: Continue): Act {
   };
 }
 
-/** What a `\A` has still to satisfy. */
+/** The instances of a `\A` that remain to be satisfied. */
 interface List {
   readonly values: readonly Value[];
   readonly rest: List | null;
@@ -201,7 +207,7 @@ function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context, then:
     c,
   );
   const acts = e.arms.map(({ value }) => compileAction(value, c, then));
-  // Without OTHER, evaluating the whole tells the error.
+  // Without OTHER, evaluating the whole reports the error.
   const other = e.other === null ? compileTest(e, c, then) : compileAction(e.other, c, then);
   return (frame) => {
     for (let i = 0; i < guards.length; i++) {
@@ -214,7 +220,7 @@ function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context, then:
 function compileApplied(e: Apply, c: Context, then: Continue): Act {
   const meaning = resolve(e, c.scope, c.primed);
   if (meaning !== undefined) {
-    const inPlace = actionInPlace(meaning, e, c, then);
+    const inPlace = inlineAction(meaning, e, c, then);
     return inPlace ?? compileTest(e, c, then);
   }
   const [left, right] = e.arguments as [Expression, Expression];
@@ -236,7 +242,7 @@ function compileApplied(e: Apply, c: Context, then: Continue): Act {
 }
 
 /** An operator that stands for an action; null where it only has a value. */
-function actionInPlace(meaning: Meaning, e: Apply, c: Context, then: Continue): Act | null {
+function inlineAction(meaning: Meaning, e: Apply, c: Context, then: Continue): Act | null {
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
   switch (meaning.kind) {
     case "lazy":
@@ -248,20 +254,20 @@ function actionInPlace(meaning: Meaning, e: Apply, c: Context, then: Continue): 
         return unlessAssigned(e, c, then, act);
       }
       checkArity(name, parameters.length, given.length, e.at);
-      const { inside, memos } = applyInPlace(parameters, body, scope, given, c);
-      return forgetting(memos, compileAction(body, inside, then));
+      const { inside, memos } = inline(parameters, body, scope, given, c);
+      return clearingCaches(memos, compileAction(body, inside, then));
     }
     case "alias": {
       const { expression: operator, scope } = meaning;
       if (operator.kind === "lambda") {
         const parameters = operator.parameters.map((name) => ({ name, arity: 0 }));
         checkArity("the LAMBDA", parameters.length, given.length, e.at);
-        const { inside, memos } = applyInPlace(parameters, operator.body, scope, given, c);
-        return forgetting(memos, compileAction(operator.body, inside, then));
+        const { inside, memos } = inline(parameters, operator.body, scope, given, c);
+        return clearingCaches(memos, compileAction(operator.body, inside, then));
       }
       if (operator.kind !== "apply" || operator.arguments.length > 0) return null;
       const named = resolve(operator, scope, c.primed);
-      return named === undefined ? null : actionInPlace(named, { ...e, at: e.at }, c, then);
+      return named === undefined ? null : inlineAction(named, { ...e, at: e.at }, c, then);
     }
     default:
       return null;
@@ -289,8 +295,8 @@ function target(machine: Machine, initial: boolean): (Value | undefined)[] {
   return initial ? machine.current : machine.next;
 }
 
-/** A value that no longer depends on the states it was made in: all parts are computed. */
-function settled(value: Value): Value {
+/** Forces all lazy parts of a value, so that it no longer depends on the current states. */
+function forced(value: Value): Value {
   hashLow(value);
   return value instanceof LazyFunction ? value.finite() : value;
 }
@@ -302,7 +308,7 @@ function assignOne(variable: number, value: Evaluate, c: Context, then: Continue
     const values = target(machine, initial);
     const known = values[variable];
     if (known !== undefined) return equal(known, made) && then(frame);
-    values[variable] = settled(made);
+    values[variable] = forced(made);
     machine.unassigned -= 1;
     const stopped = then(frame);
     values[variable] = undefined;
@@ -325,7 +331,7 @@ function assignAny(
     const set = setOf(frame);
     machine.unassigned -= 1;
     const stopped = anyElement(machine, set, (value) => {
-      values[variable] = settled(value);
+      values[variable] = forced(value);
       return then(frame);
     });
     values[variable] = undefined;
@@ -354,10 +360,9 @@ function compileUnchanged(e: Expression, c: Context, then: Continue): Act {
   return compileTest({ kind: "unchanged", operand: e, at: e.at }, c, then);
 }
 
-/** The next value of each variable is its current one. */
 function keepAll(variables: readonly number[], c: Context, then: Continue): Act {
   const { machine } = c;
-  // Where each variable is kept by itself, as one that is assigned already needs.
+  // The slow path, for variables that are already assigned.
   const oneByOne = variables.reduceRight<Continue>(
     (rest, i) => assignOne(i, () => machine.current[i] as Value, c, rest),
     then,

@@ -52,7 +52,7 @@ function constructorOf(
   if (meaning?.kind === "lazy") return constructorOf(meaning.expression, meaning.scope, c);
   if (meaning?.kind !== "definition" || meaning.definition.isRecursive) return null;
   const { parameters, body, scope: home } = meaning.definition;
-  // A constant has its value once and for all.
+  // A constant is evaluated only once.
   if (parameters.length > 0 || dependence(body, home) === 0) return null;
   return constructorOf(body, home, c);
 }
@@ -84,7 +84,6 @@ function openFunction(e: Constructor, scope: Scope, c: Context): ActionBody {
   return body;
 }
 
-/** A RECURSIVE operator that stands for an action. */
 export function compileRecursiveAction(
   definition: Definition,
   given: readonly Argument[],

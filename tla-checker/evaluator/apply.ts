@@ -6,12 +6,11 @@ import { baseOperators, type StandardOperator } from "../standard/index.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import { compileBuiltin } from "./builtin.ts";
-import { callRecursive, callRemembering, force, operatorValue } from "./calls.ts";
+import { callMemoised, callRecursive, force, operatorValue } from "./calls.ts";
 import { type Context, compile, compileArgument, refuse } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
-import { applyInPlace, compileLazy, forgetting, readSlot } from "./substitution.ts";
+import { clearingCaches, compileLazy, inline, readSlot } from "./substitution.ts";
 
-/** The closure of an application. */
 export function compileApply(e: Apply, c: Context): Evaluate {
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
   return compileNamed(e, c.scope, given, c);
@@ -27,7 +26,6 @@ function compileNamed(e: Apply, scope: Scope, given: readonly Argument[], c: Con
   throw new TlaError(`${e.name} is not defined or declared`, e.at);
 }
 
-/** Whatever `name` means, applied. */
 function compileMeaning(
   meaning: Meaning,
   name: string,
@@ -120,10 +118,10 @@ function compileDefinition(
   const { name, parameters, body, scope } = definition;
   checkArity(name, parameters.length, given.length, at);
   if (definition.isRecursive) return callRecursive(definition, given, c);
-  const remembering = callRemembering(definition, given, c);
+  const remembering = callMemoised(definition, given, c);
   if (remembering !== null) return remembering;
-  const { inside, memos } = applyInPlace(parameters, body, scope, given, c);
-  return forgetting(memos, compile(body, inside));
+  const { inside, memos } = inline(parameters, body, scope, given, c);
+  return clearingCaches(memos, compile(body, inside));
 }
 
 /** An operator that was passed as an argument: a LAMBDA, or a name. */
@@ -137,8 +135,8 @@ function compileAlias(
   if (operator.kind === "lambda") {
     checkArity("the LAMBDA", operator.parameters.length, given.length, at);
     const parameters = operator.parameters.map((name) => ({ name, arity: 0 }));
-    const { inside, memos } = applyInPlace(parameters, operator.body, scope, given, c);
-    return forgetting(memos, compile(operator.body, inside));
+    const { inside, memos } = inline(parameters, operator.body, scope, given, c);
+    return clearingCaches(memos, compile(operator.body, inside));
   }
   if (operator.kind === "apply" && operator.arguments.length === 0) {
     return compileNamed(operator, scope, given, c);

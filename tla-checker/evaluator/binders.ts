@@ -9,7 +9,7 @@ import {
   filtered,
   finiteSet,
   functionOver,
-  isAtHand,
+  isExplicit,
   LazyFunction,
   product,
   type SetValue,
@@ -23,11 +23,11 @@ import {
 import { bind, type Context, compile, inScope, refuse } from "./context.ts";
 import type { Act, Evaluate } from "./machine.ts";
 
-/** One set to go through, and the slots that its elements are put into. */
+/** A set to iterate over, and the slots that receive its elements. */
 export interface Generator {
   readonly set: Evaluate;
   readonly slots: readonly number[];
-  /** Whether elements are taken apart. */
+  /** Whether elements are destructured. */
   readonly isTuple: boolean;
 }
 
@@ -49,7 +49,6 @@ export function generators(
   return { inside, all };
 }
 
-/** Puts an element into the slots of its generator. */
 export function assign({ slots, isTuple }: Generator, value: Value, frame: Frame): void {
   if (!isTuple) {
     frame[slots[0] as number] = value;
@@ -63,7 +62,7 @@ export function assign({ slots, isTuple }: Generator, value: Value, frame: Frame
   for (let i = 0; i < slots.length; i++) frame[slots[i] as number] = value.elements[i];
 }
 
-/** Whether `visit` says true for some element of the generator's set, in order. */
+/** Whether `visit` returns true for some element of the generator's set, in order. */
 export function compileAny(generator: Generator, what: string, visit: Act): Act {
   const slot = generator.slots[0] as number;
   return (frame) => {
@@ -74,7 +73,7 @@ export function compileAny(generator: Generator, what: string, visit: Act): Act 
         return visit(frame);
       });
     }
-    // By far the most frequent, and spared a closure for each time.
+    // The common case, which avoids allocating a closure.
     const { items } = set;
     for (let i = 0; i < items.length; i++) {
       frame[slot] = items[i];
@@ -84,7 +83,9 @@ export function compileAny(generator: Generator, what: string, visit: Act): Act 
   };
 }
 
-/** Whether `visit` says true for some combination; the combinations in order, the last fastest. */
+/**
+ * Whether `visit` returns true for some combination; the combinations in order, the last fastest.
+ */
 function anyCombination(
   all: readonly Generator[],
   frame: Frame,
@@ -124,7 +125,7 @@ export function compileChoose(e: Extract<Expression, { kind: "choose" }>, c: Con
   };
 }
 
-/** `{ x \in S : P }`: where S is only described, P is asked of what is looked for. */
+/** `{ x \in S : P }`: if S is lazy, P is evaluated at each membership test. */
 export function compileFilter(
   e: Extract<Expression, { kind: "set-filter" }>,
   c: Context,
@@ -134,7 +135,7 @@ export function compileFilter(
   const what = "the condition of a set";
   return (frame) => {
     const base = asSet(generator.set(frame), "{x \\in S : P}");
-    if (!isAtHand(base)) {
+    if (!isExplicit(base)) {
       const own = snapshot(frame);
       return filtered(base, (value) => {
         assign(generator, value, own);
@@ -192,7 +193,7 @@ export function compileFunction(
         values[i] = body(frame);
       }
     } catch (error) {
-      // As in TLC, an argument without a value harms only who applies the function to it.
+      // As in TLC, an error at one argument is raised only when the function is applied to it.
       if (!isWithoutValue(error)) throw error;
       return lazily(domain, frame);
     }
@@ -203,7 +204,7 @@ export function compileFunction(
 /** From this size on, a function is computed where it is applied. */
 const MANY_ARGUMENTS = 100_000;
 
-/** Whether all elements can be gone through. Of `{n \in Nat : n > 5}`, nobody knows. */
+/** Whether the set is known to be enumerable; `{n \in Nat : n > 5}` is not. */
 function isListable(domain: SetValue): boolean {
   try {
     return domain.isFinite() && domain.size <= MANY_ARGUMENTS;
@@ -213,7 +214,7 @@ function isListable(domain: SetValue): boolean {
   }
 }
 
-/** Whether it says of an expression that it has no value; where it stands may be known already. */
+/** Whether `error` is an evaluation error, with or without a location. */
 function isWithoutValue(error: unknown): boolean {
   return error instanceof EvaluationError || (error as Error).cause instanceof EvaluationError;
 }
@@ -225,7 +226,7 @@ export function spread(all: readonly Generator[], argument: Value, frame: Frame)
   for (let i = 0; i < all.length; i++) assign(all[i] as Generator, elements[i] as Value, frame);
 }
 
-/** A function whose values are found when asked for: of an endless domain, or recursive. */
+/** A lazy function, for an infinite domain or a recursive definition. */
 function compileLazily(
   e: Extract<Expression, { kind: "function" }>,
   c: Context,
@@ -252,7 +253,6 @@ function compileLazily(
   };
 }
 
-/** The single value that an index of several arguments stands for. */
 export function asArgument(values: readonly Value[]): Value {
   return values.length === 1 ? (values[0] as Value) : tuple([...values]);
 }

@@ -7,7 +7,6 @@ import { equal, TlaString, truth } from "../values/index.ts";
 import { type Context, compileArgument } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
 
-/** The closure of a built-in operator applied to its arguments. */
 export function compileBuiltin(
   { name, parameters, apply }: StandardOperator,
   given: readonly Argument[],

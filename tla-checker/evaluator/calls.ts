@@ -1,7 +1,7 @@
 /**
- * Operators that cannot be applied in place, because they call themselves or are called from
- * outside: each runs on a frame of its own. An argument is evaluated before the call where the
- * body surely needs it, else when first used: TLA+ has no order of evaluation.
+ * Operators that cannot be inlined, because they are recursive or called from outside: each runs on
+ * its own frame. An argument is evaluated before the call if the body is strict in it, else on
+ * first use: TLA+ has no order of evaluation.
  */
 
 import { dependenceOfDefinition } from "../scopes/dependence.ts";
@@ -133,7 +133,6 @@ function parameterMeaning(
   return { kind: isStrict ? "local" : "local-thunk", routine, slot };
 }
 
-/** The value of a parameter that may still have to be evaluated. */
 export function force(value: unknown): Value {
   return value instanceof Thunk ? value.force() : (value as Value);
 }
@@ -183,7 +182,7 @@ function hasSet(e: Expression): boolean {
   return ["forall", "exists", "choose", "set-filter", "set-map", "function"].includes(e.kind);
 }
 
-/** Forms that go through a set. */
+/** Forms that iterate over a set. */
 const LOOPS: ReadonlySet<Expression["kind"]> = new Set([
   "forall",
   "exists",
@@ -193,18 +192,16 @@ const LOOPS: ReadonlySet<Expression["kind"]> = new Set([
   "function",
 ]);
 
-/** Operators that make a set. */
 const MAKES_SETS: ReadonlySet<string> = new Set(["\\cup", "\\cap", "\\"]);
 
-/** From this cost on, remembering is cheaper than evaluating again. */
-const WORTH_REMEMBERING = 14;
+/** From this cost on, memoisation is cheaper than evaluating again. */
+const MIN_COST_TO_MEMOISE = 14;
 
 /**
- * A call whose value is remembered with its argument, or null where that does not pay: of an
- * operator of one argument that goes through a set and reads nothing else. States share most of
- * their values, so `IsLog(log[s])` and its like are found again and again.
+ * A memoised call, or null if that does not pay. It applies to a unary operator that iterates over
+ * a set and reads nothing else. States share most values, so calls like `IsLog(log[s])` repeat.
  */
-export function callRemembering(
+export function callMemoised(
   definition: Definition,
   given: readonly Argument[],
   c: Context,
@@ -212,12 +209,12 @@ export function callRemembering(
   const { parameters, body, name } = definition;
   const [parameter] = parameters;
   if (parameter === undefined || parameters.length > 1 || parameter.arity > 0) return null;
-  if (c.traced || costOf(body) < WORTH_REMEMBERING) return null;
+  if (c.traced || costOf(body) < MIN_COST_TO_MEMOISE) return null;
   if (dependenceOfDefinition(definition) !== 0 || !isNeeded(parameter.name, body, name))
     return null;
   const argument = compileArgument(given[0] as Argument, c);
-  const remember = rememberedBy(definition, parameter, c);
-  // The states of a level are much alike: mostly, it is the value of last time.
+  const remember = memoised(definition, parameter, c);
+  // Consecutive states are similar, so the argument is mostly the previous one.
   let last: Value | undefined;
   let result: Value | undefined;
   return (frame) => {
@@ -230,15 +227,15 @@ export function callRemembering(
   };
 }
 
-const memories = new WeakMap<Definition, (value: Value) => Value>();
+const memoTables = new WeakMap<Definition, (value: Value) => Value>();
 
 /** The operator's value for an argument, shared by all of its calls. */
-function rememberedBy(
+function memoised(
   definition: Definition,
   parameter: Parameter,
   c: Context,
 ): (value: Value) => Value {
-  const before = memories.get(definition);
+  const before = memoTables.get(definition);
   if (before !== undefined) return before;
   const { body, scope } = definition;
   const routine = new Routine(null);
@@ -255,14 +252,14 @@ function rememberedBy(
     if (typeof value === "object") remembered.set(value, result);
     return result;
   };
-  memories.set(definition, remember);
+  memoTables.set(definition, remember);
   return remember;
 }
 
-/** About how many parts are evaluated; what goes through a set counts for more. */
+/** An estimate of the subexpressions evaluated; loops over sets weigh more. */
 function costOf(e: Expression): number {
   const isMaking = e.kind === "apply" && MAKES_SETS.has(e.name);
-  const own = LOOPS.has(e.kind) ? WORTH_REMEMBERING : isMaking ? 10 : 1;
+  const own = LOOPS.has(e.kind) ? MIN_COST_TO_MEMOISE : isMaking ? 10 : 1;
   return partsOf(e).reduce((sum, { expression }) => sum + costOf(expression), own);
 }
 

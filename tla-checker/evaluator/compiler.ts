@@ -1,4 +1,4 @@
-/** Where compiling begins: a context that knows how to read an expression, whatever its form. */
+/** The entry point of the compiler from TLA+ to closures. */
 
 import { Routine } from "../scopes/frames.ts";
 import type { Linker } from "../scopes/linker.ts";

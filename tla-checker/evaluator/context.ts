@@ -1,6 +1,6 @@
 /**
- * What a piece of TLA+ is compiled in: its names, its frame, and which state it reads. Forms
- * compile their parts through the context, so that each form can stand in a file of its own.
+ * The compilation context: the scope, the frame, and which state is read. Forms compile their parts
+ * through the context, so that they can live in separate files without import cycles.
  */
 
 import type { Frame, Routine } from "../scopes/frames.ts";
@@ -11,7 +11,7 @@ import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import type { Act, Evaluate, Machine } from "./machine.ts";
 
-/** The two readings of an expression; `newContext` knows them. */
+/** The two ways to compile an expression; `newContext` supplies them. */
 export interface Compiler {
   /** As a value. */
   readonly value: (e: Expression, c: Context) => Evaluate;
@@ -29,9 +29,11 @@ export interface Context {
   readonly primed: boolean;
   /** Initial states are being made: unprimed variables are assigned, and may not be yet. */
   readonly initial: boolean;
-  /** Errors tell their place: slower, so only what failed is run again like this. */
+  /**
+   * Errors carry their location. This is slower, so only a failed evaluation is repeated with it.
+   */
   readonly traced: boolean;
-  /** Where to note what is false; null unless somebody wants to know why an action is no step. */
+  /** Records the false subformula; set only to explain why a pair is not a step. */
   readonly probe?: Probe;
   /** The bodies of functions and RECURSIVE operators that this stands in, as actions. */
   readonly opened?: ReadonlyMap<object, ActionBody>;
@@ -47,12 +49,10 @@ export interface ActionBody {
   act: Act | null;
 }
 
-/** The closure that evaluates `e`. Throws `TlaError` where a name or a form is not known. */
 export function compile(e: Expression, c: Context): Evaluate {
   return c.compiler.value(e, c);
 }
 
-/** The closure that finds every way to satisfy `e` and goes on with `then` in each. */
 export function compileAction(e: Expression, c: Context, then: Act): Act {
   return c.compiler.action(e, c, then);
 }
@@ -61,14 +61,12 @@ export function compileAll(expressions: readonly Expression[], c: Context): read
   return expressions.map((each) => compile(each, c));
 }
 
-/** The values of several closures, in order. */
 export function evaluateAll(closures: readonly Evaluate[], frame: Frame): Value[] {
   const values = new Array<Value>(closures.length);
   for (let i = 0; i < closures.length; i++) values[i] = (closures[i] as Evaluate)(frame);
   return values;
 }
 
-/** An argument, evaluated where the operator is applied. */
 export function compileArgument({ expression, scope }: Argument, c: Context): Evaluate {
   return compile(expression, inScope(c, scope));
 }
@@ -118,8 +116,8 @@ export function frameAt(frame: Frame, hops: number): Frame {
   return at;
 }
 
-/** Says where an error happened, unless it is known already. */
-export function placed(error: unknown, at: Span): unknown {
+/** Adds a location to an error, unless it has one. */
+export function withLocation(error: unknown, at: Span): unknown {
   if (error instanceof EvaluationError) return new TlaError(error.message, at, { cause: error });
   if (error instanceof RangeError && /call stack/.test(error.message)) {
     return new TlaError("recursion without end, or too deep", at);
@@ -134,12 +132,12 @@ export function trace(c: Context, e: Expression, evaluate: Evaluate): Evaluate {
     try {
       return evaluate(frame);
     } catch (error) {
-      throw placed(error, e.at);
+      throw withLocation(error, e.at);
     }
   };
 }
 
-/** Refuses what is outside the language that is evaluated here. */
+/** Refuses an unsupported construct. */
 export function refuse(what: string, at: Span): never {
   throw new TlaError(`${what} is not supported`, at);
 }

@@ -1,7 +1,6 @@
 /**
- * Expressions to closures, one case for each form of expression. Names are resolved and
- * operators are applied in place (names.ts) once, here; evaluation only runs closures. What
- * depends on nothing is evaluated once.
+ * Compiles expressions to closures, one case for each form. Names are resolved and operators
+ * inlined (`substitution.ts`) at compile time. Constant expressions are evaluated once.
  */
 
 import { dependence } from "../scopes/dependence.ts";
@@ -40,8 +39,8 @@ import type { Evaluate } from "./machine.ts";
 import { compileQuantifier } from "./quantifiers.ts";
 import { compileLet } from "./substitution.ts";
 
-/** Forms whose evaluation is worth remembering where nothing can change it. */
-const WORTH_KEEPING: ReadonlySet<Expression["kind"]> = new Set([
+/** Forms that are worth caching if they are constant. */
+const WORTH_CACHING: ReadonlySet<Expression["kind"]> = new Set([
   "apply",
   "set",
   "set-filter",
@@ -61,10 +60,9 @@ const WORTH_KEEPING: ReadonlySet<Expression["kind"]> = new Set([
   "index",
 ]);
 
-/** The closure that evaluates `e`. Throws `TlaError` where a name or a form is not known. */
 export function compileAsValue(e: Expression, c: Context): Evaluate {
   const evaluate = trace(c, e, compileForm(e, c));
-  if (!WORTH_KEEPING.has(e.kind) || dependence(e, c.scope) !== 0) return evaluate;
+  if (!WORTH_CACHING.has(e.kind) || dependence(e, c.scope) !== 0) return evaluate;
   let value: Value | undefined;
   return (frame) => {
     value ??= evaluate(frame);
@@ -184,7 +182,7 @@ function compileOfTwoStates(e: Expression, c: Context): Evaluate {
   }
 }
 
-/** Records of one place in the text have one layout: their values are put where they belong. */
+/** All records from one constructor share a layout, which is computed once. */
 function compileRecord(names: readonly TlaString[], values: readonly Evaluate[]): Evaluate {
   if (new Set(names).size < names.length) {
     return (frame) => record(names, evaluateAll(values, frame));

@@ -24,7 +24,7 @@ export function compileIndex(e: Extract<Expression, { kind: "index" }>, c: Conte
 }
 
 function applyOne(applied: Evaluate, only: Evaluate): Evaluate {
-  // At one place, it is mostly the same argument of functions on one domain: that of last time.
+  // An inline cache: a call site mostly repeats the previous domain and argument.
   let keys: readonly Value[] | null = null;
   let last: Value | undefined;
   let position = -1;
@@ -46,7 +46,7 @@ function applyOne(applied: Evaluate, only: Evaluate): Evaluate {
 export function compileField(e: Extract<Expression, { kind: "field" }>, c: Context): Evaluate {
   const record = compile(e.record, c);
   const name = tlaString(e.name);
-  // Records met at one place mostly have one shape: remember where it has the field.
+  // An inline cache of the field's index: records at one site mostly have one shape.
   let names: readonly unknown[] | null = null;
   let position = -1;
   return (frame) => {

@@ -20,7 +20,7 @@ export interface BranchOrder {
   elements<T>(all: readonly T[]): readonly T[];
 }
 
-/** The two states that a formula speaks of; undefined where a variable has no value yet. */
+/** The two states that a formula refers to; undefined where a variable has no value yet. */
 export class Machine {
   readonly variables: readonly string[];
   current: (Value | undefined)[];
@@ -48,7 +48,7 @@ export class Machine {
     this.unassigned = this.blank.length;
   }
 
-  /** Lets `evaluate` look at other states in the middle of an action, which can then go on. */
+  /** Saves and restores the machine around `evaluate`, so that it can run inside an action. */
   suspended<T>(evaluate: () => T): T {
     const { current, next, unassigned, order } = this;
     this.order = null;

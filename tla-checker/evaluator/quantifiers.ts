@@ -8,7 +8,7 @@ import type { Meaning, Usage } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
 import { namesOf } from "../syntax/parts.ts";
 import type { Quantifier } from "../syntax/tree.ts";
-import { asSet, isAtHand, type SetValue, truth } from "../values/index.ts";
+import { asSet, isExplicit, type SetValue, truth } from "../values/index.ts";
 import { assign, compileAny, type Generator, generators } from "./binders.ts";
 import { type Context, compile, inScope } from "./context.ts";
 import type { Act, Evaluate } from "./machine.ts";
@@ -44,14 +44,16 @@ function countingReads(e: Quantifier, all: readonly Counted[], c: Context): Cont
   return inScope(c, c.scope.with(meanings));
 }
 
-/** Whether `visit` says true for some combination; the combinations in order, the last fastest. */
+/**
+ * Whether `visit` returns true for some combination; the combinations in order, the last fastest.
+ */
 function backjumping(all: readonly Counted[], visit: Act): Act {
   const descend = (sets: readonly SetValue[], level: number, frame: Frame): boolean => {
     if (level === all.length) return visit(frame);
     const generator = all[level] as Counted;
     const set = sets[level] as SetValue;
     // A later element may be an error: it may be no tuple, or its set may fail to compute it.
-    const maySkip = !generator.isTuple && isAtHand(set);
+    const maySkip = !generator.isTuple && isExplicit(set);
     let isFound = false;
     set.forEachUntil((value) => {
       assign(generator, value, frame);

@@ -1,7 +1,6 @@
 /**
- * What a name stands for where it is used. An operator's definition takes the place of its
- * application, its parameters standing for the arguments: TLA+'s own meaning of a definition
- * (Specifying Systems §17.3). An argument or a LET that is used twice is evaluated once.
+ * Inlining of operators, with parameters bound to the argument expressions: TLA+'s own meaning of a
+ * definition (Specifying Systems §17.3). An argument or a LET that is used twice is evaluated once.
  */
 
 import { ACTION, dependence, STATE } from "../scopes/dependence.ts";
@@ -15,7 +14,7 @@ import type { Value } from "../values/index.ts";
 import { type Context, compile, frameAt, inScope, outward } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
 
-/** Whether evaluating `e` again costs no more than remembering its value. */
+/** Whether evaluating `e` again costs no more than caching its value. */
 function isCheap(e: Expression, scope: Scope): boolean {
   if (e.kind === "number" || e.kind === "string") return true;
   if (e.kind !== "apply" || e.arguments.length > 0 || e.instance.length > 0) return false;
@@ -26,19 +25,19 @@ function isCheap(e: Expression, scope: Scope): boolean {
   return meaning?.kind === "variable" || meaning?.kind === "value" || meaning?.kind === "local";
 }
 
-/** What reads values that are still being assigned; it is evaluated at each use. */
+/** The dependencies on values that are still being assigned; these prevent caching. */
 function changing({ initial }: Context): number {
   return initial ? ACTION | STATE : ACTION;
 }
 
-/** An operator's body with its parameters bound, and the slots to forget at each entry. */
+/** An operator's body with its parameters bound, and the cache slots to clear at each entry. */
 export interface Applied {
   readonly inside: Context;
   readonly memos: readonly number[];
 }
 
 /** Binds `parameters` to `given` for a body that takes the place of the application. */
-export function applyInPlace(
+export function inline(
   parameters: readonly Parameter[],
   body: Expression,
   scope: Scope,
@@ -60,8 +59,8 @@ export function applyInPlace(
   return { inside: inScope(c, names.length === 0 ? scope : scope.with(names)), memos };
 }
 
-/** `run`, after forgetting what the slots remember of an earlier entry. */
-export function forgetting<T>(
+/** `run`, after clearing the cache slots. */
+export function clearingCaches<T>(
   memos: readonly number[],
   run: (frame: Frame) => T,
 ): (frame: Frame) => T {
@@ -91,7 +90,7 @@ const computations = new WeakMap<Lazy, Evaluate>();
 export function compileLazy(lazy: Lazy, c: Context): Evaluate {
   const { expression, scope, memo } = lazy;
   const primed = c.primed || lazy.primed;
-  // Code that is shared by all calls of an operator has no frame in which the value is remembered.
+  // Code that is shared by all calls of an operator has no frame in which the value is cached.
   if (memo === null || primed !== lazy.primed || !surrounds(memo.routine, c.routine)) {
     return compile(expression, { ...c, scope, primed });
   }
@@ -121,7 +120,7 @@ export function compileLet<T>(
   compileBody: (body: Expression, inside: Context) => (frame: Frame) => T,
 ): (frame: Frame) => T {
   const { scope, memos } = openLet(e, c);
-  return forgetting(memos, compileBody(e.body, inScope(c, scope)));
+  return clearingCaches(memos, compileBody(e.body, inScope(c, scope)));
 }
 
 function openLet(

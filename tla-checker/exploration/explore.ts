@@ -15,15 +15,15 @@ import { allInitial, type TraceStep, Trail } from "./trail.ts";
 import { type WitnessResult, WitnessTracker } from "./witnesses.ts";
 
 /**
- * `exhausted`: every state was visited; `limit`: not all were; `error`: something that the model
- * asks for has no value in a state that it reaches.
+ * `exhausted`: every state was visited; `limit`: not all were; `error`: an expression could not be
+ * evaluated in a reachable state.
  */
 export type Verdict = "exhausted" | "limit" | "violated" | "error";
 
 /** Why an exploration ended before every state was visited. */
 export type StopReason = "states" | "seconds" | "memory" | "interrupted";
 
-/** What was found wrong. */
+/** A violation, with its counterexample. */
 export interface TlaViolation {
   /** `assertion`: an Assert failed; `error`: an expression has no value; `witness`: not reached. */
   readonly kind:
@@ -36,9 +36,9 @@ export interface TlaViolation {
     | "assertion"
     | "error";
   readonly name: string;
-  /** The behaviour that leads there. Empty before there is any state. */
+  /** Empty if the violation precedes the initial states. */
   readonly trace: readonly TraceStep[];
-  /** What could not be evaluated, why, and where; null for the other kinds. */
+  /** The evaluation error; null for the other kinds. */
   readonly error: TlaError | null;
 }
 
@@ -49,13 +49,13 @@ export interface ActionCount {
   readonly distinct: number;
 }
 
-/** The outcome. A result without its bounds is not a result: they are in the configuration. */
+/** The result of a search. It holds for the bounds in the configuration only. */
 export interface TlaResult {
   readonly verdict: Verdict;
   readonly stoppedBy: StopReason | null;
   readonly generated: number;
   readonly distinct: number;
-  /** As TLC counts: states on the longest of the shortest ways, the first included. */
+  /** The diameter as TLC counts it: states on the longest shortest path, the first included. */
   readonly depth: number;
   readonly queue: number;
   readonly seconds: number;
@@ -72,10 +72,10 @@ export interface TlaProgress {
   readonly seconds: number;
 }
 
-/** Where to stop, and whom to tell. */
+/** Limits and callbacks. */
 export interface ExploreOptions {
   readonly maxStates?: number;
-  /** Also ends one long evaluation, a second late. Load the model anew after that. */
+  /** Also ends one long evaluation, a second late. Load the model again after that. */
   readonly maxSeconds?: number;
   readonly signal?: AbortSignal;
   /** Let SIGINT end even one long evaluation. The listeners for SIGINT are called afterwards. */
@@ -85,10 +85,10 @@ export interface ExploreOptions {
   readonly onEdge?: (before: TlaState | null, action: string, after: TlaState) => void;
 }
 
-/** Seconds between two calls of `onProgress`, when signals are let in too. */
+/** Seconds between two calls of `onProgress`; signal handlers run then too. */
 export const TURN_SECONDS = 0.2;
 
-/** Visits every state of `model`. What cannot be evaluated there is a violation like others. */
+/** Visits every state of `model`. An evaluation error is reported as a violation. */
 export async function explore(model: TlaModel, options: ExploreOptions = {}): Promise<TlaResult> {
   const exploration = new Exploration(model, options);
   return exploration.run();
@@ -112,22 +112,20 @@ class Exploration {
   private readonly outside = new VisitedSet();
   /** States to expand, a level at a time. */
   private frontier: TlaState[] = [];
-  private following: TlaState[] = [];
+  private nextFrontier: TlaState[] = [];
   private readonly trail: Trail;
   private readonly witnesses: WitnessTracker;
-  /** One for each property that needs its own, advanced in turn with the search of the states. */
-  private lasting: readonly SafetyMonitor[] = [];
-  /** The successors by one action. */
-  private readonly made: TlaState[] = [];
+  /** One for each property that needs a monitor, interleaved with the main search. */
+  private monitors: readonly SafetyMonitor[] = [];
+  private readonly collected: TlaState[] = [];
   private readonly collect = (state: TlaState): boolean => {
-    this.made.push(state);
+    this.collected.push(state);
     return false;
   };
   private readonly taken: number[];
   private readonly found: number[];
   private generated = 0;
   private depth = 0;
-  /** How many states of the frontier are expanded. */
   private position = 0;
   private violation: TlaViolation | null = null;
 
@@ -154,7 +152,7 @@ class Exploration {
           ? this.result("limit", thrown.reason)
           : this.result("violated", null);
       }
-      const trail = this.lasting.find(({ isAdvancing }) => isAdvancing)?.trail ?? this.trail;
+      const trail = this.monitors.find(({ isAdvancing }) => isAdvancing)?.trail ?? this.trail;
       this.violation = violationOfError(thrown, () => trail.soFar());
       return this.result(this.violation.kind === "error" ? "error" : "violated", null);
     }
@@ -172,13 +170,13 @@ class Exploration {
     for (const { name, holds } of model.assumptions) {
       if (!holds()) return this.violated({ kind: "assumption", name, trace: [], error: null });
     }
-    this.lasting = model.lastingGoals.map((goal) => new SafetyMonitor(model, goal));
+    this.monitors = model.lastingGoals.map((goal) => new SafetyMonitor(model, goal));
     for (const state of allInitial(model)) {
       if (this.visitInitial(state)) return this.result("violated", null);
     }
     let stop: StopReason | null = null;
     let turn = TURN_SECONDS;
-    while (this.isGoingOn() && stop === null) {
+    while (this.hasWork() && stop === null) {
       if (this.expandNext()) return this.result("violated", null);
       if (this.seconds() >= turn) {
         yield;
@@ -187,10 +185,10 @@ class Exploration {
       }
       stop = this.stopReason();
     }
-    return this.isGoingOn() ? this.result("limit", stop) : this.finished();
+    return this.hasWork() ? this.result("limit", stop) : this.finished();
   }
 
-  /** What is asked of the whole run. */
+  /** Checks the postconditions and witnesses. */
   private finished(): TlaResult {
     const { distinct, generated, depth: diameter, queue, seconds } = this.result("exhausted", null);
     const duration = Math.floor(seconds);
@@ -205,15 +203,15 @@ class Exploration {
     return this.violated({ kind, name, trace: [], error: null });
   }
 
-  private isGoingOn(): boolean {
-    return this.queue() > 0 || this.lasting.some((search) => !search.isDone);
+  private hasWork(): boolean {
+    return this.queue() > 0 || this.monitors.some((search) => !search.isDone);
   }
 
-  /** Expands one state, and a pair of each search beside it; true stops. */
+  /** Expands one state, and one pair of each safety monitor; true stops. */
   private expandNext(): boolean {
-    if (this.position === this.frontier.length && this.following.length > 0) {
-      this.frontier = this.following;
-      this.following = [];
+    if (this.position === this.frontier.length && this.nextFrontier.length > 0) {
+      this.frontier = this.nextFrontier;
+      this.nextFrontier = [];
       this.depth += 1;
       this.position = 0;
     }
@@ -224,7 +222,7 @@ class Exploration {
       this.expand(state);
       this.position += 1;
     }
-    for (const search of this.lasting) {
+    for (const search of this.monitors) {
       if (this.violation !== null) break;
       if (!search.isDone && search.advance()) this.fail("property", search.name, search.trail);
     }
@@ -239,16 +237,15 @@ class Exploration {
     return null;
   }
 
-  /** States whose successors are not yet known. */
+  /** The number of unexpanded states. */
   private queue(): number {
-    return this.frontier.length - this.position + this.following.length;
+    return this.frontier.length - this.position + this.nextFrontier.length;
   }
 
   private seconds(): number {
     return (performance.now() - this.started) / 1000;
   }
 
-  /** Tells how far it is. */
   private report(): void {
     const { generated, depth } = this;
     this.options.onProgress?.({
@@ -281,26 +278,26 @@ class Exploration {
     }
     if (inside) this.witnesses.observe(null, state);
     if (isNew && inside) {
-      this.following.push(state);
-      const broken = this.lasting.find((search) => search.begin(state));
+      this.nextFrontier.push(state);
+      const broken = this.monitors.find((search) => search.begin(state));
       if (broken !== undefined) return this.fail("property", broken.name, broken.trail);
     }
     return false;
   }
 
   private expand(state: TlaState): void {
-    const { model, made } = this;
+    const { model, collected } = this;
     let isStuck = true;
     for (let index = 0; index < model.actions.length; index++) {
       const { successors } = model.actions[index] as TlaAction;
-      // Visited afterwards, for checking them disturbs their making.
-      made.length = 0;
+      // Collected first, because evaluating properties would disturb the enumeration.
+      collected.length = 0;
       this.trail.checked = null;
       run.level = this.depth;
       successors(state, this.collect);
-      for (let i = 0; i < made.length; i++) {
+      for (let i = 0; i < collected.length; i++) {
         isStuck = false;
-        if (this.visit(state, index, made[i] as TlaState)) return;
+        if (this.visit(state, index, collected[i] as TlaState)) return;
       }
     }
     if (isStuck && model.checksDeadlock) this.fail("deadlock", "deadlock");
@@ -328,7 +325,7 @@ class Exploration {
     if (inside) this.witnesses.observe(before, after);
     if (isNew && inside) {
       this.found[index] = (this.found[index] as number) + 1;
-      this.following.push(after);
+      this.nextFrontier.push(after);
     }
     return false;
   }
@@ -345,7 +342,7 @@ class Exploration {
   /** Whether a state beyond the constraints is met for the first time. */
   private addOutside(state: TlaState): boolean {
     const { low, high } = this.model.fingerprint(state);
-    // Without room, states are checked again: slower, and no less right.
+    // If the set is full, states are checked again: slower, but still sound.
     return !this.outside.reserve(1) || this.outside.add(low, high);
   }
 
@@ -377,7 +374,7 @@ class Exploration {
     };
   }
 
-  /** By name: TLC's coverage too speaks of the operator, not of its arguments. */
+  /** Grouped by operator name without arguments, like TLC's coverage. */
   private actionCounts(): readonly ActionCount[] {
     const counts = new Map<string, ActionCount>();
     this.model.actions.forEach(({ name }, i) => {

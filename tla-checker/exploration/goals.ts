@@ -1,4 +1,4 @@
-/** Formulas of a model, compiled into questions about a state or a step. */
+/** Compiles invariants and properties into predicates on states and steps. */
 import { newContext } from "../evaluator/compiler.ts";
 import { type Context, compile } from "../evaluator/context.ts";
 import type { Machine, TlaState } from "../evaluator/machine.ts";
@@ -8,24 +8,24 @@ import { run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError, truth, type Value } from "../values/index.ts";
 import { GoalCache } from "./memoise.ts";
-import { soleVariableOf } from "./reads.ts";
+import { soleVariableOf } from "./read-set.ts";
 import { compileRecheck } from "./recheck.ts";
 import type { Condition, Demand, Goal } from "./temporal.ts";
 
-/** Something to check of one state. */
+/** A state predicate to check. */
 export interface StateGoal {
   readonly name: string;
-  /** `before` is a state in which it holds, if any is known: a state much like it, best. */
+  /** `before` is a state where it is known to hold, ideally a similar one, or null. */
   readonly holds: (state: TlaState, before: TlaState | null) => boolean;
 }
 
-/** Something to check of a step. */
+/** An action property to check. */
 export interface StepGoal {
   readonly name: string;
   readonly holds: (before: TlaState, after: TlaState) => boolean;
 }
 
-/** A property whose violation no state or step shows alone. */
+/** A safety property that no single state or step decides, so it needs a safety monitor. */
 export interface MonitoredGoal {
   readonly name: string;
   readonly demand: Demand<StateGoal, StepGoal>;
@@ -35,7 +35,6 @@ export function isEvaluationError(error: unknown): boolean {
   return error instanceof EvaluationError || error instanceof RangeError;
 }
 
-/** Compiles the goals of one model. */
 export class GoalCompiler {
   private readonly machine: Machine;
   private readonly linker: Linker;
@@ -49,7 +48,7 @@ export class GoalCompiler {
     return newContext(this.machine, this.linker, scope, mode);
   }
 
-  /** A closure that evaluates `goal`, and evaluates it again to say where an error happened. */
+  /** A closure that evaluates `goal`. After an error it evaluates it again, to locate the error. */
   evaluator({ expression, scope }: Goal, mode: Partial<Context> = {}): () => Value {
     const c = this.context(scope, mode);
     const evaluate = compile(expression, c);
@@ -143,8 +142,8 @@ export class GoalCompiler {
     return variable === null ? null : new GoalCache(variable);
   }
 
-  /** Compiles the conditions of a demand. */
-  lasting(name: string, demand: Demand<Condition, Condition>): MonitoredGoal["demand"] {
+  /** Compiles the conditions of a safety formula. */
+  safetyFormula(name: string, demand: Demand<Condition, Condition>): MonitoredGoal["demand"] {
     switch (demand.kind) {
       case "state":
         return {
@@ -154,9 +153,9 @@ export class GoalCompiler {
       case "steps":
         return { ...demand, condition: this.step(name, demand.condition, demand.condition.wanted) };
       case "always":
-        return { ...demand, demand: this.lasting(name, demand.demand) };
+        return { ...demand, demand: this.safetyFormula(name, demand.demand) };
       default:
-        return { ...demand, parts: demand.parts.map((part) => this.lasting(name, part)) };
+        return { ...demand, parts: demand.parts.map((part) => this.safetyFormula(name, part)) };
     }
   }
 }

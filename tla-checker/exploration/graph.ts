@@ -11,7 +11,7 @@ import { FunctionValue, ModelValue, SetValue, TlaString, type Value } from "../v
 import { explore } from "./explore.ts";
 import { type TlaModel, UNNAMED } from "./model.ts";
 
-/** What is compared of a graph. */
+/** A summary for comparing graphs. */
 export interface GraphDigest {
   readonly states: number;
   /** Different triples of a state, an action and a state. */
@@ -20,7 +20,7 @@ export interface GraphDigest {
   readonly hash: string;
 }
 
-/** Explores `model`, which has no SYMMETRY and no VIEW: with them, states stand for others. */
+/** Explores `model`, which must have no SYMMETRY and no VIEW, because they merge states. */
 export async function graphOf(model: TlaModel): Promise<GraphDigest> {
   const graph = new Graph();
   const parser = await loadParser();
@@ -50,7 +50,7 @@ export async function graphOf(model: TlaModel): Promise<GraphDigest> {
   return graph.digest();
 }
 
-/** The graph in what TLC writes with `-dump dot,actionlabels`. @throws Error where it is not. */
+/** Parses the output of TLC's `-dump dot,actionlabels`. @throws Error for other text. */
 export async function graphOfDot(dot: string): Promise<GraphDigest> {
   const graph = new Graph();
   const parser = await loadParser();
@@ -83,7 +83,7 @@ class Graph {
   private readonly initial = new Set<string>();
   private readonly edges = new Set<string>();
 
-  /** A state by what its variables are; answers its key. */
+  /** Adds a state, given the values of its variables; returns its key. */
   add(parts: readonly string[]): string {
     const key = sha256([...parts].sort());
     this.states.add(key);
@@ -109,7 +109,7 @@ function sha256(lines: readonly string[]): string {
   return createHash("sha256").update(lines.join("\n")).digest("hex");
 }
 
-/** A value as text: equal values have the same, whatever they are made of. */
+/** The canonical text of a value, independent of its representation. */
 function textOf(value: Value, known: WeakMap<object, string>): string {
   if (typeof value !== "object") return String(value);
   const before = known.get(value);
@@ -192,7 +192,6 @@ function intervalText(first: Expression, last: Expression): string {
   return setText(Array.from({ length: high - low + 1 }, (_, i) => String(low + i)));
 }
 
-/** The pairs of `a :> 1 @@ b :> 2`. */
 function pairsOf(e: Expression): readonly (readonly [string, string])[] {
   if (e.kind === "apply") {
     const [first, second] = e.arguments;

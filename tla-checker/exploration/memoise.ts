@@ -1,10 +1,10 @@
 /**
- * Memoisation of goals that read a single variable. A refinement that keeps the abstract state in
- * an auxiliary variable asks about the same abstract step in many concrete steps.
+ * Memoisation of goals that read a single variable. A refinement mapping that keeps the abstract
+ * state in an auxiliary variable checks the same abstract step in many concrete steps.
  */
 import type { TlaState } from "../evaluator/machine.ts";
 import { hashHigh, hashLow, type Value } from "../values/index.ts";
-import { isSameValue } from "./identity.ts";
+import { isSameValue } from "./fingerprint.ts";
 
 /** A full cache starts again, so that memory stays bounded. */
 const CAPACITY = 1 << 14;

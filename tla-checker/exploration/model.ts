@@ -15,6 +15,7 @@ import { run } from "../standard/index.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
 import { type Expression, type FindModule, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
+import { type Fingerprint, fingerprinting, permutationsIn } from "./fingerprint.ts";
 import {
   GoalCompiler,
   isEvaluationError,
@@ -22,21 +23,26 @@ import {
   type StateGoal,
   type StepGoal,
 } from "./goals.ts";
-import { type Fingerprint, fingerprinting, permutationsIn } from "./identity.ts";
 import { type ActionName, choicesOf, splitAction } from "./split.ts";
-import { type Condition, type Goal, type Reader, type SafetyPart, safetyPart } from "./temporal.ts";
+import {
+  type Condition,
+  type FormulaContext,
+  type Goal,
+  type SafetyPart,
+  safetyPart,
+} from "./temporal.ts";
 import type { Witness } from "./witnesses.ts";
 
-/** What an action without a name goes by, in TLC's traces too. */
+/** The name of an unnamed action, as in TLC's traces. */
 export const UNNAMED = "Action";
 
 /** A named part of the next-state relation. */
 export interface TlaAction extends ActionName {
-  /** Where the part itself stands. */
+  /** The source location of the action's body. */
   readonly body: Span;
   /**
-   * Calls `visit` for every successor until it says true, in TLC's order unless `order` is given.
-   * Only with an `order` may `visit` evaluate goals.
+   * Calls `visit` for every successor until it returns true, in TLC's order unless `order` is
+   * given. Only with an `order` may `visit` evaluate goals.
    */
   readonly successors: (
     state: TlaState,
@@ -45,9 +51,8 @@ export interface TlaAction extends ActionName {
   ) => boolean;
 }
 
-/** What to leave out knowingly. */
 export interface ModelOptions {
-  /** Do not refuse properties that speak of the future: leave them out, and say so. */
+  /** Skip and report liveness properties, instead of refusing them. */
   readonly withoutLiveness?: boolean;
 }
 
@@ -64,20 +69,20 @@ export interface TlaModel {
   readonly actions: readonly TlaAction[];
   readonly initialStates: (visit: (state: TlaState) => boolean) => void;
   readonly assumptions: readonly { readonly name: string; readonly holds: () => boolean }[];
-  /** Asked once every state was visited. */
+  /** Evaluated after every state was visited. */
   readonly postconditions: readonly { readonly name: string; readonly holds: () => boolean }[];
   readonly invariants: readonly StateGoal[];
-  /** What properties ask of initial states. */
+  /** The parts of properties that constrain initial states. */
   readonly initialGoals: readonly StateGoal[];
-  /** What properties ask of every step. */
+  /** The parts of properties that constrain every step. */
   readonly stepGoals: readonly StepGoal[];
-  /** What properties ask of behaviours, though no state or step alone shows it. */
+  /** The parts of properties that need a safety monitor, such as `P => []Q`. */
   readonly lastingGoals: readonly MonitoredGoal[];
   /** Situations that a check must reach: `_POSSIBLE` in the configuration. */
   readonly witnesses?: readonly Witness[];
-  /** Whether the constraints let the search go on from `after`; `before` is null at first. */
+  /** Whether `after` satisfies the constraints; `before` is null for an initial state. */
   readonly isInside: (before: TlaState | null, after: TlaState) => boolean;
-  /** The two lanes of the state's identity: of its VIEW, least among its SYMMETRY. */
+  /** The fingerprint of the state's VIEW, least under its SYMMETRY. */
   readonly fingerprint: (state: TlaState) => Fingerprint;
   /** The same without SYMMETRY, for formulas that tell symmetrical values apart. */
   readonly plainFingerprint: (state: TlaState) => Fingerprint;
@@ -87,10 +92,10 @@ export interface TlaModel {
   readonly constraints?: readonly string[];
   /** Variables that the subscript of `[][Next]_v` lacks: the specification leaves them free. */
   readonly freeVariables?: readonly string[];
-  /** What to show of a state in a trace, given the state after it; null: all variables. */
+  /** The ALIAS of a state in a trace, given its successor; null: show all variables. */
   readonly alias: ((state: TlaState, following: TlaState, level: number) => Value) | null;
   readonly checksDeadlock: boolean;
-  /** Properties of which something was left out, and the operators that say it. */
+  /** Properties whose liveness part was skipped, with its operators. */
   readonly leftOut: readonly LeftOut[];
 }
 
@@ -102,11 +107,10 @@ export function loadModel(
   options: ModelOptions = {},
 ): TlaModel {
   const { linker, scope } = link(root, find, config);
-  return new Assembler(root, linker, scope, config, options).assemble();
+  return new ModelBuilder(root, linker, scope, config, options).assemble();
 }
 
-/** Compiles what a configuration names. */
-class Assembler {
+class ModelBuilder {
   private readonly root: string;
   private readonly linker: Linker;
   private readonly scope: Scope;
@@ -158,8 +162,8 @@ class Assembler {
       stepGoals: parts(({ steps }) => steps).map(({ name, goal }) =>
         this.goals.actionProperty(name, goal, goal.wanted),
       ),
-      lastingGoals: parts(({ lasting }) => lasting).map(({ name, goal }) => {
-        return { name, demand: this.goals.lasting(name, goal) };
+      lastingGoals: parts(({ monitored }) => monitored).map(({ name, goal }) => {
+        return { name, demand: this.goals.safetyFormula(name, goal) };
       }),
       witnesses: config.witnesses.map((named) => this.witness(named)),
       isInside: this.constraints(),
@@ -176,7 +180,7 @@ class Assembler {
     };
   }
 
-  /** What a name of the configuration stands for. */
+  /** Resolves a name of the configuration. */
   private named({ name, at }: ConfigName): Goal {
     if (this.scope.lookup(name) === undefined) {
       throw new TlaError(`${name} is not defined in module ${this.root}`, at);
@@ -187,7 +191,7 @@ class Assembler {
     };
   }
 
-  /** A constraint that excludes everything would make a check of nothing. */
+  /** A constraint that excludes every state would make the check vacuous. */
   private constraint(named: ConfigName): Goal {
     const goal = this.named(named);
     if (dependence(goal.expression, goal.scope) === 0 && !this.goals.test(goal, named.name)()) {
@@ -270,8 +274,8 @@ class Assembler {
     return { init: part.initial, next: [{ expression: expression.action, scope }], free };
   }
 
-  private reader(): Reader {
-    const instances: Reader["instances"] = (quantifier, scope) =>
+  private reader(): FormulaContext {
+    const instances: FormulaContext["instances"] = (quantifier, scope) =>
       choicesOf(quantifier, this.goals.context(scope))?.map((c) => c.scope) ?? null;
     return { linker: this.linker, instances };
   }
@@ -279,7 +283,7 @@ class Assembler {
   private property(named: ConfigName): { readonly name: string; readonly part: SafetyPart } {
     const { name } = named;
     const part = safetyPart(this.named(named), this.reader());
-    const [unread] = part.unread;
+    const [unread] = part.unsupported;
     if (unread !== undefined) {
       throw new TlaError(`property ${name} cannot be checked: it has ${unread.what}`, unread.at);
     }
@@ -420,7 +424,7 @@ class Assembler {
   }
 }
 
-/** What TLC calls the place of an action: the body of a LET, not its definitions. */
+/** The location of an action as TLC reports it: the body of a LET, not its definitions. */
 function bodyOf(e: Expression): Expression {
   return e.kind === "let" ? bodyOf(e.body) : e;
 }

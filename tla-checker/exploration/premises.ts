@@ -1,14 +1,14 @@
-/** What an exhaustive search takes on trust, as TLC does, and how much of it can be tested. */
+/** Tests of the assumptions that an exhaustive search, like TLC's, takes on trust. */
 
 import { type ExploreOptions, explore, type TlaResult } from "./explore.ts";
-import { fingerprinting } from "./identity.ts";
+import { fingerprinting } from "./fingerprint.ts";
 import type { TlaModel } from "./model.ts";
 
-/** The search without reductions visits ten times the states of the one with them, within these. */
-const FEWEST_STATES = 1000;
-const MOST_STATES = 20_000;
+/** The unreduced search visits ten times as many states as the reduced one, within these bounds. */
+const MIN_STATES = 1000;
+const MAX_STATES = 20_000;
 
-/** Why `result` says less than it seems to, in sentences without a full stop. */
+/** Reasons why `result` is vacuous or incomplete, as sentences without a full stop. */
 export function gapsOf(model: TlaModel, { verdict, distinct }: TlaResult): readonly string[] {
   if (verdict !== "exhausted") return [];
   const { variables, constraints = [], freeVariables: free = [] } = model;
@@ -35,7 +35,7 @@ export async function withReductionsTested(
     { ...model, fingerprint, plainFingerprint: fingerprint, postconditions: [], witnesses: [] },
     {
       ...options,
-      maxStates: Math.min(MOST_STATES, Math.max(FEWEST_STATES, 10 * reduced.distinct)),
+      maxStates: Math.min(MAX_STATES, Math.max(MIN_STATES, 10 * reduced.distinct)),
       maxSeconds: (options.maxSeconds ?? Number.POSITIVE_INFINITY) - reduced.seconds,
     },
   );

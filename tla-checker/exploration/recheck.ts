@@ -1,18 +1,18 @@
 /**
- * Invariants and constraints after a step. What was true before the step, and reads nothing that
- * the step changed, is true after it and is not evaluated again. Most steps change one server and
- * the messages, so of `\A s \in Server : P(s)` one case in so many is left.
+ * Incremental evaluation of invariants and constraints. A subformula that held before a step, and
+ * whose read set the step left unchanged, is not evaluated again. Most steps change one server and
+ * the messages, so `\A s \in Server : P(s)` mostly needs one instance.
  */
 
 import { assign, type Generator, generators } from "../evaluator/binders.ts";
 import { type Context, compile } from "../evaluator/context.ts";
 import type { Act, Machine } from "../evaluator/machine.ts";
-import { applyInPlace, compileLet, forgetting } from "../evaluator/substitution.ts";
+import { clearingCaches, compileLet, inline } from "../evaluator/substitution.ts";
 import { ACTION, dependence, dependenceOfDefinition, STATE } from "../scopes/dependence.ts";
 import { type Apply, resolve, variableOf } from "../scopes/resolve.ts";
 import type { Expression, Quantifier } from "../syntax/tree.ts";
 import { asSet, EnumeratedFunction, truth, type Value } from "../values/index.ts";
-import { type Reads, readsOf } from "./reads.ts";
+import { type ReadSet, readsOf } from "./read-set.ts";
 
 /** Whether `e` is true in the current state, given that it was in `machine.before`. */
 export function compileRecheck(e: Expression, c: Context): Act {
@@ -45,7 +45,7 @@ function evaluateAgain(e: Expression, c: Context): Act {
   return (frame) => truth(evaluate(frame), "a part of an invariant");
 }
 
-/** An operator that reads the state, in place of its application. */
+/** Inlines an operator that reads the state. */
 function recheckApplied(e: Apply, c: Context): Act | null {
   const meaning = resolve(e, c.scope);
   if (meaning?.kind !== "definition" || meaning.definition.isRecursive) return null;
@@ -53,8 +53,8 @@ function recheckApplied(e: Apply, c: Context): Act | null {
   if (dependenceOfDefinition(meaning.definition) === 0) return null;
   if (parameters.length !== e.arguments.length) return null;
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
-  const { inside, memos } = applyInPlace(parameters, body, scope, given, c);
-  return forgetting(memos, compileRecheck(body, inside));
+  const { inside, memos } = inline(parameters, body, scope, given, c);
+  return clearingCaches(memos, compileRecheck(body, inside));
 }
 
 /** `\A` over sets that are the same in all states, or over a variable; else null. */
@@ -85,7 +85,7 @@ function forEach(generator: Generator, body: Act): Act {
   };
 }
 
-/** Of what was an element before, the body was true. */
+/** The body already held for the elements of the previous state. */
 function forEachOfVariable(e: Quantifier, variable: number, c: Context): Act {
   const { machine } = c;
   const { inside, all } = generators(e.bounds, c);
@@ -108,8 +108,8 @@ function forEachOfVariable(e: Quantifier, variable: number, c: Context): Act {
   };
 }
 
-/** Whether both states have the very same values where they are read; `===`, so in no time. */
-function sameReads({ variables, parts }: Reads, machine: Machine): Act {
+/** Whether both states agree on the read set, by `===` in constant time. */
+function sameReads({ variables, parts }: ReadSet, machine: Machine): Act {
   return (frame) => {
     const { current, before } = machine;
     for (let i = 0; i < variables.length; i++) {
@@ -117,7 +117,7 @@ function sameReads({ variables, parts }: Reads, machine: Machine): Act {
       if (current[variable] !== before[variable]) return false;
     }
     for (let i = 0; i < parts.length; i++) {
-      const { variable, slot } = parts[i] as Reads["parts"][0];
+      const { variable, slot } = parts[i] as ReadSet["parts"][0];
       const after = current[variable] as Value;
       if (after === before[variable]) continue;
       if (!agreeAt(after, before[variable] as Value, frame[slot] as Value)) return false;

@@ -1,6 +1,7 @@
 /**
- * Properties like `P => []Q`: what a state must satisfy depends on the way to it. Each is searched
- * for by itself, over pairs of a state and what the behaviour so far still owes.
+ * A safety monitor for properties like `P => []Q`, which depend on the path to a state. It uses
+ * formula progression: each property has its own search over pairs of a state and an obligation,
+ * the formula that the rest of the behaviour must satisfy.
  */
 import { VisitedSet } from "../../tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
@@ -11,7 +12,7 @@ import { Trail } from "./trail.ts";
 
 type Compiled = MonitoredGoal["demand"];
 
-/** What must still be kept: one demand on all that follows, or all or any of several debts. */
+/** A formula about the rest of a behaviour, or a conjunction or disjunction of obligations. */
 interface Obligation {
   readonly id: number;
   readonly kind: "one" | "and" | "or";
@@ -19,75 +20,75 @@ interface Obligation {
   readonly parts: readonly Obligation[];
 }
 
-/** All debts that occurred. Equal ones are the same object, so that a search ends. */
-class Debts {
+/** Hash-consed obligations: equal ones are the same object, so that the search terminates. */
+class Obligations {
   private readonly known = new Map<string | Compiled, Obligation>();
-  readonly none = this.keep("and", "and", null, []);
-  readonly broken = this.keep("or", "or", null, []);
+  readonly satisfied = this.intern("and", "and", null, []);
+  readonly violated = this.intern("or", "or", null, []);
 
-  private keep(
+  private intern(
     key: string | Compiled,
     kind: Obligation["kind"],
     demand: Obligation["demand"],
     parts: readonly Obligation[],
   ): Obligation {
     const id = this.known.size;
-    const debt = this.known.get(key) ?? { id, kind, demand, parts };
-    this.known.set(key, debt);
-    return debt;
+    const obligation = this.known.get(key) ?? { id, kind, demand, parts };
+    this.known.set(key, obligation);
+    return obligation;
   }
 
   private joined(kind: "and" | "or", parts: readonly Obligation[]): Obligation {
     const [neutral, decisive] =
-      kind === "and" ? [this.none, this.broken] : [this.broken, this.none];
+      kind === "and" ? [this.satisfied, this.violated] : [this.violated, this.satisfied];
     if (parts.includes(decisive)) return decisive;
     const flat = new Set(parts.flatMap((part) => (part.kind === kind ? part.parts : [part])));
     const [only] = flat;
     if (only === undefined) return neutral;
     if (flat.size === 1) return only;
     const sorted = [...flat].sort((a, b) => a.id - b.id);
-    return this.keep(`${kind} ${sorted.map(({ id }) => id).join()}`, kind, null, sorted);
+    return this.intern(`${kind} ${sorted.map(({ id }) => id).join()}`, kind, null, sorted);
   }
 
-  /** What `demand` asks of the behaviours that go on from `state`. */
-  madeBy(demand: Compiled, state: TlaState): Obligation {
+  /** The obligation that `demand` leaves for behaviours that start in `state`. */
+  unfold(demand: Compiled, state: TlaState): Obligation {
     switch (demand.kind) {
       case "state":
-        return demand.condition.holds(state, null) ? this.none : this.broken;
+        return demand.condition.holds(state, null) ? this.satisfied : this.violated;
       case "steps":
-        return this.keep(demand, "one", demand, []);
+        return this.intern(demand, "one", demand, []);
       case "always": {
-        const rest = this.keep(demand, "one", demand, []);
-        return this.joined("and", [this.madeBy(demand.demand, state), rest]);
+        const rest = this.intern(demand, "one", demand, []);
+        return this.joined("and", [this.unfold(demand.demand, state), rest]);
       }
       default:
         return this.joined(
           demand.kind,
-          demand.parts.map((part) => this.madeBy(part, state)),
+          demand.parts.map((part) => this.unfold(part, state)),
         );
     }
   }
 
-  /** What is left of `debt` after a step. */
-  after(debt: Obligation, before: TlaState, state: TlaState): Obligation {
-    const { kind, demand, parts } = debt;
+  /** Progresses `obligation` through one step. */
+  after(obligation: Obligation, before: TlaState, state: TlaState): Obligation {
+    const { kind, demand, parts } = obligation;
     if (kind !== "one") {
       return this.joined(
         kind,
         parts.map((part) => this.after(part, before, state)),
       );
     }
-    if (demand?.kind !== "steps") return this.madeBy(demand as Compiled, state);
-    return demand.condition.holds(before, state) ? debt : this.broken;
+    if (demand?.kind !== "steps") return this.unfold(demand as Compiled, state);
+    return demand.condition.holds(before, state) ? obligation : this.violated;
   }
 }
 
 interface Pair {
   readonly state: TlaState;
-  readonly debt: Obligation;
+  readonly obligation: Obligation;
 }
 
-/** The search for a behaviour that breaks one property. */
+/** The search for a behaviour that violates one property. */
 export class SafetyMonitor {
   readonly name: string;
   readonly trail: Trail;
@@ -99,7 +100,7 @@ export class SafetyMonitor {
   private expanded = 0;
   private readonly model: TlaModel;
   private readonly demand: Compiled;
-  private readonly debts = new Debts();
+  private readonly obligations = new Obligations();
   private readonly visited = new VisitedSet();
 
   constructor(model: TlaModel, { name, demand }: MonitoredGoal) {
@@ -113,59 +114,59 @@ export class SafetyMonitor {
     return this.position === this.pairs.length;
   }
 
-  /** Begins in `state`; true if the property is broken there. */
+  /** Adds an initial state; true if it violates the property. */
   begin(state: TlaState): boolean {
     run.level = Number.NaN;
     this.trail.checked = { action: null, state };
-    return this.add(state, this.debts.madeBy(this.demand, state));
+    return this.add(state, this.obligations.unfold(this.demand, state));
   }
 
-  /** Takes the steps of one pair; true if the property is broken by one. */
+  /** Expands one pair; true if a step violates the property. */
   advance(): boolean {
     this.isAdvancing = true;
     run.level = Number.NaN;
-    const isBroken = this.expandNext();
+    const isViolated = this.expandNext();
     this.isAdvancing = false;
-    return isBroken;
+    return isViolated;
   }
 
   private expandNext(): boolean {
     const { model, trail } = this;
-    const { state, debt } = this.pairs[this.position] as Pair;
+    const { state, obligation } = this.pairs[this.position] as Pair;
     this.position += 1;
     trail.parent = this.expanded;
     this.expanded += 1;
     for (const action of model.actions) {
       trail.checked = null;
-      const made: TlaState[] = [];
+      const successors: TlaState[] = [];
       action.successors(state, (after) => {
-        made.push(after);
+        successors.push(after);
         return false;
       });
-      for (const after of made) {
+      for (const after of successors) {
         trail.checked = { action, state: after };
         if (!model.isInside(state, after)) continue;
-        if (this.add(after, this.debts.after(debt, state, after))) return true;
+        if (this.add(after, this.obligations.after(obligation, state, after))) return true;
       }
     }
-    this.forget();
+    this.dropExpanded();
     return false;
   }
 
-  private add(state: TlaState, debt: Obligation): boolean {
-    if (debt === this.debts.broken) return true;
-    if (debt === this.debts.none) return false;
+  private add(state: TlaState, obligation: Obligation): boolean {
+    if (obligation === this.obligations.violated) return true;
+    if (obligation === this.obligations.satisfied) return false;
     const fingerprint = this.model.plainFingerprint(state);
     if (!this.visited.reserve(1)) throw new RangeError("too many states for one visited set");
-    const low = fingerprint.low ^ Math.imul(debt.id, 0x9e3779b1);
-    const high = fingerprint.high ^ Math.imul(debt.id, 0x85ebca6b);
+    const low = fingerprint.low ^ Math.imul(obligation.id, 0x9e3779b1);
+    const high = fingerprint.high ^ Math.imul(obligation.id, 0x85ebca6b);
     if (!this.visited.add(low, high)) return false;
     this.trail.add(fingerprint);
-    this.pairs.push({ state, debt });
+    this.pairs.push({ state, obligation });
     return false;
   }
 
-  private forget(): void {
+  private dropExpanded(): void {
     if (this.position < 4096 || this.position * 2 < this.pairs.length) return;
     this.pairs = this.pairs.slice(this.position);
     this.position = 0;

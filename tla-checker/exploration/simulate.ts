@@ -27,7 +27,7 @@ export interface SimulateOptions {
   readonly walks?: number | undefined;
   /** The most states in one walk, the first included. Default: 100. */
   readonly depth?: number | undefined;
-  /** Also ends one long evaluation, a second late. Load the model anew after that. */
+  /** Also ends one long evaluation, a second late. Load the model again after that. */
   readonly maxSeconds?: number;
   readonly signal?: AbortSignal;
   /** Let SIGINT end even one long evaluation. The listeners for SIGINT are called afterwards. */
@@ -35,7 +35,6 @@ export interface SimulateOptions {
   readonly onProgress?: (progress: SimulationProgress) => void;
 }
 
-/** How far a simulation is. */
 export interface SimulationProgress {
   /** Walks that were begun. */
   readonly walks: number;
@@ -51,7 +50,7 @@ export interface SimulationResult extends SimulationProgress {
   readonly seed: number;
   /** The states of the longest walk. */
   readonly depth: number;
-  /** The options that repeat the walk at fault, or else all walks that were asked for. */
+  /** The options that reproduce the violating walk, or else all requested walks. */
   readonly repeat: { readonly seed: number; readonly walks: number; readonly depth: number };
   readonly actions: readonly { readonly name: string; readonly steps: number }[];
   /** Each witness, with the number of walks that reached it. */
@@ -156,7 +155,6 @@ class Simulation {
     return { kind: "witness", name: unreached.name, trace: [], error: null };
   }
 
-  /** Sets what `TLCGet` answers. */
   private enter(): void {
     const { checksDeadlock } = this.model;
     Object.assign(run, { mode: "simulate", level: 0, checksDeadlock, figures: null });

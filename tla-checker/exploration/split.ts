@@ -12,10 +12,9 @@ import { boundNames } from "../syntax/parts.ts";
 import type { Expression, Quantifier, Span } from "../syntax/tree.ts";
 import { asSet, show, Tuple, type Value } from "../values/index.ts";
 
-/** What an action goes by. */
 export interface ActionName {
   readonly name: string;
-  /** The name with its arguments, where those are constants: `Timeout(s1)`. */
+  /** The name with its constant arguments: `Timeout(s1)`. */
   readonly label: string;
   /** Where the operator of that name is defined, or the disjunct where there is none. */
   readonly at: Span;
@@ -30,7 +29,7 @@ export interface NamedAction extends ActionName {
 /** Beyond so many elements a `\E` stays a loop. */
 const MAX_SPLIT = 64;
 
-/** The actions of `e`; `owner` names what has no name of its own. */
+/** The actions of `e`; unnamed ones get the name `owner`. */
 export function splitAction(
   e: Expression,
   context: Context,

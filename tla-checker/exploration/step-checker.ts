@@ -21,7 +21,6 @@ interface Compiled {
   readonly slots: readonly number[];
 }
 
-/** Decides steps of one linked module. */
 export class StepChecker {
   readonly variables: readonly string[];
   private readonly linked: Linked;
@@ -58,7 +57,7 @@ export class StepChecker {
     }
   }
 
-  /** The part of the action that is false of a pair that is no step of it. */
+  /** The subformula of the action that is false for a pair that is not a step of it. */
   firstFalse(
     action: string,
     given: readonly Value[],

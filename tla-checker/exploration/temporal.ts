@@ -1,7 +1,7 @@
 /**
- * What a temporal formula demands of behaviours that are still going on. Specifying Systems §8.1.
- * A finite behaviour can break a demand, so the search can find that. It can never break what
- * speaks of the future (`<>`, `~>`, fairness): that is named, so that nobody takes it for checked.
+ * Splits a temporal formula into its safety and liveness parts. Specifying Systems §8.1. A finite
+ * behaviour can violate the safety part, so the search checks it. The liveness part (`<>`, `~>`,
+ * fairness) is listed, so that it is not mistaken for checked.
  */
 
 import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
@@ -16,13 +16,13 @@ export interface Goal {
   readonly scope: Scope;
 }
 
-/** What must hold of a behaviour from some state on. `State` and `Step` are conditions. */
+/** A safety formula. `State` and `Step` are the types of its state predicates and actions. */
 export type Demand<State, Step> =
-  /** Of that state. */
+  /** Holds in the first state. */
   | { readonly kind: "state"; readonly condition: State }
-  /** Of every step from there on. */
+  /** Holds for every step. */
   | { readonly kind: "steps"; readonly condition: Step }
-  /** From that state on, and from every later one on. */
+  /** Holds for every suffix of the behaviour. */
   | { readonly kind: "always"; readonly demand: Demand<State, Step> }
   | { readonly kind: "and" | "or"; readonly parts: readonly Demand<State, Step>[] };
 
@@ -33,13 +33,13 @@ export interface Condition extends Goal {
 
 type Formula = Demand<Condition, Condition>;
 
-/** What is said of something in a formula, and where it stands. */
-export interface Remark {
+/** An unchecked subformula: its description and location. */
+export interface UncheckedFormula {
   readonly what: string;
   readonly at: Span;
 }
 
-/** A formula taken apart. */
+/** A temporal formula, split by how each part is checked. */
 export interface SafetyPart {
   /** True of the first state. */
   readonly initial: Condition[];
@@ -47,16 +47,15 @@ export interface SafetyPart {
   readonly always: Condition[];
   /** `[A]_v` of every step: the expression is the square action. */
   readonly steps: Condition[];
-  /** True of every behaviour, though no state or step alone shows it: `P => []Q`. */
-  readonly lasting: Formula[];
-  /** What no finite behaviour can break. */
-  readonly liveness: readonly Remark[];
-  /** What a finite behaviour may break, but is not evaluated here. */
-  readonly unread: readonly Remark[];
+  /** Formulas that need a safety monitor: `P => []Q`. */
+  readonly monitored: Formula[];
+  /** Subformulas that no finite behaviour can violate. */
+  readonly liveness: readonly UncheckedFormula[];
+  /** Safety subformulas that the checker does not support. */
+  readonly unsupported: readonly UncheckedFormula[];
 }
 
-/** What is needed to read a formula beside the formula. */
-export interface Reader {
+export interface FormulaContext {
   readonly linker: Linker;
   /**
    * The scope for each way to choose values for the bound names of a quantifier. Null where its
@@ -65,14 +64,13 @@ export interface Reader {
   readonly instances: (quantifier: Quantifier, scope: Scope) => readonly Scope[] | null;
 }
 
-/** Takes `goal` apart. */
-export function safetyPart(goal: Goal, reader: Reader): SafetyPart {
-  const taking = new Taking(reader);
+export function safetyPart(goal: Goal, reader: FormulaContext): SafetyPart {
+  const splitter = new FormulaSplitter(reader);
   const part = {
     initial: [] as Condition[],
     always: [] as Condition[],
     steps: [] as Condition[],
-    lasting: [] as Formula[],
+    monitored: [] as Formula[],
   };
   const sort = (demand: Formula): void => {
     if (demand.kind === "and") demand.parts.forEach(sort);
@@ -80,40 +78,42 @@ export function safetyPart(goal: Goal, reader: Reader): SafetyPart {
     else if (demand.kind === "steps") part.steps.push(demand.condition);
     else if (demand.kind === "always" && demand.demand.kind === "state") {
       part.always.push(demand.demand.condition);
-    } else part.lasting.push(demand);
+    } else part.monitored.push(demand);
   };
-  sort(taking.demand(goal, true));
-  const { liveness, unread } = taking;
-  return { ...part, liveness: [...liveness.values()], unread: [...unread.values()] };
+  sort(splitter.demand(goal, true));
+  const { liveness, unsupported } = splitter;
+  return { ...part, liveness: [...liveness.values()], unsupported: [...unsupported.values()] };
 }
 
-/** Nothing is demanded. */
-const NOTHING: Formula = { kind: "and", parts: [] };
+/** TRUE, as the empty conjunction. */
+const TRUE: Formula = { kind: "and", parts: [] };
 
 function joined(kind: "and" | "or", parts: readonly Formula[]): Formula {
-  if (kind === "or" && parts.some((part) => part === NOTHING)) return NOTHING;
-  const left = kind === "and" ? parts.filter((part) => part !== NOTHING) : parts;
-  if (left.length === 0 && kind === "and") return NOTHING;
+  if (kind === "or" && parts.some((part) => part === TRUE)) return TRUE;
+  const left = kind === "and" ? parts.filter((part) => part !== TRUE) : parts;
+  if (left.length === 0 && kind === "and") return TRUE;
   return left.length === 1 ? (left[0] as Formula) : { kind, parts: left };
 }
 
-/** `[]` of it: of a conjunction, that of each part. */
+/** `[]` distributes over a conjunction. */
 function always(demand: Formula): Formula {
   if (demand.kind === "and") return joined("and", demand.parts.map(always));
   return demand.kind === "state" || demand.kind === "or" ? { kind: "always", demand } : demand;
 }
 
-/** One formula being taken apart; remarks once for each place, however often it is instantiated. */
-class Taking {
-  readonly liveness = new Map<Span, Remark>();
-  readonly unread = new Map<Span, Remark>();
-  private readonly reader: Reader;
+/**
+ * Splits one formula. Each unchecked subformula is listed once, however often it is instantiated.
+ */
+class FormulaSplitter {
+  readonly liveness = new Map<Span, UncheckedFormula>();
+  readonly unsupported = new Map<Span, UncheckedFormula>();
+  private readonly reader: FormulaContext;
 
-  constructor(reader: Reader) {
+  constructor(reader: FormulaContext) {
     this.reader = reader;
   }
 
-  /** What `goal` demands, or if not `wanted`, its negation. */
+  /** The safety part of `goal`, or of its negation if not `wanted`. */
   demand(goal: Goal, wanted: boolean): Formula {
     const { expression: e, scope } = goal;
     if ((dependence(e, scope) & TEMPORAL) === 0) {
@@ -140,7 +140,7 @@ class Taking {
       case "always":
       case "eventually":
         if ((e.kind === "always") !== wanted) return this.future(e);
-        return this.lasting({ expression: e.operand, scope }, wanted);
+        return this.henceforth({ expression: e.operand, scope }, wanted);
       case "leads-to":
       case "fairness":
         return this.future(e);
@@ -152,18 +152,18 @@ class Taking {
   }
 
   /** `[]goal`, or if not `wanted`, `[]~goal`. */
-  private lasting(goal: Goal, wanted: boolean): Formula {
+  private henceforth(goal: Goal, wanted: boolean): Formula {
     const { expression: e, scope } = goal;
     const level = dependence(e, scope);
     if ((level & TEMPORAL) !== 0 || (level & ACTION) === 0) {
       return always(this.demand(goal, wanted));
     }
     if (e.kind === "and" && wanted) {
-      const parts = e.operands.map((expression) => this.lasting({ expression, scope }, true));
+      const parts = e.operands.map((expression) => this.henceforth({ expression, scope }, true));
       return joined("and", parts);
     }
     const named = e.kind === "let" ? this.bodyOf(e, scope) : definedBy(goal);
-    if (named !== null) return this.lasting(named, wanted);
+    if (named !== null) return this.henceforth(named, wanted);
     return { kind: "steps", condition: { ...goal, wanted } };
   }
 
@@ -204,16 +204,16 @@ class Taking {
 
   private future(e: Expression): Formula {
     this.liveness.set(e.at, { what: nameOf(e), at: e.at });
-    return NOTHING;
+    return TRUE;
   }
 
   private beyond(e: Expression, what: string): Formula {
-    this.unread.set(e.at, { what, at: e.at });
-    return NOTHING;
+    this.unsupported.set(e.at, { what, at: e.at });
+    return TRUE;
   }
 }
 
-/** What the name `goal` stands for, with its parameters bound; null where it is no name. */
+/** The definition of the name `goal`, with its parameters bound; null if it is not a name. */
 function definedBy({ expression: e, scope }: Goal): Goal | null {
   if (e.kind !== "apply") return null;
   const meaning = resolve(e, scope);
@@ -231,7 +231,7 @@ function definedBy({ expression: e, scope }: Goal): Goal | null {
   return { expression: body, scope: names.length === 0 ? home : home.with(names) };
 }
 
-/** The operator of a formula that speaks of the future, as its reader would call it. */
+/** The name of a liveness operator, for messages. */
 function nameOf(e: Expression): string {
   if (e.kind === "fairness") return `${e.strength}_`;
   if (e.kind === "always") return "[] that need not hold";

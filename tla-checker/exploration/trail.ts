@@ -1,11 +1,11 @@
 /**
- * How each visited state was reached. A state is kept as a fingerprint and the number of the state
- * before it. The way to it is found again by taking the steps once more.
+ * The trail: a fingerprint and a parent pointer for each visited state. A counterexample is
+ * reconstructed by replaying the steps.
  */
 import { Int32List } from "../../tables/growable.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { run } from "../standard/index.ts";
-import type { Fingerprint } from "./identity.ts";
+import type { Fingerprint } from "./fingerprint.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 
 /** A state of a behaviour; `action` led to it, and is null for the initial state. */
@@ -83,7 +83,7 @@ export class Trail {
   }
 }
 
-/** Collected first: evaluating properties on the way would disturb their making. */
+/** Collected first, because evaluating properties would disturb the enumeration. */
 export function allInitial(model: TlaModel): readonly TlaState[] {
   const states: TlaState[] = [];
   if (model.variables.length === 0) return states;

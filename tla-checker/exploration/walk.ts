@@ -3,14 +3,14 @@ import type { TlaState } from "../evaluator/machine.ts";
 import { run } from "../standard/index.ts";
 import type { Value } from "../values/index.ts";
 import type { TlaViolation } from "./explore.ts";
-import { isSameValue } from "./identity.ts";
+import { isSameValue } from "./fingerprint.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import { SwarmOrder } from "./swarm.ts";
 import type { TraceStep } from "./trail.ts";
 import { WitnessTracker } from "./witnesses.ts";
 
 export class Walk {
-  /** The behaviour so far. After a violation or an error, it ends in the state at fault. */
+  /** The behaviour so far. After a violation or an error, it ends in the offending state. */
   readonly trace: TraceStep[];
   readonly witnesses: WitnessTracker;
   violation: TlaViolation | null = null;

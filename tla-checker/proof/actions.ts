@@ -1,6 +1,6 @@
 /**
- * Actions as the cases that they consist of: in each, what it demands of the state and what the
- * variables are afterwards. Initial predicates are read alike, on unprimed variables.
+ * Splits an action into cases, each with its guards and the next values of the variables. Initial
+ * predicates are split in the same way, on unprimed variables.
  */
 
 import { ACTION, dependence } from "../scopes/dependence.ts";
@@ -8,17 +8,17 @@ import { type Apply, resolve, variableOf, variablesOf } from "../scopes/resolve.
 import type { Definition } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import type { Formula } from "./conjuncts.ts";
-import { fit } from "./operations.ts";
+import type { Env, State } from "./environment.ts";
+import { coerce } from "./operations.ts";
 import { located, OutsideSubset } from "./outside-subset.ts";
-import type { Place, State } from "./place.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
 import { not, type Term, type Variable } from "./term.ts";
-import type { Mention, Translator } from "./translate.ts";
-import { unknownValue } from "./unknown.ts";
+import type { GroundTerm, Translator } from "./translate.ts";
+import { uninterpretedValue } from "./uninterpreted.ts";
 
 /** One way to take a step. */
 export interface Case {
-  /** The operator that it is written in, and what that is given. */
+  /** The operator that contains the case, and its arguments. */
   readonly action: string;
   readonly given: readonly Symbolic[];
   readonly at: Span;
@@ -26,8 +26,8 @@ export interface Case {
   readonly guards: readonly Term[];
   /** The variables afterwards. */
   readonly next: State;
-  /** Terms that the step is about; set once the whole action is read. */
-  readonly mentions: readonly Mention[];
+  /** Ground terms for quantifier instantiation; set once the whole action is read. */
+  readonly groundTerms: readonly GroundTerm[];
   /** What `ActionLemma` says for the same arguments, if the module defines it. */
   readonly lemma: Formula | null;
 }
@@ -38,32 +38,34 @@ interface Draft extends Case {
   readonly isInside: boolean;
 }
 
-/** What a variable holds, for variables by index. */
+/** The shape of each variable, by index. */
 export type Shapes = readonly Shape[];
 
-/** An expression that a step evaluates, with what the step has demanded before. */
+/** An expression that a step evaluates, with the guards that precede it. */
 export interface Evaluation {
   readonly expression: Expression;
-  readonly place: Place;
+  readonly env: Env;
   readonly before: Case;
 }
 
 export class Cases {
-  /** Each of these must have a value. */
+  /** Each of these needs a definedness condition. */
   readonly evaluations: Evaluation[] = [];
   private readonly translator: Translator;
   private readonly shapes: Shapes;
   private readonly isInitial: boolean;
   private chosen = 0;
 
-  /** `isInitial`: the formula speaks of unprimed variables. */
+  /** `isInitial`: the formula refers to unprimed variables. */
   constructor(translator: Translator, shapes: Shapes, isInitial: boolean) {
     this.translator = translator;
     this.shapes = shapes;
     this.isInitial = isInitial;
   }
 
-  /** All cases of a formula, given the state before. @throws TlaError for what is left open. */
+  /**
+   * All cases of a formula, given the state before. @throws TlaError for an unassigned variable.
+   */
   of({ expression, scope }: Formula, now: State, name: string): readonly Case[] {
     const start: Draft = {
       action: name,
@@ -72,7 +74,7 @@ export class Cases {
       parameters: [],
       guards: [],
       next: new Map(),
-      mentions: [],
+      groundTerms: [],
       lemma: null,
       isInside: false,
     };
@@ -86,74 +88,74 @@ export class Cases {
     return cases;
   }
 
-  /** The place of a part, once `known` is determined. */
-  private placeIn(place: Place, { next }: Draft): Place {
-    return this.isInitial ? { ...place, now: next } : { ...place, next };
+  /** The environment of a subformula, with the variables that are assigned so far. */
+  private envIn(env: Env, { next }: Draft): Env {
+    return this.isInitial ? { ...env, now: next } : { ...env, next };
   }
 
-  private split(e: Expression, place: Place, known: Draft): readonly Draft[] {
-    return located(e.at, () => this.read(e, place, known));
+  private split(e: Expression, env: Env, known: Draft): readonly Draft[] {
+    return located(e.at, () => this.read(e, env, known));
   }
 
-  private evaluates(expression: Expression, place: Place, before: Draft): void {
-    this.evaluations.push({ expression, place, before });
+  private evaluates(expression: Expression, env: Env, before: Draft): void {
+    this.evaluations.push({ expression, env, before });
   }
 
-  private read(e: Expression, place: Place, known: Draft): readonly Draft[] {
-    const here = this.placeIn(place, known);
+  private read(e: Expression, env: Env, known: Draft): readonly Draft[] {
+    const here = this.envIn(env, known);
     switch (e.kind) {
       case "and":
         return e.operands.reduce<readonly Draft[]>(
-          (cases, operand) => cases.flatMap((each) => this.split(operand, place, each)),
+          (cases, operand) => cases.flatMap((each) => this.split(operand, env, each)),
           [{ ...known, isInside: true }],
         );
       case "unchanged": {
-        const variables = variablesOf(e.operand, place.scope);
+        const variables = variablesOf(e.operand, env.scope);
         if (variables === null || this.isInitial) return this.guarded(e, here, known);
         return this.keep(variables, here, e, known);
       }
     }
-    if (!this.determines(e, place)) return this.guarded(e, here, known);
+    if (!this.determines(e, env)) return this.guarded(e, here, known);
     switch (e.kind) {
       case "or":
-        return e.operands.flatMap((operand) => this.split(operand, place, known));
+        return e.operands.flatMap((operand) => this.split(operand, env, known));
       case "exists": {
         for (const { set } of e.bounds) this.evaluates(set, here, known);
-        const { place: inner, variables, guard } = this.translator.parameters(e.bounds, here);
+        const { env: inner, variables, guard } = this.translator.parameters(e.bounds, here);
         const parameters = [...known.parameters, ...variables];
-        const scope = { ...place, scope: inner.scope };
+        const scope = { ...env, scope: inner.scope };
         return this.split(e.body, scope, withGuard({ ...known, parameters }, guard));
       }
       case "if": {
         this.evaluates(e.condition, here, known);
         const condition = this.translator.truth(e.condition, here);
         return [
-          ...this.split(e.then, place, withGuard(known, condition)),
-          ...this.split(e.else, place, withGuard(known, not(condition))),
+          ...this.split(e.then, env, withGuard(known, condition)),
+          ...this.split(e.else, env, withGuard(known, not(condition))),
         ];
       }
       case "let":
-        return this.split(e.body, this.translator.opened(e, place), known);
+        return this.split(e.body, this.translator.opened(e, env), known);
       case "apply":
-        return this.applied(e, place, known);
+        return this.applied(e, env, known);
       default:
         return this.guarded(e, here, known);
     }
   }
 
-  /** Whether a formula says something of the variables that are being determined. */
-  private determines(e: Expression, { scope }: Place): boolean {
+  /** Whether a formula mentions the variables that are being assigned. */
+  private determines(e: Expression, { scope }: Env): boolean {
     return this.isInitial || (dependence(e, scope) & ACTION) !== 0;
   }
 
-  private guarded(e: Expression, place: Place, known: Draft): readonly Draft[] {
-    this.evaluates(e, place, known);
-    return [withGuard(known, this.translator.truth(e, place))];
+  private guarded(e: Expression, env: Env, known: Draft): readonly Draft[] {
+    this.evaluates(e, env, known);
+    return [withGuard(known, this.translator.truth(e, env))];
   }
 
   private keep(
     variables: readonly number[],
-    { now }: Place,
+    { now }: Env,
     e: Expression,
     known: Draft,
   ): readonly Draft[] {
@@ -168,40 +170,40 @@ export class Cases {
     return new TlaError(`the prover does not take a second value for ${name}'`, at);
   }
 
-  private applied(e: Apply, place: Place, known: Draft): readonly Draft[] {
-    const here = this.placeIn(place, known);
-    const variable = this.assigned(e, place);
+  private applied(e: Apply, env: Env, known: Draft): readonly Draft[] {
+    const here = this.envIn(env, known);
+    const variable = this.assigned(e, env);
     const [, right] = e.arguments;
     if (variable !== null && right !== undefined && !known.next.has(variable)) {
       return [this.assign(variable, e.name === "=", right, here, known)];
     }
-    const meaning = resolve(e, place.scope);
+    const meaning = resolve(e, env.scope);
     if (meaning?.kind === "lazy") {
-      return this.split(meaning.expression, { ...place, scope: meaning.scope }, known);
+      return this.split(meaning.expression, { ...env, scope: meaning.scope }, known);
     }
     if (meaning?.kind !== "definition") return this.guarded(e, here, known);
     const { definition } = meaning;
-    const inner = this.translator.entered(definition, e, place);
+    const inner = this.translator.entered(definition, e, env);
     if (known.isInside || definition.parameters.some(({ arity }) => arity > 0)) {
       return this.split(definition.body, inner, known);
     }
     const given = e.arguments.map((argument) => this.translator.evaluate(argument, here));
-    const lemma = this.lemmaOf(definition, e, place);
+    const lemma = this.lemmaOf(definition, e, env);
     const { name: action, at } = definition;
     return this.split(definition.body, inner, { ...known, action, at, given, lemma });
   }
 
-  private lemmaOf({ name, scope, parameters }: Definition, e: Apply, place: Place): Formula | null {
+  private lemmaOf({ name, scope, parameters }: Definition, e: Apply, env: Env): Formula | null {
     const found = scope.lookup(`${name}Lemma`);
     if (found?.kind !== "definition") return null;
     const { definition } = found;
     if (definition.parameters.length !== parameters.length) return null;
-    const inside = this.translator.entered(definition, e, place);
+    const inside = this.translator.entered(definition, e, env);
     return { expression: definition.body, scope: inside.scope };
   }
 
   /** The variable of `x' = e` or `x' \in S`. */
-  private assigned(e: Apply, { scope }: Place): number | null {
+  private assigned(e: Apply, { scope }: Env): number | null {
     const [left] = e.arguments;
     if ((e.name !== "=" && e.name !== "\\in") || left === undefined) return null;
     if (this.isInitial) return variableOf(left, scope);
@@ -212,24 +214,24 @@ export class Cases {
     variable: number,
     isEqual: boolean,
     right: Expression,
-    place: Place,
+    env: Env,
     known: Draft,
   ): Draft {
     const { c, linker } = this.translator;
     const shape = this.shapes[variable] as Shape;
     const name = linker.variables[variable];
-    this.evaluates(right, place, known);
+    this.evaluates(right, env, known);
     try {
       if (isEqual) {
-        const value = fit(shape, this.translator.evaluate(right, place), c);
+        const value = coerce(shape, this.translator.evaluate(right, env), c);
         return { ...known, next: new Map([...known.next, [variable, value]]) };
       }
       this.chosen += 1;
-      const set = this.translator.set(right, place);
+      const set = this.translator.set(right, env);
       // The set gives the shape: that its elements satisfy TypeOK is yet to be proved.
       const symbol = `${this.isInitial ? "initial" : "chosen"}:${this.chosen}`;
-      const chosen = unknownValue(set.element ?? shape, symbol, c);
-      const [value, guard] = [fit(shape, chosen, c), set.has(chosen)];
+      const chosen = uninterpretedValue(set.element ?? shape, symbol, c);
+      const [value, guard] = [coerce(shape, chosen, c), set.has(chosen)];
       return withGuard({ ...known, next: new Map([...known.next, [variable, value]]) }, guard);
     } catch (error) {
       if (!(error instanceof OutsideSubset)) throw error;

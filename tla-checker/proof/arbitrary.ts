@@ -1,4 +1,4 @@
-/** Arbitrary values of a shape: what quantifiers range over, and what variables hold. */
+/** Symbolic values of a given shape, made of fresh SMT variables, and quantification over them. */
 
 import { OutsideSubset } from "./outside-subset.ts";
 import {
@@ -117,7 +117,7 @@ export function leafSorts(shape: Shape): readonly string[] {
   throw new OutsideSubset(`${wordFor(shape)} as an element of a set`);
 }
 
-/** Some value of a shape, always the same: what a record has in a field that is missing. */
+/** A fixed default value of a shape, used for missing record fields. */
 export function anyValue(shape: Shape, c: Vocabulary): Symbolic {
   return build(shape, "any", (inner) => {
     if (inner.kind === "truth") return { kind: "truth", term: FALSE };
@@ -173,17 +173,17 @@ function isCanonical(value: Symbolic, shape: Shape, c: Vocabulary): Term {
   return and(...terms);
 }
 
-/** What the set demands of an arbitrary value of its shape. */
+/** The membership condition of `set` for an arbitrary value of its shape. */
 export function belongs(value: Symbolic, set: SymbolicSet, c: Vocabulary): Term {
   const canonical = set.element === null ? TRUE : isCanonical(value, set.element, c);
   return and(canonical, set.has(value));
 }
 
-/** The most values that a bounded world writes out: of one shape, and altogether. */
-const MOST_VALUES = 4000;
-const MOST_EXPANDED = 2_000_000;
+/** The most values that a finite universe enumerates: of one shape, and in total. */
+const MAX_VALUES = 4000;
+const MAX_EXPANDED = 2_000_000;
 
-/** Every value of a shape in a bounded world. @throws OutsideSubset if they are too many. */
+/** Every value of a shape in a finite universe. @throws OutsideSubset if there are too many. */
 export function allValues(shape: Shape, c: Vocabulary): readonly Symbolic[] {
   const { numbers } = c.universe ?? { numbers: 0 };
   const leaves = (inner: Shape): readonly Term[] => {
@@ -199,7 +199,7 @@ export function allValues(shape: Shape, c: Vocabulary): readonly Symbolic[] {
   });
   const count = choices.reduce((product, { length }) => product * length, 1);
   c.expanded += count;
-  if (count > MOST_VALUES || c.expanded > MOST_EXPANDED) {
+  if (count > MAX_VALUES || c.expanded > MAX_EXPANDED) {
     throw new OutsideSubset("a bounded world of this size");
   }
   const combinations = choices.reduce<readonly (readonly Term[])[]>(
@@ -221,7 +221,6 @@ function numberOf({ text }: Term): number {
   return Number(text.replace(/[() ]/g, ""));
 }
 
-/** One `x \in S` of a quantifier. */
 export interface Range {
   readonly set: SymbolicSet;
   readonly name: string;

@@ -6,9 +6,9 @@ import {
   asSequence,
   asSet,
   choose,
+  coerce,
   combine,
   equal,
-  fit,
   interval,
   join,
 } from "./operations.ts";
@@ -81,7 +81,6 @@ const BOOLEAN: SymbolicSet = {
   listed: [truth(FALSE), truth(TRUE)],
 };
 
-/** All elements that `a` has, `b` has too. */
 function isSubset(a: SymbolicSet, b: SymbolicSet, c: Vocabulary): Term {
   if (a.element === null) return TRUE;
   return quantify("forall", [{ set: a, name: "x" }], ([x]) => b.has(x as Symbolic), c);
@@ -122,7 +121,7 @@ function domain(value: Symbolic, c: Vocabulary): SymbolicSet {
 export function sequencesOver(base: SymbolicSet, c: Vocabulary): SymbolicSet {
   const has = (value: Symbolic): Term => {
     const element: Shape = { kind: "sequence", element: base.element };
-    const sequence = asSequence(fit(element, value, c), c);
+    const sequence = asSequence(coerce(element, value, c), c);
     const set = interval(integer(1), sequence.length);
     const isIn = ([i]: readonly Symbolic[]) => base.has(sequence.at(numberOf(i as Symbolic)));
     const isLong = compare("<=", integer(0), sequence.length);
@@ -136,10 +135,10 @@ const append: Operator = ([sequence, value], c) => {
   const length = plus(before.length, integer(1));
   const added: Symbolic = { kind: "tuple", elements: [value as Symbolic] };
   const element = join(before.element, asSequence(added, c).element, c) as Shape;
-  const last = fit(element, value as Symbolic, c);
+  const last = coerce(element, value as Symbolic, c);
   const at = (index: Sum): Symbolic => {
     if (before.element === null) return last;
-    return choose(compare("=", index, length), last, fit(element, before.at(index), c), c);
+    return choose(compare("=", index, length), last, coerce(element, before.at(index), c), c);
   };
   return { kind: "sequence", element, length, at, before };
 };
@@ -166,7 +165,7 @@ const subSequence: Operator = ([given, first, last], c) => {
   return { ...sequence, length, at };
 };
 
-/** Multiplication by something known stays linear. */
+/** Multiplication by a constant stays linear. */
 function times(a: Sum, b: Sum): Sum {
   if (a.parts.size === 0) return plus(integer(0), b, a.constant);
   if (b.parts.size === 0) return plus(integer(0), a, b.constant);

@@ -1,6 +1,6 @@
 /**
- * What has to be proved so that an invariant holds in every reachable state: it holds at first, and
- * every action keeps it. That is one condition for each action and each conjunct.
+ * The verification conditions of an inductive invariant: initiation (`Init => Inv`) and consecution
+ * (`Inv /\ Next => Inv'`), with one condition for each action and each conjunct.
  */
 
 import type { Linked } from "../scopes/link.ts";
@@ -16,12 +16,12 @@ import {
 } from "./conjuncts.ts";
 import { constantsOf } from "./constants.ts";
 import { Definedness } from "./definedness.ts";
+import type { State } from "./environment.ts";
 import { located } from "./outside-subset.ts";
-import type { State } from "./place.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
 import { type Term, TRUE } from "./term.ts";
-import { type Mention, Translator, type ValueOfConstant } from "./translate.ts";
-import { unknownValue } from "./unknown.ts";
+import { type GroundTerm, Translator, type ValueOfConstant } from "./translate.ts";
+import { uninterpretedValue } from "./uninterpreted.ts";
 import { type Sorts, type Universe, Vocabulary } from "./vocabulary.ts";
 
 /** The names of the formulas that a proof is about. */
@@ -34,8 +34,7 @@ export interface Statement {
   readonly lemmas: string | null;
 }
 
-/** A formula that may be assumed, or must be shown. */
-export interface Named {
+export interface NamedTerm {
   readonly name: string;
   readonly at: Span;
   readonly term: Term;
@@ -45,50 +44,50 @@ export interface Named {
 
 export type ConditionKind = "init" | "lemma" | "action lemma" | "action" | "definedness";
 
-/** One thing to prove: the goal follows from the hypotheses and the guards. */
-export interface Condition {
+/** A verification condition: the hypotheses and the guards imply the goal. */
+export interface VerificationCondition {
   readonly kind: ConditionKind;
   /** The action, or "Init", or "Lemmas". */
   readonly action: string;
-  readonly goal: Named;
-  readonly hypotheses: readonly Named[];
+  readonly goal: NamedTerm;
+  readonly hypotheses: readonly NamedTerm[];
   /** The step, where there is one. */
   readonly step: Case | null;
   /** The assumptions that may be used, if not all. */
-  readonly assumptions?: readonly Named[];
+  readonly assumptions?: readonly NamedTerm[];
 }
 
-/** Everything about a module that the solver has to know. */
+/** The verification conditions of a module, with their declarations. */
 export interface Obligations {
-  readonly conditions: readonly Condition[];
-  readonly assumptions: readonly Named[];
+  readonly conditions: readonly VerificationCondition[];
+  readonly assumptions: readonly NamedTerm[];
   readonly vocabulary: Vocabulary;
   readonly variables: readonly string[];
   readonly shapes: readonly Shape[];
   readonly now: State;
   readonly constants: readonly (readonly [name: string, value: Symbolic])[];
-  readonly invariant: readonly Named[];
+  readonly invariant: readonly NamedTerm[];
   /** The cases of the initial predicate, and those of the next-state relation. */
   readonly initial: readonly Case[];
   readonly steps: readonly Case[];
 }
 
-/** What to leave out of a translation: all else of it stays the same. */
-export type Wanted = (action: string, goal: string) => boolean;
+/** Selects the conditions to translate; the rest of the translation is unaffected. */
+export type ConditionFilter = (action: string, goal: string) => boolean;
 
-/** Translates a module. @throws TlaError for what is wrong or outside the subset. */
+/** Translates a module. @throws TlaError if it is invalid or outside the subset. */
 export function obligationsOf(
   linked: Linked,
   statement: Statement,
   sorts: Sorts,
   universe: Universe | null = null,
-  wanted: Wanted = () => true,
+  wanted: ConditionFilter = () => true,
 ): Obligations {
   for (;;) {
     sorts.haveChanged = false;
-    // If the sorts have changed, the result is void, and so is a refusal.
+    // If the sorts have changed, both a result and a refusal are stale.
     try {
-      const result = new Builder(linked, statement, sorts, universe, wanted).build();
+      const result = new ConditionBuilder(linked, statement, sorts, universe, wanted).build();
       if (!sorts.haveChanged) return result;
     } catch (error) {
       if (!(error instanceof TlaError && sorts.haveChanged)) throw error;
@@ -96,10 +95,10 @@ export function obligationsOf(
   }
 }
 
-class Builder {
+class ConditionBuilder {
   private readonly linked: Linked;
   private readonly statement: Statement;
-  private readonly wanted: Wanted;
+  private readonly wanted: ConditionFilter;
   private readonly c: Vocabulary;
   private readonly constant: ValueOfConstant;
   private readonly translator: Translator;
@@ -110,7 +109,7 @@ class Builder {
     statement: Statement,
     sorts: Sorts,
     universe: Universe | null,
-    wanted: Wanted,
+    wanted: ConditionFilter,
   ) {
     this.linked = linked;
     this.statement = statement;
@@ -137,7 +136,7 @@ class Builder {
     const before = invariant.map((each) => this.named(each, now));
     const starts = new Cases(this.translator, shapes, true);
     const initial = starts.of(this.formula(init), empty, init);
-    const conditions: Condition[] = initial.flatMap((step) =>
+    const conditions: VerificationCondition[] = initial.flatMap((step) =>
       this.goals("init", init, invariant, step, []),
     );
     const known = [...before];
@@ -183,9 +182,9 @@ class Builder {
   private definedConjuncts(
     action: string,
     conjuncts: readonly Conjunct[],
-    translated: readonly Named[],
+    translated: readonly NamedTerm[],
     now: State,
-  ): readonly Condition[] {
+  ): readonly VerificationCondition[] {
     const nameOf = ({ name }: Conjunct) => `${name} has a value`;
     if (!conjuncts.some((each) => this.wanted(action, nameOf(each)))) return [];
     const terms = conjuncts.map(({ expression, scope }) =>
@@ -200,16 +199,16 @@ class Builder {
   }
 
   private definedIn(
-    { expression, place, before }: Evaluation,
-    hypotheses: readonly Named[],
-  ): readonly Condition[] {
+    { expression, env, before }: Evaluation,
+    hypotheses: readonly NamedTerm[],
+  ): readonly VerificationCondition[] {
     const { at } = expression;
     const name = `the expression at line ${at.line}, col ${at.column} has a value`;
     if (!this.wanted(before.action, name)) return [];
-    const term = this.definedness.of(expression, place);
+    const term = this.definedness.of(expression, env);
     if (term === TRUE || before.guards.some(({ text }) => text === term.text)) return [];
     // A counterexample shows the state that the expression is read in.
-    const step = { ...before, next: place.now };
+    const step = { ...before, next: env.now };
     return [
       { kind: "definedness", action: step.action, goal: { name, at, term }, hypotheses, step },
     ];
@@ -228,7 +227,7 @@ class Builder {
     return { expression: { kind: "apply", instance: [], name, arguments: [], at }, scope };
   }
 
-  /** All conjuncts, those first that say what values the variables have. */
+  /** All conjuncts, the type invariants first. */
   private invariant(): readonly Conjunct[] {
     const all = this.statement.invariants.flatMap((name) => conjunctsOf(this.formula(name), name));
     const isType = ({ expression, scope }: Conjunct) => typed(expression, scope) !== null;
@@ -243,31 +242,34 @@ class Builder {
       for (const { expression, scope } of invariant) {
         const found = typed(expression, scope);
         if (found?.variable !== i) continue;
-        const place = { scope, now: new Map(), next: null };
-        const { element } = this.translator.set(found.set, place);
+        const env = { scope, now: new Map(), next: null };
+        const { element } = this.translator.set(found.set, env);
         if (element === null) continue;
         const shape: Shape = found.isSubset ? { kind: "set", element } : element;
-        return { shape, value: located(found.set.at, () => unknownValue(shape, name, this.c)) };
+        return {
+          shape,
+          value: located(found.set.at, () => uninterpretedValue(shape, name, this.c)),
+        };
       }
       const advice = `add a conjunct ${name} \\in S to the invariant, as in TypeOK`;
       throw new TlaError(`nothing says what values ${name} has: ${advice}`, null);
     });
   }
 
-  private named({ name, at, expression, scope }: Conjunct, now: State): Named {
+  private named({ name, at, expression, scope }: Conjunct, now: State): NamedTerm {
     this.c.startFormula();
     return { name, at, term: this.translator.truth(expression, { scope, now, next: null }) };
   }
 
   private steps(next: Formula, now: State, actions: Cases): readonly Case[] {
     const isBounded = this.c.universe !== null;
-    const mentions: Mention[] = [];
-    this.translator.mentions = isBounded ? null : mentions;
+    const mentions: GroundTerm[] = [];
+    this.translator.groundTerms = isBounded ? null : mentions;
     const cases = actions.of(next, now, this.statement.next);
-    this.translator.mentions = null;
+    this.translator.groundTerms = null;
     return cases.map((each) => {
       const own = new Set(each.parameters.map(({ name }) => name));
-      const isOwn = ({ term: { free } }: Mention) =>
+      const isOwn = ({ term: { free } }: GroundTerm) =>
         free.size > 0 && [...free].every((name) => own.has(name));
       return { ...each, mentions: mentions.filter(isOwn) };
     });
@@ -276,12 +278,12 @@ class Builder {
   private step(
     step: Case,
     invariant: readonly Conjunct[],
-    before: readonly Named[],
+    before: readonly NamedTerm[],
     now: State,
-  ): readonly Condition[] {
+  ): readonly VerificationCondition[] {
     const known = [...before];
     const { action, lemma } = step;
-    const conditions: Condition[] = [];
+    const conditions: VerificationCondition[] = [];
     for (const each of lemma === null ? [] : conjunctsOf(lemma, `${action}Lemma`)) {
       const goal = this.named(each, now);
       const hypotheses = [...known];
@@ -299,8 +301,8 @@ class Builder {
     action: string,
     invariant: readonly Conjunct[],
     step: Case,
-    hypotheses: readonly Named[],
-  ): readonly Condition[] {
+    hypotheses: readonly NamedTerm[],
+  ): readonly VerificationCondition[] {
     const before = new Set(hypotheses.map(({ term }) => term.text));
     return invariant
       .filter(({ name }) => this.wanted(action, name))

@@ -1,22 +1,21 @@
-/** Formulas as lists: conjuncts with their names, and what kind of value each name has. */
+/** Splits formulas into named conjuncts, and recognises type invariants. */
 
 import { type Apply, argumentMeaning, resolve, variableOf } from "../scopes/resolve.ts";
 import type { Meaning, Scope } from "../scopes/scope.ts";
 import type { Expression, Span } from "../syntax/tree.ts";
 
-/** A formula with the scope that it is written in. */
 export interface Formula {
   readonly expression: Expression;
   readonly scope: Scope;
 }
 
-/** A conjunct, by the name that it has or that its place gives it. */
+/** A conjunct, named by its definition or its position. */
 export interface Conjunct extends Formula {
   readonly name: string;
   readonly at: Span;
 }
 
-/** What a formula that is only a name stands for; else the formula itself. */
+/** The definition of a formula that is only a name; else the formula itself. */
 export function opened({ expression, scope }: Formula): Formula & { readonly name: string | null } {
   if (expression.kind !== "apply") return { expression, scope, name: null };
   const meaning = resolve(expression, scope);
@@ -32,8 +31,8 @@ export function opened({ expression, scope }: Formula): Formula & { readonly nam
 }
 
 /**
- * The conjuncts of a formula. A named conjunct stays whole, unless it is a list of names or says
- * what values the variables have: `TypeOK` becomes a conjunct for each variable.
+ * The conjuncts of a formula. A named conjunct stays whole, unless it is a list of names or a type
+ * invariant: `TypeOK` becomes a conjunct for each variable.
  */
 export function conjunctsOf(formula: Formula, owner: string): readonly Conjunct[] {
   const { expression, scope, name } = opened(formula);
@@ -53,7 +52,7 @@ export function conjunctsOf(formula: Formula, owner: string): readonly Conjunct[
   });
 }
 
-/** The operands as they are written, but each kind of value by itself. */
+/** The operands as written, but with each type constraint separate. */
 function listed(e: Expression, scope: Scope): readonly Expression[] {
   if (e.kind !== "and") return [e];
   return e.operands.flatMap((operand) => {
@@ -104,7 +103,7 @@ export function familyTyped(e: Expression, scope: Scope): Typed | null {
   return null;
 }
 
-/** What kind of value a formula gives a name; null where it is another formula. */
+/** The type constraint that a formula states, or null. */
 export function typed(e: Expression, scope: Scope): Typed | null {
   if (e.kind !== "apply" || (e.name !== "\\in" && e.name !== "\\subseteq")) return null;
   const [left, set] = e.arguments as [Expression, Expression];

@@ -1,17 +1,16 @@
-/** What the constants of a module are: what ASSUME says of them, or elements without properties. */
+/** Symbolic values of a module's constants: typed by ASSUME, or else uninterpreted. */
 
 import type { Assumption } from "../scopes/linker.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { conjunctsOf, familyTyped, nonEmptyConstant, type Typed, typed } from "./conjuncts.ts";
-import { asSet, withFitted } from "./operations.ts";
+import { asSet, withCoerced } from "./operations.ts";
 import { located } from "./outside-subset.ts";
 import type { Shape, Symbolic, SymbolicSet } from "./symbolic.ts";
 import type { Translator, ValueOfConstant } from "./translate.ts";
-import { elementNamed, unknownValue } from "./unknown.ts";
+import { elementNamed, uninterpretedValue } from "./uninterpreted.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
-/** Gives each constant its value, once. */
 export function constantsOf(
   assumptions: readonly Assumption[],
   c: Vocabulary,
@@ -62,7 +61,7 @@ function declaredValue(
     return familyNamed(name, element.element, c);
   }
   if (element === null) throw new TlaError(`this says nothing of ${name}`, set.at);
-  return unknownValue(isSubset ? { kind: "set", element } : element, name, c);
+  return uninterpretedValue(isSubset ? { kind: "set", element } : element, name, c);
 }
 
 /** A set of sets, such as all quorums: an atom stands for each of them. */
@@ -70,7 +69,7 @@ function familyNamed(name: string, members: Shape, c: Vocabulary): SymbolicSet {
   const sort = c.sorts.of(name);
   const element: Shape = { kind: "atom", sort, members };
   const has = (value: Symbolic) =>
-    withFitted(element, value, c, (fitted) => {
+    withCoerced(element, value, c, (fitted) => {
       const { term } = fitted as Extract<Symbolic, { kind: "atom" }>;
       return c.isIn(term, name);
     });

@@ -1,16 +1,21 @@
 /**
- * Small worlds in which a condition is decided by trying everything: either they show a step from a
- * state where the invariant holds to one where it does not, or they show which hypotheses matter.
+ * Finite instances of a verification condition, with quantifiers expanded. They yield either a
+ * counterexample to induction, or an unsat core that shows which hypotheses matter.
  */
 
 import type { Linked } from "../scopes/link.ts";
 import { type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
-import { type Condition, type Obligations, obligationsOf, type Statement } from "./conditions.ts";
+import {
+  type Obligations,
+  obligationsOf,
+  type Statement,
+  type VerificationCondition,
+} from "./conditions.ts";
+import type { State } from "./environment.ts";
+import { isWithin, ModelDecoder, type Read } from "./model-decoder.ts";
 import { OutsideSubset } from "./outside-subset.ts";
-import type { State } from "./place.ts";
 import { problemOf } from "./problem.ts";
-import { isWithin, type Read, Reader } from "./reader.ts";
 import type { Answer, Solver } from "./solver.ts";
 import { type Shape, type Symbolic, shapeOf } from "./symbolic.ts";
 import { and, compare, integer, summand, type Term, variable } from "./term.ts";
@@ -19,7 +24,7 @@ import type { Sorts, Universe } from "./vocabulary.ts";
 /** Names with their values, as a state of a trace has them. */
 export type Assigned = readonly (readonly [name: string, value: Value])[];
 
-/** A step that leads out of the invariant; without `after`, a single state that is wrong. */
+/** A counterexample to induction; without `after`, a single state that violates the condition. */
 export interface Counterexample {
   readonly world: Universe;
   readonly constants: Assigned;
@@ -34,15 +39,15 @@ export interface Counterexample {
 }
 
 /** From small to larger, since small counterexamples are easier to read. */
-const WORLDS: readonly Universe[] = [
+const UNIVERSES: readonly Universe[] = [
   { atoms: 2, numbers: 2 },
   { atoms: 2, numbers: 3 },
   { atoms: 2, numbers: 4 },
   { atoms: 3, numbers: 3 },
 ];
 
-/** A module and what is to be proved of it. */
-export interface Subject {
+/** A module and the statement to prove. */
+export interface ProofTask {
   readonly linked: Linked;
   readonly statement: Statement;
   readonly sorts: Sorts;
@@ -50,12 +55,12 @@ export interface Subject {
   readonly limited?: <T>(work: () => T) => T;
 }
 
-/** A question for each case of a condition; null where the world cannot be written out. */
-function questionsIn<T>(
+/** An SMT query for each case of a condition; null if the universe is too large to expand. */
+function queriesIn<T>(
   world: Universe,
-  { linked, statement, sorts, limited = (work) => work() }: Subject,
-  { action, goal }: Condition,
-  question: (condition: Condition, obligations: Obligations) => T,
+  { linked, statement, sorts, limited = (work) => work() }: ProofTask,
+  { action, goal }: VerificationCondition,
+  question: (condition: VerificationCondition, obligations: Obligations) => T,
 ): readonly T[] | null {
   const wanted = (own: string, name: string) => own === action && name === goal.name;
   try {
@@ -70,15 +75,14 @@ function questionsIn<T>(
   }
 }
 
-/** Looks for a counterexample to one condition. */
 export async function findCounterexample(
-  subject: Subject,
-  condition: Condition,
+  subject: ProofTask,
+  condition: VerificationCondition,
   solver: Solver,
   steps: number,
 ): Promise<Counterexample | null> {
-  for (const world of WORLDS) {
-    const questions = questionsIn(world, subject, condition, counterexampleQuestion);
+  for (const world of UNIVERSES) {
+    const questions = queriesIn(world, subject, condition, counterexampleQuery);
     if (questions === null) break;
     for (const { problem, read } of questions) {
       const answer = await solver.check(problem, steps);
@@ -88,14 +92,14 @@ export async function findCounterexample(
   return null;
 }
 
-/** The hypotheses that a condition needs in a small world; null where that is not known. */
-export async function neededIn(
-  subject: Subject,
-  condition: Condition,
+/** The unsat core of a condition in a small universe; null if unknown. */
+export async function unsatCoreIn(
+  subject: ProofTask,
+  condition: VerificationCondition,
   solver: Solver,
   steps: number,
 ): Promise<readonly string[] | null> {
-  const problems = questionsIn(WORLDS[0] as Universe, subject, condition, (each, obligations) =>
+  const problems = queriesIn(UNIVERSES[0] as Universe, subject, condition, (each, obligations) =>
     problemOf(each, obligations, { also: [within(each, obligations)] }),
   );
   if (problems === null) return null;
@@ -103,15 +107,15 @@ export async function neededIn(
   for (const problem of problems) {
     const answer = await solver.check(problem, steps);
     if (answer.verdict !== "unsat") return null;
-    for (const name of answer.needed) needed.add(name);
+    for (const name of answer.unsatCore) needed.add(name);
   }
   return [...needed];
 }
 
-/** What to ask the solver, and how to read a counterexample off its model. */
-function counterexampleQuestion(condition: Condition, obligations: Obligations) {
+/** The SMT query, and a decoder from its model to a counterexample. */
+function counterexampleQuery(condition: VerificationCondition, obligations: Obligations) {
   const { vocabulary, now, shapes, variables } = obligations;
-  const reader = new Reader(vocabulary);
+  const reader = new ModelDecoder(vocabulary);
   const { step, kind } = condition;
   const assigned = (state: State): (() => Assigned) => {
     const reads = variables.flatMap((name, i) => {
@@ -149,8 +153,8 @@ function counterexampleQuestion(condition: Condition, obligations: Obligations) 
   return { problem: problemOf(condition, obligations, options), read };
 }
 
-/** Every number that the condition speaks of is one of the world. */
-function within({ step }: Condition, obligations: Obligations): Term {
+/** Bounds every number in the condition to the universe. */
+function within({ step }: VerificationCondition, obligations: Obligations): Term {
   const { vocabulary: c, now, shapes, constants } = obligations;
   const most = integer(c.universe?.numbers ?? 0);
   const parameters = (step?.parameters ?? []).flatMap((each) =>

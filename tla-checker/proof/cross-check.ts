@@ -10,7 +10,7 @@ import { type Module, TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
 import type { Statement } from "./conditions.ts";
 
-/** What the model checker says of the instance. */
+/** The model checker's verdict on the instance. */
 export interface CrossCheck {
   readonly verdict: "agrees" | "incomplete" | "violated" | "not checked";
   readonly detail: string;
@@ -26,14 +26,14 @@ export interface Instance {
   readonly isBehaviourGiven: boolean;
 }
 
-const MOST_STATES = 100_000;
-const MOST_SECONDS = 5;
+const MAX_STATES = 100_000;
+const MAX_SECONDS = 5;
 
 /** Explores the instance within a budget, and within `limits`. */
 export async function crossCheck(instance: Instance, limits: Limits): Promise<CrossCheck> {
   const { root, find } = instance.modules;
-  const maxSeconds = Math.min(MOST_SECONDS, limits.maxSeconds ?? MOST_SECONDS);
-  const budget = { ...limits, maxSeconds, maxStates: MOST_STATES };
+  const maxSeconds = Math.min(MAX_SECONDS, limits.maxSeconds ?? MAX_SECONDS);
+  const budget = { ...limits, maxSeconds, maxStates: MAX_STATES };
   try {
     const config = configFor(instance, await instance.readConfig());
     const model = preemptible(budget, 0, () => loadModel(root, find, config));
@@ -54,7 +54,6 @@ export async function crossCheck(instance: Instance, limits: Limits): Promise<Cr
   }
 }
 
-/** The instance of the configuration, with the invariants of the proof. */
 function configFor(
   { modules, statement, isBehaviourGiven }: Instance,
   config: ModelConfig,

@@ -1,25 +1,23 @@
 /**
- * When an expression has a value. The translation gives `f[x]` some value outside the domain, too;
- * these conditions show that no formula depends on it. Operands are read from left to right, as TLC
- * reads them: in `Len(s) > 0 /\ Head(s) = 1`, the first conjunct guards the second.
+ * Definedness (well-definedness) conditions. The translation gives `f[x]` some value outside the
+ * domain, too; these conditions show that no formula depends on it. Operands are read from left to
+ * right, as in TLC: in `Len(s) > 0 /\ Head(s) = 1`, the first conjunct guards the second.
  */
 
 import type { Apply } from "../scopes/resolve.ts";
 import { partsOf } from "../syntax/parts.ts";
-import type { Bound, Expression, Selector } from "../syntax/tree.ts";
+import type { Bound, Expression, ExpressionOf, Selector } from "../syntax/tree.ts";
 import { sortOf } from "./arbitrary.ts";
 import { numberOf } from "./builtin.ts";
+import { bind, type Env, primed, withOld } from "./environment.ts";
 import { applied, asFunction, asSequence, interval } from "./operations.ts";
 import { located } from "./outside-subset.ts";
-import { bind, type Place, primed, withOld } from "./place.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
 import { and, compare, FALSE, implies, integer, not, or, type Term, TRUE } from "./term.ts";
 import { fieldOf, type Translator } from "./translate.ts";
-import { unknownValue } from "./unknown.ts";
+import { uninterpretedValue } from "./uninterpreted.ts";
 
-type Of<K extends Expression["kind"]> = Extract<Expression, { kind: K }>;
-
-/** What is never evaluated needs no value, and no translation. */
+/** An expression that is never evaluated needs no condition and no translation. */
 function when(guard: Term, condition: () => Term): Term {
   return guard === FALSE ? TRUE : implies(guard, condition());
 }
@@ -39,101 +37,105 @@ export class Definedness {
   }
 
   /** The condition under which `e` has a value. @throws TlaError outside the subset. */
-  of(e: Expression, place: Place): Term {
-    return located(e.at, () => this.read(e, place));
+  of(e: Expression, env: Env): Term {
+    return located(e.at, () => this.read(e, env));
   }
 
-  private all(parts: readonly Expression[], place: Place): Term {
-    return and(...parts.map((part) => this.of(part, place)));
+  private all(parts: readonly Expression[], env: Env): Term {
+    return and(...parts.map((part) => this.of(part, env)));
   }
 
-  private read(e: Expression, place: Place): Term {
+  private read(e: Expression, env: Env): Term {
     const { translator } = this;
     switch (e.kind) {
       case "and":
       case "or":
-        return this.shortCircuit(e.kind, e.operands, place);
+        return this.shortCircuit(e.kind, e.operands, env);
       case "if":
-        return this.arms([{ guard: e.condition, value: e.then }], e.else, place);
+        return this.arms([{ guard: e.condition, value: e.then }], e.else, env);
       case "case":
-        return this.arms(e.arms, e.other, place);
+        return this.arms(e.arms, e.other, env);
       case "let":
-        return this.of(e.body, translator.opened(e, place));
+        return this.of(e.body, translator.opened(e, env));
       case "forall":
       case "exists":
-        return this.binder(e.bounds, e.body, place);
+        return this.binder(e.bounds, e.body, env);
       case "set-map":
       case "function":
-        return this.binder(e.bounds, e.value, place);
+        return this.binder(e.bounds, e.value, env);
       case "set-filter":
-        return this.filter(e, place);
+        return this.filter(e, env);
       case "choose":
         // The translator takes only `CHOOSE x : x \notin S`.
-        translator.evaluate(e, place);
-        return this.all((e.body as Apply).arguments.slice(1), place);
+        translator.evaluate(e, env);
+        return this.all((e.body as Apply).arguments.slice(1), env);
       case "prime":
-        return this.of(e.operand, primed(place));
+        return this.of(e.operand, primed(env));
       case "unchanged":
-        return and(this.of(e.operand, place), this.of(e.operand, primed(place)));
+        return and(this.of(e.operand, env), this.of(e.operand, primed(env)));
       case "index": {
-        const f = translator.evaluate(e.function, place);
-        const isInDomain = this.isInDomain(f, translator.argument(e.arguments, place));
-        return and(this.all([e.function, ...e.arguments], place), isInDomain);
+        const f = translator.evaluate(e.function, env);
+        const isInDomain = this.isInDomain(f, translator.argument(e.arguments, env));
+        return and(this.all([e.function, ...e.arguments], env), isInDomain);
       }
       case "field": {
-        const { present } = fieldOf(translator.evaluate(e.record, place), e.name);
-        return and(this.of(e.record, place), present);
+        const { present } = fieldOf(translator.evaluate(e.record, env), e.name);
+        return and(this.of(e.record, env), present);
       }
       case "except":
-        return this.except(e, place);
+        return this.except(e, env);
       case "apply":
-        return this.apply(e, place);
+        return this.apply(e, env);
       default:
         return this.all(
           partsOf(e).map(({ expression }) => expression),
-          place,
+          env,
         );
     }
   }
 
-  private shortCircuit(kind: "and" | "or", operands: readonly Expression[], place: Place): Term {
+  private shortCircuit(kind: "and" | "or", operands: readonly Expression[], env: Env): Term {
     return operands.reduceRight((rest, operand) => {
-      const own = this.of(operand, place);
+      const own = this.of(operand, env);
       if (rest === TRUE) return own;
-      const truth = this.translator.truth(operand, place);
+      const truth = this.translator.truth(operand, env);
       return and(own, implies(kind === "and" ? truth : not(truth), rest));
     }, TRUE);
   }
 
-  private arms([arm, ...rest]: Of<"case">["arms"], other: Expression | null, place: Place): Term {
-    if (arm === undefined) return other === null ? FALSE : this.of(other, place);
-    const guard = this.translator.truth(arm.guard, place);
+  private arms(
+    [arm, ...rest]: ExpressionOf<"case">["arms"],
+    other: Expression | null,
+    env: Env,
+  ): Term {
+    if (arm === undefined) return other === null ? FALSE : this.of(other, env);
+    const guard = this.translator.truth(arm.guard, env);
     return and(
-      this.of(arm.guard, place),
-      when(guard, () => this.of(arm.value, place)),
-      when(not(guard), () => this.arms(rest, other, place)),
+      this.of(arm.guard, env),
+      when(guard, () => this.of(arm.value, env)),
+      when(not(guard), () => this.arms(rest, other, env)),
     );
   }
 
-  private binder(bounds: readonly Bound[], body: Expression, place: Place): Term {
+  private binder(bounds: readonly Bound[], body: Expression, env: Env): Term {
     const sets = bounds.map(({ set }) => set);
-    const inside = (inner: Place) => this.of(body, inner);
-    return and(this.all(sets, place), this.translator.quantified("forall", bounds, place, inside));
+    const inside = (inner: Env) => this.of(body, inner);
+    return and(this.all(sets, env), this.translator.quantified("forall", bounds, env, inside));
   }
 
   /**
-   * No quantifier ranges over sets or functions, as `{T \in SUBSET S : P}` would need. An unknown
-   * does the same, because a definedness condition is proved for all values of its unknowns.
+   * No quantifier ranges over sets or functions, as `{T \in SUBSET S : P}` would need. A Skolem
+   * constant does the same, because a definedness condition is proved for all its values.
    */
-  private filter({ pattern, set, condition, at }: Of<"set-filter">, place: Place): Term {
-    const { element, has, listed } = this.translator.set(set, place);
+  private filter({ pattern, set, condition, at }: ExpressionOf<"set-filter">, env: Env): Term {
+    const { element, has, listed } = this.translator.set(set, env);
     if (element === null || listed !== undefined || isQuantifiable(element)) {
-      return this.binder([{ patterns: [pattern], set, at }], condition, place);
+      return this.binder([{ patterns: [pattern], set, at }], condition, env);
     }
     this.unknowns += 1;
-    const value = unknownValue(element, `element:${this.unknowns}`, this.translator.c);
-    const inside = () => this.of(condition, bind(place, pattern, value));
-    return and(this.of(set, place), when(has(value), inside));
+    const value = uninterpretedValue(element, `element:${this.unknowns}`, this.translator.c);
+    const inside = () => this.of(condition, bind(env, pattern, value));
+    return and(this.of(set, env), when(has(value), inside));
   }
 
   private isInDomain(f: Symbolic, argument: Symbolic): Term {
@@ -141,40 +143,40 @@ export class Definedness {
     return asFunction(f, this.translator.c).domain.has(argument);
   }
 
-  private except(e: Of<"except">, place: Place): Term {
-    const terms = [this.of(e.function, place)];
-    let f = this.translator.evaluate(e.function, place);
+  private except(e: ExpressionOf<"except">, env: Env): Term {
+    const terms = [this.of(e.function, env)];
+    let f = this.translator.evaluate(e.function, env);
     for (const { path, value } of e.updates) {
-      terms.push(this.update(f, path, value, place));
-      f = this.translator.update(f, path, value, place);
+      terms.push(this.update(f, path, value, env));
+      f = this.translator.update(f, path, value, env);
     }
     return and(...terms);
   }
 
   /** Outside the domain EXCEPT changes nothing, so the new value does not matter there. */
-  private update(f: Symbolic, path: readonly Selector[], given: Expression, place: Place): Term {
+  private update(f: Symbolic, path: readonly Selector[], given: Expression, env: Env): Term {
     const [step, ...rest] = path;
-    if (step === undefined) return this.of(given, withOld(place, f));
+    if (step === undefined) return this.of(given, withOld(env, f));
     if (step.kind === "field") {
       const { value, present } = fieldOf(f, step.name);
-      return when(present, () => this.update(value, rest, given, place));
+      return when(present, () => this.update(value, rest, given, env));
     }
-    const key = this.translator.argument(step.arguments, place);
-    const inside = () => this.update(applied(f, key, this.translator.c), rest, given, place);
-    return and(this.all(step.arguments, place), when(this.isInDomain(f, key), inside));
+    const key = this.translator.argument(step.arguments, env);
+    const inside = () => this.update(applied(f, key, this.translator.c), rest, given, env);
+    return and(this.all(step.arguments, env), when(this.isInDomain(f, key), inside));
   }
 
-  private apply(e: Apply, place: Place): Term {
-    const expansion = this.translator.expansion(e, place);
+  private apply(e: Apply, env: Env): Term {
+    const expansion = this.translator.expansion(e, env);
     if (expansion !== null) return this.of(...expansion);
-    if (e.name === "=>") return this.shortCircuit("and", e.arguments, place);
-    return and(this.all(e.arguments, place), this.precondition(e, place));
+    if (e.name === "=>") return this.shortCircuit("and", e.arguments, env);
+    return and(this.all(e.arguments, env), this.precondition(e, env));
   }
 
   /** What a partial operator of `builtin.ts` demands of its arguments. */
-  private precondition(e: Apply, place: Place): Term {
+  private precondition(e: Apply, env: Env): Term {
     if (e.arguments.length === 0) return TRUE;
-    const given = (i: number) => this.translator.evaluate(e.arguments[i] as Expression, place);
+    const given = (i: number) => this.translator.evaluate(e.arguments[i] as Expression, env);
     const length = () => asSequence(given(0), this.translator.c).length;
     switch (e.name) {
       case "Head":

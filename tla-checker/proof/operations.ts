@@ -41,14 +41,14 @@ export function membersOf(atom: SymbolicAtom, element: Shape, c: Vocabulary): Sy
   }
   const sorts = [element.kind === "atom" ? symbolOf(element.sort) : "Int", symbolOf(atom.sort)];
   const has = (value: Symbolic): Term => {
-    const fitted = fit(element, value, c);
+    const fitted = coerce(element, value, c);
     const term = fitted.kind === "number" ? termOf(fitted.sum) : (fitted as SymbolicAtom).term;
     return c.apply(`in:${atom.sort}`, [term, atom.term], sorts, "Bool");
   };
   return { kind: "set", element, has };
 }
 
-/** @throws OutsideSubset for what is no set. */
+/** @throws OutsideSubset if the value is not a set. */
 export function asSet(value: Symbolic, c: Vocabulary): SymbolicSet {
   if (value.kind === "set") return value;
   if (value.kind === "atom" && value.constant !== undefined) return setNamed(value.constant, c);
@@ -62,13 +62,13 @@ function setNamed(constant: string, c: Vocabulary): SymbolicSet {
   const sort = c.sorts.of(constant);
   const element: Shape = { kind: "atom", sort, members: null };
   const has = (value: Symbolic): Term => {
-    const fitted = fit(element, value, c) as SymbolicAtom;
+    const fitted = coerce(element, value, c) as SymbolicAtom;
     return c.isIn(fitted.term, constant);
   };
   return { kind: "set", element, has };
 }
 
-/** @throws OutsideSubset for what is no sequence. */
+/** @throws OutsideSubset if the value is not a sequence. */
 export function asSequence(value: Symbolic, c: Vocabulary): SymbolicSequence {
   if (value.kind === "sequence") return value;
   if (value.kind === "tuple") return listed(value.elements, c);
@@ -82,7 +82,7 @@ export function asSequence(value: Symbolic, c: Vocabulary): SymbolicSequence {
   throw new OutsideSubset(`${wordFor(value)} where a sequence is needed`);
 }
 
-/** @throws OutsideSubset for what is no function. */
+/** @throws OutsideSubset if the value is not a function. */
 export function asFunction(value: Symbolic, c: Vocabulary): SymbolicFunction {
   if (value.kind === "function") return value;
   if (value.kind !== "sequence" && value.kind !== "tuple") {
@@ -114,7 +114,7 @@ function numberOr(condition: Term, yes: Sum, no: Sum): Sum {
   return condition === FALSE ? no : summand(either(condition, a, b));
 }
 
-/** The shape of what may be like `a` or like `b`. @throws OutsideSubset where nothing fits both. */
+/** The least shape that covers `a` and `b`. @throws OutsideSubset if there is none. */
 export function join(a: Shape | null, b: Shape | null, c: Vocabulary): Shape | null {
   if (a === null || b === null || a === b) return a ?? b;
   if (a.kind === "atom" && b.kind === "atom") {
@@ -141,7 +141,7 @@ export function join(a: Shape | null, b: Shape | null, c: Vocabulary): Shape | n
   throw new OutsideSubset(`${wordFor(a)} and ${wordFor(b)} in one place`);
 }
 
-/** What the elements of a set or sequence are like; undefined for other shapes. */
+/** The element shape of a set or sequence; undefined for other shapes. */
 function elementOf(shape: Shape, c: Vocabulary): Shape | null | undefined {
   if (shape.kind === "set" || shape.kind === "sequence") return shape.element;
   if (shape.kind !== "tuple") return undefined;
@@ -161,8 +161,8 @@ function joinRecords(a: Fields, b: Fields, c: Vocabulary): Shape {
   return { kind: "record", fields: new Map(fields) };
 }
 
-/** The value as one of the shape: `{}` learns what it is empty of, a record its missing fields. */
-export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbolic {
+/** Coerces a value to a shape: `{}` gets an element shape, and a record its missing fields. */
+export function coerce(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbolic {
   if (shape === null) return value;
   switch (shape.kind) {
     case "set": {
@@ -175,20 +175,20 @@ export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbol
       const element = join(shape.element, sequence.element, c);
       if (element === null) return sequence;
       const at = (index: Sum) =>
-        sequence.element === null ? anyValue(element, c) : fit(element, sequence.at(index), c);
+        sequence.element === null ? anyValue(element, c) : coerce(element, sequence.at(index), c);
       return { ...sequence, element, at };
     }
     case "function":
-      return fitFunction(shape.range, asFunction(value, c), c);
+      return coerceFunction(shape.range, asFunction(value, c), c);
     case "tuple":
       if (value.kind !== "tuple" || value.elements.length !== shape.elements.length) break;
       return {
         kind: "tuple",
-        elements: value.elements.map((each, i) => fit(shape.elements[i] as Shape, each, c)),
+        elements: value.elements.map((each, i) => coerce(shape.elements[i] as Shape, each, c)),
       };
     case "record":
       if (value.kind !== "record") break;
-      return fitRecord(shape.fields, value, c);
+      return coerceRecord(shape.fields, value, c);
     case "atom":
       if (value.kind !== "atom") break;
       join(shape, value, c);
@@ -199,22 +199,22 @@ export function fit(shape: Shape | null, value: Symbolic, c: Vocabulary): Symbol
   throw new OutsideSubset(`${wordFor(value)} where ${wordFor(shape)} is needed`);
 }
 
-function fitFunction(range: Shape, f: SymbolicFunction, c: Vocabulary): Symbolic {
+function coerceFunction(range: Shape, f: SymbolicFunction, c: Vocabulary): Symbolic {
   const apply = (argument: Symbolic) =>
-    f.range === null ? anyValue(range, c) : fit(range, f.apply(argument), c);
+    f.range === null ? anyValue(range, c) : coerce(range, f.apply(argument), c);
   // Only a fitted value tells the range: `fit` leaves an inner function its own domain.
   const { value } = arbitrary(f.domain, "x", c);
   return { ...f, range: f.domain.element === null ? range : shapeOf(apply(value)), apply };
 }
 
-function fitRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Symbolic {
+function coerceRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Symbolic {
   const fitted = [...fields].map(([name, { shape, isOptional }]): [string, Field] => {
     const field = value.fields.get(name);
     if (field === undefined) {
       if (!isOptional) throw new OutsideSubset(`a record without the field ${name}`);
       return [name, { value: anyValue(shape, c), present: FALSE }];
     }
-    const inner = fit(shape, field.value, c);
+    const inner = coerce(shape, field.value, c);
     if (field.present === TRUE || field.isCanonical) return [name, { ...field, value: inner }];
     const known = choose(field.present, inner, anyValue(shape, c), c);
     return [name, { value: known, present: field.present }];
@@ -225,7 +225,7 @@ function fitRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Symbol
 }
 
 /** `then` of the fitted value; a set becomes the atom that stands for it, if there is one. */
-export function withFitted(
+export function withCoerced(
   shape: Shape,
   value: Symbolic,
   c: Vocabulary,
@@ -237,19 +237,19 @@ export function withFitted(
       and(equal(atom as Symbolic, value, c), then(atom as Symbolic));
     return quantify("exists", [{ set, name: "set" }], isIt, c);
   }
-  if (shape.kind !== "tuple" || value.kind !== "tuple") return then(fit(shape, value, c));
+  if (shape.kind !== "tuple" || value.kind !== "tuple") return then(coerce(shape, value, c));
   const next = (i: number, elements: readonly Symbolic[]): Term => {
     const part = shape.elements[i];
     if (part === undefined) return then({ kind: "tuple", elements });
-    return withFitted(part, value.elements[i] as Symbolic, c, (fitted) =>
+    return withCoerced(part, value.elements[i] as Symbolic, c, (fitted) =>
       next(i + 1, [...elements, fitted]),
     );
   };
-  if (value.elements.length !== shape.elements.length) return then(fit(shape, value, c));
+  if (value.elements.length !== shape.elements.length) return then(coerce(shape, value, c));
   return next(0, []);
 }
 
-/** Strings, and the elements of a bounded world: different names are different values. */
+/** Strings, and the elements of a finite universe: different names are different values. */
 const KNOWN = /^(?:\$\w+@\d+|\|\$"[^|]*"\|)$/;
 
 /** `a = b`. @throws OutsideSubset where the kinds of the values never fit. */
@@ -315,7 +315,6 @@ function equalSequences(a: SymbolicSequence, b: SymbolicSequence, c: Vocabulary)
   return and(length, quantify("forall", [{ set, name: "i" }], agree, c));
 }
 
-/** `low..high`. */
 export function interval(low: Sum, high: Sum): SymbolicSet {
   const has = (value: Symbolic): Term => {
     if (value.kind !== "number") throw new OutsideSubset(`${wordFor(value)} in a set of numbers`);
@@ -347,7 +346,7 @@ export function choose(condition: Term, yes: Symbolic, no: Symbolic, c: Vocabula
     );
   }
   const shape = join(shapeOf(yes), shapeOf(no), c);
-  const [a, b] = [fit(shape, yes, c), fit(shape, no, c)];
+  const [a, b] = [coerce(shape, yes, c), coerce(shape, no, c)];
   return chooseParts(condition, a, b, c);
 }
 
@@ -404,7 +403,6 @@ export function combine(
 
 const EMPTY_SET: SymbolicSet = { kind: "set", element: null, has: () => FALSE, listed: [] };
 
-/** `S \X T`. */
 export function product(sets: readonly SymbolicSet[], c: Vocabulary): SymbolicSet {
   if (sets.some(({ element }) => element === null)) return EMPTY_SET;
   const elements = sets.map(({ element }) => element as Shape);

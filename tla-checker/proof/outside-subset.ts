@@ -2,7 +2,7 @@
 
 import { type Span, TlaError } from "../syntax/tree.ts";
 
-/** Something that the proof cannot express. `located` adds the place. */
+/** An expression that the prover cannot translate. `located` adds the source location. */
 export class OutsideSubset extends Error {
   override readonly name = "OutsideSubset";
 }

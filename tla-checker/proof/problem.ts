@@ -1,13 +1,13 @@
-/** A condition as a text of SMT-LIB, satisfiable if the condition fails somewhere. */
+/**
+ * A verification condition as an SMT-LIB query, which is unsatisfiable if the condition is valid.
+ */
 
-import type { Condition, Obligations } from "./conditions.ts";
+import type { Obligations, VerificationCondition } from "./conditions.ts";
 import { STRING_SORT } from "./symbolic.ts";
 import { FALSE, not, type Term, TRUE } from "./term.ts";
 import { type Declaration, symbolOf, type Vocabulary } from "./vocabulary.ts";
 
-/** What to ask a solver. */
 export interface Problem {
-  /** Declarations and assertions. */
   readonly text: string;
   /** The hypotheses by the names that they have in the text, where these are wanted. */
   readonly hypotheses: ReadonlyMap<string, string>;
@@ -15,11 +15,10 @@ export interface Problem {
   readonly asked: readonly string[];
 }
 
-/** What to put into the text beside the condition. */
 export interface ProblemOptions {
-  /** Which hypotheses to take; null for all. Those on the values of variables always count. */
+  /** The hypotheses to include; null for all. Type invariants are always included. */
   readonly using?: readonly string[] | null;
-  /** Take no lemmas: where one is wrong, it would hide what is wrong. */
+  /** Omit the lemmas: a false lemma would hide the counterexample. */
   readonly withoutLemmas?: boolean;
   /** Further assertions. */
   readonly also?: readonly Term[];
@@ -28,34 +27,34 @@ export interface ProblemOptions {
 }
 
 /** The parts of a condition that the solver sees. */
-type Question = Pick<Condition, "hypotheses" | "step" | "assumptions"> & {
+type Query = Pick<VerificationCondition, "hypotheses" | "step" | "assumptions"> & {
   readonly goal: { readonly term: Term };
 };
 
-/** Makes the text. A hypothesis left out can make a proof fail, but never a false one succeed. */
+/** Builds the query. Omitting a hypothesis can make a proof fail, but is never unsound. */
 export function problemOf(
-  { goal, hypotheses, step, assumptions: own }: Question,
+  { goal, hypotheses, step, assumptions: own }: Query,
   { vocabulary, assumptions }: Obligations,
   options: ProblemOptions = {},
 ): Problem {
   const { using = null, withoutLemmas = false, also = [], asked = [] } = options;
   const taken = hypotheses.filter(({ name, term, isLemma = false }) => {
     if (term === TRUE || (isLemma && withoutLemmas)) return false;
-    return using === null || isKind(name) || using.includes(name);
+    return using === null || isTypeInvariant(name) || using.includes(name);
   });
   const names = new Map(taken.map(({ name }, i) => [`h${i}`, name]));
   const parameters = step?.parameters ?? [];
-  const mentions = step?.mentions ?? [];
+  const mentions = step?.groundTerms ?? [];
   const lines = [
     ...sortLines(vocabulary, parameters),
     ...[...vocabulary.declarations.values()].map(declared),
     ...parameters.map(({ name, sort }) => `(declare-const ${name} ${sort})`),
     ...(own ?? assumptions).filter(({ term }) => term !== TRUE).map(({ term }) => assertion(term)),
-    // With a name, the solver can say which it needed; and it is faster.
+    // Named assertions give an unsat core, and are faster.
     ...taken.map(({ term }, i) => `(assert (! ${term.text} :named h${i}))`),
     ...(step?.guards ?? []).filter((term) => term !== TRUE).map(assertion),
     ...also.filter((term) => term !== TRUE).map(assertion),
-    // A predicate without meaning: it only brings the term to the solver's notice.
+    // An uninterpreted predicate, which only offers the term for quantifier instantiation.
     ...[...new Set(mentions.map(({ sort }) => sort))].map(
       (sort) => `(declare-fun ${mentionOf(sort)} (${sort}) Bool)`,
     ),
@@ -73,8 +72,8 @@ export function problemOf(
   };
 }
 
-/** Whether a hypothesis only says what values a variable has. */
-export function isKind(name: string): boolean {
+/** Whether a hypothesis is a type invariant. */
+export function isTypeInvariant(name: string): boolean {
   return / of \w+(?: \(\d+\))?$/.test(name);
 }
 
@@ -90,7 +89,7 @@ function declared({ name, parameters, result }: Declaration): string {
   return `(declare-fun ${name} (${parameters.join(" ")}) ${result})`;
 }
 
-/** The sorts: in a bounded world with all their elements, else of any size. */
+/** The sort declarations: enumerated in a finite universe, else uninterpreted. */
 function sortLines(
   vocabulary: Vocabulary,
   parameters: Parameters<Vocabulary["usedSorts"]>[0],

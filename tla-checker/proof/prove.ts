@@ -1,27 +1,27 @@
-/** Proves a module's invariant, condition by condition, or says what fails and where. */
+/** Proves an inductive invariant by discharging its verification conditions with an SMT solver. */
 
 import { type Limits, LONGEST_DELAY, Preempted, preemptible } from "../preemption.ts";
 import type { Linked } from "../scopes/link.ts";
 import {
-  type Condition,
   type ConditionKind,
-  type Named,
+  type NamedTerm,
   type Obligations,
   obligationsOf,
   type Statement,
+  type VerificationCondition,
 } from "./conditions.ts";
 import {
   type Counterexample,
   findCounterexample,
-  neededIn,
-  type Subject,
+  type ProofTask,
+  unsatCoreIn,
 } from "./counterexample.ts";
 import { problemOf } from "./problem.ts";
 import type { Solver } from "./solver.ts";
 import { checkPremises, type Premise, vacuityOf } from "./vacuity.ts";
 import { Sorts } from "./vocabulary.ts";
 
-/** What became of a condition. */
+/** The result for one verification condition. */
 export interface Outcome {
   readonly kind: ConditionKind;
   readonly action: string;
@@ -32,37 +32,36 @@ export interface Outcome {
 }
 
 /**
- * By `action/goal`, the hypotheses that a condition needs beside what the variables are. The solver
- * is faster with few. A wrong hint costs time, and cannot make a false condition pass.
+ * By `action/goal`, the hypotheses that a condition needs beside the type invariants. The solver is
+ * faster with few. A wrong hint costs time, and cannot make a false condition pass.
  */
 export type Hints = Readonly<Record<string, readonly string[]>>;
 
 export interface ProveOptions extends Limits {
   readonly hints?: Hints;
-  /** What the solver may spend on a condition. */
+  /** The solver's resource limit for one condition. */
   readonly steps?: number;
   readonly onOutcome?: (outcome: Outcome, done: number, all: number) => void;
 }
 
 export interface Proof {
   readonly outcomes: readonly Outcome[];
-  /** All conditions, those not reached too. */
+  /** The number of conditions, including those that were not reached. */
   readonly count: number;
-  readonly assumptions: readonly Named[];
-  /** Asked once every condition is proved; else empty. */
+  readonly assumptions: readonly NamedTerm[];
+  /** The vacuity checks, made once every condition is proved; else empty. */
   readonly premises: readonly Premise[];
   readonly stoppedBy: Preempted["reason"] | null;
   /** Hints that helped, old and new. */
   readonly hints: Hints;
-  /** The solver and its version. */
   readonly solver: string;
 }
 
 /** Steps of Z3 for a condition, some ten seconds. */
 export const STEPS = 5_000_000;
-/** What to try first with all hypotheses: easy conditions need no hint. */
+/** The budget for a first attempt with all hypotheses: easy conditions need no hint. */
 const FEW_STEPS = 300_000;
-const FEWEST_STEPS = 20_000;
+const MIN_STEPS = 20_000;
 
 /**
  * Proves that the invariants of `statement` always hold, with the solver that `open` gives.
@@ -139,21 +138,20 @@ function withLimits(solver: Solver, limits: Limits, spent: number): Solver {
   return { ...solver, check };
 }
 
-/** The key of a condition's hint. */
-export function hintKey({ action, goal }: Condition): string {
+export function hintKey({ action, goal }: VerificationCondition): string {
   return `${action}/${goal.name}`;
 }
 
 class Attempt {
   readonly found: Record<string, readonly string[]> = {};
-  private readonly subject: Subject;
+  private readonly subject: ProofTask;
   private readonly obligations: Obligations;
   private readonly solver: Solver;
   private readonly steps: number;
   private readonly hints: Hints;
 
   constructor(
-    subject: Subject,
+    subject: ProofTask,
     obligations: Obligations,
     solver: Solver,
     steps: number,
@@ -166,7 +164,7 @@ class Attempt {
     this.hints = hints;
   }
 
-  async decide(condition: Condition): Promise<Outcome> {
+  async decide(condition: VerificationCondition): Promise<Outcome> {
     const { kind, action, goal } = condition;
     const about = { kind, action, goal: goal.name };
     if (await this.isProved(condition)) {
@@ -179,11 +177,11 @@ class Attempt {
       this.steps,
     );
     if (counterexample !== null) return { ...about, verdict: "refuted", counterexample };
-    const isProved = await this.isProvedBySmallWorld(condition);
+    const isProved = await this.isProvedByUnsatCore(condition);
     return { ...about, verdict: isProved ? "proved" : "unknown", counterexample: null };
   }
 
-  private async isProved(condition: Condition): Promise<boolean> {
+  private async isProved(condition: VerificationCondition): Promise<boolean> {
     const key = hintKey(condition);
     const hint = this.hints[key];
     if (hint !== undefined && (await this.follows(condition, hint, this.steps))) {
@@ -191,14 +189,14 @@ class Attempt {
       return true;
     }
     // Most expressions have a value by their own guards and the types.
-    if (condition.kind === "definedness" && (await this.follows(condition, [], FEWEST_STEPS)))
+    if (condition.kind === "definedness" && (await this.follows(condition, [], MIN_STEPS)))
       return true;
     return this.follows(condition, null, FEW_STEPS);
   }
 
-  /** What a small world needs is often what all of them need. */
-  private async isProvedBySmallWorld(condition: Condition): Promise<boolean> {
-    const needed = await neededIn(this.subject, condition, this.solver, this.steps);
+  /** The unsat core of a small universe often suffices for the unbounded condition. */
+  private async isProvedByUnsatCore(condition: VerificationCondition): Promise<boolean> {
+    const needed = await unsatCoreIn(this.subject, condition, this.solver, this.steps);
     if (needed !== null && (await this.follows(condition, needed, this.steps))) {
       this.found[hintKey(condition)] = needed;
       return true;
@@ -207,7 +205,7 @@ class Attempt {
   }
 
   private async follows(
-    condition: Condition,
+    condition: VerificationCondition,
     hint: readonly string[] | null,
     steps: number,
   ): Promise<boolean> {

@@ -3,12 +3,11 @@
 import { spawn } from "node:child_process";
 import type { Problem } from "./problem.ts";
 
-/** What a solver found. */
 export interface Answer {
   /** "unsat": there is no such state, so the condition is proved. */
   readonly verdict: "unsat" | "sat" | "unknown";
-  /** Names of hypotheses that suffice, where the problem names them. */
-  readonly needed: readonly string[];
+  /** The unsat core, if the problem names its hypotheses. */
+  readonly unsatCore: readonly string[];
   /** For "sat", the values that were asked for. */
   readonly values: ReadonlyMap<string, string>;
 }
@@ -21,7 +20,6 @@ export interface Solver {
   readonly close: () => Promise<void>;
 }
 
-/** Which solver to use. */
 export type SolverName = "package" | "z3" | "cvc5";
 
 /** The solver cannot be started: the message says what to do. */
@@ -44,7 +42,7 @@ async function openPackage(): Promise<Solver> {
   });
   // Its threads complain when they are ended.
   const { Z3, em } = await init({ printErr: () => {} });
-  // Z3 has two solvers for this. Where one loses its way, the other is often done at once.
+  // Z3 has two solvers for this. Where one diverges, the other often answers at once.
   const check: Solver["check"] = async (problem, steps, signal) => {
     for (const share of [0.1, 1]) {
       for (const make of [Z3.mk_simple_solver, Z3.mk_solver]) {
@@ -59,7 +57,7 @@ async function openPackage(): Promise<Solver> {
   return { name: `Z3 ${Z3.get_full_version().replace(/^Z3 /, "")}`, check, close };
 }
 
-const GAVE_UP: Answer = { verdict: "unknown", needed: [], values: new Map() };
+const GAVE_UP: Answer = { verdict: "unknown", unsatCore: [], values: new Map() };
 
 async function askPackage(
   Z3: Z3Module,
@@ -79,9 +77,9 @@ async function askPackage(
   Z3.solver_set_params(context, solver, parameters);
   // Not eval_smtlib2_string: that may read its text after it was freed.
   Z3.solver_from_string(context, solver, text);
-  const fault = Z3.get_error_code(context);
-  if (fault !== 0) throw new Error(Z3.get_error_msg(context, fault));
-  // Again and again: Z3 forgets an interruption that comes before its thread has begun.
+  const errorCode = Z3.get_error_code(context);
+  if (errorCode !== 0) throw new Error(Z3.get_error_msg(context, errorCode));
+  // Repeated, because Z3 loses an interrupt that arrives before its thread has started.
   const watch = setInterval(() => signal?.aborted === true && Z3.interrupt(context), 100);
   const checked = await Z3.solver_check(context, solver).finally(() => clearInterval(watch));
   const found = signal?.aborted === true ? 0 : checked;
@@ -94,10 +92,10 @@ async function askPackage(
   Z3.solver_dec_ref(context, solver);
   Z3.del_context(context);
   const verdict = found === -1 ? "unsat" : found === 1 ? "sat" : "unknown";
-  return { verdict, needed: neededIn(core, hypotheses), values: valuesIn(model) };
+  return { verdict, unsatCore: unsatCoreIn(core, hypotheses), values: valuesIn(model) };
 }
 
-function neededIn(core: string, hypotheses: Problem["hypotheses"]): readonly string[] {
+function unsatCoreIn(core: string, hypotheses: Problem["hypotheses"]): readonly string[] {
   return [...core.matchAll(/\bh\d+\b/g)].map(([label]) => hypotheses.get(label) as string);
 }
 
@@ -131,7 +129,7 @@ async function openProgram(name: "z3" | "cvc5"): Promise<Solver> {
     if (found === undefined) throw new Error(`${name}: ${output.slice(0, 300)}`);
     return {
       verdict: found === "timeout" ? "unknown" : (found as Answer["verdict"]),
-      needed: found === "unsat" ? neededIn(output, hypotheses) : [],
+      unsatCore: found === "unsat" ? unsatCoreIn(output, hypotheses) : [],
       values: valuesIn(output),
     };
   };

@@ -1,4 +1,4 @@
-/** What to prove of a module, by the names that specifications usually give their parts. */
+/** Finds the initial predicate, next-state relation and invariants, by their conventional names. */
 
 import { dependence, TEMPORAL } from "../scopes/dependence.ts";
 import type { Linked } from "../scopes/link.ts";
@@ -8,12 +8,12 @@ import type { Statement } from "./conditions.ts";
 import { type Formula, opened } from "./conjuncts.ts";
 
 /** `TypeOK`, `TypeInvariant`, `TCTypeOK` and the like. */
-const KINDS = /Type(?:OK|Ok|Inv|Invariant)$|^TypeOKInv$/;
+const TYPE_INVARIANTS = /Type(?:OK|Ok|Inv|Invariant)$|^TypeOKInv$/;
 const INVARIANTS = ["Inv", "IndInv", "Invariant"];
 const LEMMAS = "Lemmas";
 
-/** Names that were given. */
-export interface Given {
+/** Names that the user gave. */
+export interface GivenNames {
   readonly init?: string | undefined;
   readonly next?: string | undefined;
   readonly invariants: readonly string[];
@@ -63,15 +63,15 @@ function partOfSpec({ scope: root, linker }: Linked, part: "init" | "next"): str
 }
 
 /**
- * The statement for what was named. `TypeOK` is always part of it, because it says what values the
- * variables have. @throws TlaError where nothing is named and the usual names are missing.
+ * The statement for the given names. It always includes `TypeOK`, which gives the variables their
+ * types. @throws TlaError if nothing is named and the conventional names are missing.
  */
-export function statementOf(linked: Linked, { init, next, invariants }: Given): Statement {
+export function statementOf(linked: Linked, { init, next, invariants }: GivenNames): Statement {
   const { scope } = linked;
   const isDefined = (name: string) => scope.lookup(name)?.kind === "definition";
   const kinds = [...scope.exported()].flatMap(([name, meaning]) => {
     const isKind = meaning.kind === "definition" && meaning.definition.parameters.length === 0;
-    return isKind && KINDS.test(name) ? [name] : [];
+    return isKind && TYPE_INVARIANTS.test(name) ? [name] : [];
   });
   const chosen = invariants.length > 0 ? invariants : INVARIANTS.filter(isDefined).slice(0, 1);
   if (chosen.length === 0 && kinds.length === 0) {

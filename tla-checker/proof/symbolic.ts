@@ -1,7 +1,7 @@
 /**
- * Values that are not known yet: what an expression of TLA+ stands for in an arbitrary state.
- * Sets, functions and sequences are given by what they answer, so that no theory of sets is needed:
- * `x \in S \cup T` becomes `x \in S \/ x \in T` before the solver sees it.
+ * Symbolic values: the meaning of a TLA+ expression in an arbitrary state. Sets are represented by
+ * their membership predicate, and functions and sequences by application, so no set theory is
+ * needed: `x \in S \cup T` becomes `x \in S \/ x \in T` before the solver sees it.
  */
 
 import { OutsideSubset } from "./outside-subset.ts";
@@ -22,9 +22,9 @@ export interface SymbolicAtom {
   readonly kind: "atom";
   readonly term: Term;
   readonly sort: string;
-  /** What is in it, where it stands for a set: a quorum is an atom with servers. */
+  /** The shape of its members, if it stands for a set: a quorum is an atom with servers. */
   readonly members: Shape | null;
-  /** Set for a constant of which the module does not say what it is: it may be used as a set. */
+  /** Set for a constant without a declared type, which may be used as a set. */
   readonly constant?: string;
 }
 
@@ -75,7 +75,7 @@ export interface SymbolicSequence {
   readonly before?: SymbolicSequence;
 }
 
-/** What values are like: enough to make an arbitrary one. */
+/** The type of a symbolic value: enough to build an arbitrary one. */
 export type Shape =
   | { readonly kind: "truth" }
   | { readonly kind: "number" }
@@ -115,7 +115,6 @@ export function wordFor({ kind, ...value }: { readonly kind: Shape["kind"] }): s
   return sort === STRING_SORT ? "a string" : `an element of ${sort}`;
 }
 
-/** The sort of all strings. */
 export const STRING_SORT = "STRING";
 
 export function shapeOf(value: Symbolic): Shape {

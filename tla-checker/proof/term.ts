@@ -49,7 +49,7 @@ export function variable({ name }: Variable): Term {
   return { text: name, free: new Set([name]) };
 }
 
-/** Each different term once, `neutral` left out; null where one of them is `decisive`. */
+/** Removes duplicates and the identity element `neutral`; null if a term is `decisive`. */
 function distinct(terms: readonly Term[], neutral: Term, decisive: Term): readonly Term[] | null {
   const byText = new Map(terms.map((term) => [term.text, term]));
   byText.delete(neutral.text);
@@ -76,7 +76,7 @@ export function not(term: Term): Term {
 }
 
 /**
- * Quantifiers of the conclusion come to the front. Then the solver looks for terms that match all
+ * Pulls quantifiers of the conclusion to the front (prenex form). Then the solver matches all
  * variables at once; without this, some conditions take minutes.
  */
 export function implies(condition: Term, conclusion: Term): Term {
@@ -131,7 +131,7 @@ function quantified(quantifier: string, variables: readonly Variable[], body: Te
   return { text: `(${quantifier} (${bound}) ${body.text})`, free };
 }
 
-/** A linear sum: `constant` and so many times each term. */
+/** A linear combination of terms, plus `constant`. */
 export interface Sum {
   readonly constant: number;
   readonly parts: ReadonlyMap<string, Part>;
@@ -154,7 +154,6 @@ export function integer(constant: number): Sum {
   return { constant: exact(constant), parts: new Map() };
 }
 
-/** A term of sort Int as a sum. */
 export function summand(term: Term, isNatural = false): Sum {
   return { constant: 0, parts: new Map([[term.text, { term, times: 1, isNatural }]]) };
 }

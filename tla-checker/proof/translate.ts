@@ -1,6 +1,6 @@
 /**
- * Expressions of TLA+ to symbolic values: the evaluator's syntax tree and scopes, another reading.
- * Operators are written out where they are used.
+ * Translates TLA+ expressions to symbolic values, with the evaluator's syntax tree and scopes.
+ * Operators are inlined.
  */
 
 import { dependence } from "../scopes/dependence.ts";
@@ -8,23 +8,30 @@ import { LET, type Linker } from "../scopes/linker.ts";
 import { type Apply, argumentMeaning, checkArity, resolve } from "../scopes/resolve.ts";
 import { type Definition, type Meaning, Scope } from "../scopes/scope.ts";
 import { namesOf } from "../syntax/parts.ts";
-import { type Bound, type Expression, type Selector, type Span, TlaError } from "../syntax/tree.ts";
+import {
+  type Bound,
+  type Expression,
+  type ExpressionOf,
+  type Selector,
+  type Span,
+  TlaError,
+} from "../syntax/tree.ts";
 import { arbitrary, belongs, leafSorts, leavesOf, quantify, type Range } from "./arbitrary.ts";
 import { builtinOperators, number, truth } from "./builtin.ts";
+import { BoundValue, bind, bindAll, type Env, partsOf, primed, withOld } from "./environment.ts";
 import {
   applied,
   asFunction,
   asSequence,
   asSet,
   choose,
+  coerce,
   equal,
-  fit,
   join,
   partAt,
   product,
 } from "./operations.ts";
 import { located, OutsideSubset } from "./outside-subset.ts";
-import { bind, bindAll, Known, type Place, partsOf, primed, withOld } from "./place.ts";
 import {
   type Field,
   type Shape,
@@ -35,21 +42,18 @@ import {
   wordFor,
 } from "./symbolic.ts";
 import { and, FALSE, integer, not, or, type Term, TRUE } from "./term.ts";
-import { elementNamed } from "./unknown.ts";
+import { elementNamed } from "./uninterpreted.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
-type Of<K extends Expression["kind"]> = Extract<Expression, { kind: K }>;
-
-/** What a constant stands for. */
 export type ValueOfConstant = (name: string) => Symbolic;
 
-/** A term that an action speaks of, with its sort. */
-export interface Mention {
+/** A ground term of an action, with its sort. */
+export interface GroundTerm {
   readonly term: Term;
   readonly sort: string;
 }
 
-/** Something that is no element of a set. */
+/** A value chosen from outside a set. */
 export interface Other {
   readonly scope: Scope;
   readonly isOther: Term;
@@ -59,8 +63,8 @@ export interface Other {
 export class Translator {
   readonly c: Vocabulary;
   readonly linker: Linker;
-  /** Terms that an action speaks of first: the solver has to be told to look at them. */
-  mentions: Mention[] | null = null;
+  /** New ground terms of an action, which the solver needs for quantifier instantiation. */
+  groundTerms: GroundTerm[] | null = null;
   /** Values that CHOOSE took from outside a set, and that they are outside. */
   readonly others = new Map<string, Other>();
   private readonly constant: ValueOfConstant;
@@ -72,98 +76,96 @@ export class Translator {
   }
 
   /** @throws TlaError for what is outside the subset, with its place. */
-  evaluate(e: Expression, place: Place): Symbolic {
-    return located(e.at, () => this.read(e, place));
+  evaluate(e: Expression, env: Env): Symbolic {
+    return located(e.at, () => this.read(e, env));
   }
 
-  truth(e: Expression, place: Place): Term {
-    const value = this.evaluate(e, place);
+  truth(e: Expression, env: Env): Term {
+    const value = this.evaluate(e, env);
     if (value.kind === "truth") return value.term;
     throw new TlaError(`expected TRUE or FALSE, but this is ${wordFor(value)}`, e.at);
   }
 
-  private read(e: Expression, place: Place): Symbolic {
+  private read(e: Expression, env: Env): Symbolic {
     switch (e.kind) {
       case "number":
         return number(integer(e.value));
       case "string":
         return { kind: "atom", term: this.c.string(e.value), sort: STRING_SORT, members: null };
       case "apply":
-        return this.apply(e, place);
+        return this.apply(e, env);
       case "at":
-        return this.meaning(place.scope.lookup("@"), "@", place);
+        return this.meaning(env.scope.lookup("@"), "@", env);
       case "and":
-        return truth(and(...e.operands.map((operand) => this.truth(operand, place))));
+        return truth(and(...e.operands.map((operand) => this.truth(operand, env))));
       case "or":
-        return truth(or(...e.operands.map((operand) => this.truth(operand, place))));
+        return truth(or(...e.operands.map((operand) => this.truth(operand, env))));
       case "if":
-        return this.choose(e.condition, e.then, () => this.evaluate(e.else, place), place);
+        return this.choose(e.condition, e.then, () => this.evaluate(e.else, env), env);
       case "case":
-        return this.cases(e, place);
+        return this.cases(e, env);
       case "let":
-        return this.evaluate(e.body, this.opened(e, place));
+        return this.evaluate(e.body, this.opened(e, env));
       case "forall":
       case "exists":
-        return truth(
-          this.quantified(e.kind, e.bounds, place, (inner) => this.truth(e.body, inner)),
-        );
+        return truth(this.quantified(e.kind, e.bounds, env, (inner) => this.truth(e.body, inner)));
       case "prime":
-        return this.evaluate(e.operand, primed(place));
+        return this.evaluate(e.operand, primed(env));
       case "unchanged": {
-        const after = primed(place);
-        const [now, next] = [this.evaluate(e.operand, place), this.evaluate(e.operand, after)];
+        const after = primed(env);
+        const [now, next] = [this.evaluate(e.operand, env), this.evaluate(e.operand, after)];
         return truth(equal(next, now, this.c));
       }
       default:
-        return this.collection(e, place);
+        return this.collection(e, env);
     }
   }
 
   /** Sets, functions, records and tuples. */
-  private collection(e: Expression, place: Place): Symbolic {
+  private collection(e: Expression, env: Env): Symbolic {
     switch (e.kind) {
       case "set":
-        return this.listedSet(e.elements.map((element) => this.evaluate(element, place)));
+        return this.listedSet(e.elements.map((element) => this.evaluate(element, env)));
       case "set-filter": {
-        const set = this.set(e.set, place);
+        const set = this.set(e.set, env);
         const has = (value: Symbolic) =>
-          and(set.has(value), this.truth(e.condition, bind(place, e.pattern, value)));
+          and(set.has(value), this.truth(e.condition, bind(env, e.pattern, value)));
         const { element, isNatural = false } = set;
         return { kind: "set", element, has, isNatural };
       }
       case "set-map":
-        return this.setMap(e, place);
+        return this.setMap(e, env);
       case "function":
-        return this.functionOver(e, place);
+        return this.functionOver(e, env);
       case "function-set":
-        return this.functionSet(e, place);
+        return this.functionSet(e, env);
       case "index":
-        return this.index(e, place);
+        return this.index(e, env);
       case "record": {
         const fields = e.fields.map(({ name, value }): [string, Field] => [
           name,
-          { value: this.evaluate(value, place), present: TRUE },
+          { value: this.evaluate(value, env), present: TRUE },
         ]);
         return { kind: "record", fields: new Map(fields) };
       }
       case "record-set":
-        return this.recordSet(e, place);
+        return this.recordSet(e, env);
       case "field":
-        return fieldOf(this.evaluate(e.record, place), e.name).value;
+        return fieldOf(this.evaluate(e.record, env), e.name).value;
       case "except":
         return e.updates.reduce(
-          (value, { path, value: given }) => this.update(value, path, given, place),
-          this.evaluate(e.function, place),
+          (value, { path, value: given }) => this.update(value, path, given, env),
+          this.evaluate(e.function, env),
         );
       case "tuple":
-        return { kind: "tuple", elements: e.elements.map((each) => this.evaluate(each, place)) };
+        return { kind: "tuple", elements: e.elements.map((each) => this.evaluate(each, env)) };
       case "product":
         return product(
-          e.factors.map((factor) => this.set(factor, place)),
+          e.factors.map((factor) => this.set(factor, env)),
           this.c,
         );
       case "choose":
-        return this.chooseOther(e, place);
+        return this.chooseOther(e, env);
       case "unsupported":
         throw new OutsideSubset(e.what);
       default:
@@ -172,28 +174,28 @@ export class Translator {
   }
 
   /** `CHOOSE x : x \notin S`, the usual way to name something that is no element of S. */
-  private chooseOther({ pattern, set, body, at }: Of<"choose">, place: Place): Symbolic {
+  private chooseOther({ pattern, set, body, at }: ExpressionOf<"choose">, env: Env): Symbolic {
     const [left, base] = body.kind === "apply" && body.name === "\\notin" ? body.arguments : [];
     const isOther =
       set === null && left?.kind === "apply" && pattern.kind === "identifier" && base !== undefined;
-    if (!isOther || left.name !== pattern.name || dependence(base, place.scope) !== 0) {
+    if (!isOther || left.name !== pattern.name || dependence(base, env.scope) !== 0) {
       throw new OutsideSubset("CHOOSE: declare a CONSTANT, and ASSUME what is known of it");
     }
     const name = `other:${at.line}.${at.column}`;
     const value = elementNamed(name, this.c);
     const known = this.others.get(name);
-    if (known?.scope === place.scope) return value;
+    if (known?.scope === env.scope) return value;
     // One constant stands for the value, so every use must be about the same set.
-    const term = not(this.set(base, place).has(value));
+    const term = not(this.set(base, env).has(value));
     if (term.free.size > 0 || (known !== undefined && known.isOther.text !== term.text)) {
       throw new OutsideSubset("CHOOSE outside a set that depends on a parameter");
     }
-    this.others.set(name, { scope: place.scope, at, isOther: term });
+    this.others.set(name, { scope: env.scope, at, isOther: term });
     return value;
   }
 
-  set(e: Expression, place: Place): SymbolicSet {
-    const value = this.evaluate(e, place);
+  set(e: Expression, env: Env): SymbolicSet {
+    const value = this.evaluate(e, env);
     try {
       return asSet(value, this.c);
     } catch (error) {
@@ -201,91 +203,90 @@ export class Translator {
     }
   }
 
-  private choose(test: Expression, yes: Expression, no: () => Symbolic, place: Place): Symbolic {
-    const condition = this.truth(test, place);
-    if (condition === TRUE) return this.evaluate(yes, place);
-    return condition === FALSE ? no() : choose(condition, this.evaluate(yes, place), no(), this.c);
+  private choose(test: Expression, yes: Expression, no: () => Symbolic, env: Env): Symbolic {
+    const condition = this.truth(test, env);
+    if (condition === TRUE) return this.evaluate(yes, env);
+    return condition === FALSE ? no() : choose(condition, this.evaluate(yes, env), no(), this.c);
   }
 
-  private cases({ arms, other }: Of<"case">, place: Place): Symbolic {
+  private cases({ arms, other }: ExpressionOf<"case">, env: Env): Symbolic {
     const next = (i: number): Symbolic => {
       const arm = arms[i];
-      if (arm === undefined) return this.evaluate(other as Expression, place);
+      if (arm === undefined) return this.evaluate(other as Expression, env);
       // Without OTHER, a definedness condition shows that some arm is true.
-      if (i === arms.length - 1 && other === null) return this.evaluate(arm.value, place);
-      return this.choose(arm.guard, arm.value, () => next(i + 1), place);
+      if (i === arms.length - 1 && other === null) return this.evaluate(arm.value, env);
+      return this.choose(arm.guard, arm.value, () => next(i + 1), env);
     };
     return next(0);
   }
 
-  /** The place inside a LET. */
-  opened(e: Of<"let">, place: Place): Place {
-    const scope = new Scope(place.scope);
+  /** The environment inside a LET. */
+  opened(e: ExpressionOf<"let">, env: Env): Env {
+    const scope = new Scope(env.scope);
     this.linker.readUnits(e.definitions, scope, LET, null);
-    return { ...place, scope };
+    return { ...env, scope };
   }
 
   /** What a defined operator or a parameter stands for; null for other names. */
-  expansion(e: Apply, place: Place): readonly [Expression, Place] | null {
-    const meaning = resolve(e, place.scope);
+  expansion(e: Apply, env: Env): readonly [Expression, Env] | null {
+    const meaning = resolve(e, env.scope);
     switch (meaning?.kind) {
       case "definition":
-        return [meaning.definition.body, this.entered(meaning.definition, e, place)];
+        return [meaning.definition.body, this.entered(meaning.definition, e, env)];
       case "alias":
-        return this.applyGiven(meaning, e, place);
+        return this.applyGiven(meaning, e, env);
       case "lazy":
-        return [meaning.expression, { ...place, scope: meaning.scope }];
+        return [meaning.expression, { ...env, scope: meaning.scope }];
       default:
         return null;
     }
   }
 
-  private apply(e: Apply, place: Place): Symbolic {
-    const expansion = this.expansion(e, place);
+  private apply(e: Apply, env: Env): Symbolic {
+    const expansion = this.expansion(e, env);
     if (expansion !== null) return this.evaluate(...expansion);
-    const meaning = resolve(e, place.scope);
+    const meaning = resolve(e, env.scope);
     if (meaning !== undefined && meaning.kind !== "standard") {
-      return this.meaning(meaning, e.name, place);
+      return this.meaning(meaning, e.name, env);
     }
     const operator = builtinOperators[e.name];
     if (operator === undefined) throw new OutsideSubset(`the operator ${e.name}`);
-    if (this.mentions !== null && e.name === "\\cup") this.mentionAdded(e, place);
+    if (this.groundTerms !== null && e.name === "\\cup") this.mentionAdded(e, env);
     return operator(
-      e.arguments.map((argument) => this.evaluate(argument, place)),
+      e.arguments.map((argument) => this.evaluate(argument, env)),
       this.c,
     );
   }
 
-  /** The place inside an operator: its parameters stand for the arguments. */
-  entered(definition: Definition, e: Apply, place: Place): Place {
+  /** The environment inside an operator: its parameters stand for the arguments. */
+  entered(definition: Definition, e: Apply, env: Env): Env {
     const { name, parameters, isRecursive, body, scope } = definition;
     if (isRecursive || (body.kind === "function" && body.self !== undefined)) {
       throw new OutsideSubset(`the recursive definition of ${name}`);
     }
     checkArity(name, parameters.length, e.arguments.length, e.at);
     const given = parameters.map((parameter, i): readonly [string, Meaning] => {
-      const argument = { expression: e.arguments[i] as Expression, scope: place.scope };
+      const argument = { expression: e.arguments[i] as Expression, scope: env.scope };
       return [parameter.name, argumentMeaning(parameter, argument, false, null)];
     });
-    return { ...place, scope: given.length === 0 ? scope : scope.with(given) };
+    return { ...env, scope: given.length === 0 ? scope : scope.with(given) };
   }
 
-  /** An operator that was given as an argument. */
   private applyGiven(
     { expression, scope }: Extract<Meaning, { kind: "alias" }>,
     e: Apply,
-    place: Place,
-  ): readonly [Expression, Place] {
+    env: Env,
+  ): readonly [Expression, Env] {
     const names =
       expression.kind === "lambda"
         ? expression.parameters
         : e.arguments.map((_, i) => `argument ${i + 1}`);
     // By name, not by value: the operator may prime its parameter.
     const given = names.map((name, i): readonly [string, Meaning] => {
-      const argument = { expression: e.arguments[i] as Expression, scope: place.scope };
+      const argument = { expression: e.arguments[i] as Expression, scope: env.scope };
       return [name, argumentMeaning({ name, arity: 0 }, argument, false, null)];
     });
-    const inner = { ...place, scope: scope.with(given) };
+    const inner = { ...env, scope: scope.with(given) };
     if (expression.kind === "lambda") return [expression.body, inner];
     if (expression.kind !== "apply" || names.length === 0) return [expression, inner];
     const applied = names.map((name, i) => {
@@ -295,14 +296,14 @@ export class Translator {
     return [{ ...expression, arguments: applied }, inner];
   }
 
-  private meaning(meaning: Meaning | undefined, name: string, place: Place): Symbolic {
+  private meaning(meaning: Meaning | undefined, name: string, env: Env): Symbolic {
     switch (meaning?.kind) {
       case "placeholder":
-        if (!(meaning instanceof Known)) break;
-        if (meaning.state === null || meaning.state === place.now) return meaning.value;
+        if (!(meaning instanceof BoundValue)) break;
+        if (meaning.state === null || meaning.state === env.now) return meaning.value;
         throw new OutsideSubset(`${name} under a prime`);
       case "variable": {
-        const value = place.now.get(meaning.index);
+        const value = env.now.get(meaning.index);
         if (value !== undefined) return value;
         throw new OutsideSubset(`${name} before it has a value`);
       }
@@ -323,8 +324,8 @@ export class Translator {
     return { kind: "set", element, has, listed };
   }
 
-  private recordSet({ fields }: Of<"record-set">, place: Place): SymbolicSet {
-    const sets = fields.map(({ name, value }) => ({ name, set: this.set(value, place) }));
+  private recordSet({ fields }: ExpressionOf<"record-set">, env: Env): SymbolicSet {
+    const sets = fields.map(({ name, value }) => ({ name, set: this.set(value, env) }));
     const shapes = sets.map(({ name, set }) => {
       if (set.element === null) throw new OutsideSubset(`the field ${name} without values`);
       return [name, { shape: set.element, isOptional: false }] as const;
@@ -341,13 +342,13 @@ export class Translator {
     return { kind: "set", element: { kind: "record", fields: new Map(shapes) }, has };
   }
 
-  /** `{e : x \in S}`: where `e` shows x as it is, x is read off the value that is asked for. */
-  private setMap(e: Of<"set-map">, place: Place): SymbolicSet {
+  /** `{e : x \in S}`: if `e` contains x unchanged, membership reads x off the candidate element. */
+  private setMap(e: ExpressionOf<"set-map">, env: Env): SymbolicSet {
     const { c } = this;
-    const ranges = this.ranges(e.bounds, place);
+    const ranges = this.ranges(e.bounds, env);
     if (ranges.some(({ set }) => set.element === null)) return this.listedSet([]);
     const made = ranges.map(({ set, name }) => arbitrary(set, name, c));
-    const inside = (values: readonly Symbolic[]) => bindAll(place, e.bounds, values);
+    const inside = (values: readonly Symbolic[]) => bindAll(env, e.bounds, values);
     const element = shapeOf(this.evaluate(e.value, inside(made.map(({ value }) => value))));
     const pattern = this.evaluate(e.value, inside(made.map(({ value }) => value)));
     const has = (value: Symbolic): Term => {
@@ -362,9 +363,9 @@ export class Translator {
     return { kind: "set", element, has };
   }
 
-  private ranges(bounds: readonly Bound[], place: Place): readonly Range[] {
+  private ranges(bounds: readonly Bound[], env: Env): readonly Range[] {
     return bounds.flatMap(({ patterns, set }) => {
-      const value = this.set(set, place);
+      const value = this.set(set, env);
       return patterns.map((pattern) => ({ set: value, name: namesOf(pattern).join("_") }));
     });
   }
@@ -372,21 +373,21 @@ export class Translator {
   quantified(
     quantifier: "forall" | "exists",
     bounds: readonly Bound[],
-    place: Place,
-    body: (place: Place) => Term,
+    env: Env,
+    body: (env: Env) => Term,
   ): Term {
-    const ranges = this.ranges(bounds, place);
-    return quantify(quantifier, ranges, (values) => body(bindAll(place, bounds, values)), this.c);
+    const ranges = this.ranges(bounds, env);
+    return quantify(quantifier, ranges, (values) => body(bindAll(env, bounds, values)), this.c);
   }
 
-  /** Parameters of an action: arbitrary elements, and what their sets demand. */
-  parameters(bounds: readonly Bound[], place: Place) {
-    const ranges = this.ranges(bounds, place);
+  /** Skolemises the parameters of an action: fresh constants, with their membership guards. */
+  parameters(bounds: readonly Bound[], env: Env) {
+    const ranges = this.ranges(bounds, env);
     const made = ranges.map(({ set, name }) => arbitrary(set, name, this.c, true));
     const guards = made.map(({ value }, i) => belongs(value, (ranges[i] as Range).set, this.c));
     const values = made.map(({ value }) => value);
     return {
-      place: bindAll(place, bounds, values),
+      env: bindAll(env, bounds, values),
       variables: made.flatMap(({ variables }) => variables),
       guard: and(...guards),
     };
@@ -394,9 +395,9 @@ export class Translator {
 
   // Functions.
 
-  private functionOver({ bounds, value, self }: Of<"function">, place: Place): Symbolic {
+  private functionOver({ bounds, value, self }: ExpressionOf<"function">, env: Env): Symbolic {
     if (self !== undefined) throw new OutsideSubset(`the recursive function ${self}`);
-    const ranges = this.ranges(bounds, place);
+    const ranges = this.ranges(bounds, env);
     const [only] = ranges as [Range];
     const domain =
       ranges.length === 1
@@ -407,14 +408,14 @@ export class Translator {
           );
     const apply = (argument: Symbolic): Symbolic => {
       const given = ranges.length === 1 ? [argument] : partsOf(argument);
-      return this.evaluate(value, bindAll(place, bounds, given));
+      return this.evaluate(value, bindAll(env, bounds, given));
     };
     const { value: some } = arbitrary(domain, "x", this.c);
     return { kind: "function", domain, range: shapeOf(apply(some)), apply };
   }
 
-  private functionSet(e: Of<"function-set">, place: Place): SymbolicSet {
-    const [domain, range] = [this.set(e.domain, place), this.set(e.range, place)];
+  private functionSet(e: ExpressionOf<"function-set">, env: Env): SymbolicSet {
+    const [domain, range] = [this.set(e.domain, env), this.set(e.range, env)];
     if (range.element === null) throw new OutsideSubset("functions without values");
     const element: Shape = { kind: "function", domain, range: range.element, isDomainFixed: true };
     const has = (value: Symbolic): Term => {
@@ -426,35 +427,30 @@ export class Translator {
     return { kind: "set", element, has };
   }
 
-  private index(e: Of<"index">, place: Place): Symbolic {
-    const f = this.evaluate(e.function, place);
-    return applied(f, this.argument(e.arguments, place), this.c);
+  private index(e: ExpressionOf<"index">, env: Env): Symbolic {
+    const f = this.evaluate(e.function, env);
+    return applied(f, this.argument(e.arguments, env), this.c);
   }
 
   /** The argument of `f[a]`, or of `f[a, b]`, which is `f[<<a, b>>]`. */
-  argument(given: readonly Expression[], place: Place): Symbolic {
-    const elements = given.map((each) => this.evaluate(each, place));
+  argument(given: readonly Expression[], env: Env): Symbolic {
+    const elements = given.map((each) => this.evaluate(each, env));
     return elements.length === 1 ? (elements[0] as Symbolic) : { kind: "tuple", elements };
   }
 
   /** `[f EXCEPT !path = given]`. */
-  update(
-    f: Symbolic,
-    [step, ...rest]: readonly Selector[],
-    given: Expression,
-    place: Place,
-  ): Symbolic {
+  update(f: Symbolic, [step, ...rest]: readonly Selector[], given: Expression, env: Env): Symbolic {
     if (step === undefined) {
-      return this.evaluate(given, withOld(place, f));
+      return this.evaluate(given, withOld(env, f));
     }
     if (step.kind === "field") {
       const { value, present } = fieldOf(f, step.name);
-      const updated = { value: this.update(value, rest, given, place), present };
+      const updated = { value: this.update(value, rest, given, env), present };
       const { fields } = f as Extract<Symbolic, { kind: "record" }>;
       return { kind: "record", fields: new Map([...fields, [step.name, updated]]) };
     }
-    const key = this.argument(step.arguments, place);
-    const value = this.update(applied(f, key, this.c), rest, given, place);
+    const key = this.argument(step.arguments, env);
+    const value = this.update(applied(f, key, this.c), rest, given, env);
     this.mentionLast(value);
     if (f.kind === "sequence" || f.kind === "tuple") {
       const sequence = asSequence(f, this.c);
@@ -470,24 +466,24 @@ export class Translator {
   // Mentions.
 
   /** An element that an action adds to a set. */
-  private mentionAdded(e: Apply, place: Place): void {
+  private mentionAdded(e: Apply, env: Env): void {
     const [set, added] = e.arguments as [Expression, Expression];
     if (added.kind !== "set") return;
-    const before = this.set(set, place);
+    const before = this.set(set, env);
     for (const element of added.elements) {
-      const term = before.has(this.evaluate(element, place));
-      this.mentions?.push({ term, sort: "Bool" });
+      const term = before.has(this.evaluate(element, env));
+      this.groundTerms?.push({ term, sort: "Bool" });
     }
   }
 
-  /** The place at the end of a sequence, where an action may have appended. */
+  /** The last index of a sequence, where an action may have appended. */
   private mentionLast(value: Symbolic): void {
-    if (this.mentions === null || value.kind !== "sequence" || value.element === null) return;
+    if (this.groundTerms === null || value.kind !== "sequence" || value.element === null) return;
     if (value.before === undefined || value.before.element === null) return;
-    const old = fit(value.element, value.before.at(value.length), this.c);
+    const old = coerce(value.element, value.before.at(value.length), this.c);
     const sorts = leafSorts(value.element);
     const terms = leavesOf(old, value.element);
-    this.mentions.push(...terms.map((term, i) => ({ term, sort: sorts[i] as string })));
+    this.groundTerms.push(...terms.map((term, i) => ({ term, sort: sorts[i] as string })));
   }
 }
 

@@ -1,12 +1,12 @@
 /** Vacuity: every invariant holds where the assumptions or the initial predicate cannot be true. */
 
 import type { Case } from "./actions.ts";
-import type { Named, Obligations } from "./conditions.ts";
+import type { NamedTerm, Obligations } from "./conditions.ts";
 import { problemOf } from "./problem.ts";
 import type { Solver } from "./solver.ts";
 import { FALSE } from "./term.ts";
 
-/** Whether some constants and some state make a premise of the proof true. */
+/** Whether a premise of the proof is satisfiable. */
 export interface Premise {
   readonly kind: "assumptions" | "init" | "action";
   readonly name: string;
@@ -14,20 +14,20 @@ export interface Premise {
 }
 
 /** A solver finds a model of quantified formulas soon, or hardly ever. */
-const MOST_STEPS = 20_000;
+const MAX_STEPS = 20_000;
 
-/** Asks about the assumptions, about `init`, and about each action under the invariant. */
+/** Checks satisfiability of the assumptions, of `init`, and of each action under the invariant. */
 export async function checkPremises(
   obligations: Obligations,
   init: string,
   solver: Solver,
   steps: number,
 ): Promise<readonly Premise[]> {
-  const ask = async (cases: readonly (Case | null)[], hypotheses: readonly Named[]) => {
+  const ask = async (cases: readonly (Case | null)[], hypotheses: readonly NamedTerm[]) => {
     let result: Premise["verdict"] = "unsatisfiable";
     for (const step of cases) {
       const problem = problemOf({ goal: { term: FALSE }, hypotheses, step }, obligations);
-      const { verdict } = await solver.check(problem, Math.min(steps, MOST_STEPS));
+      const { verdict } = await solver.check(problem, Math.min(steps, MAX_STEPS));
       if (verdict === "sat") return "satisfiable";
       if (verdict === "unknown") result = "unknown";
     }
@@ -46,7 +46,7 @@ export async function checkPremises(
   return premises;
 }
 
-/** Why a proof says nothing; null if no such reason is known. */
+/** Why a proof is vacuous; null if no reason is known. */
 export function vacuityOf(premises: readonly Premise[]): string | null {
   const isFalse = ({ verdict }: Premise) => verdict === "unsatisfiable";
   const first = premises.find(isFalse);

@@ -1,10 +1,10 @@
-/** The sorts and functions that a proof speaks of. */
+/** The SMT signature of a proof: its sorts and uninterpreted functions. */
 
 import { OutsideSubset } from "./outside-subset.ts";
 import { STRING_SORT } from "./symbolic.ts";
 import { application, type Term, TRUE, type Variable } from "./term.ts";
 
-/** A bounded world, in which quantifiers are written out: for counterexamples. */
+/** A finite universe, in which quantifiers are expanded: for counterexamples. */
 export interface Universe {
   /** The elements of each sort. */
   readonly atoms: number;
@@ -12,7 +12,7 @@ export interface Universe {
   readonly numbers: number;
 }
 
-/** A function that the solver interprets. */
+/** An uninterpreted function. */
 export interface Declaration {
   readonly name: string;
   readonly parameters: readonly string[];
@@ -20,8 +20,8 @@ export interface Declaration {
 }
 
 /**
- * Which constants have elements in common. `Server` and `Client` are different sorts until the
- * module compares their elements, or puts them into one set.
+ * A union-find of the constants that share a sort. `Server` and `Client` are different sorts until
+ * the module compares their elements, or puts them into one set.
  */
 export class Sorts {
   /** Constants without a declared kind that the module uses as sets. */
@@ -45,7 +45,7 @@ export class Sorts {
   join(a: string, b: string): void {
     const [first, second] = [this.of(a), this.of(b)];
     if (first === second) return;
-    // Strings keep their name, so that messages can speak of them.
+    // Strings keep their name, so that messages can refer to them.
     const [kept, gone] = second === STRING_SORT ? [second, first] : [first, second];
     this.parents.set(gone, kept);
     this.haveChanged = true;
@@ -58,7 +58,6 @@ export class Sorts {
   }
 }
 
-/** Collects declarations and gives names. */
 export class Vocabulary {
   readonly sorts: Sorts;
   readonly universe: Universe | null;
@@ -69,7 +68,7 @@ export class Vocabulary {
   usesInt = false;
   /** Constants with `ASSUME S # {}`. */
   readonly nonEmpty = new Set<string>();
-  /** How many values a bounded world has written out. */
+  /** How many values a finite universe has enumerated. */
   expanded = 0;
   private readonly boundSorts = new Set<string>();
   private names = 0;
@@ -114,7 +113,7 @@ export class Vocabulary {
     return this.nonEmpty.has(constant) ? TRUE : this.apply(`nonempty:${constant}`, [], [], "Bool");
   }
 
-  /** The elements of a sort in a bounded world. */
+  /** The elements of a sort in a finite universe. */
   elements(sort: string): readonly Term[] {
     const strings = sort === STRING_SORT ? [...this.strings].map((text) => this.string(text)) : [];
     if (sort === STRING_SORT && this.sorts.isAlone(sort)) return strings;

@@ -1,6 +1,6 @@
 /**
- * What an expression depends on, found without evaluating it. TLA+ calls it the level of an
- * expression (Specifying Systems §17.2): constant, state or action.
+ * The static dependencies of an expression. TLA+ calls this its level (Specifying Systems §17.2):
+ * constant, state or action.
  */
 
 import { partsOf, partsOfUnits } from "../syntax/parts.ts";
@@ -10,17 +10,16 @@ import type { Definition, Lazy, Meaning, Scope } from "./scope.ts";
 
 /** It reads variables. */
 export const STATE = 1;
-/** It reads primed variables, so it speaks of a pair of states. */
+/** It reads primed variables, so it refers to a pair of states. */
 export const ACTION = 2;
 /** It reads names that a binder around it, or an operator's parameter, gives a value. */
 export const LOCAL = 4;
 /** It is more than a value: a temporal formula. */
 export const TEMPORAL = 8;
 
-/** Standard operators whose every evaluation counts. */
+/** Impure standard operators, which are never cached. */
 const IMPURE = new Set(["Print", "PrintT", "TLCGet", "TLCSet", "RandomElement", "JavaTime"]);
 
-/** Whether a standard operator may have another value each time. */
 export function isImpure(name: string): boolean {
   return IMPURE.has(name);
 }
@@ -42,7 +41,7 @@ export function dependence(e: Expression, scope: Scope): number {
   for (const { expression, bound } of partsOf(e)) {
     bits |= dependence(expression, withPlaceholders(scope, bound));
   }
-  // ENABLED speaks of one state, whatever its action says of the next.
+  // ENABLED refers to one state, whatever its action says of the next.
   if (e.kind === "enabled") bits = (bits & ~ACTION) | STATE;
   // What is given for a parameter may be a variable.
   if (e.kind === "prime" && (bits & (STATE | PARAMETER)) !== 0) bits |= ACTION | STATE;
@@ -141,7 +140,7 @@ export function dependenceOfDefinition(definition: Definition): number {
   return bits;
 }
 
-/** Whether evaluating a definition can come back to it. */
+/** Whether a definition is directly or indirectly recursive. */
 export function usesItself(definition: Definition): boolean {
   const seen = new Set<string>();
   const visit = (e: Expression, scope: Scope): boolean => {

@@ -1,6 +1,6 @@
 /**
- * Where the values of bound names are: each piece of code that runs by itself has a frame with a
- * slot for each name, and knows the frame around it.
+ * Frames hold the values of bound names. Each routine has a frame with one slot per name, and a
+ * static link to the enclosing frame.
  */
 
 /** Not yet computed: what a slot of a frame holds before its first use. */
@@ -20,13 +20,11 @@ export class Routine {
     this.depth = parent === null ? 0 : parent.depth + 1;
   }
 
-  /** A slot that nothing else in this routine uses. */
   allocate(): number {
     this.slots += 1;
     return this.slots - 1;
   }
 
-  /** A frame for this routine within `parent`. */
   frame(parent: Frame | null): Frame {
     const frame = new Array<unknown>(this.slots).fill(UNSET);
     frame[0] = parent;

@@ -9,7 +9,6 @@ import { withNamedParts } from "./named-parts.ts";
 import { checkReplacements, Overrides } from "./overrides.ts";
 import type { Scope } from "./scope.ts";
 
-/** A module with everything it needs, and its scope with what a configuration assigns. */
 export interface Linked {
   readonly linker: Linker;
   readonly scope: Scope;

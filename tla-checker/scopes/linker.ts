@@ -16,7 +16,6 @@ import {
 import type { Overrides } from "./overrides.ts";
 import { type Definition, type InnerModule, type Mark, type Meaning, Scope } from "./scope.ts";
 
-/** An assumption, and the scope to evaluate it in. */
 export interface Assumption {
   readonly name: string | null;
   readonly body: Expression;
@@ -24,11 +23,11 @@ export interface Assumption {
   readonly at: Span;
 }
 
-/** What the modules of one model amount to. */
+/** Links the modules of one model. */
 export class Linker {
   /** The names of all variables, in the order of their declaration. */
   readonly variables: string[] = [];
-  /** The constants that nothing gave a value. */
+  /** The constants without a value. */
   readonly unassigned: { readonly name: string; readonly at: Span }[] = [];
   readonly assumptions: Assumption[] = [];
   private readonly find: FindModule;
@@ -73,7 +72,7 @@ export class Linker {
   private readModule(module: Module, scope: Scope, given: Given | null): void {
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);
-      // What is extended takes part in the substitution, so it is read anew.
+      // What is extended takes part in the substitution, so it is read again.
       const other =
         inner !== undefined
           ? this.readInner(inner, given)
@@ -91,7 +90,6 @@ export class Linker {
     return scope;
   }
 
-  /** Adds what `units` declare and define to `scope`. */
   readUnits(units: readonly Unit[], scope: Scope, module: string, given: Given | null): void {
     const recursive = new Set<string>();
     for (const unit of units) {
@@ -262,7 +260,6 @@ function replacedByTlc(unit: DefiningUnit, module: string): Meaning | null {
 
 type DefiningUnit = Extract<Unit, { kind: "operator" | "function-definition" }>;
 
-/** The definition that a unit makes in `scope`. */
 function definitionOf(
   unit: DefiningUnit,
   scope: Scope,

@@ -1,8 +1,8 @@
 /**
- * What a configuration puts in the place of constants and definitions, and where it reaches:
- * `name <- ...` and `name = ...` replace what the root module sees, `name <- [M] ...` what module
- * M sees. Either way the definition itself is replaced, for all modules that use it. Specifying
- * Systems §14.7.1; where that leaves something open, as TLC does.
+ * A configuration's overrides of constants and definitions, and their reach: `name <- ...` and
+ * `name = ...` replace what the root module sees, `name <- [M] ...` what module M sees. Either way
+ * the definition itself is replaced, for all modules that use it. Specifying Systems §14.7.1; where
+ * that leaves something open, as TLC does.
  */
 
 import { baseOperators, standardModules } from "../standard/index.ts";
@@ -11,14 +11,12 @@ import { type Expression, type FindModule, TlaError } from "../syntax/tree.ts";
 import { finiteSet, modelValue, tlaString, type Value } from "../values/index.ts";
 import type { Meaning, Scope } from "./scope.ts";
 
-/** What stands for a definition. */
 export interface Replaced {
   readonly meaning: Meaning;
   /** It was `name <- [M] ...`, which reaches the copies by INSTANCE too. */
   readonly isScoped: boolean;
 }
 
-/** The replacements of one configuration, for the linker. */
 export class Overrides {
   private readonly visible = new Map<string, Meaning>();
   private readonly definitions = new Map<string, Replaced>();
@@ -27,7 +25,7 @@ export class Overrides {
   /** What is read from `config`; @throws TlaError for a replacement of what does not exist. */
   constructor(root: string, find: FindModule, config: ModelConfig) {
     const modules = { find, root };
-    // A value for what nobody declares changes nothing.
+    // A value for an undeclared constant has no effect.
     for (const { name, module, value } of config.constants) {
       this.add(name, module, { kind: "value", value: configured(value) }, modules);
     }
@@ -72,17 +70,17 @@ export class Overrides {
     for (const meaning of this.pending) meaning.scope = scope;
   }
 
-  /** What stands for a constant that the root module sees. */
+  /** The override of a constant that the root module sees. */
   constant(name: string): Meaning | null {
     return this.visible.get(name) ?? null;
   }
 
-  /** What stands for the definition of `name` in `module`. */
+  /** The override of the definition of `name` in `module`. */
   definition(name: string, module: string): Replaced | null {
     return this.definitions.get(`${module}!${name}`) ?? null;
   }
 
-  /** What stands for a definition that the root module has from INSTANCE. */
+  /** The override of a definition that the root module has from INSTANCE. */
   copy(name: string): Meaning | null {
     return this.visible.get(name) ?? null;
   }
@@ -145,7 +143,6 @@ export function checkReplacements({ replacements }: ModelConfig, scope: Scope): 
   }
 }
 
-/** A value written in a configuration. */
 function configured(value: ConfigValue): Value {
   switch (value.kind) {
     case "number":

@@ -1,4 +1,4 @@
-/** What a name stands for where it is used: through instances, and by the names of parameters. */
+/** Name resolution, through instances and parameters. */
 import { type Expression, type Parameter, type Span, TlaError } from "../syntax/tree.ts";
 import type { Lazy, Meaning, Scope } from "./scope.ts";
 

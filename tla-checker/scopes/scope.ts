@@ -1,6 +1,6 @@
 /**
- * What names mean. A scope is immutable once its module is loaded; every binder and every
- * operator applied in place makes a small scope on top of another. Specifying Systems §17.
+ * Lexical scopes. A scope is immutable once its module is loaded; every binder and every inlined
+ * operator adds a small child scope. Specifying Systems §17.
  */
 
 import type { StandardOperator } from "../standard/index.ts";
@@ -68,9 +68,9 @@ export type Meaning =
   | { readonly kind: "definition"; readonly definition: Definition }
   | { readonly kind: "standard"; readonly operator: StandardOperator }
   | InstanceMeaning
-  /** A bound name while nothing is compiled, only looked at. */
+  /** A bound name during static analysis. */
   | { readonly kind: "placeholder" }
-  /** A parameter, likewise. */
+  /** A parameter during static analysis. */
   | { readonly kind: "parameter" };
 
 /** A module inside a module, which sees what surrounds it. */
@@ -82,7 +82,6 @@ export interface InnerModule {
 /** How a name came into its scope. */
 export type Mark = "declared" | "defined" | "local";
 
-/** A mapping from names to meanings, on top of another. */
 export class Scope {
   readonly parent: Scope | null;
   /** The scope of a module that is instantiated, not extended. */
@@ -105,7 +104,6 @@ export class Scope {
     return undefined;
   }
 
-  /** This scope's own name, not one of those around it. */
   own(name: string): Meaning | undefined {
     return this.names.get(name);
   }
@@ -134,7 +132,6 @@ export class Scope {
     this.modules.set(name, module);
   }
 
-  /** A scope on top of this one in which `names` have the meanings given. */
   with(names: Iterable<readonly [string, Meaning]>): Scope {
     const scope = new Scope(this);
     for (const [name, meaning] of names) scope.names.set(name, meaning);
@@ -158,7 +155,6 @@ export class Scope {
     return scope;
   }
 
-  /** All names that are not LOCAL. */
   *exported(): Iterable<readonly [name: string, meaning: Meaning, mark: Mark]> {
     for (const [name, meaning] of this.names) {
       const mark = this.marks.get(name) ?? "defined";

@@ -3,7 +3,14 @@
  * every level allowed where it stands. Specifying Systems §17.1-17.3; as strict as SANY.
  */
 import { boundNames, namesOf } from "../syntax/parts.ts";
-import { type Bound, type Expression, type Span, TlaError, type Unit } from "../syntax/tree.ts";
+import {
+  type Bound,
+  type Expression,
+  type ExpressionOf,
+  type Span,
+  TlaError,
+  type Unit,
+} from "../syntax/tree.ts";
 import {
   applyDeclared,
   applyOperator,
@@ -28,12 +35,8 @@ import {
 } from "./symbols.ts";
 import { unknown, upcomingIn } from "./unknown-names.ts";
 
-/** Checks the definitions of a LET, and adds them to a scope. */
 export type ReadUnits = (units: readonly Unit[], scope: SymbolScope) => void;
 
-type Of<K extends Expression["kind"]> = Extract<Expression, { kind: K }>;
-
-/** Checks expressions; the scope tells what their names mean. */
 export class ExpressionChecker {
   private readonly readUnits: ReadUnits;
 
@@ -167,7 +170,7 @@ export class ExpressionChecker {
     }
   }
 
-  private levelOfTemporal(e: Of<"always" | "eventually">, scope: SymbolScope): Leveled {
+  private levelOfTemporal(e: ExpressionOf<"always" | "eventually">, scope: SymbolScope): Leveled {
     const [symbol, form, kind] =
       e.kind === "always"
         ? (["[]", "[A]_v", "square-action"] as const)
@@ -199,13 +202,13 @@ export class ExpressionChecker {
     return combine(expressions.map((each) => this.atMost(each, what, max, scope)));
   }
 
-  private levelOfList(e: Of<"and" | "or">, scope: SymbolScope): Leveled {
+  private levelOfList(e: ExpressionOf<"and" | "or">, scope: SymbolScope): Leveled {
     const parts = e.operands.map((operand) => this.levelOf(operand, scope));
     requireUnmixed(parts, e.kind === "and" ? "/\\" : "\\/", e.at);
     return combine(parts);
   }
 
-  private levelOfQuantifier(e: Of<"forall" | "exists">, scope: SymbolScope): Leveled {
+  private levelOfQuantifier(e: ExpressionOf<"forall" | "exists">, scope: SymbolScope): Leveled {
     const { inner, sets } = this.open(e.bounds, scope);
     const body = this.levelOf(e.body, inner);
     for (const [i, { level }] of sets.entries()) {
@@ -241,7 +244,7 @@ export class ExpressionChecker {
     return { inner, sets };
   }
 
-  private levelOfExcept(e: Of<"except">, scope: SymbolScope): Leveled {
+  private levelOfExcept(e: ExpressionOf<"except">, scope: SymbolScope): Leveled {
     const changed = this.atMost(e.function, "what EXCEPT changes", ACTION, scope);
     const inner = new SymbolScope(scope);
     const { level, parameters: dependsOn } = changed;
@@ -258,7 +261,7 @@ export class ExpressionChecker {
     return combine([changed, ...parts]);
   }
 
-  private checkFunctionArity(e: Of<"index">, scope: SymbolScope): void {
+  private checkFunctionArity(e: ExpressionOf<"index">, scope: SymbolScope): void {
     if (e.function.kind !== "apply" || e.arguments.length < 2) return;
     const symbol = this.resolve(e.function, scope);
     if (symbol?.kind !== "operator" || symbol.functionArity === 0) return;
@@ -270,7 +273,7 @@ export class ExpressionChecker {
     );
   }
 
-  private levelOfApply(e: Of<"apply">, scope: SymbolScope): Leveled {
+  private levelOfApply(e: ExpressionOf<"apply">, scope: SymbolScope): Leveled {
     const symbol = this.resolve(e, scope);
     if (symbol === null) return { level: CONSTANT, parameters: NOTHING };
     if (symbol.kind === "instance") {
@@ -298,7 +301,7 @@ export class ExpressionChecker {
    * What `e` names; null for a part of a definition, `Op!label`, which nothing here evaluates.
    * @throws TlaError where there is no such thing.
    */
-  private resolve(e: Of<"apply">, scope: SymbolScope): Named | null {
+  private resolve(e: ExpressionOf<"apply">, scope: SymbolScope): Named | null {
     const names = [...e.instance.map(({ name }) => name), e.name];
     let found = scope.lookup(names[0] as string);
     if (found === undefined) throw unknown(names[0] as string, scope, e.at);
@@ -319,7 +322,6 @@ export class ExpressionChecker {
     return found;
   }
 
-  /** An argument in the place of `parameter`. */
   operand(e: Expression, parameter: Declared, what: string, scope: SymbolScope): Operand {
     const { arity } = parameter;
     if (arity === 0) return { ...this.levelOf(e, scope), operator: null, at: e.at };
@@ -345,7 +347,7 @@ export class ExpressionChecker {
     return asOperand(symbol, e.at);
   }
 
-  private lambda(e: Of<"lambda">, scope: SymbolScope): OperatorSymbol {
+  private lambda(e: ExpressionOf<"lambda">, scope: SymbolScope): OperatorSymbol {
     const inner = new SymbolScope(scope);
     const parameters = e.parameters.map((name) => {
       const parameter = declared("parameter", { name, arity: 0 }, e.at);

@@ -1,6 +1,6 @@
 /**
- * How the level of an operator's application follows from those of its arguments, and which it
- * refuses. Specifying Systems §17.2; the treatment of operators as arguments is that of SANY.
+ * Level checking of operator applications. Specifying Systems §17.2; operators as arguments are
+ * treated as in SANY.
  */
 
 import { baseOperators, type StandardModule } from "../standard/index.ts";
@@ -50,7 +50,7 @@ function union(a: ReadonlySet<Declared>, b: ReadonlySet<Declared>): ReadonlySet<
   return a.size === 0 ? b : new Set([...a, ...b]);
 }
 
-/** Notes that what takes the place of `parameters` may have at most the level `max`. */
+/** Records that arguments for `parameters` may have at most the level `max`. */
 export function constrain(parameters: ReadonlySet<Declared>, max: number): void {
   for (const parameter of parameters) parameter.maxLevel = Math.min(parameter.maxLevel, max);
 }
@@ -70,7 +70,6 @@ function substitute(
   return combine(parts, part.level);
 }
 
-/** The level of a definition or built-in operator with its operands. */
 export function applyOperator(operator: OperatorSymbol, operands: readonly Operand[]): Leveled {
   const { name, parameters, level, dependsOn } = operator;
   const limits = parameters.map(({ maxLevel }) => maxLevel);
@@ -80,7 +79,7 @@ export function applyOperator(operator: OperatorSymbol, operands: readonly Opera
   return substitute({ level, parameters: dependsOn }, parameters, operands);
 }
 
-/** Checks that operands may take the place of parameters, and hands on what that asks of theirs. */
+/** Checks operands against parameters, and propagates the level constraints. */
 export function checkOperands(
   parameters: readonly Declared[],
   limits: readonly number[],
@@ -111,7 +110,6 @@ export function checkOperands(
   }
 }
 
-/** The level of a declared name, with its operands where it is an operator. */
 export function applyDeclared(symbol: Declared, operands: readonly Operand[]): Leveled {
   for (const [i, operand] of operands.entries()) {
     symbol.given[i] = combine([symbol.given[i] as Leveled, operand]);
@@ -214,7 +212,6 @@ for (const symbol of [
 /** Standard operators whose value is one of their arguments, whatever its level. */
 const ANY_LEVEL = new Set(["Print", "PrintT", "TLCEval"]);
 
-/** The scope of a module that is not read from a file. */
 export function standardSymbols(
   { operators }: StandardModule,
   extended: readonly SymbolScope[],

@@ -222,7 +222,6 @@ class ModuleChecker {
     if (unit.name !== null) this.nameStatement(unit.name, unit.at, body, scope);
   }
 
-  /** The name of an assumption or theorem stands for what it says. */
   private nameStatement(name: string, at: Span, body: Leveled, scope: SymbolScope): void {
     requireNew(name, at, scope);
     scope.set(name, defined({ name, at, local: false }, [], body));

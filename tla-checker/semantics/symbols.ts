@@ -1,6 +1,6 @@
 /**
- * The names that are known at a place in a module, for the checks of semantics.ts: what kind of
- * thing each is, and its level. Specifying Systems §17.1 (scopes) and §17.2 (levels).
+ * The symbol table of the static checks: the kind and level of each name. Specifying Systems §17.1
+ * (scopes) and §17.2 (levels).
  */
 import { type Span, TlaError } from "../syntax/tree.ts";
 
@@ -60,7 +60,6 @@ export interface InstanceSymbol {
 
 export type Named = Declared | OperatorSymbol | InstanceSymbol;
 
-/** A module whose checks are done. */
 export interface CheckedModule {
   readonly symbols: SymbolScope;
   /** It has no variables, and nothing in it depends on a state. */
@@ -85,7 +84,6 @@ export function arityOf(symbol: Named): number {
     : symbol.arity;
 }
 
-/** Names on top of those around them. */
 export class SymbolScope {
   readonly parent: SymbolScope | null;
   private readonly symbols = new Map<string, Named>();
@@ -106,7 +104,6 @@ export class SymbolScope {
     return undefined;
   }
 
-  /** This scope's own name, not one of those around it. */
   own(name: string): Named | undefined {
     return this.symbols.get(name);
   }
@@ -160,7 +157,6 @@ export class SymbolScope {
     return this.symbols.values();
   }
 
-  /** All that is not LOCAL. */
   *exported(): Iterable<Named> {
     for (const symbol of this.all()) {
       if (!("local" in symbol && symbol.local)) yield symbol;
@@ -176,7 +172,7 @@ function isBuiltin(symbol: Named): boolean {
   return symbol.at === null;
 }
 
-/** The error of a name that has a meaning already. */
+/** The error for a duplicate definition. */
 export function alreadyDefined(name: string, known: Named, at: Span): TlaError {
   if (known.at === null) return new TlaError(`${name} is built in: it cannot be redefined`, at);
   const { file, line } = known.at;

@@ -1,10 +1,9 @@
-/** What to say of a name that has no meaning where it is used. */
+/** Error messages for undefined names. */
 
 import { standardModules } from "../standard/index.ts";
 import { type Span, TlaError, type Unit } from "../syntax/tree.ts";
 import type { SymbolScope } from "./symbols.ts";
 
-/** Where each unit's names are defined. */
 export function upcomingIn(units: readonly Unit[]): ReadonlyMap<string, Span> {
   const named = units.flatMap((unit): [string, Span][] => {
     if (unit.kind === "constants") return unit.parameters.map(({ name, at }) => [name, at]);
@@ -21,7 +20,7 @@ function isWithin(inner: Span, outer: Span): boolean {
   return startsLater >= 0 && endsEarlier >= 0;
 }
 
-/** The error of a name without a meaning, and what may be missing. */
+/** The error for an undefined name, with a hint. */
 export function unknown(name: string, scope: SymbolScope, at: Span): TlaError {
   const later = scope.lookupUpcoming(name);
   if (later !== undefined) {

@@ -19,7 +19,6 @@ import { argumentError, type Operator, operator, standardModule } from "./operat
 
 const isCount = (value: Value): value is number => typeof value === "number" && value > 0;
 
-/** `IsABag(B)`. */
 export function isABag(bag: Value): boolean {
   return bag instanceof FunctionValue && enumerated(bag).values.every(isCount);
 }
@@ -30,7 +29,6 @@ function wrongValue(name: string, kind: string, value: Value): EvaluationError {
   );
 }
 
-/** The argument as a bag. */
 function bagArgument(value: Value, name: string): EnumeratedFunction {
   if (!(value instanceof FunctionValue)) {
     throw wrongValue(name, "a function with a finite domain", value);
@@ -59,7 +57,6 @@ function collect(elements: readonly Value[], counts: readonly Value[]): Value {
 
 const elementsOf = (bag: EnumeratedFunction): readonly Value[] => bag.domain().elements();
 
-/** `B1 (+) B2`. */
 export function bagSum(b1: Value, b2: Value): Value {
   if (!isABag(b1)) throw argumentError("first", "(+)", "a bag", b1);
   if (!isABag(b2)) throw argumentError("second", "(+)", "a bag", b2);
@@ -101,7 +98,6 @@ export function bagUnion(set: Value): Value {
   );
 }
 
-/** `B1 \sqsubseteq B2`. */
 export function isSubBag(b1: Value, b2: Value): boolean {
   const left = bagArgument(b1, "\\sqsubseteq");
   const right = bagArgument(b2, "\\sqsubseteq");
@@ -143,7 +139,6 @@ export function bagCardinality(bag: Value): number {
   return bagArgument(bag, "BagCardinality").values.reduce<number>(plus, 0);
 }
 
-/** `SetToBag(S)`. */
 export function setToBag(set: Value): Value {
   const domain = asSet(set, "SetToBag");
   return functionOver(
@@ -152,7 +147,6 @@ export function setToBag(set: Value): Value {
   );
 }
 
-/** `BagToSet(B)`. */
 export function bagToSet(bag: Value): Value {
   if (bag instanceof FunctionValue) return bag.domain();
   throw wrongValue("BagToSet", "a function with a finite domain", bag);

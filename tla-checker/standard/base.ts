@@ -20,7 +20,6 @@ import {
 } from "../values/index.ts";
 import { operator, type StandardOperator } from "./operator.ts";
 
-/** `element \in set`. */
 export function isElement(element: Value, set: Value): boolean {
   if (set instanceof SetValue) return set.has(element);
   throw new EvaluationError(
@@ -29,7 +28,6 @@ export function isElement(element: Value, set: Value): boolean {
   );
 }
 
-/** `DOMAIN f`. */
 export function domainOf(f: Value): SetValue {
   if (f instanceof FunctionValue) return f.domain();
   throw new EvaluationError(
@@ -37,13 +35,11 @@ export function domainOf(f: Value): SetValue {
   );
 }
 
-/** `f[argument]`. */
 export function applyFunction(f: Value, argument: Value): Value {
   if (f instanceof FunctionValue) return f.apply(argument);
   throw new EvaluationError(`A non-function (${kindOf(f)}) was applied as a function.\n${show(f)}`);
 }
 
-/** By symbol. */
 export const baseOperators: ReadonlyMap<string, StandardOperator> = new Map(
   [
     operator("TRUE", 0, () => true),

@@ -8,7 +8,7 @@ function onBits(symbol: string, combine: (a: number, b: number) => number) {
   );
 }
 
-/** As many bits are turned round as `a` needs. */
+/** Flips as many bits as `a` has. */
 function complement(a: number): number {
   return a === 0 ? 0 : ~a & (0xffff_ffff >>> Math.clz32(a));
 }

@@ -2,7 +2,6 @@
 import { EvaluationError, kindOf, SetValue, show, type Value } from "../values/index.ts";
 import { operator, standardModule } from "./operator.ts";
 
-/** `IsFiniteSet(S)`. */
 export function isFiniteSet(set: Value): boolean {
   if (set instanceof SetValue) return set.isFinite();
   throw new EvaluationError(
@@ -10,7 +9,6 @@ export function isFiniteSet(set: Value): boolean {
   );
 }
 
-/** `Cardinality(S)`. */
 export function cardinality(set: Value): number {
   if (set instanceof SetValue && set.enumerable) return set.size;
   throw new EvaluationError(`Attempted to compute cardinality of the value\n${show(set)}`);

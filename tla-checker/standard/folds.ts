@@ -17,6 +17,7 @@ import {
 } from "../values/index.ts";
 import { argumentError, type Operator, operator, type StandardOperator } from "./operator.ts";
 import { subSequence } from "./sequences.ts";
+import { arrangements } from "./tlc.ts";
 
 /** `op(last, ... op(first, base))`. */
 function fold(op: Operator, base: Value, elements: readonly Value[]): Value {
@@ -61,16 +62,8 @@ function selectInPart(find: "findIndex" | "findLastIndex") {
   };
 }
 
-function arrangements(values: readonly Value[]): readonly (readonly Value[])[] {
-  if (values.length === 0) return [[]];
-  return values.flatMap((first, i) =>
-    arrangements(values.toSpliced(i, 1)).map((rest) => [first, ...rest]),
-  );
-}
-
 const places = (elements: readonly Value[]): readonly Value[] => elements.map((_, i) => i + 1);
 
-/** By module. */
 const REPLACED: Readonly<Record<string, readonly StandardOperator[]>> = {
   FiniteSetsExt: [
     operator("FoldSet", [2, 0, 0], (op: Operator, base: Value, set: Value) =>

@@ -17,7 +17,6 @@ export { run } from "./run.ts";
 export { FailedAssertion, setPrintSink } from "./tlc.ts";
 export { BUILT_IN, type ModuleWords, standardWords } from "./words.ts";
 
-/** By name. */
 export const standardModules: ReadonlyMap<string, StandardModule> = new Map([
   ...notEvaluated,
   ["Naturals", naturals],

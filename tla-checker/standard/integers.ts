@@ -3,7 +3,6 @@ import { INT, type Value } from "../values/index.ts";
 import { overflow } from "./naturals.ts";
 import { onlyArgumentError, operator, refused, standardModule } from "./operator.ts";
 
-/** `-a`. */
 export function negate(a: Value): number {
   if (typeof a !== "number") throw onlyArgumentError("-.", "an integer", a);
   if (a === -2_147_483_648) throw overflow("--2147483648");

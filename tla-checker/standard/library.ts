@@ -186,7 +186,6 @@ EXTENDS Sequences, SequencesExt, Functions, Integers, WellFoundedInduction
 ====
 `;
 
-/** The texts by module. */
 export const library: ReadonlyMap<string, string> = new Map(
   `${TEXTS.trim()}\n${GRAPH_TEXTS.trim()}`
     .split(/^(?=---- MODULE)/m)

@@ -11,12 +11,10 @@ function checked(result: number, a: number, symbol: string, b: number): number {
   return result | 0;
 }
 
-/** The error of a result beyond 32 bits. */
 export function overflow(expression: string): EvaluationError {
   return new EvaluationError(`Overflow when computing ${expression}`);
 }
 
-/** `a + b`. */
 export function plus(a: Value, b: Value): number {
   const left = integerArgument(a, "first", "+");
   const right = integerArgument(b, "second", "+");
@@ -30,14 +28,12 @@ export function minus(a: Value, b: Value): number {
   return checked(left - right, left, "-", right);
 }
 
-/** `a * b`. */
 export function times(a: Value, b: Value): number {
   const left = integerArgument(a, "first", "*");
   const right = integerArgument(b, "second", "*");
   return checked(left * right, left, "*", right);
 }
 
-/** `a ^ b`. */
 export function power(a: Value, b: Value): number {
   const base = integerArgument(a, "first", "^");
   const exponent = integerArgument(b, "second", "^");
@@ -63,27 +59,22 @@ export function modulo(a: Value, b: Value): number {
   return (remainder < 0 ? remainder + right : remainder) | 0;
 }
 
-/** `a .. b`. */
 export function range(a: Value, b: Value): Value {
   return interval(integerArgument(a, "first", ".."), integerArgument(b, "second", ".."));
 }
 
-/** `a < b`. */
 export function less(a: Value, b: Value): boolean {
   return integerArgument(a, "first", "<") < integerArgument(b, "second", "<");
 }
 
-/** `a <= b`. */
 export function lessOrEqual(a: Value, b: Value): boolean {
   return integerArgument(a, "first", "<=") <= integerArgument(b, "second", "<=");
 }
 
-/** `a > b`. */
 export function greater(a: Value, b: Value): boolean {
   return integerArgument(a, "first", ">") > integerArgument(b, "second", ">");
 }
 
-/** `a >= b`. */
 export function greaterOrEqual(a: Value, b: Value): boolean {
   return integerArgument(a, "first", ">=") >= integerArgument(b, "second", ">=");
 }

@@ -1,6 +1,6 @@
 /**
- * Modules that come with TLC, or from its community, and speak of the run, of files or of chance.
- * A specification may name them: only an operator that is used is refused.
+ * Modules of TLC and the community that depend on the run, on files or on randomness. A
+ * specification may extend them: only the use of an operator is refused.
  */
 import { equal, modelValue, TlaString, type Value } from "../values/index.ts";
 import { operator, refused, type StandardModule, standardModule } from "./operator.ts";
@@ -30,7 +30,7 @@ const ofTheRun = refusing(
     "TLCDefer/0 PickSuccessor/0 TLCFP/0 TLCEvalDefinition/0",
 );
 
-/** What of TLCExt has a value of its own. */
+/** The operators of TLCExt that can be evaluated. */
 const tlcExt = standardModule(
   [],
   [

@@ -1,10 +1,9 @@
-/** What a standard module is to the compiler, and the checks of arguments that modules share. */
+/** The interface between standard modules and the compiler, and shared argument checks. */
 import { asTuple, EvaluationError, show, type Tuple, type Value } from "../values/index.ts";
 
 /** An operator as a value passes it to another operator. */
 export type Operator = (...args: readonly Value[]) => Value;
 
-/** An operator of a standard module. */
 export interface StandardOperator {
   readonly name: string;
   /** Of each parameter, how many arguments the operator takes that it stands for; 0: a value. */
@@ -45,7 +44,6 @@ export function refused(
   });
 }
 
-/** A module of these operators. */
 export function standardModule(
   extended: readonly string[],
   operators: readonly StandardOperator[],
@@ -68,20 +66,17 @@ export function argumentError(
   );
 }
 
-/** The error of the only argument. */
 export function onlyArgumentError(name: string, kind: string, value: Value): EvaluationError {
   return new EvaluationError(
     `The argument of ${name} should be ${kind}, but instead it is:\n${show(value)}`,
   );
 }
 
-/** The argument as an integer. */
 export function integerArgument(value: Value, position: Position, name: string): number {
   if (typeof value === "number") return value;
   throw argumentError(position, name, "an integer", value);
 }
 
-/** The argument as a sequence. */
 export function sequenceArgument(value: Value, position: Position, name: string): Tuple {
   const sequence = asTuple(value);
   if (sequence === null) throw argumentError(position, name, "a sequence", value);

@@ -1,7 +1,7 @@
-/** What a specification can ask of the run that checks it: `TLCGet`. */
+/** `TLCGet`: the statistics of the current run. */
 import { EvaluationError, record, TlaString, tlaString, type Value } from "../values/index.ts";
 
-/** A run that is over. */
+/** The statistics of a finished run. */
 interface Figures {
   readonly distinct: number;
   readonly generated: number;

@@ -23,21 +23,18 @@ import {
   standardModule,
 } from "./operator.ts";
 
-/** `Len(s)`. */
 export function length(s: Value): number {
   if (s instanceof Tuple) return s.elements.length;
   if (s instanceof TlaString) return s.text.length;
   return onlySequence(s, "Len").elements.length;
 }
 
-/** `Head(s)`. */
 export function head(s: Value): Value {
   const { elements } = onlySequence(s, "Head");
   if (elements.length === 0) throw emptySequence("Head");
   return elements[0]!;
 }
 
-/** `Tail(s)`. */
 export function tail(s: Value): Value {
   if (s instanceof TlaString) {
     if (s.text === "") throw emptySequence("Tail");
@@ -48,14 +45,12 @@ export function tail(s: Value): Value {
   return tuple(elements.slice(1));
 }
 
-/** `Append(s, v)`. */
 export function append(s: Value, value: Value): Value {
   const sequence = asTuple(s);
   if (sequence === null) throw evaluating("Append(s, v)", "sequence", s);
   return shared(sequence.append(value));
 }
 
-/** `s \o t`. */
 export function concatenate(s: Value, t: Value): Value {
   if (s instanceof TlaString) {
     if (!(t instanceof TlaString)) throw evaluating("t \\o s", "string", t);
@@ -70,7 +65,6 @@ export function concatenate(s: Value, t: Value): Value {
   return new Tuple(left.elements.concat(right.elements));
 }
 
-/** `SubSeq(s, m, n)`. */
 export function subSequence(s: Value, m: Value, n: Value): Value {
   const text = s instanceof TlaString ? s.text : null;
   const elements = text === null ? sequenceArgument(s, "first", "SubSeq").elements : [];
@@ -84,7 +78,6 @@ export function subSequence(s: Value, m: Value, n: Value): Value {
   return m === 1 && n === size ? s : shared(tuple(elements.slice(m - 1, n)));
 }
 
-/** `SelectSeq(s, Test)`. */
 export function selectSequence(s: Value, test: Operator): Value {
   const { elements } = sequenceArgument(s, "first", "SelectSeq");
   const selected: Value[] = [];

@@ -1,4 +1,4 @@
-/** Module TLC, without what makes a result depend on chance, the clock or the run. */
+/** Module TLC, without the operators that depend on randomness, the clock or the run. */
 import {
   ANY,
   EvaluationError,
@@ -32,14 +32,12 @@ export function setPrintSink(sink: (text: string) => void): void {
   printSink = sink;
 }
 
-/** `Print(out, value)`. */
 export function print(out: Value, value: Value): Value {
   run.printed += 1;
   printSink(`${show(out)}  ${show(value)}`);
   return value;
 }
 
-/** `PrintT(out)`. */
 export function printT(out: Value): boolean {
   run.printed += 1;
   printSink(show(out));
@@ -57,7 +55,6 @@ export function assertTrue(condition: Value, message: Value): boolean {
   );
 }
 
-/** `argument :> value`. */
 export function singleton(argument: Value, value: Value): FunctionValue {
   return functionOver(finiteSet([argument]), [value]);
 }
@@ -93,10 +90,10 @@ export function permutations(set: Value): Value {
 }
 
 /** All orders of the values, lexicographic if the values ascend. */
-function arrangements(values: readonly Value[]): readonly (readonly Value[])[] {
+export function arrangements(values: readonly Value[]): readonly (readonly Value[])[] {
   if (values.length === 0) return [[]];
-  return values.flatMap((first) =>
-    arrangements(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
+  return values.flatMap((first, i) =>
+    arrangements(values.toSpliced(i, 1)).map((rest) => [first, ...rest]),
   );
 }
 

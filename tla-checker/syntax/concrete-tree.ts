@@ -15,7 +15,7 @@ export interface SyntaxNode {
   readonly children: readonly SyntaxNode[];
 }
 
-/** Beyond what the stack of later passes holds. */
+/** Deeper trees would overflow the stack of later passes. */
 const MAX_DEPTH = 4000;
 
 /**
@@ -62,12 +62,10 @@ function liftNode(cursor: TreeCursor, text: string): Omit<SyntaxNode, "children"
   };
 }
 
-/** The children of `node` with this field name. */
 export function fieldsOf(node: SyntaxNode, field: string): readonly SyntaxNode[] {
   return node.children.filter((child) => child.field === field);
 }
 
-/** The one child of `node` with this field name, or null. */
 export function fieldOf(node: SyntaxNode, field: string): SyntaxNode | null {
   return node.children.find((child) => child.field === field) ?? null;
 }
@@ -79,7 +77,6 @@ export function requiredField(node: SyntaxNode, field: string): SyntaxNode {
   return child;
 }
 
-/** The children of these types. */
 export function childrenOf(node: SyntaxNode, ...types: readonly string[]): readonly SyntaxNode[] {
   return node.children.filter((child) => types.includes(child.type));
 }

@@ -2,10 +2,11 @@
  * The parser of TLC's configuration files: what of a module is checked, and with which values for
  * its constants. Source: Lamport, Specifying Systems, section 14.7.1, and TLC's current keywords.
  */
+
+import { LARGEST } from "./literals.ts";
 import { commentEnd, plainText, type SourceText, spanOf } from "./source-text.ts";
 import { type Span, TlaError } from "./tree.ts";
 
-/** A name that a statement gives, and where. */
 export interface ConfigName {
   readonly name: string;
   readonly at: Span;
@@ -113,7 +114,6 @@ export function parseConfig(file: string, text: string): ModelConfig {
   return config;
 }
 
-/** A configuration that says nothing. */
 export function emptyConfig(): Draft {
   return {
     specification: null,
@@ -177,9 +177,6 @@ function moduleName(tokens: Tokens): string {
   if (close.text !== "]") throw expected("]", close);
   return name;
 }
-
-/** Integers are of 32 bits, as TLC's are. */
-const LARGEST = 2 ** 31 - 1;
 
 const MAX_DEPTH = 100;
 
@@ -273,7 +270,6 @@ class Tokens {
     return token;
   }
 
-  /** Takes the next token if it is this one. */
   skip(text: string): boolean {
     if (this.#next.text !== text) return false;
     this.take();

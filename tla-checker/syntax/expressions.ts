@@ -13,7 +13,7 @@ import {
   symbolOf,
 } from "./operator-expressions.ts";
 import { canonicalSymbol } from "./operators.ts";
-import type { Reading } from "./reading.ts";
+import type { ParseContext } from "./parse-context.ts";
 import { spanOf } from "./source-text.ts";
 import type {
   Bound,
@@ -26,9 +26,8 @@ import type {
 } from "./tree.ts";
 import { TlaError } from "./tree.ts";
 
-type Form = (source: Reading, node: SyntaxNode, at: Span) => Expression;
+type Form = (source: ParseContext, node: SyntaxNode, at: Span) => Expression;
 
-/** How each node type that is an expression is read. */
 const FORMS: Readonly<Record<string, Form>> = {
   nat_number: number,
   binary_number: number,
@@ -153,18 +152,17 @@ const FORMS: Readonly<Record<string, Form>> = {
 };
 
 /** The expression at `node`. @throws TlaError where it breaks a rule that the grammar lacks. */
-export function expression(source: Reading, node: SyntaxNode): Expression {
+export function expression(source: ParseContext, node: SyntaxNode): Expression {
   const form = FORMS[node.type];
   if (form === undefined) throw new Error(`no expression has the type ${node.type}`);
   return form(source, node, spanOf(source, node.start, node.end));
 }
 
-function expressions(source: Reading, nodes: readonly SyntaxNode[]): readonly Expression[] {
+function expressions(source: ParseContext, nodes: readonly SyntaxNode[]): readonly Expression[] {
   return nodes.map((node) => expression(source, node));
 }
 
-/** The bounds among the children of `node`. */
-export function bounds(source: Reading, node: SyntaxNode): readonly Bound[] {
+export function bounds(source: ParseContext, node: SyntaxNode): readonly Bound[] {
   return childrenOf(node, "quantifier_bound").map((bound) => ({
     patterns: fieldsOf(bound, "intro").map((intro) => pattern(source, intro)),
     set: expression(source, requiredField(bound, "set")),
@@ -172,7 +170,7 @@ export function bounds(source: Reading, node: SyntaxNode): readonly Bound[] {
   }));
 }
 
-function pattern(source: Reading, node: SyntaxNode): Pattern {
+function pattern(source: ParseContext, node: SyntaxNode): Pattern {
   if (node.type === "identifier") return { kind: "identifier", name: nameOf(source, node) };
   const names = childrenOf(node, "identifier").map((child) => nameOf(source, child));
   return { kind: "tuple", names };
@@ -186,16 +184,16 @@ function unsupported(what: string): Form {
   return (_source, _node, at) => ({ kind: "unsupported", what, at });
 }
 
-function name(source: Reading, node: SyntaxNode, at: Span): Expression {
+function name(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const text = node.type === "identifier_ref" ? nameOf(source, node) : textOf(source, node);
   return apply(at, canonicalSymbol(text), []);
 }
 
-function symbolReference(source: Reading, node: SyntaxNode, at: Span): Expression {
+function symbolReference(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   return apply(at, symbolOf(source, node), []);
 }
 
-function lambda(source: Reading, node: SyntaxNode, at: Span): Expression {
+function lambda(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   return {
     kind: "lambda",
     parameters: childrenOf(node, "identifier").map((child) => nameOf(source, child)),
@@ -205,7 +203,7 @@ function lambda(source: Reading, node: SyntaxNode, at: Span): Expression {
 }
 
 /** `I!Op(x)!2!(y)`: a part of a definition, by its place. */
-function partOfDefinition(source: Reading, node: SyntaxNode, at: Span): Expression {
+function partOfDefinition(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const [prefix, last] = node.children;
   const steps = [...prefix!.children, last!];
   const isPlace = (step: SyntaxNode) => step.type === "subexpr_tree_nav";
@@ -237,7 +235,7 @@ function partOfDefinition(source: Reading, node: SyntaxNode, at: Span): Expressi
   };
 }
 
-function instanceStep(source: Reading, target: SyntaxNode, step: SyntaxNode): InstanceStep {
+function instanceStep(source: ParseContext, target: SyntaxNode, step: SyntaxNode): InstanceStep {
   const called = target.type === "bound_op" ? target.children : [target];
   return {
     name: nameOf(source, called[0]!),
@@ -249,7 +247,7 @@ function instanceStep(source: Reading, target: SyntaxNode, step: SyntaxNode): In
 const NAMED_PART = "a part of a definition that is named by a label, a LET or a symbol";
 
 /** `I(x)!J!Op(y)`; a name inside a definition (`Op!1!Op2`) is not for evaluation. */
-function instanceOperator(source: Reading, node: SyntaxNode, at: Span): Expression {
+function instanceOperator(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const steps = requiredField(node, "prefix").children;
   const operator = requiredField(node, "op");
   const instance: InstanceStep[] = [];
@@ -269,7 +267,7 @@ function instanceOperator(source: Reading, node: SyntaxNode, at: Span): Expressi
   return { kind: "apply", instance, name: applied, arguments: operands, at };
 }
 
-function quantification(source: Reading, node: SyntaxNode, at: Span): Expression {
+function quantification(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const quantifier = requiredField(node, "quantifier");
   return {
     kind: quantifier.type === "forall" ? "forall" : "exists",
@@ -279,7 +277,7 @@ function quantification(source: Reading, node: SyntaxNode, at: Span): Expression
   };
 }
 
-function choose(source: Reading, node: SyntaxNode, at: Span): Expression {
+function choose(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const set = fieldOf(node, "set");
   return {
     kind: "choose",
@@ -290,7 +288,7 @@ function choose(source: Reading, node: SyntaxNode, at: Span): Expression {
   };
 }
 
-function setFilter(source: Reading, node: SyntaxNode, at: Span): Expression {
+function setFilter(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const generator = requiredField(node, "generator");
   return {
     kind: "set-filter",
@@ -301,13 +299,13 @@ function setFilter(source: Reading, node: SyntaxNode, at: Span): Expression {
   };
 }
 
-function setMap(source: Reading, node: SyntaxNode, at: Span): Expression {
+function setMap(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const value = expression(source, requiredField(node, "map"));
   return { kind: "set-map", value, bounds: bounds(source, node), at };
 }
 
 function recordFields(
-  source: Reading,
+  source: ParseContext,
   node: SyntaxNode,
 ): readonly { readonly name: string; readonly value: Expression }[] {
   const fields: { readonly name: string; readonly value: Expression }[] = [];
@@ -324,7 +322,7 @@ function recordFields(
   return fields;
 }
 
-function except(source: Reading, node: SyntaxNode, at: Span): Expression {
+function except(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   return {
     kind: "except",
     function: expression(source, requiredField(node, "expr_to_update")),
@@ -340,7 +338,7 @@ function except(source: Reading, node: SyntaxNode, at: Span): Expression {
   };
 }
 
-function selector(source: Reading, node: SyntaxNode): Selector {
+function selector(source: ParseContext, node: SyntaxNode): Selector {
   const at = spanOf(source, node.start, node.end);
   if (node.type === "except_update_record_field") {
     return { kind: "field", name: textOf(source, node.children[0]!), at };
@@ -348,7 +346,7 @@ function selector(source: Reading, node: SyntaxNode): Selector {
   return { kind: "index", arguments: expressions(source, node.children), at };
 }
 
-function caseExpression(source: Reading, node: SyntaxNode, at: Span): Expression {
+function caseExpression(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const other = childrenOf(node, "other_arm")[0];
   return {
     kind: "case",

@@ -12,7 +12,6 @@ const RESERVED = new Set(
   ).split(" "),
 );
 
-/** The characters of a node. */
 export function textOf(source: SourceText, node: SyntaxNode): string {
   return source.text.slice(node.start, node.end);
 }

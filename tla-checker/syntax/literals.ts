@@ -6,7 +6,7 @@ import { type SourceText, spanOf } from "./source-text.ts";
 import { type Expression, type Span, TlaError } from "./tree.ts";
 
 /** Integers are of 32 bits, as TLC's are. */
-const LARGEST = 2 ** 31 - 1;
+export const LARGEST = 2 ** 31 - 1;
 
 const BASES: Readonly<Record<string, number>> = {
   nat_number: 10,

@@ -18,7 +18,7 @@ const OPERAND_END =
   /^(?!(?:IF|THEN|ELSE|IN|CASE|ENABLED|UNCHANGED|SUBSET|UNION|DOMAIN)$)(?:[\w"')\]}⟩]|>>)/;
 
 /** @throws TlaError where the text is nested too deeply, or a line is too long. */
-export function demandShallow(source: SourceText): void {
+export function assertShallow(source: SourceText): void {
   let lists: { readonly column: number; readonly brackets: number }[] = [];
   const proofs: string[] = [];
   let [lineStart, brackets, previous] = [0, 0, ""];

@@ -1,4 +1,4 @@
-/** What is open at some place in a text: brackets, and words that another word must follow. */
+/** Finds unclosed brackets and keywords, for syntax errors. */
 
 /** The `word` that starts at `offset` is still without what it `wants`. */
 export interface OpenConstruct {

@@ -13,12 +13,11 @@ import {
   type Precedence,
   precedenceOf,
 } from "./operators.ts";
-import type { Reading } from "./reading.ts";
+import type { ParseContext } from "./parse-context.ts";
 import { spanOf } from "./source-text.ts";
 import { type Expression, type Span, TlaError } from "./tree.ts";
 
-/** The canonical name of the symbol at `node`. */
-export function symbolOf(source: Reading, node: SyntaxNode): string {
+export function symbolOf(source: ParseContext, node: SyntaxNode): string {
   return canonicalSymbol(textOf(source, node));
 }
 
@@ -64,8 +63,7 @@ export function symbolApplied(
 /** Operators that are one list, however many operands they join. */
 const LISTED = ["/\\", "\\/", "\\X"];
 
-/** The expression of a prefix, infix or postfix operator. */
-export function operatorExpression(source: Reading, node: SyntaxNode): Expression {
+export function operatorExpression(source: ParseContext, node: SyntaxNode): Expression {
   checkPrecedence(source, node);
   if (isInfix(node)) return infixExpression(source, node);
   const operand = requiredField(node, isPrefix(node) ? "rhs" : "lhs");
@@ -75,7 +73,7 @@ export function operatorExpression(source: Reading, node: SyntaxNode): Expressio
 }
 
 /** `a + b - c`, from the left: a loop, since sums can be long. */
-function infixExpression(source: Reading, node: SyntaxNode): Expression {
+function infixExpression(source: ParseContext, node: SyntaxNode): Expression {
   const chain: SyntaxNode[] = [node];
   let first = requiredField(node, "lhs");
   for (; isInfix(first); first = requiredField(first, "lhs")) {
@@ -95,7 +93,7 @@ function infixExpression(source: Reading, node: SyntaxNode): Expression {
   return operands[0]!;
 }
 
-function operatorName(source: Reading, node: SyntaxNode): string {
+function operatorName(source: ParseContext, node: SyntaxNode): string {
   const symbol = symbolOf(source, requiredField(node, "symbol"));
   return isPrefix(node) && symbol === "-" ? "-." : symbol;
 }
@@ -126,7 +124,7 @@ function leftEdge(node: SyntaxNode): readonly SyntaxNode[] {
   return edge;
 }
 
-function checkPrecedence(source: Reading, node: SyntaxNode): void {
+function checkPrecedence(source: ParseContext, node: SyntaxNode): void {
   const here = precedenceIn(source, node);
   const left = fieldOf(node, "lhs");
   for (const before of left === null ? [] : rightEdge(left)) {
@@ -146,12 +144,12 @@ function checkPrecedence(source: Reading, node: SyntaxNode): void {
   }
 }
 
-function precedenceIn(source: Reading, node: SyntaxNode): Precedence {
+function precedenceIn(source: ParseContext, node: SyntaxNode): Precedence {
   return precedenceOf(operatorName(source, node));
 }
 
 function conflict(
-  source: Reading,
+  source: ParseContext,
   node: SyntaxNode,
   left: Precedence,
   right: Precedence,

@@ -12,7 +12,7 @@ import { gunzipSync } from "node:zlib";
 import type { Language, Parser } from "web-tree-sitter";
 import { childrenOf, liftTree, type SyntaxNode } from "./concrete-tree.ts";
 import { expression } from "./expressions.ts";
-import { demandShallow } from "./nesting.ts";
+import { assertShallow } from "./nesting.ts";
 import { withPrefixOperators } from "./prefix-operators.ts";
 import { grammarText, type SourceText, sourceText, spanOf } from "./source-text.ts";
 import { syntaxError } from "./syntax-error.ts";
@@ -76,7 +76,7 @@ function parseExpression(treeOf: TreeOf, file: string, text: string): Expression
 }
 
 function syntaxTree(parser: Parser, language: Language, source: SourceText): SyntaxNode {
-  demandShallow(source);
+  assertShallow(source);
   const tree = parser.parse(grammarText(source));
   if (tree === null) throw new Error("the parser has no language");
   const cursor = tree.walk();

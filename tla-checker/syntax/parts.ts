@@ -1,18 +1,15 @@
 /** The parts that an expression is made of, and the names that are bound in each. */
 import type { Bound, Expression, Pattern, Unit } from "./tree.ts";
 
-/** A part of an expression, with the names that are bound in it. */
 export interface Part {
   readonly expression: Expression;
   readonly bound: readonly string[];
 }
 
-/** The names a pattern binds. */
 export function namesOf(pattern: Pattern): readonly string[] {
   return pattern.kind === "tuple" ? pattern.names : [pattern.name];
 }
 
-/** The names that some bounds bind. */
 export function boundNames(bounds: readonly Bound[]): readonly string[] {
   return bounds.flatMap(({ patterns }) => patterns.flatMap(namesOf));
 }

@@ -11,7 +11,6 @@ import { type Span, TlaError } from "./tree.ts";
 export interface SourceText {
   readonly file: string;
   readonly text: string;
-  /** The offset at which each line starts. */
   readonly lineStarts: readonly number[];
   /** The number of the first line: 1, but where a line was put before the text. */
   readonly firstLine: number;

@@ -1,7 +1,7 @@
 /**
- * Says where a text stops being TLA+, and what was expected there. The grammar's parser recovers
- * from every error and goes on, so its tree shows the repair, not the fault: the text is parsed
- * once more with the log on, up to the first token that no reading of the text could take.
+ * Locates a syntax error, and says what was expected. Tree-sitter recovers from every error, so its
+ * tree shows the repair, not the error. The text is therefore parsed again with logging, up to the
+ * first token that no parse could accept.
  */
 import type { Language, Parser } from "web-tree-sitter";
 import { innermostOpen } from "./open-construct.ts";
@@ -9,18 +9,18 @@ import { grammarText, type SourceText, spanOf } from "./source-text.ts";
 import { TlaError } from "./tree.ts";
 
 /** A token that could not follow, and the parser's state before it. */
-interface Fault {
+interface ParseFailure {
   readonly state: number;
   /** Where the token, or the space before it, starts. */
   readonly offset: number;
 }
 
-/** What is wrong with a text whose tree has errors. */
+/** The error for a text whose tree has error nodes. */
 export function syntaxError(parser: Parser, language: Language, source: SourceText): TlaError {
-  const faults = firstFaults(parser, source);
-  const furthest = Math.max(...faults.map(({ offset }) => offset));
+  const failures = firstFailures(parser, source);
+  const furthest = Math.max(...failures.map(({ offset }) => offset));
   const expected = new Set(
-    faults
+    failures
       .filter(({ offset }) => offset === furthest)
       .flatMap(({ state }) => [...(language.lookaheadIterator(state) ?? [])]),
   );
@@ -39,10 +39,10 @@ export function syntaxError(parser: Parser, language: Language, source: SourceTe
   return new TlaError(message, spanOf(source, offset, offset + token.length));
 }
 
-/** The tokens at which the parser's readings of the text, often just one, came to their end. */
-function firstFaults(parser: Parser, source: SourceText): readonly Fault[] {
-  const faults: Fault[] = [];
-  let current: Fault = { state: 0, offset: 0 };
+/** The tokens at which the GLR parser's stacks, often just one, failed. */
+function firstFailures(parser: Parser, source: SourceText): readonly ParseFailure[] {
+  const failures: ParseFailure[] = [];
+  let current: ParseFailure = { state: 0, offset: 0 };
   let recovering = false;
   parser.setLogger((message) => {
     if (recovering) return;
@@ -51,12 +51,12 @@ function firstFaults(parser: Parser, source: SourceText): readonly Fault[] {
       const [state, row, byte] = process.slice(1).map(Number);
       // The log counts the bytes of UTF-16.
       current = { state: state!, offset: source.lineStarts[row!]! + byte! / 2 };
-    } else if (message.startsWith("detect_error")) faults.push(current);
+    } else if (message.startsWith("detect_error")) failures.push(current);
     else if (message.startsWith("resume")) recovering = true;
   });
   parser.parse(grammarText(source))?.delete();
   parser.setLogger(null);
-  return faults.length > 0 ? faults : [current];
+  return failures.length > 0 ? failures : [current];
 }
 
 /**

@@ -171,6 +171,8 @@ export type Expression = Node &
     | { readonly kind: "unsupported"; readonly what: string }
   );
 
+export type ExpressionOf<K extends Expression["kind"]> = Extract<Expression, { kind: K }>;
+
 /** `\A` and `\E` over sets. */
 export type Quantifier = Extract<Expression, { kind: "forall" | "exists" }>;
 

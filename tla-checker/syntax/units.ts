@@ -5,7 +5,7 @@ import { bounds, expression } from "./expressions.ts";
 import { nameOf, textOf } from "./identifiers.ts";
 import { symbolOf } from "./operator-expressions.ts";
 import { canonicalSymbol } from "./operators.ts";
-import type { Reading } from "./reading.ts";
+import type { ParseContext } from "./parse-context.ts";
 import { spanOf } from "./source-text.ts";
 import type { Expression, Module, Parameter, Span, Substitution, Unit } from "./tree.ts";
 
@@ -13,7 +13,7 @@ import type { Expression, Module, Parameter, Span, Substitution, Unit } from "./
 const SKIPPED = ["header_line", "single_line", "double_line", "use_or_hide"];
 
 /** The module at `node`, without its proofs. */
-export function module(source: Reading, node: SyntaxNode): Module {
+export function module(source: ParseContext, node: SyntaxNode): Module {
   const name = requiredField(node, "name");
   const extended = childrenOf(node, "extends")[0]?.children ?? [];
   return {
@@ -31,7 +31,7 @@ function isNamelessTheorem(node: SyntaxNode): boolean {
   return node.type === "theorem" && fieldOf(node, "name") === null;
 }
 
-function unit(source: Reading, node: SyntaxNode): Unit {
+function unit(source: ParseContext, node: SyntaxNode): Unit {
   const at = spanOf(source, node.start, node.end);
   switch (node.type) {
     case "variable_declaration":
@@ -61,14 +61,14 @@ function unit(source: Reading, node: SyntaxNode): Unit {
   }
 }
 
-function statement(source: Reading, theorem: SyntaxNode, at: Span): Expression {
+function statement(source: ParseContext, theorem: SyntaxNode, at: Span): Expression {
   const stated = requiredField(theorem, "statement");
   if (stated.type !== "assume_prove") return expression(source, stated);
   return { kind: "unsupported", what: "the value of a theorem with ASSUME and PROVE", at };
 }
 
 /** A definition, or a RECURSIVE declaration: what a LET may hold as well as a module. */
-export function definition(source: Reading, node: SyntaxNode, local: boolean): Unit {
+export function definition(source: ParseContext, node: SyntaxNode, local: boolean): Unit {
   const at = spanOf(source, node.start, node.end);
   switch (node.type) {
     case "recursive_declaration": {
@@ -99,13 +99,13 @@ export function definition(source: Reading, node: SyntaxNode, local: boolean): U
   }
 }
 
-function located(source: Reading, node: SyntaxNode): Module["extends"][number] {
+function located(source: ParseContext, node: SyntaxNode): Module["extends"][number] {
   return { name: nameOf(source, node), at: spanOf(source, node.start, node.end) };
 }
 
 /** The name and parameters of a definition: `F(x, G(_))`, or `a + b` of a symbol. */
 function signature(
-  source: Reading,
+  source: ParseContext,
   node: SyntaxNode,
 ): { readonly name: string; readonly parameters: readonly Parameter[] } {
   return {
@@ -114,13 +114,13 @@ function signature(
   };
 }
 
-function operatorName(source: Reading, node: SyntaxNode): string {
+function operatorName(source: ParseContext, node: SyntaxNode): string {
   if (node.type === "identifier") return nameOf(source, node);
   return canonicalSymbol(textOf(source, node));
 }
 
 /** `x`, `F(_, _)`, `_ + _`. */
-function parameter(source: Reading, node: SyntaxNode): Parameter {
+function parameter(source: ParseContext, node: SyntaxNode): Parameter {
   if (node.type === "identifier") return { name: nameOf(source, node), arity: 0 };
   return {
     name: operatorName(source, requiredField(node, "name")),
@@ -129,7 +129,7 @@ function parameter(source: Reading, node: SyntaxNode): Parameter {
 }
 
 function instance(
-  source: Reading,
+  source: ParseContext,
   node: SyntaxNode,
 ): { readonly module: string; readonly substitutions: readonly Substitution[] } {
   return {

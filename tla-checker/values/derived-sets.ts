@@ -1,6 +1,6 @@
 /**
- * What the operators on sets give where an operand is not at hand: a set that is kept as the
- * expression, so that `x \in Nat \cup {Nil}` and `x \in UNION {SUBSET S, T}` need no enumeration.
+ * Lazy results of set operators, for operands that are not enumerated: `x \in Nat \cup {Nil}` and
+ * `x \in UNION {SUBSET S, T}` need no enumeration.
  */
 import { EnumerableSet, FiniteSet, finiteSet, merge } from "./enumerated.ts";
 import { asSet } from "./kinds.ts";
@@ -21,7 +21,7 @@ abstract class DerivedSet extends EnumerableSet {
   }
 }
 
-/** A set of two. */
+/** The result of a binary set operator. */
 abstract class Combined extends DerivedSet {
   protected readonly left: SetValue;
   protected readonly right: SetValue;
@@ -55,7 +55,6 @@ export class Cup extends Combined {
   }
 }
 
-/** `S \cap T`. */
 export class Cap extends Combined {
   override has(value: Value): boolean {
     return this.left.has(value) && this.right.has(value);
@@ -78,7 +77,6 @@ export class Cap extends Combined {
   }
 }
 
-/** `S \ T`. */
 export class Difference extends Combined {
   override has(value: Value): boolean {
     return this.left.has(value) && !this.right.has(value);
@@ -145,7 +143,7 @@ export class Filtered extends DerivedSet {
   }
 }
 
-/** `UNION S` where some member of S is not at hand. */
+/** `UNION S` where some member of S is not explicit. */
 export class Union extends DerivedSet {
   private readonly parts: SetValue;
 

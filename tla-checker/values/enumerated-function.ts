@@ -1,4 +1,4 @@
-/** What the finite functions share, and how functions of different kinds compare. */
+/** The base class of finite functions, and the comparison of functions of different classes. */
 import { FUNCTION_HIGH, FUNCTION_LOW, pairHigh, pairLow } from "./hash.ts";
 import {
   compareValues,
@@ -13,15 +13,13 @@ import {
   type Value,
 } from "./value.ts";
 
-/** What the finite functions share: values beside sorted arguments. */
+/** A finite function: values parallel to its sorted arguments. */
 export abstract class EnumeratedFunction extends FunctionValue {
   /** The value of the argument with the same index in the sorted domain. */
   abstract readonly values: readonly Value[];
   /** The index of an argument; -1 outside the domain; strict as TLC. */
   abstract indexOf(argument: Value): number;
-  /** The argument at an index. */
   protected abstract keyAt(index: number): Value;
-  /** A function of the same domain. */
   abstract withValues(values: readonly Value[]): EnumeratedFunction;
 
   /** Whether this is a record, which TLC compares with records only. */

@@ -1,4 +1,4 @@
-/** Sets whose elements are at hand: sorted arrays and intervals of integers. */
+/** Explicit sets: sorted arrays and intervals of integers. */
 import {
   compare,
   EvaluationError,
@@ -14,14 +14,14 @@ import {
 } from "./value.ts";
 
 /** TLC's default bound on the elements of one set. */
-const MOST_ELEMENTS = 1_000_000;
-const LARGEST_INTEGER = 2_147_483_647;
+const MAX_ELEMENTS = 1_000_000;
+export const LARGEST_INTEGER = 2_147_483_647;
 
 /** Refuses a set as large as TLC refuses it. */
-export function demandSetBound(size: number): void {
-  if (size > MOST_ELEMENTS) {
+export function assertSetBound(size: number): void {
+  if (size > MAX_ELEMENTS) {
     throw new EvaluationError(
-      `Attempted to construct a set with too many elements (>${MOST_ELEMENTS}).`,
+      `Attempted to construct a set with too many elements (>${MAX_ELEMENTS}).`,
     );
   }
 }
@@ -40,7 +40,6 @@ export function search(items: readonly Value[], value: Value): number {
   return -1 - low;
 }
 
-/** A set that can be enumerated. */
 export abstract class EnumerableSet extends SetValue {
   override permute(permutation: Permutation): SetValue {
     const elements = this.elements();
@@ -56,7 +55,6 @@ export abstract class EnumerableSet extends SetValue {
   }
 }
 
-/** A set given by its elements. */
 export class FiniteSet extends EnumerableSet {
   declare readonly items: readonly Value[];
 
@@ -98,7 +96,6 @@ export class FiniteSet extends EnumerableSet {
     return result;
   }
 
-  /** The set without one element. */
   without(value: Value): FiniteSet {
     const index = search(this.items, value);
     if (index < 0) return this;
@@ -113,7 +110,6 @@ export class FiniteSet extends EnumerableSet {
   }
 }
 
-/** `low..high`. */
 export class Interval extends EnumerableSet {
   readonly from: number;
   readonly to: number;
@@ -208,15 +204,15 @@ export class UnsortableSet extends EnumerableSet {
   }
 }
 
-/** Sets that TLC has element by element, and asks before it asks a set that is described. */
-export type SetAtHand = FiniteSet | Interval | UnsortableSet;
+/** Sets that TLC holds element by element, and tests before a lazy set. */
+export type ExplicitSet = FiniteSet | Interval | UnsortableSet;
 
-export function isAtHand(set: SetValue): set is SetAtHand {
+export function isExplicit(set: SetValue): set is ExplicitSet {
   return set instanceof FiniteSet || set instanceof Interval || set instanceof UnsortableSet;
 }
 
 /** The elements, in an order if they have one. */
-function listed(set: SetAtHand): readonly Value[] {
+function listed(set: ExplicitSet): readonly Value[] {
   return set instanceof UnsortableSet ? set.listed : set.elements();
 }
 
@@ -226,7 +222,7 @@ export const emptySet: SetValue = new FiniteSet([]);
 export function finiteSet(values: readonly Value[]): SetValue {
   if (values.length === 0) return emptySet;
   if (values.length === 1) return new FiniteSet(values);
-  demandSetBound(values.length);
+  assertSetBound(values.length);
   try {
     return new FiniteSet(sortDistinct(values));
   } catch (error) {
@@ -288,8 +284,8 @@ function insertAll(values: readonly Value[], ascending: number): readonly Value[
   return sorted;
 }
 
-/** The union of two sets at hand; one of them itself where it is the result. */
-export function merge(a: SetAtHand, b: SetAtHand): SetValue {
+/** The union of two explicit sets; one of them itself where it is the result. */
+export function merge(a: ExplicitSet, b: ExplicitSet): SetValue {
   try {
     return mergeSorted(a, b);
   } catch (error) {
@@ -298,7 +294,7 @@ export function merge(a: SetAtHand, b: SetAtHand): SetValue {
   }
 }
 
-function mergeSorted(a: SetAtHand, b: SetAtHand): SetValue {
+function mergeSorted(a: ExplicitSet, b: ExplicitSet): SetValue {
   if (a.size === 0) return b;
   if (a === b || b.size === 0) return spelledOut(a);
   if (b.size === 1 && a instanceof FiniteSet) return a.with(b.elements()[0]!);
@@ -321,12 +317,12 @@ function mergeSorted(a: SetAtHand, b: SetAtHand): SetValue {
 }
 
 /** As TLC shows the result of an operation: `{1, 2}`, not `1..2`. */
-function spelledOut(set: SetAtHand): SetValue {
+function spelledOut(set: ExplicitSet): SetValue {
   return set instanceof Interval ? sortedSet(set.elements()) : set;
 }
 
 /** The elements of `a` that satisfy `keep`; `a` itself if all do. */
-export function select(a: SetAtHand, keep: (value: Value) => boolean): SetValue {
+export function select(a: ExplicitSet, keep: (value: Value) => boolean): SetValue {
   const elements = listed(a);
   const kept: Value[] = [];
   for (const element of elements) {

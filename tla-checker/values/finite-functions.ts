@@ -61,7 +61,6 @@ export class Tuple extends EnumeratedFunction {
     );
   }
 
-  /** The sequence with one more element. */
   append(value: Value): Tuple {
     const elements = this.elements.slice();
     elements.push(value);
@@ -153,7 +152,7 @@ export function shapeOf(names: readonly TlaString[]): readonly TlaString[] {
   return sorted;
 }
 
-/** Of messages, the images and their hashes are wanted in every state that has them. */
+/** Cached, because every state that holds a message needs its permuted images and their hashes. */
 const images = new WeakMap<Permutation, WeakMap<RecordValue, RecordValue>>();
 
 /** A record: a function on a non-empty set of strings. */
@@ -297,7 +296,6 @@ function movedBy(permutation: Permutation, domain: SetValue): Moved {
 
 /** A function on a finite set that is neither 1..n nor a set of strings. */
 export class FiniteFunction extends EnumeratedFunction {
-  /** The arguments, sorted. */
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
   private readonly keySet: SetValue;

@@ -1,4 +1,4 @@
-/** How functions are made, always of the one class that their domain asks for. */
+/** Constructors of functions. The domain determines the class. */
 import { FiniteSet, Interval, sortedSet } from "./enumerated.ts";
 import type { EnumeratedFunction } from "./enumerated-function.ts";
 import { emptyTuple, FiniteFunction, RecordValue, shapeOf, Tuple } from "./finite-functions.ts";
@@ -12,7 +12,6 @@ import {
   type Value,
 } from "./value.ts";
 
-/** The tuple of these elements. */
 export function tuple(elements: readonly Value[]): Tuple {
   return elements.length === 0 ? emptyTuple : new Tuple(elements);
 }
@@ -61,8 +60,8 @@ export function functionOver(domain: SetValue, values: readonly Value[]): Enumer
   if (domain.shape === "tuple") return tuple(values);
   if (domain.shape !== "function") return new RecordValue(domain.shape, values);
   // A function outlives the expression of its domain, which may hold on to much.
-  const atHand = domain instanceof FiniteSet || domain instanceof Interval;
-  return new FiniteFunction(atHand ? domain : sortedSet(domain.elements()), values);
+  const explicit = domain instanceof FiniteSet || domain instanceof Interval;
+  return new FiniteFunction(explicit ? domain : sortedSet(domain.elements()), values);
 }
 
 function functionShape(keys: readonly Value[]): "tuple" | "function" | readonly TlaString[] {

@@ -6,7 +6,7 @@ export {
   finiteSet,
   Interval,
   interval,
-  isAtHand,
+  isExplicit,
   search,
   sortedSet,
 } from "./enumerated.ts";
@@ -20,11 +20,11 @@ export {
   record,
   tuple,
 } from "./functions.ts";
+export { shared } from "./hash-consing.ts";
 export { ANY, INT, NAT, STRING, sequences } from "./infinite-sets.ts";
 export { asFunction, asSet, asTuple, kindOf, truth } from "./kinds.ts";
 export { LazyFunction } from "./lazy-function.ts";
 export { FunctionSet, Product, RecordSet, Subsets } from "./lazy-sets.ts";
-export { shared } from "./recent.ts";
 export {
   cap,
   cup,

@@ -10,7 +10,6 @@ import {
   type Value,
 } from "./value.ts";
 
-/** What messages call the kind of a value. */
 export function kindOf(value: Value): string {
   if (typeof value === "number") return "integer";
   if (typeof value === "boolean") return "boolean";
@@ -21,7 +20,6 @@ export function kindOf(value: Value): string {
   return value instanceof RecordValue ? "record" : "function";
 }
 
-/** The value as a tuple, or null if it is none. */
 export function asTuple(value: Value): Tuple | null {
   if (value instanceof Tuple) return value;
   if (!(value instanceof FunctionValue)) return null;
@@ -35,13 +33,11 @@ export function truth(value: Value, what: string): boolean {
   throw wrongKind("a boolean", value, what);
 }
 
-/** A value that must be a set. */
 export function asSet(value: Value, what: string): SetValue {
   if (value instanceof SetValue) return value;
   throw wrongKind("a set", value, what);
 }
 
-/** A value that must be a function. */
 export function asFunction(value: Value, what: string): FunctionValue {
   if (value instanceof FunctionValue) return value;
   throw wrongKind("a function", value, what);

@@ -1,4 +1,4 @@
-/** Functions that are computed where they are applied. */
+/** Lazy functions, which are computed on application. */
 import type { EnumeratedFunction } from "./enumerated-function.ts";
 import { functionOver } from "./functions.ts";
 import {
@@ -14,7 +14,6 @@ import {
   type Value,
 } from "./value.ts";
 
-/** A remembered application of a lazy function. */
 interface Application {
   readonly argument: Value;
   readonly high: number;
@@ -97,7 +96,7 @@ export class LazyFunction extends FunctionValue {
     try {
       if (this.arguments.enumerable && this.arguments.isFinite()) return this.finite().show();
     } catch {
-      // Some value is missing, or nobody knows whether there is an end.
+      // Some value is undefined, or the domain may be infinite.
     }
     return `[x \\in ${this.arguments.show()} |-> <expression>]`;
   }

@@ -2,7 +2,7 @@
  * Sets kept as the expression that describes them, so that membership needs no enumeration:
  * SUBSET S, [S -> T], [a: S, b: T], S \X T. They enumerate in ascending order, element by element.
  */
-import { demandSetBound, EnumerableSet, sortedSet } from "./enumerated.ts";
+import { assertSetBound, EnumerableSet, LARGEST_INTEGER, sortedSet } from "./enumerated.ts";
 import { enumerated } from "./enumerated-function.ts";
 import { RecordValue, shapeOf, Tuple } from "./finite-functions.ts";
 import { functionOver } from "./functions.ts";
@@ -19,13 +19,12 @@ import {
   type Value,
 } from "./value.ts";
 
-const LARGEST_INTEGER = 2_147_483_647;
 /** TLC shows a set of functions, records or tuples by its elements if there are fewer. */
 const FEW_TO_SHOW = 2000;
 
 /** A set that enumerates itself when asked, once. */
 export abstract class LazySet extends EnumerableSet {
-  /** Visits the elements in ascending order until `visit` says true. */
+  /** Visits the elements in ascending order until `visit` returns true. */
   protected abstract generate(visit: (value: Value) => boolean): boolean;
 
   override forEachUntil(visit: (value: Value) => boolean): boolean {
@@ -34,7 +33,7 @@ export abstract class LazySet extends EnumerableSet {
 
   protected override enumerate(): readonly Value[] {
     if (this.isEmpty()) return [];
-    demandSetBound(this.size);
+    assertSetBound(this.size);
     const elements: Value[] = [];
     this.generate((value) => {
       elements.push(value);
@@ -52,7 +51,6 @@ export abstract class LazySet extends EnumerableSet {
   /** The expression, for messages and where the elements are too many to show. */
   protected abstract describe(): string;
 
-  /** Whether the elements are few enough to be shown. */
   protected showsElements(): boolean {
     try {
       return this.size < FEW_TO_SHOW;
@@ -167,7 +165,6 @@ function forEachCombination(
   }
 }
 
-/** `[S -> T]`. */
 export class FunctionSet extends LazySet {
   readonly domain: SetValue;
   readonly range: SetValue;
@@ -274,7 +271,6 @@ abstract class ChoiceSet extends LazySet {
   }
 }
 
-/** `[a: S, b: T]`. */
 export class RecordSet extends ChoiceSet {
   readonly names: readonly TlaString[];
 
@@ -310,7 +306,6 @@ export class RecordSet extends ChoiceSet {
   }
 }
 
-/** `S \X T`. */
 export class Product extends ChoiceSet {
   override has(value: Value): boolean {
     const tuple = asTuple(value);

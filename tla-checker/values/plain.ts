@@ -21,7 +21,6 @@ export type Plain =
   | ReadonlyMap<string, Plain>
   | { readonly [field: string]: Plain };
 
-/** What null stands for. */
 export const NIL = modelValue("Nil");
 
 /** A value: a Map as a function, an array as a sequence, a Set as a set, an object as a record. */
@@ -62,7 +61,6 @@ function namesOf(plain: object): readonly TlaString[] {
   return names;
 }
 
-/** A function on names. */
 export function functionOfMap(map: ReadonlyMap<string, Plain>): Value {
   return functionFromPairs([...map.keys()].map(tlaString), [...map.values()].map(valueOfPlain));
 }

@@ -22,7 +22,6 @@ abstract class ObjectValue {
   /** The two lanes of the hash. A composite value has 0 in both until `rehash` has run. */
   low = 0;
   high = 0;
-  /** Sets both lanes. */
   abstract rehash(): void;
   abstract equalTo(other: Value): boolean;
   abstract compareTo(other: Value): number;
@@ -173,7 +172,6 @@ export function modelValue(name: string): ModelValue {
 /** What a set knows about functions on it; see `functionOver`. */
 export type FunctionShape = "tuple" | "function" | readonly TlaString[];
 
-/** A set, enumerated or not. */
 export abstract class SetValue extends ObjectValue {
   /** What a function with this domain is; null until asked. */
   shape: FunctionShape | null = null;
@@ -210,7 +208,7 @@ export abstract class SetValue extends ObjectValue {
     return true;
   }
 
-  /** Visits in the order of `elements` until `visit` says true; returns whether one did. */
+  /** Visits in the order of `elements` until `visit` returns true; returns whether one did. */
   forEachUntil(visit: (value: Value) => boolean): boolean {
     for (const element of this.elements()) {
       if (visit(element)) return true;

@@ -1,16 +1,16 @@
 /**
- * Records and sequences made lately. An action makes the same message, or the same log, in many
- * states; where it is the same object, comparing it and what is remembered with it cost nothing.
+ * Hash-consing of recent records and sequences. An action builds the same message or log in many
+ * states; sharing one object makes comparisons and cache lookups cheap.
  */
 import { canHash } from "./enumerated-function.ts";
 import { RecordValue, Tuple } from "./finite-functions.ts";
 import { hashHigh, hashLow } from "./value.ts";
 
 const SIZE = 1 << 14;
-/** By hash; of two in one place the later stays, so that nothing is kept for long. */
+/** A direct-mapped cache: a collision evicts the older value, so nothing is kept for long. */
 const recent = new Array<RecordValue | Tuple | null>(SIZE).fill(null);
 
-/** An equal value made before, if it is still at hand; else the value itself. */
+/** An equal cached value, or else the value itself. */
 export function shared<T extends RecordValue | Tuple>(made: T): T {
   if (!canHash(made)) return made;
   const at = (hashLow(made) ^ hashHigh(made)) & (SIZE - 1);

@@ -1,14 +1,16 @@
-/** What variables and constants hold: functions that the solver interprets. */
+/** Encodes variables and constants as uninterpreted functions. */
 
 import { leafSorts, leavesOf, sortOf, valueFrom } from "./arbitrary.ts";
-import { asSet, fit, withFitted } from "./operations.ts";
+import { asSet, coerce, withCoerced } from "./operations.ts";
 import { OutsideSubset } from "./outside-subset.ts";
 import type { Field, Shape, Symbolic, SymbolicAtom } from "./symbolic.ts";
 import { type Sum, summand, type Term, TRUE, termOf } from "./term.ts";
 import { symbolOf, type Vocabulary } from "./vocabulary.ts";
 
-/** An unknown value; `terms` are the arguments of the functions around it, `sorts` theirs. */
-export function unknownValue(
+/**
+ * An uninterpreted value; `terms` are the arguments of the enclosing functions, of sorts `sorts`.
+ */
+export function uninterpretedValue(
   shape: Shape,
   name: string,
   c: Vocabulary,
@@ -20,13 +22,13 @@ export function unknownValue(
   switch (shape.kind) {
     case "tuple": {
       const part = (element: Shape, i: number) =>
-        unknownValue(element, `${name}.${i + 1}`, c, terms, sorts);
+        uninterpretedValue(element, `${name}.${i + 1}`, c, terms, sorts);
       return { kind: "tuple", elements: shape.elements.map(part) };
     }
     case "record": {
       // Two dots: a field may be named like a part of the encoding, such as `has`.
       const fields = [...shape.fields].map(([field, { shape: part, isOptional }]) => {
-        const value = unknownValue(part, `${name}..${field}`, c, terms, sorts);
+        const value = uninterpretedValue(part, `${name}..${field}`, c, terms, sorts);
         const present = isOptional ? c.apply(`${name}.has.${field}`, terms, sorts, "Bool") : TRUE;
         return [field, { value, present }] as const;
       });
@@ -37,7 +39,7 @@ export function unknownValue(
       if (element === null) throw new OutsideSubset("a set that never has elements");
       const inner = [...sorts, ...leafSorts(element)];
       const has = (value: Symbolic) =>
-        withFitted(element, value, c, (fitted) =>
+        withCoerced(element, value, c, (fitted) =>
           c.apply(name, [...terms, ...leavesOf(fitted, element)], inner, "Bool"),
         );
       return { kind: "set", element, has };
@@ -49,7 +51,7 @@ export function unknownValue(
       const domain = shape.isDomainFixed
         ? shape.domain
         : asSet(
-            unknownValue(
+            uninterpretedValue(
               { kind: "set", element: argument },
               `${name}.domain.${terms.length}`,
               c,
@@ -60,17 +62,23 @@ export function unknownValue(
           );
       const inner = [...sorts, ...leafSorts(argument)];
       const apply = (value: Symbolic) => {
-        const given = leavesOf(fit(argument, value, c), argument);
-        return unknownValue(range, name, c, [...terms, ...given], inner);
+        const given = leavesOf(coerce(argument, value, c), argument);
+        return uninterpretedValue(range, name, c, [...terms, ...given], inner);
       };
       return { kind: "function", domain, range, apply };
     }
     default:
-      return unknownSequence(shape as Extract<Shape, { kind: "sequence" }>, name, c, terms, sorts);
+      return uninterpretedSequence(
+        shape as Extract<Shape, { kind: "sequence" }>,
+        name,
+        c,
+        terms,
+        sorts,
+      );
   }
 }
 
-function unknownSequence(
+function uninterpretedSequence(
   { element }: Extract<Shape, { kind: "sequence" }>,
   name: string,
   c: Vocabulary,
@@ -80,11 +88,10 @@ function unknownSequence(
   if (element === null) throw new OutsideSubset("a sequence that never has elements");
   const length = summand(c.apply(`${name}.length`, terms, sorts, "Int"), true);
   const at = (index: Sum) =>
-    unknownValue(element, `${name}.at`, c, [...terms, termOf(index)], [...sorts, "Int"]);
+    uninterpretedValue(element, `${name}.at`, c, [...terms, termOf(index)], [...sorts, "Int"]);
   return { kind: "sequence", element, length, at };
 }
 
-/** An element of a sort of its own. */
 export function elementNamed(constant: string, c: Vocabulary): SymbolicAtom {
   const sort = c.sorts.of(constant);
   const term = c.apply(constant, [], [], symbolOf(sort));

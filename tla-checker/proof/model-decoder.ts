@@ -1,4 +1,4 @@
-/** Reads the values of a bounded world off what the solver found. */
+/** Decodes the solver's model of a finite universe into TLA+ values. */
 
 import {
   finiteSet,
@@ -28,8 +28,8 @@ import { stringOf, type Vocabulary } from "./vocabulary.ts";
 /** Gives a value once the solver has answered. */
 export type Read = () => Value;
 
-export class Reader {
-  /** What to ask the solver for, in this order: `ask0`, `ask1`, ... */
+export class ModelDecoder {
+  /** The terms to evaluate in the model, in this order: `ask0`, `ask1`, ... */
   readonly asked: { readonly term: Term; readonly sort: string }[] = [];
   private readonly places = new Map<string, number>();
   private readonly c: Vocabulary;
@@ -41,7 +41,6 @@ export class Reader {
     this.c = c;
   }
 
-  /** The solver's values: from now on, values can be read. */
   answer(values: ReadonlyMap<string, string>): void {
     this.answers = values;
   }
@@ -183,7 +182,7 @@ export class Reader {
   }
 }
 
-/** All numbers in a value are within the bounds of the world, so that no quantifier misses any. */
+/** Whether all numbers in a value lie in the universe, so that no quantifier misses any. */
 export function isWithin(value: Symbolic, shape: Shape, c: Vocabulary): Term {
   const most = c.universe?.numbers ?? 0;
   const least = integer(c.usesInt ? -most : 0);

@@ -1,26 +1,26 @@
 /**
- * The AppendEntries that are under way to each peer, counted from what a leader sends and receives.
- * A message is under way until an acknowledgement covers it, or there is a sign of a loss. That a
- * leader takes it off its own list changes nothing. Thesis §10.2.2.
+ * The AppendEntries in flight to each peer, counted from what a leader sends and receives,
+ * independently of its own list. A message is in flight until an acknowledgement covers it, or
+ * there is a sign of a loss. Thesis §10.2.2.
  */
 import type { ServerId, State } from "../kernel/index.ts";
 import { charsOf } from "./logs.ts";
 import type { HostRecord, KernelStep, UnderWay } from "./property.ts";
 import { received, sends } from "./steps.ts";
 
-/** What the leader itself counts. */
+/** The leader's own list. */
 function listed({ role }: State): readonly UnderWay[] {
   if (role.kind !== "leader") return [];
   return role.peers.flatMap(({ id, inFlight }) => inFlight.map((it) => ({ peer: id, ...it })));
 }
 
-/** What is under way to `peer`, oldest first. */
-export function underWayTo(peer: ServerId, state: State, host: HostRecord): readonly UnderWay[] {
+/** The messages in flight to `peer`, oldest first. */
+export function inFlightTo(peer: ServerId, state: State, host: HostRecord): readonly UnderWay[] {
   return (host.underWay ?? listed(state)).filter((it) => it.peer === peer);
 }
 
 /** The host's record after a step. It is left out if the leader's list says the same. */
-export function underWayAfter(step: KernelStep): Pick<HostRecord, "underWay"> {
+export function inFlightAfter(step: KernelStep): Pick<HostRecord, "underWay"> {
   const { config, host, before, after } = step;
   if (after.role.kind !== "leader") return {};
   const own = listed(after);
@@ -31,7 +31,7 @@ export function underWayAfter(step: KernelStep): Pick<HostRecord, "underWay"> {
       answer?.kind === "append-entries-accepted" &&
       answer.from === id &&
       answer.term === after.currentTerm;
-    const open = underWayTo(id, before, host).filter(
+    const open = inFlightTo(id, before, host).filter(
       (it) => !isAnswer || it.lastIndex > answer.matchIndex,
     );
     // One too many is enough to tell, and keeps the states of a wrong kernel finite.
@@ -49,8 +49,8 @@ function sentTo(step: KernelStep, peer: ServerId): readonly UnderWay[] {
 }
 
 /**
- * Whether the leader may begin anew with `peer`: after a rejection, the answer to a probe, a broken
- * connection, or with a snapshot. Other properties say where it goes on then.
+ * Whether the leader may begin again with `peer`: after a rejection, the answer to a probe, a
+ * broken connection, or with a snapshot. Other properties say where it goes on then.
  */
 function showsLoss(step: KernelStep, peer: ServerId): boolean {
   const { before, event, effects } = step;

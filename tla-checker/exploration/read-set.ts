@@ -1,4 +1,4 @@
-/** What a predicate of a state reads of it: whole variables, or `x[s]` of a bound `s`. */
+/** The read set of a state predicate: whole variables, or `x[s]` for a bound `s`. */
 
 import type { Context } from "../evaluator/context.ts";
 import { isImpure } from "../scopes/dependence.ts";
@@ -8,15 +8,15 @@ import { type Meaning, Scope } from "../scopes/scope.ts";
 import { partsOf } from "../syntax/parts.ts";
 import type { Expression } from "../syntax/tree.ts";
 
-/** Variables by index, and of others the values for the argument in a slot of the frame. */
-export interface Reads {
+/** Whole variables by index, and variables read only at the argument in a slot of the frame. */
+export interface ReadSet {
   readonly variables: readonly number[];
   readonly parts: readonly { readonly variable: number; readonly slot: number }[];
 }
 
-/** What `e` reads; null where that cannot be told: it is recursive, or more than a predicate. */
-export function readsOf(e: Expression, c: Context): Reads | null {
-  const reader = new Reader(c, false);
+/** The read set of `e`; null if `e` is recursive or not a state predicate. */
+export function readsOf(e: Expression, c: Context): ReadSet | null {
+  const reader = new ReadSetCollector(c, false);
   if (!reader.read(e, c.scope)) return null;
   const { variables } = reader;
   const parts = [...reader.parts.values()].filter(({ variable }) => !variables.has(variable));
@@ -25,14 +25,14 @@ export function readsOf(e: Expression, c: Context): Reads | null {
 
 /** The variable that a predicate or an action reads, primed or not; null unless it is just one. */
 export function soleVariableOf(e: Expression, c: Context): number | null {
-  const reader = new Reader(c, true);
+  const reader = new ReadSetCollector(c, true);
   if (!reader.read(e, c.scope) || reader.parts.size > 0 || reader.variables.size !== 1) return null;
   return [...reader.variables][0] as number;
 }
 
-class Reader {
+class ReadSetCollector {
   readonly variables = new Set<number>();
-  readonly parts = new Map<string, Reads["parts"][0]>();
+  readonly parts = new Map<string, ReadSet["parts"][0]>();
   private readonly c: Context;
   private readonly allowsPrimes: boolean;
 
@@ -41,7 +41,7 @@ class Reader {
     this.c = c;
   }
 
-  /** Collects what `e` reads; false where that cannot be told. */
+  /** Adds the read set of `e`; false if it cannot be determined. */
   read(e: Expression, scope: Scope): boolean {
     switch (e.kind) {
       case "apply":
@@ -113,7 +113,7 @@ class Reader {
     return expressions.every((expression) => this.read(expression, scope));
   }
 
-  /** The slot of a name that is bound outside of what is read. */
+  /** The slot of a name that is bound outside the analysed expression. */
   private slotOf(e: Expression, scope: Scope): number | null {
     if (e.kind !== "apply") return null;
     const meaning = resolve(e, scope);
@@ -122,7 +122,7 @@ class Reader {
   }
 }
 
-/** `scope`, where `names` are bound inside of what is read. */
+/** `scope`, with `names` bound inside the analysed expression. */
 function hiding(scope: Scope, names: readonly string[]): Scope {
   if (names.length === 0) return scope;
   return scope.with(names.map((name) => [name, { kind: "placeholder" }] as const));

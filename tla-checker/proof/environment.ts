@@ -1,4 +1,4 @@
-/** Where an expression is read, and the values that names have there. */
+/** The environment in which an expression is translated. */
 
 import type { Meaning, Scope } from "../scopes/scope.ts";
 import { namesOf } from "../syntax/parts.ts";
@@ -9,15 +9,15 @@ import { type Symbolic, wordFor } from "./symbolic.ts";
 /** The values of the variables, by index. */
 export type State = ReadonlyMap<number, Symbolic>;
 
-/** Where an expression is read: its names, the state, and the next state if there is one. */
-export interface Place {
+/** The scope, the current state, and the next state if there is one. */
+export interface Env {
   readonly scope: Scope;
   readonly now: State;
   readonly next: State | null;
 }
 
 /** A bound name: to the scopes it is a placeholder. */
-export class Known {
+export class BoundValue {
   readonly kind = "placeholder";
   readonly value: Symbolic;
   /** The state that the value was read in; null for a name that a prime does not change. */
@@ -29,8 +29,8 @@ export class Known {
   }
 }
 
-/** The place inside a binder: the pattern's names stand for the value, or for its parts. */
-export function bind(place: Place, pattern: Pattern, value: Symbolic): Place {
+/** The environment inside a binder: the pattern's names stand for the value, or for its parts. */
+export function bind(env: Env, pattern: Pattern, value: Symbolic): Env {
   const names = namesOf(pattern);
   const values = pattern.kind === "tuple" ? partsOf(value) : [value];
   if (values.length !== names.length) {
@@ -38,30 +38,28 @@ export function bind(place: Place, pattern: Pattern, value: Symbolic): Place {
   }
   const given = names.map((name, i): readonly [string, Meaning] => [
     name,
-    new Known(values[i] as Symbolic),
+    new BoundValue(values[i] as Symbolic),
   ]);
-  return { ...place, scope: place.scope.with(given) };
+  return { ...env, scope: env.scope.with(given) };
 }
 
-/** The same for all patterns of some bounds, a value each. */
-export function bindAll(place: Place, bounds: readonly Bound[], values: readonly Symbolic[]) {
+export function bindAll(env: Env, bounds: readonly Bound[], values: readonly Symbolic[]) {
   const patterns = bounds.flatMap((bound) => bound.patterns);
-  return patterns.reduce((inner, each, i) => bind(inner, each, values[i] as Symbolic), place);
+  return patterns.reduce((inner, each, i) => bind(inner, each, values[i] as Symbolic), env);
 }
 
-/** The elements of a tuple. */
 export function partsOf(value: Symbolic): readonly Symbolic[] {
   if (value.kind === "tuple") return value.elements;
   throw new OutsideSubset(`${wordFor(value)} where a tuple is needed`);
 }
 
-/** The place under a prime. */
-export function primed(place: Place): Place {
-  if (place.next === null) throw new OutsideSubset("a prime here");
-  return { ...place, now: place.next, next: null };
+/** The environment under a prime. */
+export function primed(env: Env): Env {
+  if (env.next === null) throw new OutsideSubset("a prime here");
+  return { ...env, now: env.next, next: null };
 }
 
-/** The place inside EXCEPT, where `@` stands for the old value. */
-export function withOld(place: Place, old: Symbolic): Place {
-  return { ...place, scope: place.scope.with([["@", new Known(old, place.now)]]) };
+/** The environment inside EXCEPT, where `@` stands for the old value. */
+export function withOld(env: Env, old: Symbolic): Env {
+  return { ...env, scope: env.scope.with([["@", new BoundValue(old, env.now)]]) };
 }

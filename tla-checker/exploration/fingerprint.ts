@@ -1,7 +1,6 @@
 /**
- * When two states count as one: equal values, or equal VIEWs, or values that differ only by a
- * permutation of SYMMETRY. A state is known by two lanes of 32 bits of its hash. Specifying
- * Systems §14.3.3 and §14.3.4.
+ * State fingerprints: two 32-bit hash lanes of the state or its VIEW, canonicalised under SYMMETRY.
+ * Specifying Systems §14.3.3 and §14.3.4.
  */
 
 import type { TlaState } from "../evaluator/machine.ts";
@@ -18,7 +17,7 @@ import {
   type Value,
 } from "../values/index.ts";
 
-/** The identity of a state. */
+/** The 64-bit fingerprint of a state. */
 export interface Fingerprint {
   readonly low: number;
   readonly high: number;
@@ -26,7 +25,9 @@ export interface Fingerprint {
 
 export type Permutation = ReadonlyMap<ModelValue, ModelValue>;
 
-/** The fingerprint of what is `seen` of a state: the least among its images under `given`. */
+/**
+ * The fingerprint of the view `seen`: the least among its images under the permutations `given`.
+ */
 export function fingerprinting(
   seen: (state: TlaState) => TlaState,
   given: readonly Permutation[],
@@ -75,7 +76,7 @@ function modelValueOf(value: Value, { name, at }: ConfigName): ModelValue {
   throw new TlaError(`SYMMETRY ${name} should permute model values`, at);
 }
 
-/** All products of the permutations given, the identity left out. */
+/** The group that the permutations generate, without the identity. */
 function permutationGroup(given: readonly Permutation[]): readonly Permutation[] {
   const moved = (p: Permutation): Permutation =>
     new Map([...p].filter(([from, to]) => from !== to));
@@ -90,7 +91,7 @@ function permutationGroup(given: readonly Permutation[]): readonly Permutation[]
     // `Permutations(S)` lists the whole group: to multiply all by all would take |S|!^2 steps.
     if (group.has(keyOf(generator))) continue;
     generators.push(generator);
-    // A map that grows while it is walked through.
+    // The map grows during the iteration.
     for (const p of group.values()) {
       for (const product of generators.map((q) => moved(after(p, q)))) {
         if (!group.has(keyOf(product))) group.set(keyOf(product), product);
@@ -100,7 +101,7 @@ function permutationGroup(given: readonly Permutation[]): readonly Permutation[]
   return [...group.values()].slice(1);
 }
 
-/** The images of states: one that shares values with the state before it shares their images. */
+/** Applies a permutation to states, reusing the images of values shared with the previous state. */
 function imagesUnder(permutation: Permutation): (state: TlaState) => TlaState {
   const last: Value[] = [];
   const image: Value[] = [];
