@@ -2,6 +2,7 @@
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
+import { ProtocolError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { referenceModel } from "../protocol/reference-model.ts";
 import { type Limits, Run } from "../search/run-search.ts";
@@ -41,11 +42,15 @@ const OPTIONS: Readonly<Record<keyof UnboundedOptions<never, never>, true>> = {
   signal: true,
 };
 
-/** Each refines the one before. The last keeps all states apart, so its alarms are real. */
-const REFINEMENTS: readonly Partitioning<unknown, unknown>[] = [
-  { phaseOf: (process) => process, isTracked: () => false },
-  { phaseOf: (process) => process, isTracked: () => true },
-];
+type Result = UnboundedProtocolResult<unknown, unknown, unknown, unknown>;
+
+const UNTRACKED: Partitioning<unknown, unknown> = { phaseOf: (it) => it, isTracked: () => false };
+/** It keeps all states apart, so its alarms are real. */
+const EXACT: Partitioning<unknown, unknown> = {
+  phaseOf: (it) => it,
+  isTracked: () => true,
+  tracksQuotable: true,
+};
 
 /**
  * Checks `always` on the network `unordered-duplicating`, whatever `bounds` say of the network, and
@@ -58,10 +63,33 @@ export async function checkProtocolUnbounded<P, M, I, F, H, V>(
   options: UnboundedOptions<P, M> = {},
 ): Promise<UnboundedProtocolResult<P, M, I, H>> {
   assertKnownOptions("options", options, OPTIONS);
-  const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
   const own = options.partitioning as Partitioning<unknown, unknown> | undefined;
-  const [coarsest, ...finer] = [...(own === undefined ? [] : [own]), ...REFINEMENTS];
   const run = new Run(options);
+  const attempt = (partitioning: Partitioning<unknown, unknown>): Promise<Result> =>
+    checkWith(
+      partitioning,
+      validated(protocol as unknown as AnyProtocol, givenBounds, options),
+      run,
+      options,
+    );
+  for (const partitioning of own === undefined ? [UNTRACKED] : [own, UNTRACKED]) {
+    const result = await attempt(partitioning).catch((error: unknown) => {
+      // A function may throw on a state that only the abstraction reaches.
+      if (error instanceof ProtocolError && error.cause !== undefined) return null;
+      throw error;
+    });
+    if (result !== null && result.verdict !== "inconclusive")
+      return result as UnboundedProtocolResult<P, M, I, H>;
+  }
+  return (await attempt(EXACT)) as UnboundedProtocolResult<P, M, I, H>;
+}
+
+async function checkWith(
+  partitioning: Partitioning<unknown, unknown>,
+  { checked, bounds }: ReturnType<typeof validated>,
+  run: Run,
+  options: Limits & { readonly symmetry?: boolean },
+): Promise<Result> {
   const task = planOf(checked.protocol, bounds, options);
   const witnesses = Object.keys(checked.protocol.sometimes ?? {});
   const confirm = (actions: readonly AnyAction[]): ReturnType<typeof replayed> => {
@@ -69,12 +97,11 @@ export async function checkProtocolUnbounded<P, M, I, F, H, V>(
     const plan = actions.map((action) => ({ action, packets: [] }));
     return replayed(model, plan);
   };
-  const attempt = (partitioning = coarsest as Partitioning<unknown, unknown>) =>
-    decide({ task, partitioning, witnesses, confirm, isRun: () => true }, run, options);
-  let decided = await attempt();
-  for (const partitioning of finer) {
-    if (decided.verdict === "inconclusive") decided = await attempt(partitioning);
-  }
+  const problem = { task, partitioning, witnesses, confirm, isRun: () => true };
+  const decided = await decide(problem, run, options).finally(() => {
+    // The engine takes a breach of the contract in `step` for a step that throws.
+    if (checked.contracts.firstError !== null) throw checked.contracts.firstError;
+  });
   const { trace, ...outcome } = decided;
   const malformed = trace && checked.contracts.malformed.get(trace.property);
   if (malformed) throw malformed;
@@ -87,7 +114,7 @@ export async function checkProtocolUnbounded<P, M, I, F, H, V>(
   const liveness = Object.keys(checked.protocol.eventually ?? {});
   return {
     ...outcome,
-    violation: trace as UnboundedProtocolResult<P, M, I, H>["violation"],
+    violation: trace,
     gaps: outcome.verdict === "verified" ? gaps : [],
     notes: [
       ...(trace === null ? refusalNotes(checked) : []),

@@ -30,6 +30,9 @@ export interface Box extends BoxValue {
   successors: readonly number[];
 }
 
+/** Combinations of local states between two yields. */
+const SLICE = 4096;
+
 /** A worklist iteration, which ends at the fixed point. Boxes with an alarm are not followed. */
 export class AbstractSearch {
   readonly model: MonotonicModel;
@@ -96,7 +99,7 @@ export class AbstractSearch {
       }
       if (before !== box.inboxes) yield;
     }
-    if (this.record(box, this.evaluate(box))) return;
+    if (this.record(box, yield* this.evaluate(box))) return;
     const closed = { ...box };
     box.successors = closures.flatMap(({ exits }, i) =>
       exits.flatMap((exit) => this.follow(closed, i, exit)),
@@ -108,9 +111,9 @@ export class AbstractSearch {
     const { model, partition } = this;
     const auxiliary = model.transitions.auxiliary.after(box.auxiliary, exit.change);
     const phases = box.phases.with(i, exit.phase);
-    const isTracked = phases.some(
-      (it, to) => partition.trackedIn(it, exit.sent[to] as number) !== EMPTY,
-    );
+    const isTracked =
+      partition.trackedQuotable(exit.sent) !== EMPTY ||
+      phases.some((it, to) => partition.trackedIn(it, exit.sent[to] as number) !== EMPTY);
     return (isTracked ? exit.bySent() : [exit]).flatMap(({ states, sent }) => {
       const inboxes = model.sets.unionEach(box.inboxes, sent);
       return this.join({ auxiliary, phases, states: box.states.with(i, states), inboxes });
@@ -176,20 +179,32 @@ export class AbstractSearch {
   }
 
   /** Evaluates the state properties on every combination of what they see of the processes. */
-  private evaluate({ auxiliary, states }: Box): readonly number[] {
+  private *evaluate({ auxiliary, states }: Box): Generator<void, readonly number[]> {
     const { evaluator, auxiliary: table } = this.model.transitions;
     const projections = states.map((set) => this.projectionsOf(set));
     const history = table.historyOf.data[auxiliary] as number;
     const id = this.combinations.intern([history, ...projections.map(([it]) => it)]);
     const known = this.findingsByCombination[id];
     if (known !== undefined) return known;
+    const total = projections.reduce((count, [, samples]) => count * samples.length, 1);
     const combination: number[] = [];
-    const choose = (i: number): void => {
-      const samples = projections[i]?.[1];
-      if (samples === undefined) return void evaluator.onState(combination, auxiliary);
-      for (combination[i] of samples) choose(i + 1);
+    const evaluateSlice = (from: number): void => {
+      for (let n = from; n < Math.min(total, from + SLICE); n++) {
+        // The digits of `n`, in a mixed radix.
+        let rest = n;
+        for (const [i, [, samples]] of projections.entries()) {
+          combination[i] = samples[rest % samples.length] as number;
+          rest = Math.floor(rest / samples.length);
+        }
+        evaluator.onState(combination, auxiliary);
+      }
     };
-    this.findingsByCombination[id] = evaluator.notedDuring(() => choose(0));
+    const findings = new Set<number>();
+    for (let from = 0; from < total; from += SLICE) {
+      if (from > 0) yield;
+      for (const found of evaluator.notedDuring(() => evaluateSlice(from))) findings.add(found);
+    }
+    this.findingsByCombination[id] = [...findings];
     return this.findingsByCombination[id];
   }
 

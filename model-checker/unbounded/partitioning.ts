@@ -7,6 +7,7 @@ import { Tuples } from "../../tables/tuples.ts";
 import type { Packet } from "../protocol/protocol.ts";
 import type { Permutation } from "../protocol/symmetry.ts";
 import { Interned } from "../search/interned.ts";
+import { EMPTY } from "./id-sets.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
 
 /** What a protocol tells the unbounded search. No mistake in it can hide a violation. */
@@ -15,6 +16,8 @@ export interface Partitioning<Process, Message> {
   phaseOf(process: Process): unknown;
   /** Whether states with and without `packet` stay apart. It may read only the receiver's phase. */
   isTracked(packet: Packet<Message>, receiver: Process): boolean;
+  /** Whether to track the packets to Byzantine processes, which these may quote. */
+  readonly tracksQuotable?: boolean;
   /** A small natural number that grows along runs. Low ranks go first, so few boxes are redone. */
   rankOf?(process: Process): number;
 }
@@ -74,10 +77,11 @@ export class Partition {
     const { processes, auxiliary: table } = model.transitions;
     const size = phases.length;
     const tracked = inboxes && phases.map((it, i) => this.trackedIn(it, inboxes[i] as number));
+    const quotable = inboxes === null ? EMPTY : this.trackedQuotable(inboxes);
     let [least, permutation]: [number[] | null, number] = [null, 0];
     for (const r of this.minimising(auxiliary)) {
       const { to } = model.group[r] as Permutation;
-      const image = new Array<number>(1 + 2 * size).fill(0);
+      const image = new Array<number>(2 + 2 * size).fill(0);
       image[0] = table.components.image(auxiliary, r);
       for (let i = 0; i < size; i++) {
         const [phase, at] = [phases[i] as number, 1 + (to[i] as number)];
@@ -85,6 +89,7 @@ export class Partition {
         image[at] = r === 0 ? phase : this.phaseOf(processes.image(sample, r));
         if (tracked !== null) image[at + size] = model.packetsUnder(tracked[i] as number, r);
       }
+      image[1 + 2 * size] = model.packetsUnder(quotable, r);
       if (least === null || isLess(image, least)) [least, permutation] = [image, r];
     }
     const key = least as number[];
@@ -101,6 +106,11 @@ export class Partition {
     const least = images.reduce((a, b) => Math.min(a, b));
     this.stabilizers[auxiliary] = [...images.keys()].filter((r) => images[r] === least);
     return this.stabilizers[auxiliary];
+  }
+
+  /** The set of tracked packets to Byzantine processes. */
+  trackedQuotable(inboxes: Inboxes): number {
+    return this.hints.tracksQuotable === true ? (inboxes.at(-1) as number) : EMPTY;
   }
 
   /** The set of packets of `inbox` that are tracked for a receiver in `phase`. */

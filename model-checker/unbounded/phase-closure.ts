@@ -61,7 +61,7 @@ export class PhaseClosures {
     );
   }
 
-  /** It stops at a move that violates a property: what follows may be infinite. */
+  /** It stops at a move or local state that violates a property: what follows may be infinite. */
   *compute(input: ClosureInput): Generator<void, Closure> {
     const { model, partition } = this;
     const { sets, transitions } = model;
@@ -90,6 +90,11 @@ export class PhaseClosures {
     let count = 0;
     for (const state of states) {
       model.forEachMove(state, inbox, signatures, follow);
+      const own = transitions.evaluator.setOf.data[state] as number;
+      if (transitions.evaluator.violations[own] !== null) {
+        findings.add(own);
+        break;
+      }
       if (isViolated) break;
       if (++count % SLICE === 0) yield;
     }

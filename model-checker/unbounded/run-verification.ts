@@ -21,15 +21,16 @@ export async function runVerification(
   protocol: Parameters<typeof verification>[0],
   bounds: ProtocolBounds,
   certificate: Certificate,
-  limits: Limits,
+  limits: Limits & { readonly symmetry?: boolean },
 ): Promise<CertificateResult> {
   const run = new Run(limits);
   const progress = { distinct: 0, generated: 0, depth: 0, queue: 0 };
   function* counted(): Generator<void, number> {
-    const work = verification(protocol, bounds, certificate);
+    const work = verification(protocol, bounds, certificate, limits.symmetry ?? true);
     for (let slice = work.next(); ; slice = work.next()) {
       if (slice.done === true) return slice.value;
-      progress.queue = certificate.boxes.length - ++progress.distinct;
+      progress.distinct = slice.value ?? progress.distinct;
+      progress.queue = certificate.boxes.length - progress.distinct;
       yield;
     }
   }
@@ -42,7 +43,7 @@ export async function runVerification(
     return "value" in ended ? result("accepted", { steps: ended.value }) : result("limit", ended);
   } catch (error) {
     // A certificate may hold anything, so the protocol's functions may throw on its values.
-    const what = error instanceof CertificateError ? error.message : `it is malformed: ${error}`;
+    const what = error instanceof CertificateError ? error.message : `checking it failed: ${error}`;
     return result("rejected", { reason: what });
   }
 }

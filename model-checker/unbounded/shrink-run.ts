@@ -15,6 +15,9 @@ export function actionOf(model: MonotonicModel, slot: number): AnyAction {
   return { kind: "deliver", from, to, message };
 }
 
+/** Moves to take again, in all: shrinking is quadratic, and cannot be interrupted. */
+const MOST_EFFORT = 50_000;
+
 /** Leaves out one or two moves at a time, as long as the run still violates `property`. */
 export function shrinkRun(
   model: MonotonicModel,
@@ -27,9 +30,12 @@ export function shrinkRun(
     return names.get(slot) as string;
   };
   let best = rerun(model, run, property, nameOf) ?? run;
+  let effort = 0;
   for (let before = Number.POSITIVE_INFINITY; best.length < before; ) {
     before = best.length;
     for (let at = best.length - 1; at >= 0; at = Math.min(at, best.length) - 1) {
+      effort += best.length;
+      if (effort > MOST_EFFORT) return best;
       const without = (count: number): readonly number[] | null =>
         rerun(model, best.toSpliced(at, count), property, nameOf);
       best = without(1) ?? without(2) ?? best;

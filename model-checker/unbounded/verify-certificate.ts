@@ -42,21 +42,24 @@ export class CertificateError extends Error {
 }
 
 /**
- * Yields after each box, and returns the number of local steps that it took.
+ * Yields now and then, after each box with their count. Returns the number of local steps that it
+ * took.
  * @throws CertificateError unless `certificate` proves the properties of `protocol`.
  */
 export function* verification(
   protocol: Any,
   bounds: ProtocolBounds,
   certificate: Certificate,
-): Generator<void, number> {
+  symmetry: boolean,
+): Generator<number | undefined, number> {
   if (certificate?.format !== "quorate-certificate") reject("it is no certificate");
   if (certificate.version !== 1) reject(`version ${certificate.version} is unknown`);
-  const verifier = new Verifier(protocol, bounds, certificate);
+  if (Object.keys(protocol.always).length === 0) reject("the protocol has no safety property");
+  const verifier = new Verifier(protocol, bounds, certificate, symmetry);
   verifier.checkInitiation();
   for (const [index, box] of certificate.boxes.entries()) {
-    verifier.checkBox(box, `box ${index}`);
-    yield;
+    yield* verifier.checkBox(box, `box ${index}`);
+    yield index + 1;
   }
   return verifier.calls;
 }
@@ -72,13 +75,14 @@ class Verifier {
   private readonly values = new Interned<unknown>();
   private readonly properties: StateProperties;
 
-  constructor(protocol: Any, bounds: ProtocolBounds, certificate: Certificate) {
+  constructor(protocol: Any, bounds: ProtocolBounds, certificate: Certificate, symmetry: boolean) {
     const { byzantine = [] } = bounds;
     [this.protocol, this.bounds, this.certificate] = [protocol, bounds, certificate];
     this.names = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
-    const declared = new Map(symmetriesOf(protocol, bounds, true).map((it) => [moved(it), it]));
+    const declared = new Map(symmetriesOf(protocol, bounds, symmetry).map((it) => [moved(it), it]));
     this.permutations = certificate.permutations.map(
-      (it) => declared.get(moved(it)) ?? reject(`${moved(it)} is no symmetry of the protocol`),
+      (it) =>
+        declared.get(moved(it)) ?? reject(`${moved(it)} is no symmetry that this check may use`),
     );
     this.forged = byzantine.flatMap((from) =>
       (protocol.byzantineMessages?.(from) ?? []).map(({ to, message, quotes = [] }) => {
@@ -103,10 +107,10 @@ class Verifier {
     reject("the initial state is in no box");
   }
 
-  checkBox(given: CertificateBox, where: string): void {
+  *checkBox(given: CertificateBox, where: string): Generator<undefined> {
     const box = this.read(given, -1);
     const { history } = this.values.values[box.auxiliary] as { readonly history: unknown };
-    const violated = this.properties.violatedIn(box.states, this.values.intern(history));
+    const violated = yield* this.properties.violatedIn(box.states, this.values.intern(history));
     if (violated !== null) reject(`${where} holds a state that violates "${violated}"`);
     const candidates = [box];
     for (let i = 0; i < given.successors.length; i += 2) {
@@ -157,10 +161,12 @@ class Verifier {
     (list: "states" | "packets" | "auxiliaries", index: number, r: number): number => {
       const value = at<unknown>(this.certificate[list], index);
       if (r === -1) return this.values.intern(value);
-      const inverse = new Map([...at(this.permutations, r)].map(([from, to]) => [to, from]));
-      return this.values.intern(
-        (this.protocol.rename ?? renamed).call(this.protocol, value, inverse),
-      );
+      const names = at(this.permutations, r);
+      const rename = this.protocol.rename?.bind(this.protocol) ?? renamed;
+      const original = rename(value, new Map([...names].map(([from, to]) => [to, from])));
+      // A renaming that sorts could let a value stand for another, whose steps nobody checks.
+      if (encode(rename(original, names)) === encode(value)) return this.values.intern(original);
+      return reject(`${list}[${index}] changes when it is renamed back and forth`);
     },
   );
 

@@ -22,7 +22,10 @@ export class StateProperties {
     return name === null ? null : `violates "${name}"`;
   }
 
-  violatedIn(states: readonly ReadonlySet<number>[], history: number): string | null {
+  *violatedIn(
+    states: readonly ReadonlySet<number>[],
+    history: number,
+  ): Generator<undefined, string | null> {
     const views = states.map((set, i) => this.viewsOf(i, set));
     const past = this.value(history);
     return (
@@ -32,18 +35,34 @@ export class StateProperties {
       first(views.entries(), ([i, ones]) =>
         first(views.toSpliced(i, 1), (others) => this.pairs(ones, others)),
       ) ??
-      this.failing("quorum", (it) =>
-        product(
-          views.map((some) => [...new Set(some.map((view) => this.counts(it, view, history)))]),
-        )
-          .map((counted) => this.names.filter((_, i) => counted[i]))
-          .every((names) => it.enough(names, past)),
-      ) ??
-      this.failing("all", (it) => product(views).every((ids) => it.holds(this.named(ids), past))) ??
-      this.failing("processes", (it) =>
-        product(states.map((set) => [...set])).every((ids) => it.holds(this.named(ids))),
-      )
+      this.failing("quorum", (it) => {
+        const answers = views.map(
+          (some) => new Set(some.map((view) => this.counts(it, view, history))),
+        );
+        return [...product(answers)].every((counted) =>
+          it.enough(
+            this.names.filter((_, i) => counted[i]),
+            past,
+          ),
+        );
+      }) ??
+      (yield* this.inProduct("all", views, past)) ??
+      (yield* this.inProduct("processes", states, past))
     );
+  }
+
+  private *inProduct(
+    over: "all" | "processes",
+    choices: readonly Iterable<number>[],
+    past: unknown,
+  ): Generator<undefined, string | null> {
+    let count = 0;
+    for (const ids of this.over(over).length === 0 ? [] : product(choices)) {
+      const name = this.failing(over, (it) => it.holds(this.named(ids), past));
+      if (name !== null) return name;
+      if (++count % 1024 === 0) yield;
+    }
+    return null;
   }
 
   private readonly viewsOf = memo((i: number, states: ReadonlySet<number>): readonly number[] => [
@@ -112,9 +131,7 @@ function first<T>(items: Iterable<T>, violation: (item: T) => string | null): st
   return null;
 }
 
-function product<T>(choices: readonly (readonly T[])[]): readonly (readonly T[])[] {
-  return choices.reduce<readonly (readonly T[])[]>(
-    (all, some) => all.flatMap((chosen) => some.map((it) => [...chosen, it])),
-    [[]],
-  );
+function* product<T>([some, ...others]: readonly Iterable<T>[]): Generator<readonly T[]> {
+  if (some === undefined) return yield [];
+  for (const rest of product(others)) for (const it of some) yield [it, ...rest];
 }

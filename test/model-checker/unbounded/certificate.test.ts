@@ -6,6 +6,7 @@ import {
   type Certificate,
   type CheckRequest,
   checkUnbounded,
+  realKernel,
   scopeNamed,
   verifyCertificate,
 } from "../../../model-checker/index.ts";
@@ -64,6 +65,18 @@ describe("the certificate of the scope smoke", () => {
     }
   });
 
+  it("does not prove a kernel that fails under one name only", async () => {
+    for (const id of ["n1", "n2", "n3"]) {
+      const step: typeof realKernel.step = (config, state, event) => {
+        const result = realKernel.step(config, state, event);
+        if (config.id === id && result.state.role.kind === "leader")
+          throw new Error("not this one");
+        return result;
+      };
+      expect(await reasonOf({}, { bounds, kernel: { ...realKernel, step } }), id).not.toBeNull();
+    }
+  });
+
   it("is rejected with a bad state in it", async () => {
     const auxiliaries = certificate.auxiliaries.map((it) => {
       const environment = it.history as { history: { leaders: string[][] } };
@@ -86,7 +99,7 @@ describe("the certificate of the scope smoke", () => {
     [{ format: "other" }, "no certificate"],
     [{ version: 2 }, "version 2"],
     [{ boxes: [] }, "place 0 of a list of 0"],
-    [{ boxes: null }, "malformed"],
+    [{ boxes: null }, "checking it failed"],
     [{ initial: [0.5, 0] }, "place 0.5"],
     [{ states: [] }, "of a list of 0"],
     [{ permutations: [[["n1", "n2"]]] }, "no symmetry"],

@@ -26,9 +26,11 @@ const PARTITIONINGS: Record<string, Hints | undefined> = {
 const switches = fc.record({
   symmetry: fc.boolean(),
   hints: fc.constantFrom(...Object.keys(PARTITIONINGS)),
-  // Most drawn rules fail at once. Without one, the invariant covers whole state spaces.
+  // Most drawn rules fail at once. With a true one, the invariant covers whole state spaces.
   hasRule: fc.boolean(),
 });
+
+const TRUE = { true: { over: "process", holds: () => true } } as const;
 
 /** Returns how often the oracle gave each verdict. */
 export async function compareWithOracle(numRuns: number, oracleStates: number) {
@@ -36,7 +38,7 @@ export async function compareWithOracle(numRuns: number, oracleStates: number) {
   await fc.assert(
     fc.asyncProperty(randomProtocol, switches, async (drawn, { symmetry, hints, hasRule }) => {
       const { bounds } = drawn;
-      const protocol = hasRule ? drawn.protocol : { ...drawn.protocol, always: {} };
+      const protocol = hasRule ? drawn.protocol : { ...drawn.protocol, always: TRUE };
       const oracle = exploreUnbounded(protocol, bounds, oracleStates);
       seen[oracle.verdict] += 1;
       if (oracle.verdict === "limit") return;
