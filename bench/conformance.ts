@@ -19,7 +19,7 @@ export interface ConformanceFigures {
   readonly ratio: number;
 }
 
-function wander(): readonly ServerStep[] {
+function randomWalk(): readonly ServerStep[] {
   const pick = lehmer();
   const steps: ServerStep[] = [];
   while (steps.length < STEPS) {
@@ -44,7 +44,7 @@ export async function conformanceFigures(): Promise<ConformanceFigures> {
   let count = 0;
   for (let round = 0; round < 5; round++) {
     const started = performance.now();
-    const steps = wander();
+    const steps = randomWalk();
     made.push(performance.now() - started);
     const conformance = await loadConformance(bounds);
     const before = performance.now();

@@ -192,9 +192,9 @@ function toolLines(figures: readonly ToolFigures[]): readonly string[] {
 }
 
 async function main(words: readonly string[]): Promise<void> {
-  const stranger = words.find((word) => word !== "--json" && word !== "--full");
-  if (stranger !== undefined) {
-    console.error(`unknown option ${stranger}; known are --json and --full`);
+  const unknown = words.find((word) => word !== "--json" && word !== "--full");
+  if (unknown !== undefined) {
+    console.error(`unknown option ${unknown}; known are --json and --full`);
     process.exitCode = 2;
     return;
   }

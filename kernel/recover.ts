@@ -34,8 +34,8 @@ export function initialDurable(bootstrap: Configuration): Durable {
  */
 export function recover(config: KernelConfig, durable: Durable): StepResult<State> {
   checkSettings(config);
-  const fault = validateDurable(durable);
-  assert(fault === null, `${fault}`);
+  const error = validateDurable(durable);
+  assert(error === null, `${error}`);
   const { currentTerm, votedFor, entries, snapshot, leasePromise } = durable;
   const state: State = {
     currentTerm,

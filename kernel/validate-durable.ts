@@ -19,10 +19,10 @@ export function validateDurable(value: unknown): string | null {
   if (!isCount(lastTerm)) return "snapshot.lastTerm is not a whole number";
   if ((lastIndex === 0) !== (lastTerm === 0)) return "snapshot.lastTerm: only index 0 has term 0";
   if (lastTerm > currentTerm) return "snapshot.lastTerm: no entry has a term after currentTerm";
-  const fault = validateConfiguration(configuration);
+  const error = validateConfiguration(configuration);
   // A server that waits to be added knows no voters.
-  if (fault !== null && !(lastIndex === 0 && fault === "there are no voters")) {
-    return `snapshot.configuration: ${fault}`;
+  if (error !== null && !(lastIndex === 0 && error === "there are no voters")) {
+    return `snapshot.configuration: ${error}`;
   }
   return Array.isArray(entries)
     ? validateEntries(value as unknown as Durable)
@@ -32,8 +32,8 @@ export function validateDurable(value: unknown): string | null {
 function validateEntries({ currentTerm, snapshot, entries }: Durable): string | null {
   let leastTerm = Math.max(1, snapshot.lastTerm);
   for (const [position, entry] of entries.entries()) {
-    const fault = validateEntry(entry, snapshot.lastIndex + position + 1, leastTerm, currentTerm);
-    if (fault !== null) return `entries[${position}]${fault}`;
+    const error = validateEntry(entry, snapshot.lastIndex + position + 1, leastTerm, currentTerm);
+    if (error !== null) return `entries[${position}]${error}`;
     leastTerm = entry.term;
   }
   return null;
@@ -46,6 +46,6 @@ function validateEntry(entry: unknown, index: number, least: number, most: numbe
   const { term, payload } = entry;
   if (!isCount(term) || term < least) return ".term: terms never decrease (L2)";
   if (term > most) return ".term: no entry has a term after currentTerm";
-  const fault = validatePayload(payload);
-  return fault === null ? null : ` has ${fault}`;
+  const error = validatePayload(payload);
+  return error === null ? null : ` has ${error}`;
 }

@@ -140,8 +140,8 @@ function validateEntries(message: Fields): string | null {
     if (!isCount(entryTerm) || entryTerm < Math.max(1, previousTerm) || entryTerm > term) {
       return `entry ${index} has an impossible term`;
     }
-    const fault = hasOnly(entry, 3) ? validatePayload(entry["payload"]) : "an unknown field";
-    if (fault !== null) return `entry ${index} has ${fault}`;
+    const error = hasOnly(entry, 3) ? validatePayload(entry["payload"]) : "an unknown field";
+    if (error !== null) return `entry ${index} has ${error}`;
     previousTerm = entryTerm;
   }
   return null;
@@ -152,8 +152,8 @@ export function validatePayload(value: unknown): string | null {
   if (!isRecord(value)) return "a malformed payload";
   const { kind, command, configuration } = value;
   if (kind === "configuration") {
-    const fault = validateConfiguration(configuration);
-    if (fault !== null) return `a malformed configuration: ${fault}`;
+    const error = validateConfiguration(configuration);
+    if (error !== null) return `a malformed configuration: ${error}`;
   } else if (kind === "command" ? typeof command !== "string" : kind !== "no-op") {
     return "a malformed payload";
   }
@@ -168,7 +168,7 @@ function validateSnapshot(message: Fields): string | null {
   if (!isCount(lastTerm) || lastTerm === 0 || lastTerm > (message["term"] as number)) {
     return "the snapshot has an impossible term";
   }
-  const fault = validateConfiguration(configuration);
-  if (fault !== null) return `the snapshot has a malformed configuration: ${fault}`;
+  const error = validateConfiguration(configuration);
+  if (error !== null) return `the snapshot has a malformed configuration: ${error}`;
   return hasOnly(snapshot, 3) ? null : "the snapshot has an unknown field";
 }

@@ -7,18 +7,18 @@ import type { Timeline } from "./timeline.ts";
 
 /**
  * Whether some output is impossible in every order of the other operations. Each is checked
- * separately, from the last known state before it. False after examining `most` operations.
+ * separately, from the last known state before it. False after examining `limit` operations.
  */
 export function failsPreCheck<State, Input, Output>(
   model: Model<State, Input, Output>,
   timeline: Timeline<Input, Output>,
-  most: number,
+  limit: number,
 ): boolean {
   const { outlook, stateAfter } = model;
   if (outlook === undefined) return false;
   const { operations, completed, byInvocation, invokedAt, respondedAt } = timeline;
   const earliest = earliestInvocations(timeline);
-  let looks = 0;
+  let examined = 0;
   let state = model.initial;
   /** The invocation after which that state was known. */
   let since = -1;
@@ -39,23 +39,23 @@ export function failsPreCheck<State, Input, Output>(
     const end = respondedAt[number] as number;
     const hasOther: Parameters<typeof outlook>[3] = (test) => {
       const passes = (other: number): boolean => {
-        looks++;
+        examined++;
         return other !== number && test(...answerOf(operations[other] as Operation<Input, Output>));
       };
       // The operation that explains an output mostly ended just before it, so scan backwards.
-      for (let other = number - 1; other >= first && looks < most; other--) {
+      for (let other = number - 1; other >= first && examined < limit; other--) {
         if (passes(other)) return true;
       }
-      for (let other = number + 1; (earliest[other] as number) < end && looks < most; other++) {
+      for (let other = number + 1; (earliest[other] as number) < end && examined < limit; other++) {
         if ((invokedAt[other] as number) < end && passes(other)) return true;
       }
       for (let other = completed; (invokedAt[other] as number) < end; other++) {
         if (passes(other)) return true;
       }
-      return looks >= most;
+      return examined >= limit;
     };
     if (outlook(state, input, output, hasOther) === deadState) return true;
-    if (looks >= most) return false;
+    if (examined >= limit) return false;
   }
   return false;
 }

@@ -193,14 +193,14 @@ export class Search<State, Input, Output> {
 
   /** The next pending operation, from that number on, that changes the state. */
   #pendingFrom(first: number): Choice<State> | null {
-    const { operations, respondedAt, invokedAt, twin } = this.#timeline;
+    const { operations, respondedAt, invokedAt, previousEqual } = this.#timeline;
     const end = respondedAt[this.#level] as number;
     for (
       let operation = first;
       operation < operations.length && (invokedAt[operation] as number) < end;
       operation++
     ) {
-      const earlier = twin[operation] as number;
+      const earlier = previousEqual[operation] as number;
       if (this.#isTaken[operation] === 1) continue;
       if (earlier !== -1 && this.#isTaken[earlier] === 0) continue;
       const states = this.#outcomes(operation).filter((it) => !this.#equal(it, this.#state));
@@ -234,12 +234,12 @@ export class Search<State, Input, Output> {
     this.#state = states[taken] as State;
     this.#lift(operation);
     this.steps += this.#mask.length >> 3;
-    const worth = this.#outlook();
-    if (worth === deadState || !this.#visited.add(this.#level, this.#mask, worth)) {
+    const pruned = this.#lookahead();
+    if (pruned === deadState || !this.#visited.add(this.#level, this.#mask, pruned)) {
       this.#restore(frame);
       return;
     }
-    this.#state = worth;
+    this.#state = pruned;
     if (this.#level >= this.#horizon) {
       this.starts.push(this.#start());
       this.#restore(frame);
@@ -259,7 +259,7 @@ export class Search<State, Input, Output> {
   }
 
   /** The model's lookahead from the current state to the next read to respond. */
-  #outlook(): State | DeadState {
+  #lookahead(): State | DeadState {
     const { operations, completed, nextRead, respondedAt } = this.#timeline;
     const { outlook } = this.#model;
     if (outlook === undefined) return this.#state;

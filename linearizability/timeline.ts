@@ -31,7 +31,7 @@ export interface Timeline<Input, Output> {
    * For a pending operation: the previous pending one with the same input, or -1. The earlier can
    * always replace the later, so by symmetry the later is tried only after it.
    */
-  readonly twin: Int32Array;
+  readonly previousEqual: Int32Array;
 }
 
 function isReadOnlyIn<State, Input, Output>(
@@ -72,7 +72,7 @@ export function timelineOf<State, Input, Output>(
     ...moments(operations, completed.length, all),
     isReadOnly,
     nextRead: nextReads(isReadOnly, completed.length),
-    twin: twins(operations, completed.length),
+    previousEqual: previousEqualOf(operations, completed.length),
   };
 }
 
@@ -117,20 +117,23 @@ function moments<Input, Output>(
   return { invokedAt, respondedAt, bit, words };
 }
 
-function twins<Input, Output>(operations: History<Input, Output>, completed: number): Int32Array {
-  const twin = new Int32Array(operations.length).fill(-1);
+function previousEqualOf<Input, Output>(
+  operations: History<Input, Output>,
+  completed: number,
+): Int32Array {
+  const previousEqual = new Int32Array(operations.length).fill(-1);
   const latest = new Map<number, number[]>();
   for (let number = completed; number < operations.length; number++) {
     const { input } = operations[number] as Operation<Input, Output>;
     const hash = hashData(input);
-    const alike = latest.get(hash) ?? [];
-    const at = alike.findIndex((other) => sameData(operations[other]?.input, input));
-    if (at === -1) alike.push(number);
+    const bucket = latest.get(hash) ?? [];
+    const at = bucket.findIndex((other) => sameData(operations[other]?.input, input));
+    if (at === -1) bucket.push(number);
     else {
-      twin[number] = alike[at] as number;
-      alike[at] = number;
+      previousEqual[number] = bucket[at] as number;
+      bucket[at] = number;
     }
-    latest.set(hash, alike);
+    latest.set(hash, bucket);
   }
-  return twin;
+  return previousEqual;
 }

@@ -53,6 +53,7 @@ export interface Plan {
   readonly servers: number;
   /** Leaders answer reads under a lease (thesis §6.4.1). */
   readonly leases: boolean;
+  /** The operations of the clients. */
   readonly orders: readonly ClientOperation[];
   readonly faults: readonly Fault[];
 }

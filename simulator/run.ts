@@ -282,8 +282,8 @@ class SimulationRun<S, R> {
   #client(at: number): Client<S> {
     const name = `c${at + 1}`;
     const machine = this.#checker.machineForServer();
-    const orders = this.#plan.orders.filter(({ client }) => client === at);
-    return new Client(name, at, orders, {
+    const operations = this.#plan.orders.filter(({ client }) => client === at);
+    return new Client(name, at, operations, {
       now: () => this.#events.now,
       servers: this.#ids,
       after: (milliseconds, act) => this.#events.after(milliseconds, act),

@@ -91,8 +91,8 @@ export function readSessions<S>(
   return { machine: restore(machineText), ...numbers, table };
 }
 
-function fail(fault: string): never {
-  throw new SnapshotError(`snapshot of sessions: ${fault}`);
+function fail(error: string): never {
+  throw new SnapshotError(`snapshot of sessions: ${error}`);
 }
 
 function parsed(text: string): Readonly<Record<string, unknown>> {

@@ -132,8 +132,8 @@ function applyOnce<S, R extends Json>(
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
   const { state: next, response } = machine.apply(state.machine, command.command, index);
-  const fault = validateJson(response);
-  if (fault !== null) throw new TypeError(`the machine's response is not plain JSON: ${fault}`);
+  const error = validateJson(response);
+  if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
   const table = useSession(state.table, { client, sequence, response });
   return {
     state: { ...state, machine: next, table },

@@ -814,7 +814,7 @@ SendInstallSnapshot(s, t) ==
                   term |-> currentTerm[s], snapshot |-> log[s].base])
 
 (* A leader tells the target of a transfer to campaign, once that has its whole log; from
-   then on no lease holds in its term [3.10, 6.4.1]. Kernel: handOver. *)
+   then on no lease holds in its term [3.10, 6.4.1]. Kernel: sendTimeoutNow. *)
 SendTimeoutNow(s, t) ==
     /\ role[s] = "leader"
     /\ transferTo[s] = t

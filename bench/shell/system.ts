@@ -64,15 +64,15 @@ export async function ask(
   }
 }
 
-/** Waits until `look` gives something, looking every `everyMs`; fails after two minutes. */
+/** Polls every `everyMs` until the result is not null; fails after two minutes. */
 export async function until<A>(
   what: string,
   everyMs: number,
-  look: () => Promise<A | null>,
+  poll: () => Promise<A | null>,
 ): Promise<A> {
   const deadline = performance.now() + 120_000;
   while (performance.now() < deadline) {
-    const found = await look();
+    const found = await poll();
     if (found !== null) return found;
     await new Promise((done) => setTimeout(done, everyMs));
   }

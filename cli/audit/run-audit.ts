@@ -65,9 +65,9 @@ export async function runAudit(settings: AuditSettings): Promise<void> {
 }
 
 /** Saves the trace of a violation if `--trace` is given. Returns a hint for the user. */
-function traceLine({ trace, directories }: AuditSettings, fault: AuditViolation): string {
+function traceLine({ trace, directories }: AuditSettings, violation: AuditViolation): string {
   if (trace === undefined) return "To watch what led to this violation, add --trace FILE.";
-  const schedule = reconstructTrace(directories, fault);
+  const schedule = reconstructTrace(directories, violation);
   if ("fault" in schedule) return `${trace} is not written: ${schedule.fault}.`;
   writeUserFile(trace, formatTrace(traceOf(schedule)));
   return exploreLine(trace);

@@ -1,5 +1,5 @@
 /**
- * Short names of clusters, for addresses: `3` is three servers as in the paper, `5pc` five with
+ * Short names of clusters, for URLs: `3` is three servers as in the paper, `5pc` five with
  * PreVote and CheckQuorum.
  */
 

@@ -1,4 +1,4 @@
-/** Actions in a few characters, for addresses: `deliver n1 n2 request-vote#1` is `d12v`. */
+/** Actions in a few characters, for URLs: `deliver n1 n2 request-vote#1` is `d12v`. */
 
 /** Frequent actions and messages have one letter. */
 const VERBS: readonly (readonly [string, string])[] = [
@@ -27,7 +27,7 @@ const KINDS: readonly (readonly [string, string])[] = [
   ["install-snapshot", "s"],
 ];
 
-/** Characters that addresses reserve, and that a command may contain. */
+/** Characters that our URL fragments reserve, and that a command may contain. */
 const SPECIAL = /[^\w ,+|#-]|_/gu;
 
 function escaped(text: string): string {

@@ -145,7 +145,7 @@ function Process({ name }: { name: string }) {
   const isByzantine = entry.bounds.byzantine?.includes(name) === true;
   const { action } = frame.value;
   const own = options.value.filter((option) => isOf(name, option.action));
-  const lies = own.filter(({ action, isIdle }) => action.kind === "lie" && !isIdle);
+  const byzantine = own.filter(({ action, isIdle }) => action.kind === "lie" && !isIdle);
   const idle = own.filter(({ isIdle }) => isIdle);
   const rest = own.filter(({ action, isIdle }) => action.kind !== "lie" && !isIdle);
   return (
@@ -158,9 +158,9 @@ function Process({ name }: { name: string }) {
       )}
       <Choices options={rest} />
       <Folded
-        options={lies}
+        options={byzantine}
         words={["Byzantine message", "Byzantine messages"]}
-        isOpen={lies.length <= FEW}
+        isOpen={byzantine.length <= FEW}
       />
       <Folded
         options={idle}

@@ -21,7 +21,7 @@ export interface ProtocolEntry {
   readonly bounds: ProtocolBounds;
 }
 
-/** Examples under one heading, by the names that addresses have for them. */
+/** Examples under one heading, by their names in URL fragments. */
 export interface ProtocolGroup {
   readonly title: string;
   /** A short introduction to the protocol. */

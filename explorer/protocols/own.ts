@@ -1,2 +1,2 @@
-/** The name of the user's own protocol in addresses. */
+/** The name of the user's own protocol in URL fragments. */
 export const OWN = "own";

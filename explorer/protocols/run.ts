@@ -1,4 +1,4 @@
-/** A run of a protocol, and its address. */
+/** A run of a protocol, and its address: the run encoded as a URL fragment. */
 
 import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";

@@ -8,7 +8,7 @@ import { OWN } from "./own.ts";
 import { parseProtocolAddress } from "./run.ts";
 import { addressNow, open, ownUrl, runHistory } from "./store.ts";
 
-/** Whether an address names such a protocol. */
+/** Whether a URL fragment names such a protocol. */
 export function isProtocol(address: string): boolean {
   const [name = ""] = address.split(/[~@]/);
   return name === OWN || protocolNamed(name) !== undefined;

@@ -21,7 +21,7 @@ export interface AuxiliaryState {
   readonly spent: Readonly<Record<string, number>>;
 }
 
-/** A move's effect on the auxiliary state: it spends one of `pays`, and `name` emits `seen`. */
+/** A move's effect: it uses one unit of the budget `pays`, and `name` emits the facts `seen`. */
 export interface Change {
   readonly pays: string | null;
   readonly name: string;

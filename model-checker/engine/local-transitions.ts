@@ -166,7 +166,7 @@ export class LocalTransitions {
     from: number,
     event: ProtocolEvent<unknown, unknown>,
     arrives: number,
-    pays: string | null,
+    budget: string | null,
     action: OwnAction | null,
     quotes = 0,
   ): number {
@@ -179,7 +179,7 @@ export class LocalTransitions {
       step = this.protocol.step(name, before, event);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      const change = auxiliary.changeOf(pays, name, []);
+      const change = auxiliary.changeOf(budget, name, []);
       const triggered = evaluator.ofThrown(THROWN + why);
       return this.add(action, {
         mover,
@@ -197,7 +197,7 @@ export class LocalTransitions {
     const to = isEqual(step.next, before)
       ? from
       : this.processes.intern({ name, process: step.next });
-    const change = auxiliary.changeOf(pays, name, step.seen ?? []);
+    const change = auxiliary.changeOf(budget, name, step.seen ?? []);
     const triggered = evaluator.ofStep({ ...step, name, before, event });
     const sent = this.packetsOf(name, step.sent ?? []);
     return this.add(action, { mover, from, to, arrives, sent, change, triggered, quotes });

@@ -16,6 +16,7 @@ export interface NetworkRules {
   readonly isSet: boolean;
   /** A delivered message stays in flight. */
   readonly isKept: boolean;
+  /** A delivery may leave a copy in flight, within the budget of duplications. */
   readonly mayRepeat: boolean;
   readonly mayLose: boolean;
   /** Dead messages take no room. */

@@ -268,9 +268,9 @@ function listen(
 function close(http: HttpServer): Effect.Effect<void> {
   return Effect.callback((resume) => {
     if (!http.listening) return resume(Effect.void);
-    const patience = setTimeout(() => http.closeAllConnections(), 1000);
+    const gracePeriod = setTimeout(() => http.closeAllConnections(), 1000);
     http.close(() => {
-      clearTimeout(patience);
+      clearTimeout(gracePeriod);
       resume(Effect.void);
     });
     http.closeIdleConnections();

@@ -204,8 +204,8 @@ function* partsOf({ revision, items }: KeyValueState): Generator<string> {
   yield "]}";
 }
 
-function fail(fault: string): never {
-  throw new SnapshotError(`snapshot of keys: ${fault}`);
+function fail(error: string): never {
+  throw new SnapshotError(`snapshot of keys: ${error}`);
 }
 
 function readSnapshot(text: string, limits: KeyValueLimits): KeyValueState {
@@ -229,8 +229,8 @@ function readSnapshot(text: string, limits: KeyValueLimits): KeyValueState {
     return [key, held];
   });
   const state: KeyValueState = { revision, items: new sorted.default(pairs, compare) };
-  const fault = differsAt(text, partsOf(state));
-  if (fault >= 0) fail(`not the canonical text from character ${fault}`);
+  const at = differsAt(text, partsOf(state));
+  if (at >= 0) fail(`not the canonical text from character ${at}`);
   return state;
 }
 
@@ -244,8 +244,8 @@ function readItem(
     return fail(`${place}: expected key, value and revision`);
   }
   const [key, value, revision] = item as unknown[];
-  const fault = validateCommand({ op: "put", key, value }, limits);
-  if (fault !== null) fail(`${place}: ${fault}`);
+  const error = validateCommand({ op: "put", key, value }, limits);
+  if (error !== null) fail(`${place}: ${error}`);
   if (!isWhole(revision, 1) || revision > newest) {
     return fail(`${place}[2]: expected a whole number from 1 to ${newest}`);
   }

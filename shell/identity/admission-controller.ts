@@ -1,6 +1,7 @@
 /**
  * Runs the admission protocol in one server: it persists the identity, decides which peers the
- * transport admits, and computes the identity records that a leader must propose.
+ * transport admits, and computes the identity records that a leader must propose. A *founder*
+ * is a bootstrap member. A *blank* server belongs to no cluster yet.
  */
 import {
   type Configuration,
@@ -121,10 +122,10 @@ export class AdmissionController implements PeerGate {
     );
     const [data, { cluster }] = [this.#host.own(), identity];
     if (cluster === undefined) return { data, identity };
-    const told = Object.entries(cluster.incarnations).filter(
+    const disclosed = Object.entries(cluster.incarnations).filter(
       ([id]) => id === peer || !(isHandshake || this.#host.isRemoved(id)),
     );
-    const shorter = { ...cluster, incarnations: Object.fromEntries(told) };
+    const shorter = { ...cluster, incarnations: Object.fromEntries(disclosed) };
     return { data, identity: { ...identity, cluster: shorter, isPartial: isHandshake } };
   };
 

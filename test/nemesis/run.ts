@@ -105,7 +105,7 @@ function saveHistory({ directory, load }: Cluster): string {
 }
 
 /** Checks what the clients saw and what the servers recorded. Gives the exit code. */
-async function judge(cluster: Cluster): Promise<number> {
+async function verify(cluster: Cluster): Promise<number> {
   const history = saveHistory(cluster);
   const clients = ["--history", history, "--model", "key-value"];
   // The clients outlive each restore, so their history is checked once, as a whole.
@@ -159,7 +159,7 @@ async function run(options: Options): Promise<number> {
     await cluster.soon("all keys are read", cluster.load.readAll());
     await cluster.stop();
     summary(cluster, counts);
-    code = await judge(cluster);
+    code = await verify(cluster);
   } catch (error) {
     saveHistory(cluster);
     summary(cluster, counts);

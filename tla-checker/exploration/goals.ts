@@ -78,27 +78,27 @@ export class GoalCompiler {
     };
   }
 
-  state(name: string, goal: Goal, wanted = true): StateGoal {
+  state(name: string, goal: Goal, polarity = true): StateGoal {
     const test = this.test(goal, name);
     const { machine } = this;
     const c = this.context(goal.scope);
-    const recheck = wanted ? compileRecheck(goal.expression, c) : test;
+    const recheck = polarity ? compileRecheck(goal.expression, c) : test;
     const frame = c.routine.frame(null);
     const holds = (state: TlaState, before: TlaState | null): boolean => {
       machine.current = state as Value[];
-      if (before === null) return test() === wanted;
+      if (before === null) return test() === polarity;
       machine.before = before;
       try {
-        return recheck(frame) === wanted;
+        return recheck(frame) === polarity;
       } catch (error) {
         if (!isEvaluationError(error)) throw error;
-        return test() === wanted;
+        return test() === polarity;
       }
     };
     return { name, holds };
   }
 
-  step(name: string, goal: Goal, wanted = true): StepGoal {
+  step(name: string, goal: Goal, polarity = true): StepGoal {
     const test = this.test(goal, name);
     const { machine } = this;
     const holds = (before: TlaState, after: TlaState): boolean => {
@@ -107,7 +107,7 @@ export class GoalCompiler {
       machine.unassigned = 0;
       // A step belongs to the state before it.
       run.level -= 1;
-      const result = test() === wanted;
+      const result = test() === polarity;
       run.level += 1;
       return result;
     };
@@ -115,8 +115,8 @@ export class GoalCompiler {
   }
 
   /** As `state`, memoised where that pays. */
-  invariant(name: string, goal: Goal, wanted = true): StateGoal {
-    const { holds } = this.state(name, goal, wanted);
+  invariant(name: string, goal: Goal, polarity = true): StateGoal {
+    const { holds } = this.state(name, goal, polarity);
     const cache = this.cacheFor(goal);
     if (cache === null) return { name, holds };
     return {
@@ -126,8 +126,8 @@ export class GoalCompiler {
   }
 
   /** As `step`, memoised where that pays. */
-  actionProperty(name: string, goal: Goal, wanted: boolean): StepGoal {
-    const { holds } = this.step(name, goal, wanted);
+  actionProperty(name: string, goal: Goal, polarity: boolean): StepGoal {
+    const { holds } = this.step(name, goal, polarity);
     const cache = this.cacheFor(goal);
     if (cache === null) return { name, holds };
     return {
@@ -148,10 +148,13 @@ export class GoalCompiler {
       case "state":
         return {
           ...demand,
-          condition: this.state(name, demand.condition, demand.condition.wanted),
+          condition: this.state(name, demand.condition, demand.condition.polarity),
         };
       case "steps":
-        return { ...demand, condition: this.step(name, demand.condition, demand.condition.wanted) };
+        return {
+          ...demand,
+          condition: this.step(name, demand.condition, demand.condition.polarity),
+        };
       case "always":
         return { ...demand, demand: this.safetyFormula(name, demand.demand) };
       default:

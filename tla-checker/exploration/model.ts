@@ -143,7 +143,7 @@ class ModelBuilder {
     const parts = <T>(pick: (part: SafetyPart) => readonly T[]) =>
       properties.flatMap(({ name, part }) => pick(part).map((goal) => ({ name, goal })));
     const state = ({ name, goal }: { name: string; goal: Condition }): StateGoal =>
-      this.goals.invariant(name, goal, goal.wanted);
+      this.goals.invariant(name, goal, goal.polarity);
     return {
       module: this.root,
       variables: this.linker.variables,
@@ -160,7 +160,7 @@ class ModelBuilder {
       ],
       initialGoals: parts(({ initial }) => initial).map(state),
       stepGoals: parts(({ steps }) => steps).map(({ name, goal }) =>
-        this.goals.actionProperty(name, goal, goal.wanted),
+        this.goals.actionProperty(name, goal, goal.polarity),
       ),
       lastingGoals: parts(({ monitored }) => monitored).map(({ name, goal }) => {
         return { name, demand: this.goals.safetyFormula(name, goal) };

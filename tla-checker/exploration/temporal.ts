@@ -26,9 +26,9 @@ export type Demand<State, Step> =
   | { readonly kind: "always"; readonly demand: Demand<State, Step> }
   | { readonly kind: "and" | "or"; readonly parts: readonly Demand<State, Step>[] };
 
-/** A condition, which must hold or, if `wanted` is false, must not. */
+/** A condition, which is negated if `polarity` is false. */
 export interface Condition extends Goal {
-  readonly wanted: boolean;
+  readonly polarity: boolean;
 }
 
 type Formula = Demand<Condition, Condition>;
@@ -113,19 +113,19 @@ class FormulaSplitter {
     this.reader = reader;
   }
 
-  /** The safety part of `goal`, or of its negation if not `wanted`. */
-  demand(goal: Goal, wanted: boolean): Formula {
+  /** The safety part of `goal`, or of its negation if `polarity` is false. */
+  demand(goal: Goal, polarity: boolean): Formula {
     const { expression: e, scope } = goal;
     if ((dependence(e, scope) & TEMPORAL) === 0) {
-      return { kind: "state", condition: { ...goal, wanted } };
+      return { kind: "state", condition: { ...goal, polarity } };
     }
-    const inside = (expression: Expression, isWanted = wanted): Formula =>
-      this.demand({ expression, scope }, isWanted);
+    const inside = (expression: Expression, innerPolarity = polarity): Formula =>
+      this.demand({ expression, scope }, innerPolarity);
     switch (e.kind) {
       case "and":
       case "or": {
         const parts = e.operands.map((operand) => inside(operand));
-        return joined((e.kind === "and") === wanted ? "and" : "or", parts);
+        return joined((e.kind === "and") === polarity ? "and" : "or", parts);
       }
       case "if":
         return joined("and", [
@@ -134,37 +134,37 @@ class FormulaSplitter {
         ]);
       case "forall":
       case "exists":
-        return this.quantified(e, scope, wanted);
+        return this.quantified(e, scope, polarity);
       case "let":
-        return this.demand(this.bodyOf(e, scope), wanted);
+        return this.demand(this.bodyOf(e, scope), polarity);
       case "always":
       case "eventually":
-        if ((e.kind === "always") !== wanted) return this.future(e);
-        return this.henceforth({ expression: e.operand, scope }, wanted);
+        if ((e.kind === "always") !== polarity) return this.future(e);
+        return this.henceforth({ expression: e.operand, scope }, polarity);
       case "leads-to":
       case "fairness":
         return this.future(e);
       case "apply":
-        return this.applied(e, scope, wanted);
+        return this.applied(e, scope, polarity);
       default:
         return this.beyond(e, `a ${e.kind} formula`);
     }
   }
 
-  /** `[]goal`, or if not `wanted`, `[]~goal`. */
-  private henceforth(goal: Goal, wanted: boolean): Formula {
+  /** `[]goal`, or `[]~goal` if `polarity` is false. */
+  private henceforth(goal: Goal, polarity: boolean): Formula {
     const { expression: e, scope } = goal;
     const level = dependence(e, scope);
     if ((level & TEMPORAL) !== 0 || (level & ACTION) === 0) {
-      return always(this.demand(goal, wanted));
+      return always(this.demand(goal, polarity));
     }
-    if (e.kind === "and" && wanted) {
+    if (e.kind === "and" && polarity) {
       const parts = e.operands.map((expression) => this.henceforth({ expression, scope }, true));
       return joined("and", parts);
     }
     const named = e.kind === "let" ? this.bodyOf(e, scope) : definedBy(goal);
-    if (named !== null) return this.henceforth(named, wanted);
-    return { kind: "steps", condition: { ...goal, wanted } };
+    if (named !== null) return this.henceforth(named, polarity);
+    return { kind: "steps", condition: { ...goal, polarity } };
   }
 
   private bodyOf(e: Extract<Expression, { kind: "let" }>, scope: Scope): Goal {
@@ -173,29 +173,31 @@ class FormulaSplitter {
     return { expression: e.body, scope: inner };
   }
 
-  private quantified(e: Quantifier, scope: Scope, wanted: boolean): Formula {
+  private quantified(e: Quantifier, scope: Scope, polarity: boolean): Formula {
     const instances = this.reader.instances(e, scope);
     if (instances === null) {
       return this.beyond(e, "a quantifier over a set that is infinite or depends on the state");
     }
-    const parts = instances.map((each) => this.demand({ expression: e.body, scope: each }, wanted));
-    return joined((e.kind === "forall") === wanted ? "and" : "or", parts);
+    const parts = instances.map((each) =>
+      this.demand({ expression: e.body, scope: each }, polarity),
+    );
+    return joined((e.kind === "forall") === polarity ? "and" : "or", parts);
   }
 
-  private applied(e: Apply, scope: Scope, wanted: boolean): Formula {
+  private applied(e: Apply, scope: Scope, polarity: boolean): Formula {
     const named = definedBy({ expression: e, scope });
-    if (named !== null) return this.demand(named, wanted);
-    const operand = (i: number, isWanted: boolean): Formula =>
-      this.demand({ expression: e.arguments[i] as Expression, scope }, isWanted);
+    if (named !== null) return this.demand(named, polarity);
+    const operand = (i: number, innerPolarity: boolean): Formula =>
+      this.demand({ expression: e.arguments[i] as Expression, scope }, innerPolarity);
     switch (e.name) {
       case "~":
-        return operand(0, !wanted);
+        return operand(0, !polarity);
       case "=>":
-        return joined(wanted ? "or" : "and", [operand(0, !wanted), operand(1, wanted)]);
+        return joined(polarity ? "or" : "and", [operand(0, !polarity), operand(1, polarity)]);
       case "<=>":
         return joined("and", [
-          joined("or", [operand(0, false), operand(1, wanted)]),
-          joined("or", [operand(0, true), operand(1, !wanted)]),
+          joined("or", [operand(0, false), operand(1, polarity)]),
+          joined("or", [operand(0, true), operand(1, !polarity)]),
         ]);
       default:
         return this.beyond(e, `${e.name} of temporal formulas`);

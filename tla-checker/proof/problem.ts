@@ -9,9 +9,9 @@ import { type Declaration, symbolOf, type Vocabulary } from "./vocabulary.ts";
 
 export interface Problem {
   readonly text: string;
-  /** The hypotheses by the names that they have in the text, where these are wanted. */
+  /** The hypotheses by their labels in the text, to read an unsat core. */
   readonly hypotheses: ReadonlyMap<string, string>;
-  /** Constants whose values are wanted if the text can be satisfied. */
+  /** The constants to read from the model, if the query is satisfiable. */
   readonly asked: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export interface ProblemOptions {
   readonly withoutLemmas?: boolean;
   /** Further assertions. */
   readonly also?: readonly Term[];
-  /** Terms whose values are wanted, with their sorts. */
+  /** Terms to evaluate in the model, with their sorts. */
   readonly asked?: readonly { readonly term: Term; readonly sort: string }[];
 }
 
@@ -44,7 +44,7 @@ export function problemOf(
   });
   const names = new Map(taken.map(({ name }, i) => [`h${i}`, name]));
   const parameters = step?.parameters ?? [];
-  const mentions = step?.groundTerms ?? [];
+  const groundTerms = step?.groundTerms ?? [];
   const lines = [
     ...sortLines(vocabulary, parameters),
     ...[...vocabulary.declarations.values()].map(declared),
@@ -55,10 +55,10 @@ export function problemOf(
     ...(step?.guards ?? []).filter((term) => term !== TRUE).map(assertion),
     ...also.filter((term) => term !== TRUE).map(assertion),
     // An uninterpreted predicate, which only offers the term for quantifier instantiation.
-    ...[...new Set(mentions.map(({ sort }) => sort))].map(
+    ...[...new Set(groundTerms.map(({ sort }) => sort))].map(
       (sort) => `(declare-fun ${mentionOf(sort)} (${sort}) Bool)`,
     ),
-    ...mentions.map(({ term, sort }) => `(assert (${mentionOf(sort)} ${term.text}))`),
+    ...groundTerms.map(({ term, sort }) => `(assert (${mentionOf(sort)} ${term.text}))`),
     goal.term === FALSE ? "" : assertion(not(goal.term)),
     ...asked.map(
       ({ term, sort }, i) => `(declare-const ask${i} ${sort})

@@ -8,7 +8,7 @@ import { printT } from "./tlc.ts";
 
 const OF_THE_RUN = "its value depends on the run of the checker, not on the state";
 const OF_FILES = "it reads or writes files";
-const OF_CHANCE = "its value depends on chance";
+const NONDETERMINISTIC = "its value depends on chance";
 const OF_PICTURES = "it draws pictures";
 const OF_LOGS = "it is for what other programs have recorded";
 const OF_REALS = "it calculates with real numbers";
@@ -54,7 +54,7 @@ export const notEvaluated: readonly (readonly [string, StandardModule])[] = [
   ["Toolbox", refusing(OF_THE_RUN, "_TETrace _TEPosition")],
   [
     "Randomization",
-    refusing(OF_CHANCE, "RandomSubset/00 RandomSetOfSubsets/000 TestRandomSetOfSubsets/000"),
+    refusing(NONDETERMINISTIC, "RandomSubset/00 RandomSetOfSubsets/000 TestRandomSetOfSubsets/000"),
   ],
   [
     "Json",

@@ -115,7 +115,7 @@ function isBefore(before: Operator, a: Value, b: Value): boolean {
   throw argumentError("second", "SortSeq", "a boolean function", verdict);
 }
 
-const OF_THE_ORDER = "who reads what it writes depends on the order in which states are visited";
+const ORDER_DEPENDENT = "who reads what it writes depends on the order in which states are visited";
 
 export const tlc = standardModule(
   [],
@@ -137,6 +137,6 @@ export const tlc = standardModule(
       "its value depends on chance, so that some behaviours would not be visited",
     ),
     operator("TLCGet", 1, tlcGet),
-    refused("TLCSet", 2, OF_THE_ORDER),
+    refused("TLCSet", 2, ORDER_DEPENDENT),
   ],
 );

@@ -3,10 +3,12 @@
 export declare const processCount: i32;
 export declare const groupSize: i32;
 export declare const threads: i32;
-/** See `Rules`. */
+/** The network semantics: see `NetworkRules` in `../task.ts`. */
 export declare const capacity: i32;
 export declare const isFifo: bool;
+/** Equal packets in flight count as one. */
 export declare const isSet: bool;
+/** A delivered packet stays in flight: a duplicating network. */
 export declare const isKept: bool;
 export declare const mayRepeat: bool;
 /** A message may be lost where more than so many are in flight. */
@@ -19,7 +21,10 @@ export declare const isExact: bool;
 export declare function onPacket(process: i32, packet: i32): i32;
 export declare function after(auxiliary: i32, change: i32): i32;
 export declare function atRank(packet: i32, rank: i32): i32;
-/** These return an offset into the column `lists`. */
+/**
+ * These return an offset into the column `lists`: of the moves that are no deliveries, of the
+ * signatures that a Byzantine message needs, and of the permutations to try.
+ */
 export declare function own(process: i32): i32;
 export declare function quotes(id: i32): i32;
 export declare function permutations(ranking: i32): i32;

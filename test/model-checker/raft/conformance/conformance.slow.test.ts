@@ -51,7 +51,7 @@ function stepsOf(bounds: Bounds, schedule: readonly string[]): readonly ServerSt
 }
 
 /** Lets what `choices` point at happen; calls `visit` for every step. */
-function wander(
+function randomWalk(
   bounds: Bounds,
   choices: readonly number[],
   visit: (step: ServerStep) => void,
@@ -118,7 +118,7 @@ describe("every kernel transition is a step of the specification", () => {
     const choices = fc.array(fc.nat({ max: 1 << 16 }), { size: "max", maxLength: 150 });
     fc.assert(
       fc.property(choices, (drawn) => {
-        wander(bounds, drawn, (step) => {
+        randomWalk(bounds, drawn, (step) => {
           const fault = conformance.check(step);
           if (fault !== null) throw new Error(nonconformanceLines(fault).join("\n"));
         });
