@@ -19,7 +19,7 @@ import { bestRatio, measureAll } from "./shell/compare.ts";
 import { crashFigures, ready } from "./shell/crashes.ts";
 import { startEtcd } from "./shell/etcd.ts";
 import { loadKeys } from "./shell/load.ts";
-import { cleanUp, isInstalled, makePlace, residentBytes } from "./shell/process.ts";
+import { cleanUp, isInstalled, makeTempDirectory, residentBytes } from "./shell/process.ts";
 import { startQuorate } from "./shell/quorate.ts";
 import { leaderOf, type System } from "./shell/system.ts";
 
@@ -101,7 +101,7 @@ async function loadTable(
 }
 
 async function measure(options: Options): Promise<void> {
-  const place = makePlace();
+  const place = makeTempDirectory();
   const { length, 0: first } = cpus();
   console.log(`Node ${process.version}, ${length} x ${first?.model}; data in ${place}`);
   const systems = [startQuorate(place)];

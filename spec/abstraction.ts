@@ -58,8 +58,10 @@ export interface AbstractServer {
   readonly votesGranted: Abstract;
   readonly matchIndex: Abstract;
   readonly transferTo: Abstract;
+  /** The leader has sent a TimeoutNow in this term, and so holds no lease. */
   readonly yielded: Abstract;
   readonly leaderContact: Abstract;
+  /** The pending ReadIndex requests, and the lease. */
   readonly reading: Abstract;
   readonly durable: Abstract;
   readonly pending: Abstract;

@@ -111,8 +111,8 @@ export const stateInvariants: readonly Always[] = [
       );
       if (!mayAsk) return fail`${SERVER} campaigns, but is no voter`;
       const others = role.votesGranted.filter((name) => name !== id);
-      const stranger = others.find((name) => !isVoter(configurationOf(state), name));
-      return stranger === undefined || fail`${SERVER} counts the vote of ${stranger}, no voter`;
+      const nonVoter = others.find((name) => !isVoter(configurationOf(state), name));
+      return nonVoter === undefined || fail`${SERVER} counts the vote of ${nonVoter}, no voter`;
     },
   ),
   whileUp(

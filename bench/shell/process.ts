@@ -8,7 +8,7 @@ import { join } from "node:path";
 const TMPFS = 0x01021994;
 
 const running = new Set<ChildProcess>();
-const places = new Set<string>();
+const directories = new Set<string>();
 let isEnding = false;
 
 export function isInstalled(command: string): boolean {
@@ -27,12 +27,12 @@ export function start(
   return child;
 }
 
-/** A new directory on a disk: in the place for temporary files, or here where that is memory. */
-export function makePlace(): string {
+/** A new directory on a disk: in the temporary folder, or here if that is a tmpfs. */
+export function makeTempDirectory(): string {
   const isMemory = statfsSync(tmpdir()).type === TMPFS;
-  const place = mkdtempSync(join(isMemory ? process.cwd() : tmpdir(), "quorate-bench-"));
-  places.add(place);
-  return place;
+  const directory = mkdtempSync(join(isMemory ? process.cwd() : tmpdir(), "quorate-bench-"));
+  directories.add(directory);
+  return directory;
 }
 
 /** Asks all processes to end, waits until they have, and removes what they wrote. */
@@ -46,8 +46,8 @@ export async function cleanUp(): Promise<void> {
     });
     await Promise.all(ends);
   }
-  for (const place of places) rmSync(place, { recursive: true, force: true });
-  places.clear();
+  for (const directory of directories) rmSync(directory, { recursive: true, force: true });
+  directories.clear();
 }
 
 /** Ends the run because a cluster cannot go on: figures of what is left would mislead. */

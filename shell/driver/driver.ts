@@ -213,8 +213,8 @@ export class Driver<S, R> {
   }
 
   get status(): Status {
-    const told = { appliedIndex: this.#verifier.at.index, removedAt: this.#removedAt };
-    const plain = statusOf(this.#options.config.id, this.#state, told);
+    const progress = { appliedIndex: this.#verifier.at.index, removedAt: this.#removedAt };
+    const plain = statusOf(this.#options.config.id, this.#state, progress);
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
     const status = { ...plain, peers, ...this.#options.admission?.status };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };

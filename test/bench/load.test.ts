@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it } from "vitest";
 import { runLoad } from "../../bench/shell/load.ts";
-import { cleanUp, isInstalled, makePlace } from "../../bench/shell/process.ts";
+import { cleanUp, isInstalled, makeTempDirectory } from "../../bench/shell/process.ts";
 import { VALUE } from "../../bench/shell/system.ts";
 
 let server: Server;
@@ -30,7 +30,7 @@ async function load(refuseEvery: number) {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const template = { method: "PUT", path: "/kv/KEY", body: JSON.stringify({ value: VALUE }) };
   const run = { inFlight: 4, seconds: 1, keys: 10 };
-  return { point: await runLoad(url, template, run, makePlace()), seen };
+  return { point: await runLoad(url, template, run, makeTempDirectory()), seen };
 }
 
 const withWrk = it.skipIf(!isInstalled("wrk"));
