@@ -3,5 +3,7 @@
 export type {
   /** @deprecated Use `MonitoredGoal`. */
   MonitoredGoal as LastingGoal,
+  /** @deprecated Use `SafetyFormula`. */
+  SafetyFormula as Demand,
 } from "../tla-checker/index.ts";
 export * from "../tla-checker/index.ts";

@@ -165,7 +165,8 @@ export const runService = Effect.fnUntraced(function* (
     // The snapshot at which it starts may have addresses already.
     updatePeers(yield* server.stale);
     const { counters } = yield* TransportStatus;
-    const isRemoved = memberOf(yield* Storage, "peerRegistry")?.isRemoved ?? (() => false);
+    const registry = memberOf(yield* Storage, "peerRegistry");
+    const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
     const peers = yield* PeerRequests;
     yield* Effect.forkScoped(maintainAddressBook(server, members, isRemoved));
     yield* Effect.forkScoped(announceAddress(server, members, peers));

@@ -26,7 +26,7 @@ import {
   type State,
 } from "../kernel/index.ts";
 import { entriesOf, spanOf } from "./logs.ts";
-import { once } from "./once.ts";
+import { once } from "./memoise.ts";
 
 /** A server as its host sees it. `stream` is empty or starts with the write in progress. */
 export interface HostView {

@@ -1,7 +1,7 @@
 /** Safety of membership changes. Thesis §4.1, §4.3. TLA+: OneChangeAtATimeInv. */
 import { membersText } from "./logs.ts";
 import { invariant } from "./property.ts";
-import { SERVER } from "./reason.ts";
+import { SERVER } from "./violation-message.ts";
 
 /** Uses the global committed history, because a server loses its commit index when it restarts. */
 export const oneChangeAtATime = invariant(

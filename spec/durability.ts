@@ -1,7 +1,7 @@
 /** Durability of committed entries. Thesis §3.8, §10.2.1. TLA+: DurabilityInv. */
 import { entryName, hasCommitted } from "./logs.ts";
 import { invariant } from "./property.ts";
-import { committed, SERVER } from "./reason.ts";
+import { committed, SERVER } from "./violation-message.ts";
 
 /**
  * A client is answered once its entry is committed. From then on any minority may lose whatever it

@@ -6,7 +6,6 @@ import { committedEntriesAreDurable } from "./durability.ts";
 import { entryAt, entryName, sameEntry, spanOf } from "./logs.ts";
 import { type Always, invariant } from "./property.ts";
 import { readsAreLinearizable } from "./reads.ts";
-import { committed, SERVER } from "./reason.ts";
 import {
   electionSafety,
   leaderAppendOnly,
@@ -15,6 +14,7 @@ import {
   stateMachineSafety,
 } from "./safety.ts";
 import { exactlyOnce } from "./sessions.ts";
+import { committed, SERVER } from "./violation-message.ts";
 
 const { name, rule } = stateMachineSafety;
 

@@ -14,8 +14,8 @@ import {
 import { inFlightTo } from "./in-flight.ts";
 import { charsOf, entryAt, spanOf } from "./logs.ts";
 import { type Always, invariant, whileUp } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, proposed, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 export const flowInvariants: readonly Always[] = [
   invariant(

@@ -9,8 +9,8 @@ import {
   startedTimers,
 } from "./host.ts";
 import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { hearsLeader, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 export const hostInvariants: readonly Always[] = [
   whileUp(

@@ -33,12 +33,11 @@ export * from "./end-to-end.ts";
 export * from "./host.ts";
 export * from "./logs.ts";
 export { membershipInvariants } from "./membership-invariants.ts";
+export * from "./memoise.ts";
 export { messageInvariants } from "./message-invariants.ts";
-export * from "./once.ts";
 export * from "./progress.ts";
 export * from "./property.ts";
 export * from "./reads.ts";
-export * from "./reason.ts";
 export * from "./safety.ts";
 export * from "./sessions.ts";
 export * from "./situations.ts";
@@ -46,6 +45,7 @@ export * from "./snapshots.ts";
 export { sometimes } from "./sometimes.ts";
 export { stateInvariants } from "./state-invariants.ts";
 export { stepInvariants } from "./step-invariants.ts";
+export * from "./violation-message.ts";
 export * from "./witness.ts";
 
 /** Everything that must always hold, the five safety properties first. */

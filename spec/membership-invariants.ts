@@ -13,8 +13,8 @@ import {
 import { isAnswerToLeader } from "./host.ts";
 import { entriesOf, membersText, sameConfiguration } from "./logs.ts";
 import { type Always, invariant, whileUp } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { isIgnored, isRefused, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 function latest({ configurations }: State): { index: number; configuration: Configuration } {
   return configurations.at(-1) ?? { index: 0, configuration: NOBODY };

@@ -4,8 +4,8 @@
  */
 import type { IgnoreReason } from "../kernel/index.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { isIgnored, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 /** Why a kernel refuses what no correct peer sends. */
 const IMPOSSIBLE: readonly IgnoreReason[] = [

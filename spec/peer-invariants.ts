@@ -2,8 +2,8 @@
 import { configurationOf, isVoter, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { awaitedTransfers, isAmong, isAnswerToLeader } from "./host.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { received } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 function peersOf({ role }: State): readonly Peer[] {
   return role.kind === "leader" ? role.peers : [];

@@ -18,7 +18,7 @@ import type {
   Timer,
 } from "../kernel/index.ts";
 import type { withSessions } from "../state-machine/index.ts";
-import { type Fail, type Reason, reasonOf, silent } from "./reason.ts";
+import { type Fail, type Reason, reasonOf, silent } from "./violation-message.ts";
 
 /** What a host knows of its server without asking the kernel: see `host.ts`. */
 export interface HostRecord {

@@ -15,8 +15,8 @@ import {
 } from "../kernel/index.ts";
 import { sameConfiguration } from "./logs.ts";
 import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { hearsLeader, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 function readsOf({ role }: State): LeaderReads | null {
   return role.kind === "leader" ? role.reads : null;

@@ -21,7 +21,7 @@
  * checks those, by what clients saw.
  */
 import { invariant } from "./property.ts";
-import { answered, asked, committed, SERVER } from "./reason.ts";
+import { answered, asked, committed, SERVER } from "./violation-message.ts";
 
 export const readsAreLinearizable = invariant(
   "history",

@@ -14,7 +14,7 @@ import {
   spanOf,
 } from "./logs.ts";
 import { invariant } from "./property.ts";
-import { committed, elected, OTHER, SERVER } from "./reason.ts";
+import { committed, elected, OTHER, SERVER } from "./violation-message.ts";
 
 export const electionSafety = invariant(
   "history",

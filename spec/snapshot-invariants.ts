@@ -2,8 +2,8 @@
 import { baseIndex, type Entry, lastIndex, type Peer, type State } from "../kernel/index.ts";
 import { entryAt, sameConfiguration, sameEntry, spanOf } from "./logs.ts";
 import { type Always, invariant, type KernelStep, type LogSpan, whileUp } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { answerText, isIgnored, isRefused, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 function sameSpan(a: LogSpan, b: LogSpan): boolean {
   const { lastIndex: index, lastTerm, configuration } = a.base;

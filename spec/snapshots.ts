@@ -3,7 +3,7 @@
  */
 import { committedConfiguration, membersText, sameConfiguration } from "./logs.ts";
 import { invariant } from "./property.ts";
-import { committed, SERVER } from "./reason.ts";
+import { committed, SERVER } from "./violation-message.ts";
 
 /**
  * The term of a snapshot's last entry names, by Log Matching, everything that it stands for. So a

@@ -14,7 +14,7 @@ import {
 } from "../kernel/index.ts";
 import { charsOf, entriesOf, entryName, sameEntry } from "./logs.ts";
 import { type Always, whileUp } from "./property.ts";
-import { type Fail, SERVER } from "./reason.ts";
+import { type Fail, SERVER } from "./violation-message.ts";
 
 /** Whether a leader's record of a peer is consistent. */
 function isSound(peer: Peer, end: LogIndex, window: number, fail: Fail): boolean {

@@ -22,8 +22,8 @@ import {
 } from "../kernel/index.ts";
 import { committedBy, firstDifference, sameEntry, samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { SERVER, voted } from "./reason.ts";
 import { hearsLeader, isIgnored, received, sends } from "./steps.ts";
+import { SERVER, voted } from "./violation-message.ts";
 
 /** Whether `message` names the term its sender is in; see `kernel/term.ts`. */
 function carriesTerm(message: Message): boolean {

@@ -5,8 +5,8 @@
 import { baseIndex, type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
 import { samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { SERVER } from "./reason.ts";
 import { isIgnored, received, sends } from "./steps.ts";
+import { SERVER } from "./violation-message.ts";
 
 function leaderOf({ role }: State): LeaderRole | null {
   return role.kind === "leader" ? role : null;

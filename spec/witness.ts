@@ -1,7 +1,7 @@
 /** Formats a violation message, with the names of servers and the steps of their actions. */
 import type { LogIndex, ServerId } from "../kernel/index.ts";
 import type { KernelStep } from "./property.ts";
-import type { Part, PastAction, Reason } from "./reason.ts";
+import type { Part, PastAction, Reason } from "./violation-message.ts";
 
 /** Why a property is violated: plain data, for a text, a chart or a page. */
 export interface Witness {

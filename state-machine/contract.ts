@@ -4,12 +4,12 @@
  */
 
 import { callPure } from "./purity.ts";
-import { silenceIfPromise } from "./silence-promise.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
 import { findTypeLoss } from "./type-loss.ts";
+import { silenceIfPromise } from "./unhandled-rejection.ts";
 
 /** Thrown by `withContractChecks`. The message says which function is wrong, and how. */
 export class ContractError extends Error {}

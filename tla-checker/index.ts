@@ -36,7 +36,7 @@ export {
   type SimulationResult,
   simulate,
 } from "./exploration/simulate.ts";
-export type { Demand } from "./exploration/temporal.ts";
+export type { SafetyFormula } from "./exploration/temporal.ts";
 export type { TraceStep } from "./exploration/trail.ts";
 export type { Witness, WitnessResult } from "./exploration/witnesses.ts";
 export { configFileOf, type LoadOptions, loadFile } from "./load.ts";

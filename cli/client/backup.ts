@@ -12,7 +12,11 @@ const parameters = {
     "DIR",
     "Read this directory of a stopped server, instead of a running cluster",
   ),
-  cluster: textFlag("cluster", "NAME", "Deprecated: the name to record if the server gives none"),
+  cluster: textFlag(
+    "cluster",
+    "NAME",
+    "Deprecated: record this name, not the one that the server gives",
+  ),
 };
 
 const INCOMPLETE =
@@ -24,12 +28,12 @@ export const command = clientCommand(
   "Write all keys to a file, from which quorate restore starts a new cluster\n\n" +
     "If most servers are lost for good, no leader can make a backup. Then give --data-dir.",
   parameters,
-  async ({ client }, { file, dataDir, cluster: fallback }) => {
+  async ({ client }, { file, dataDir, cluster: given }) => {
     try {
       const stored = dataDir === undefined ? null : await readStored(dataDir);
       const text = stored === null ? await client.backup() : backupOfStored(stored);
       const { cluster: reported, snapshot, data } = snapshotOfBackup(text);
-      const cluster = reported || (fallback ?? "");
+      const cluster = given ?? reported;
       await saveBackup(file, cluster, snapshot, data);
       const { lastIndex, lastTerm } = snapshot;
       const end = `entry ${lastIndex} of term ${lastTerm}`;

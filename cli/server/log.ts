@@ -36,13 +36,14 @@ const LIFE_CYCLE: Readonly<Record<string, string>> = {
   failed: "failed",
 };
 
-/** Prints life-cycle events to stdout as JSON lines, and leaves all other events to `log`. */
+/** Prints life-cycle events as JSON lines, errors to stderr. All other events go to `log`. */
 export function eventLogger(log: Logger): Logger {
   const at = (level: LogLevel) => (message: string, fields: LogFields) => {
     const { event, server, ...details } = fields;
     const name = LIFE_CYCLE[event];
     if (name === undefined) return log[level](message, fields);
-    process.stdout.write(`${JSON.stringify({ event: name, id: server, ...details })}\n`);
+    const stream = level === "error" ? process.stderr : process.stdout;
+    stream.write(`${JSON.stringify({ event: name, id: server, ...details })}\n`);
   };
   return { info: at("info"), warn: at("warn"), error: at("error") };
 }

@@ -16,8 +16,7 @@ const parameters = {
 export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
   work(async () => {
     const read = readServe(flagValues(settings), process.env, config ?? null);
-    const logger = lineLogger(read.logFormat);
-    await runServer(read, json ? eventLogger(logger) : logger);
+    await runServer(read, json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat));
   }),
 ).pipe(
   Command.withDescription(

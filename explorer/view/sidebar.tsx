@@ -363,7 +363,7 @@ function Bug() {
   return (
     <section class="bug">
       <h2>The bug: {bug.about}</h2>
-      {bug.source !== undefined && <p>Found in {bug.source}.</p>}
+      {bug.source !== undefined && <p>Similar to {bug.source}.</p>}
       {run.value.frames.every(({ broken }) => broken.length === 0) && (
         <button type="button" onClick={() => startSearch(null)}>
           Show me what it breaks

@@ -10,12 +10,12 @@ import { Run } from "../search/run-search.ts";
 import type { ProtocolStopReason, Verdict } from "../search/verdict.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
 import { CheckedSearch } from "./checked-search.ts";
+import { growingIn, remarksOn } from "./gaps-and-notes.ts";
 import { checkLiveness } from "./liveness.ts";
 import { type ProtocolOptions, validateOptions } from "./options.ts";
 import { Overrun } from "./overrun.ts";
 import { type Planned, type Replayed, replayed } from "./plan.ts";
 import { runToEnd } from "./protocol-search.ts";
-import { growingIn, remarksOn } from "./remarks.ts";
 
 /** After so many seconds, progress reports carry a hint why the search may be long. */
 const HINT_SECONDS = 5;

@@ -13,8 +13,8 @@ import { type CertificateResult, runVerification } from "../unbounded/run-verifi
 import type { AnyAction } from "../unbounded/shrink-run.ts";
 import type { ProtocolResult } from "./check-protocol.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
+import { gapsIn, refusalNotes } from "./gaps-and-notes.ts";
 import { planOf, replayed } from "./plan.ts";
-import { gapsIn, refusalNotes } from "./remarks.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
 /** How to check, and when to stop. `maxStates` counts boxes. */

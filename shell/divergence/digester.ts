@@ -1,6 +1,6 @@
 /** Hashes the text of a state in slices, so that the event loop is not blocked. */
 import { createHash } from "node:crypto";
-import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { messageOf } from "../driver/error-message.ts";
 import type { LogFunction } from "../driver/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../driver/snapshot-chunks.ts";

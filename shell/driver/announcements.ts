@@ -1,6 +1,6 @@
 /** Logs elections, leader changes and slow writes, and calls the user's callbacks. */
 import type { ServerId, State, Term } from "../../kernel/index.ts";
-import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { messageOf } from "./error-message.ts";
 import { type LogFunction, LogThrottle } from "./log.ts";
 

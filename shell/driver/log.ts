@@ -1,6 +1,6 @@
 /** The structured event log of a server. */
 import type { ServerId } from "../../kernel/index.ts";
-import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 
 /** `warn` needs attention some day, `error` needs it now. */
 export type LogLevel = "info" | "warn" | "error";

@@ -2,7 +2,7 @@
 import type { Entry, LogIndex, Snapshot, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";
 import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
-import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { recordOf } from "../identity/record.ts";
 import { messageOf } from "./error-message.ts";
 import { MachineFailed } from "./server.ts";

@@ -1,6 +1,6 @@
 /** Validates requests at run time: types do not help if they come from `request.json()`. */
 import type { StateMachine } from "../../state-machine/index.ts";
-import { silenceIfPromise } from "../../state-machine/silence-promise.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { isReserved } from "../identity/record.ts";
 import { messageOf } from "./error-message.ts";
 import type { ServerRequest } from "./requests.ts";

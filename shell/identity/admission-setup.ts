@@ -26,7 +26,10 @@ export interface AdmissionSetup {
 /** Throws `StorageError` if the identity cannot be stored. */
 export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
   const { id, peerRegistry, durable, data, isRecordHarmless } = options;
-  const { own, isRemoved, identity } = peerRegistry;
+  const { identity } = peerRegistry;
+  // A user's registry may be an instance of a class.
+  const own = peerRegistry.own.bind(peerRegistry);
+  const isRemoved = peerRegistry.isRemoved.bind(peerRegistry);
   const { lastIndex, lastTerm, configuration } = durable.snapshot;
   const voters = configuration.voters.toSorted();
   const founders = voters.includes(id) ? voters : [];
@@ -55,8 +58,8 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     peerRegistry: {
       own,
       isRemoved,
-      removed: peerRegistry.removed,
-      remove: peerRegistry.remove,
+      removed: () => peerRegistry.removed(),
+      remove: (ids) => peerRegistry.remove(ids),
       meet: (peer, presented) =>
         (identity ? null : peerRegistry.meet(peer, presented)) ??
         meet(peer, { data: presented })?.reason ??

@@ -70,3 +70,16 @@ describe("a bundle of quorate/kernel", () => {
     expect(await foldersIn('export { recover, step } from "quorate/kernel";')).toEqual(["kernel"]);
   });
 });
+
+it("serve --json reports a failure to start as beb1454 did", async () => {
+  const main = join(import.meta.dirname, "../../cli/main.ts");
+  // A file is no data directory.
+  const place = ["--id", "n1", "--data-dir", import.meta.filename, "--insecure"];
+  const members = ["--members", "n1=127.0.0.1:9101@http://127.0.0.1:8101"];
+  const args = [main, "serve", "--json", ...place, ...members];
+  const { code, stdout, stderr } = await promisify(execFile)(process.execPath, args).catch(
+    (it) => it,
+  );
+  expect([code, stdout]).toEqual([4, ""]);
+  expect(JSON.parse(stderr)).toEqual({ event: "failed", id: "n1", reason: expect.any(String) });
+});

@@ -10,7 +10,7 @@ import { EvaluationError, truth, type Value } from "../values/index.ts";
 import { GoalCache } from "./memoise.ts";
 import { soleVariableOf } from "./read-set.ts";
 import { compileRecheck } from "./recheck.ts";
-import type { Condition, Demand, Goal } from "./temporal.ts";
+import type { Condition, Goal, SafetyFormula } from "./temporal.ts";
 
 /** A state predicate to check. */
 export interface StateGoal {
@@ -28,7 +28,7 @@ export interface StepGoal {
 /** A safety property that no single state or step decides, so it needs a safety monitor. */
 export interface MonitoredGoal {
   readonly name: string;
-  readonly demand: Demand<StateGoal, StepGoal>;
+  readonly demand: SafetyFormula<StateGoal, StepGoal>;
 }
 
 export function isEvaluationError(error: unknown): boolean {
@@ -143,7 +143,10 @@ export class GoalCompiler {
   }
 
   /** Compiles the conditions of a safety formula. */
-  safetyFormula(name: string, demand: Demand<Condition, Condition>): MonitoredGoal["demand"] {
+  safetyFormula(
+    name: string,
+    demand: SafetyFormula<Condition, Condition>,
+  ): MonitoredGoal["demand"] {
     switch (demand.kind) {
       case "state":
         return {

@@ -17,21 +17,21 @@ export interface Goal {
 }
 
 /** A safety formula. `State` and `Step` are the types of its state predicates and actions. */
-export type Demand<State, Step> =
+export type SafetyFormula<State, Step> =
   /** Holds in the first state. */
   | { readonly kind: "state"; readonly condition: State }
   /** Holds for every step. */
   | { readonly kind: "steps"; readonly condition: Step }
   /** Holds for every suffix of the behaviour. */
-  | { readonly kind: "always"; readonly demand: Demand<State, Step> }
-  | { readonly kind: "and" | "or"; readonly parts: readonly Demand<State, Step>[] };
+  | { readonly kind: "always"; readonly demand: SafetyFormula<State, Step> }
+  | { readonly kind: "and" | "or"; readonly parts: readonly SafetyFormula<State, Step>[] };
 
 /** A condition, which is negated if `polarity` is false. */
 export interface Condition extends Goal {
   readonly polarity: boolean;
 }
 
-type Formula = Demand<Condition, Condition>;
+type Formula = SafetyFormula<Condition, Condition>;
 
 /** An unchecked subformula: its description and location. */
 export interface UncheckedFormula {

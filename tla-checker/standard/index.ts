@@ -11,11 +11,11 @@ import { tlc } from "./tlc.ts";
 
 export { applyFunction, baseOperators, domainOf, isElement } from "./base.ts";
 export { replacementOf } from "./folds.ts";
+export { BUILT_IN, type ModuleWords, standardWords } from "./identifier-order.ts";
 export { library } from "./library.ts";
 export type { Operator, StandardModule, StandardOperator } from "./operator.ts";
 export { run } from "./run.ts";
 export { FailedAssertion, setPrintSink } from "./tlc.ts";
-export { BUILT_IN, type ModuleWords, standardWords } from "./words.ts";
 
 export const standardModules: ReadonlyMap<string, StandardModule> = new Map([
   ...notEvaluated,

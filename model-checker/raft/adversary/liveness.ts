@@ -21,7 +21,7 @@ import {
 import { entriesOf, type HostRecord, samePrefix } from "../../../spec/index.ts";
 import { type Bounds, readNamed, serverNames } from "../model/bounds.ts";
 import { leaseHolders } from "../model/clocks.ts";
-import { coreOf, participants, resistsDisruption } from "./core.ts";
+import { coreOf, participants, resistsDisruption } from "./live-quorum.ts";
 import { act, type Simulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
 

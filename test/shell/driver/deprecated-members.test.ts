@@ -95,3 +95,41 @@ it("a wrapper of the SQLite storage overrides or removes a member by either name
   expect(used({ ...storage, peerRegistry: registry })).toBe(registry);
   expect([used(withoutOld), used(withoutNew)]).toEqual([undefined, undefined]);
 });
+
+it("a peer registry may be an instance of a class", async () => {
+  class Registry implements PeerRegistry {
+    readonly #gone = ["n9"];
+    readonly #data = { directory: "d", run: "r", found: 0, writes: 0 };
+    own() {
+      return this.#data;
+    }
+    meet() {
+      return null;
+    }
+    isRemoved(id: string) {
+      return this.#gone.includes(id);
+    }
+    removed() {
+      return this.#gone;
+    }
+    remove(ids: readonly string[]) {
+      this.#gone.push(...ids);
+    }
+  }
+  let receiver!: Receiver;
+  const transport = Layer.succeed(Transport, {
+    start: (given) =>
+      Effect.sync(() => {
+        receiver = given;
+      }),
+    send: () => {},
+    sendSnapshot: () => Effect.void,
+    setPeers: () => {},
+  });
+  const memory = memoryStorage({ voters: ["n1"], outgoingVoters: [], learners: [] });
+  const storage = { ...memory, acquaintances: new Registry() };
+  owned(await startServer({ id: "n1", stateMachine: sum, peers: new Map(), storage, transport }));
+  receiver.peerRegistry?.remove(["n8"]);
+  expect(receiver.peerRegistry?.removed()).toEqual(["n9", "n8"]);
+  expect(receiver.peerRegistry?.isRemoved("n8")).toBe(true);
+});
