@@ -1,0 +1,39 @@
+/** The claims of `docs/unbounded.md`: its scopes with their certificates, and the canaries. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import {
+  checkUnbounded,
+  replay,
+  scopeNamed,
+  scopeOptions,
+  scopes,
+  verifyCertificate,
+} from "../../../model-checker/index.ts";
+import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+
+const page = readFileSync(new URL("../../../docs/unbounded.md", import.meta.url), "utf8");
+const decided = /<!-- decided -->(.*)<!-- end of decided -->/s.exec(page)![1]!;
+const names = decided.match(/(?<=`)[\w-]+(?=`)/g)!;
+
+it.each(names)("%s is verified, and its certificate is accepted", async (name) => {
+  const bounded = { conform: false, progress: false, fair: false };
+  const options = { ...scopeOptions(scopeNamed(name)!), ...bounded };
+  const { verdict, unreached, boxes, certificate } = await checkUnbounded(options);
+  expect([verdict, unreached]).toEqual(["verified", []]);
+  const row = decided.split("\n").find((line) => line.startsWith(`| \`${name}\` |`));
+  if (row !== undefined) expect(row).toContain(`| ${boxes.toLocaleString("en-US")} |`);
+  expect(await verifyCertificate(options, certificate!)).toMatchObject({ verdict: "accepted" });
+});
+
+const canaries = scopes
+  .filter(({ name }) => name !== "four-terms")
+  .flatMap((scope) => (scope.canaries ?? []).map((bug) => ({ scope, bug })));
+
+it.each(canaries)("$bug raises an alarm in $scope.name", async ({ scope, bug }) => {
+  const kernel = await kernelWith(bugNamed(bug));
+  const options = { ...scopeOptions(scope, "end-to-end"), kernel };
+  const { alarm, trace } = await checkUnbounded(options);
+  expect(alarm).not.toBeNull();
+  if (bug !== "vote-written-before-term") expect(replay(trace!, kernel).ok).toBe(true);
+});
