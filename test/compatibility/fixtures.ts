@@ -109,9 +109,10 @@ export async function searchWithCheckpoint(
   const places = ["cli/check/checkpoint-file.ts", "cli/search-file.ts"];
   const path = places.map((it) => join(checkout.root, it)).find(existsSync)!;
   const module = await import(pathToFileURL(path).href);
-  const { SearchFile, CheckpointFile = SearchFile, aboutSearch } = module;
+  const { SearchFile, CheckpointFile = SearchFile } = module;
+  const { aboutSearch, searchParameters = aboutSearch } = module;
   const options = { bounds, conform: false, reduce: "at once", threads: 1, maxStates } as const;
-  const checkpoint = new CheckpointFile(file, aboutSearch(options, null));
+  const checkpoint = new CheckpointFile(file, searchParameters(options, null));
   const result = await check({ ...options, checkpoint });
   checkpoint.finish(result);
   return result;

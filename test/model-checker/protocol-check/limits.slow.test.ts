@@ -37,7 +37,7 @@ test("twelve symmetric processes are checked under a subgroup", async () => {
   const result = await checkProtocol(counters(12, 1));
   expect(result).toMatchObject({ verdict: "exhausted", gaps: [] });
   expect(result.distinct).toBeLessThan(2 ** 12);
-  expect(result.notes.join()).toContain("within smaller groups");
+  expect(result.notes.join()).toContain("split into smaller ones");
   const always = { few: { over: "all", holds: (all: object) => Object.values(all).includes(0) } };
   const broken = await checkProtocol({ ...counters(12, 1), always } as Protocol<number, string>);
   expect(broken.violation?.steps).toHaveLength(12);
