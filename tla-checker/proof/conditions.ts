@@ -263,15 +263,15 @@ class ConditionBuilder {
 
   private steps(next: Formula, now: State, actions: Cases): readonly Case[] {
     const isBounded = this.c.universe !== null;
-    const mentions: GroundTerm[] = [];
-    this.translator.groundTerms = isBounded ? null : mentions;
+    const groundTerms: GroundTerm[] = [];
+    this.translator.groundTerms = isBounded ? null : groundTerms;
     const cases = actions.of(next, now, this.statement.next);
     this.translator.groundTerms = null;
     return cases.map((each) => {
       const own = new Set(each.parameters.map(({ name }) => name));
       const isOwn = ({ term: { free } }: GroundTerm) =>
         free.size > 0 && [...free].every((name) => own.has(name));
-      return { ...each, mentions: mentions.filter(isOwn) };
+      return { ...each, groundTerms: groundTerms.filter(isOwn) };
     });
   }
 
