@@ -2,9 +2,9 @@
 import * as Option from "effect/Option";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
-import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
+import { boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { definedOnly } from "../common/flags.ts";
+import { definedOnly, flagOf } from "../common/flags.ts";
 import type { ProtocolSettings } from "./run-protocol-check.ts";
 
 /** The flags that a protocol takes. Any other flag is only for Raft. */
@@ -50,15 +50,13 @@ export function protocolSettings(file: string, given: Given, canColor: boolean):
   const { bounds, noSymmetry, noReduce, exact, threads, spill, ...rest } = given;
   const { maxStates, maxSeconds, maxMemory, json, quiet, ...others } = rest;
   const flags = [
-    ...boundNames
-      .filter((name) => Option.isSome(bounds[name]) && !BOUNDS.includes(name))
-      .map(boundLabel),
+    ...boundNames.filter((name) => Option.isSome(bounds[name]) && !BOUNDS.includes(name)),
     ...Object.entries(others)
       .filter(([, value]) => (Option.isOption(value) ? Option.isSome(value) : Boolean(value)))
-      .map(([name]) => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)),
+      .map(([name]) => name),
   ];
   if (flags.length > 0) {
-    const list = flags.map((flag) => `--${flag}`).join(", ");
+    const list = flags.map(flagOf).join(", ");
     throw new UsageError(
       `${list}: only for Raft. ${file} exports its own \`bounds\`, such as its network. ` +
         `Beside it go ${PROTOCOL_FLAGS}`,

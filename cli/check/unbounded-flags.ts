@@ -2,7 +2,7 @@
 import * as Option from "effect/Option";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { switchFlag, textFlag } from "../common/flags.ts";
+import { flagOf, switchFlag, textFlag } from "../common/flags.ts";
 import { assertWritable, readUserFile, writeUserFile } from "../common/user-files.ts";
 
 export const unboundedFlags = {
@@ -60,7 +60,7 @@ export function unboundedMode(given: Given): UnboundedMode | null {
   const others = [
     ...useless.filter((name) => isOn(Reflect.get(given, name))),
     ...LIFTED.filter((name) => Option.isSome(given.bounds[name] ?? Option.none())),
-  ].map((name) => `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`);
+  ].map(flagOf);
   if (others.length > 0) {
     const flag = file === undefined ? "--unbounded" : "--verify-certificate";
     throw new UsageError(`${flag} does not go with ${others.join(", ")}`);

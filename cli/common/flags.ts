@@ -158,3 +158,8 @@ export function switchFlag(name: string, about: string): Flag.Flag<boolean> {
     Flag.withDefault(false),
   );
 }
+
+/** The flag of a parameter: `--max-states` for `maxStates`. */
+export function flagOf(name: string): string {
+  return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}

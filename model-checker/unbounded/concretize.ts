@@ -8,14 +8,11 @@ import { EMPTY_SET, IMPOSSIBLE } from "../engine/layout.ts";
 import type { AbstractSearch } from "./abstract-search.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
 
-/** A concrete state. */
-export interface Concrete {
+/** A concrete state, with the way to it. */
+interface Node {
   readonly auxiliary: number;
   readonly states: readonly number[];
   readonly inboxes: Inboxes;
-}
-
-interface Node extends Concrete {
   readonly parent: Node | null;
   /** The move from the parent. */
   readonly slot: number;
@@ -27,7 +24,7 @@ export type OnFinding = (found: number, run: () => readonly number[]) => boolean
 /** One directed search. */
 export class Concretizer {
   /** The concrete states that were expanded. */
-  expanded = 0;
+  private expanded = 0;
   private readonly search: AbstractSearch;
   private readonly model: MonotonicModel;
   private readonly distances: ReadonlyMap<number, number>;

@@ -41,7 +41,7 @@ export interface Problem<Trace> {
   /** The names of `sometimes` that need a concrete run. */
   readonly witnesses: readonly string[];
   /** Replays a violation in the caller's reference semantics. Null: it is no run there. */
-  confirm(actions: readonly AnyAction[], property: string): Trace | null;
+  confirm(actions: readonly AnyAction[]): Trace | null;
   /** Whether the run of a witness is one there. */
   isRun(actions: readonly AnyAction[]): boolean;
 }
@@ -111,7 +111,7 @@ function* findViolation<Trace>(
     const property = violations[found] ?? null;
     if (property === null) return false;
     const actions = shrinkRun(model, run(), property).map((slot) => actionOf(model, slot));
-    trace = confirm(actions, property);
+    trace = confirm(actions);
     return trace !== null;
   };
   const targets = locationsOf(search, (found) => violations[found] !== null);

@@ -1,7 +1,6 @@
 /** Safety of a cluster for any number of messages, duplicates, losses and crashes. */
 import type { Message } from "../../../kernel/index.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
-import { THROWN } from "../../protocol/reference-model.ts";
 import { planOf } from "../../protocol-check/plan.ts";
 import { encode } from "../../search/canonical.ts";
 import { Run } from "../../search/run-search.ts";
@@ -10,8 +9,8 @@ import type { Partitioning } from "../../unbounded/partitioning.ts";
 import type { AnyAction } from "../../unbounded/shrink-run.ts";
 import { CONFORMANCE, firstNonconformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
-import { KERNEL_THROWS, propertyOfKey } from "../model/cluster-protocol.ts";
-import { KERNEL_INVARIANTS, violationOf } from "../model/evaluate.ts";
+import { KERNEL_THROWS, propertyOfKey, violatedProperty } from "../model/cluster-protocol.ts";
+import { violationOf } from "../model/evaluate.ts";
 import { realKernel } from "../model/kernel.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import { type PropertySelection, selectedProperties } from "../model/property-selection.ts";
@@ -70,8 +69,7 @@ export async function checkUnbounded(request: CheckRequest): Promise<UnboundedRe
     new Run(options),
     options,
   );
-  const alarm = outcome.alarm?.startsWith(THROWN) ? KERNEL_INVARIANTS : outcome.alarm;
-  const result = { ...outcome, ...common, alarm: alarm && propertyOfKey(alarm) };
+  const result = { ...outcome, ...common, alarm: outcome.alarm && violatedProperty(outcome.alarm) };
   if (outcome.verdict !== "verified") return result;
   const breach = (await contract?.breach(start.world, symmetry)) ?? null;
   if (breach !== null && !symmetry) throw breach;

@@ -1,7 +1,6 @@
 import type { Message } from "../../../kernel/index.ts";
 import { expectedCollisions } from "../../../tables/visited.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
-import { THROWN } from "../../protocol/reference-model.ts";
 import type { Planned } from "../../protocol-check/plan.ts";
 import { ProtocolSearch, runToEnd } from "../../protocol-check/protocol-search.ts";
 import { CheckpointError } from "../../search/checkpoint.ts";
@@ -14,21 +13,20 @@ import {
 } from "../conformance/contract.ts";
 import { FairProgressCheck } from "../liveness/fair-progress.ts";
 import { ProgressCheck } from "../liveness/progress-check.ts";
-import type { Bounds } from "../model/bounds.ts";
-import { clusterProtocol, networkBounds, propertyOfKey } from "../model/cluster-protocol.ts";
+import { clusterProtocol, networkBounds, violatedProperty } from "../model/cluster-protocol.ts";
 import { cutOffRules } from "../model/cut-off-rules.ts";
-import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import { realKernel } from "../model/kernel.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
-import { type PropertySelection, selectedKernel } from "../model/property-selection.ts";
+import type { PropertySelection } from "../model/property-selection.ts";
 import { type Action, perform, serverActionOf } from "../model/world.ts";
-import { type Start, startAfter, startOf } from "../trace/prefix.ts";
+import type { Start } from "../trace/prefix.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
 import { optionsOf } from "./check-options.ts";
 import { KernelContract } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
+import { conformanceFor, startFor } from "./setup.ts";
 
 /** A kernel step is slower than those of most protocols, above all with the conformance check. */
 const CALLS = { manyStates: 3_000_000, statesPerCall: 100 };
@@ -42,10 +40,9 @@ export { validateCheckOptions, validateProperties } from "./check-options.ts";
  */
 export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);
-  const { bounds, conform = false } = options;
-  const conformance = conform === true ? await conformanceFor(bounds) : conform || null;
+  const conformance = await conformanceFor(options);
   const search = (): Promise<CheckResult> =>
-    guardedSearch(begin(options, conformance), options, conformance);
+    guardedSearch(startFor(options, conformance), options, conformance);
   try {
     return await search();
   } catch (error) {
@@ -68,21 +65,6 @@ async function guardedSearch(
   if (breach === null) return result;
   if (!result.symmetry) throw breach;
   return guardedSearch(start, { ...others, symmetry: false }, conformance);
-}
-
-/** Where the exploration starts. Throws `RangeError` if the prefix is invalid. */
-function begin(options: CheckOptions, conformance: Conformance | null): Start {
-  const { bounds, kernel = realKernel, from, properties } = options;
-  if (from === undefined) return startOf(bounds, selectedKernel(kernel, properties));
-  const start = startAfter(from, bounds, kernel, conformance, properties);
-  if ("fault" in start) throw new RangeError(`line ${start.line}: ${start.fault}`);
-  return start;
-}
-
-/** Loaded only if asked for: it reads the specification, with packages of its own. */
-async function conformanceFor(bounds: Bounds): Promise<Conformance> {
-  const { loadConformance } = await import("../conformance/conformance.ts");
-  return loadConformance(bounds);
 }
 
 /** Searches from `start`. */
@@ -195,7 +177,7 @@ function counterexample(
   }
   return {
     bounds: start.replayBounds,
-    property: property.startsWith(THROWN) ? KERNEL_INVARIANTS : propertyOfKey(property),
+    property: violatedProperty(property),
     ...(properties === "all" ? {} : { properties }),
     schedule,
   };

@@ -2,11 +2,10 @@
 import type { Conformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
 import { type ClusterProtocol, clusterProtocol } from "../model/cluster-protocol.ts";
-import { realKernel } from "../model/kernel.ts";
-import { selectedKernel } from "../model/property-selection.ts";
-import { type Start, startAfter, startOf } from "../trace/prefix.ts";
+import type { Start } from "../trace/prefix.ts";
 import { optionsOf } from "./check-options.ts";
 import type { CheckOptions, CheckRequest } from "./result.ts";
+import { conformanceFor, startFor } from "./setup.ts";
 
 /** A cluster from a start, with the properties that it must keep. */
 export interface Claim {
@@ -25,17 +24,10 @@ export async function claimOf(request: CheckRequest): Promise<Claim> {
   const options = optionsOf(request);
   const other = BOUNDED_ONLY.find((name) => options[name]);
   if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
-  const { kernel = realKernel, from, properties, conform = false, witnesses } = options;
+  const { properties, witnesses } = options;
   const bounds: Bounds = { ...options.bounds, network: "unordered" };
-  const conformance =
-    conform === true
-      ? await (await import("../conformance/conformance.ts")).loadConformance(bounds)
-      : conform || null;
-  const start =
-    from === undefined
-      ? startOf(bounds, selectedKernel(kernel, properties))
-      : startAfter(from, bounds, kernel, conformance, properties);
-  if ("fault" in start) throw new RangeError(`line ${start.line}: ${start.fault}`);
+  const conformance = await conformanceFor({ ...options, bounds });
+  const start = startFor({ ...options, bounds }, conformance);
   const protocol = clusterProtocol(start.world, { conformance, properties, witnesses });
   return { options, bounds, start, conformance, protocol };
 }

@@ -24,6 +24,7 @@ import type {
   ProtocolEvent,
   TakenStep,
 } from "../../protocol/protocol.ts";
+import { THROWN } from "../../protocol/reference-model.ts";
 import {
   actionProperty,
   CONFORMANCE,
@@ -35,6 +36,7 @@ import type { ProgressCheck } from "../liveness/progress-check.ts";
 import { type Bounds, kernelConfigOf, meets, serverNames } from "./bounds.ts";
 import { isBound, passesElectionTimer } from "./clocks.ts";
 import { type Budget, type Environment, type Observation, record, spend } from "./environment.ts";
+import { KERNEL_INVARIANTS } from "./evaluate.ts";
 import type { Kernel } from "./kernel.ts";
 import { exceeds, type PossibleEvent, possibleEvents } from "./possible-events.ts";
 import type { Process, ServerEvent } from "./process.ts";
@@ -97,6 +99,11 @@ const CLAUSE = "\0";
 /** The name of the property that has `key` in the protocol. */
 export function propertyOfKey(key: string): string {
   return key.split(CLAUSE)[0] as string;
+}
+
+/** The name under which a violation that a search found is reported. */
+export function violatedProperty(key: string): string {
+  return key.startsWith(THROWN) ? KERNEL_INVARIANTS : propertyOfKey(key);
 }
 
 /** The cluster from `world` on. */
