@@ -3,6 +3,7 @@
  * `changes` allows a change of that kind.
  */
 import {
+  baseIndex,
   type Configuration,
   configurationOf,
   entriesBetween,
@@ -12,6 +13,7 @@ import {
   lastIndex,
   latestConfiguration,
   type State,
+  termAt,
 } from "../kernel/index.ts";
 import { committedBy } from "./logs.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
@@ -165,11 +167,10 @@ export const membershipSometimes: readonly Sometimes[] = [
   ),
 ];
 
-/** Whether the configuration in force was appended in an earlier term. */
+/** Whether the configuration in force is in the log, not the snapshot, and of an earlier term. */
 function isInherited(state: State): boolean {
   const { index } = latestConfiguration(state);
-  const [entry] = entriesBetween(state.log, index, index);
-  return entry !== undefined && entry.term < state.currentTerm;
+  return index > baseIndex(state.log) && termAt(state.log, index) < state.currentTerm;
 }
 
 function grants(step: KernelStep): boolean {
