@@ -5,12 +5,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import type { Ran } from "../cli/run.ts";
+
+export { freePort } from "../tools/free-port.ts";
 
 export interface Checkout {
   readonly root: string;
@@ -62,23 +63,6 @@ export function importEntry<Module>(checkout: Checkout, specifier: string): Prom
 
 /** `quorate cluster` listens for peers this far above the port for clients. */
 const PEER_OFFSET = 1000;
-
-/** A free loopback port for clients, whose port for peers is free too. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const [client, peer] = [createServer(), createServer()];
-    await once(client.listen(0, "127.0.0.1"), "listening");
-    const { port } = client.address() as AddressInfo;
-    try {
-      await once(peer.listen(port + PEER_OFFSET, "127.0.0.1"), "listening");
-      return port;
-    } catch {
-      // Taken, or beyond the last port: draw again.
-    } finally {
-      await Promise.all([client, peer].map((server) => once(server.close(), "close")));
-    }
-  }
-}
 
 export const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
 

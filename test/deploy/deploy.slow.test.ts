@@ -19,8 +19,8 @@ import { validate } from "dockerfile-utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { tokenHash } from "../../service/api/auth.ts";
-import { freePort } from "../e2e/real-cluster.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
+import { freePort } from "../tools/free-port.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MAIN = join(ROOT, "cli/main.ts");

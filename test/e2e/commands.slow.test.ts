@@ -2,8 +2,9 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { quorate } from "../cli/run.ts";
+import { freePort } from "../tools/free-port.ts";
 import { leaderOf } from "./load.ts";
-import { freePort, RealCluster } from "./real-cluster.ts";
+import { RealCluster } from "./real-cluster.ts";
 
 let cluster: RealCluster;
 

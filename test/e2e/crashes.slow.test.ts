@@ -3,8 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { quorate } from "../cli/run.ts";
+import { freePort } from "../tools/free-port.ts";
 import { Load, leaderOf } from "./load.ts";
-import { freePort, RealCluster } from "./real-cluster.ts";
+import { RealCluster } from "./real-cluster.ts";
 
 const IDS = ["n1", "n2", "n3"];
 let cluster: RealCluster | null = null;

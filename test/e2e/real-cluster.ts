@@ -2,36 +2,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
-
-/** Clients' ports of servers, and those of peers, which are 1,000 further on. */
-const NEEDED = [0, 1, 2, 3, 4, 1000, 1001, 1002, 1003, 1004];
-
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  const { promise, resolve } = Promise.withResolvers<boolean>();
-  server.once("error", () => resolve(false));
-  server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  return promise;
-}
-
-/**
- * The first of some ports that nobody listens at. They are below those that systems give to
- * whoever dials: of these, any may be taken by the time that a server wants it.
- */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = 10_000 + Math.floor(Math.random() * 20_000);
-    const free = await Promise.all(NEEDED.map((offset) => isFree(port + offset)));
-    if (free.every(Boolean)) return port;
-  }
-}
 
 interface Note {
   readonly event: string;

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { EXIT } from "../../cli/common/exit-codes.ts";
 import { quorate } from "../cli/run.ts";
+import { freePort } from "../tools/free-port.ts";
 import { Load, leaderOf, request } from "./load.ts";
-import { freePort, RealCluster } from "./real-cluster.ts";
+import { RealCluster } from "./real-cluster.ts";
 import { ServerProcess, serve } from "./server-process.ts";
 
 let cluster: RealCluster | null = null;

@@ -13,7 +13,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../shell/transport/index.ts";
 import { readExposition } from "../service/api/exposition.ts";
 import { type Authority, makeAuthority } from "../shell/transport/certificates.ts";
-import { freePort } from "./real-cluster.ts";
+import { freePort } from "../tools/free-port.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
 

@@ -9,7 +9,7 @@ import { tokenHash } from "../../service/api/auth.ts";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import type { Address } from "../../service/machines/cluster.ts";
 import { runService, type Service, type ServiceOptions } from "../../service/service.ts";
-import { freePort } from "../e2e/real-cluster.ts";
+import { freePort } from "../tools/free-port.ts";
 
 const cleanups: (() => Promise<void> | void)[] = [];
 

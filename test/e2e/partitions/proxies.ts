@@ -8,7 +8,7 @@ import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { decoderOf } from "../../../shell/transport/codec.ts";
 import { FRAME, FrameReader } from "../../../shell/transport/frames.ts";
 import { HelloSchema } from "../../../shell/transport/schema.ts";
-import { freePort } from "../real-cluster.ts";
+import { freePort } from "../../tools/free-port.ts";
 import { IDS, type Link, type Network } from "./network.ts";
 
 const SLOW_MS = 40;

@@ -20,8 +20,8 @@ import { forwardingProposals } from "../../../shell/transport/forward-proposals.
 import { askLeader } from "../../../shell/transport/forwarder.ts";
 import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
-import { freePort } from "../../e2e/real-cluster.ts";
 import { stub } from "../../service/api/host.ts";
+import { freePort } from "../../tools/free-port.ts";
 import { newFolder } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 

@@ -21,7 +21,7 @@ import {
   tcpTransport,
 } from "../../../shell/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
-import { freePort } from "../../e2e/real-cluster.ts";
+import { freePort } from "../../tools/free-port.ts";
 
 const get = (): never => {
   throw new Error("no message");
