@@ -2,6 +2,7 @@
 import { ARRIVES, IMPOSSIBLE, MOVER, NONE } from "../engine/layout.ts";
 import type { ProtocolAction } from "../protocol/protocol.ts";
 import { encode } from "../search/canonical.ts";
+import { minimised, type Rerun } from "../search/delta-debugging.ts";
 import type { MonotonicModel } from "./monotonic-model.ts";
 
 export type AnyAction = ProtocolAction<unknown, unknown>;
@@ -16,9 +17,9 @@ export function actionOf(model: MonotonicModel, slot: number): AnyAction {
 }
 
 /** Moves to take again, in all: shrinking is quadratic, and cannot be interrupted. */
-const MOST_EFFORT = 50_000;
+const MOST_EFFORT = 100_000;
 
-/** Leaves out one or two moves at a time, as long as the run still violates `property`. */
+/** Leaves out moves, as long as the run still violates `property`. */
 export function shrinkRun(
   model: MonotonicModel,
   run: readonly number[],
@@ -29,19 +30,12 @@ export function shrinkRun(
     if (!names.has(slot)) names.set(slot, encode(actionOf(model, slot)));
     return names.get(slot) as string;
   };
-  let best = rerun(model, run, property, nameOf) ?? run;
+  const again: Rerun<number> = (slots) => rerun(model, slots, property, nameOf);
   let effort = 0;
-  for (let before = Number.POSITIVE_INFINITY; best.length < before; ) {
-    before = best.length;
-    for (let at = best.length - 1; at >= 0; at = Math.min(at, best.length) - 1) {
-      effort += best.length;
-      if (effort > MOST_EFFORT) return best;
-      const without = (count: number): readonly number[] | null =>
-        rerun(model, best.toSpliced(at, count), property, nameOf);
-      best = without(1) ?? without(2) ?? best;
-    }
-  }
-  return best;
+  return minimised(again(run) ?? run, again, ({ length }) => {
+    effort += length;
+    return effort > MOST_EFFORT;
+  });
 }
 
 /** Takes the actions of `run` that are enabled. Null unless the first violation is `property`. */

@@ -3,6 +3,7 @@
  * these allow few messages in flight, so many of its steps deliver a message only to make room.
  */
 import { FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
+import { minimised, type Rerun } from "../../search/delta-debugging.ts";
 import { scheduleOf, violationAfter } from "../adversary/simulate.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
@@ -11,9 +12,6 @@ import { selectedKernel, selectedProperties } from "../model/property-selection.
 import { type Action, initialWorld, perform, type World, type WorldStep } from "../model/world.ts";
 import { parseAction } from "./schedule.ts";
 import type { Counterexample } from "./trace.ts";
-
-/** Runs `actions`. Returns the enabled ones, or null if they miss the violation. */
-export type Rerun = (actions: readonly Action[]) => readonly Action[] | null;
 
 /**
  * Removes the actions that the violation does not need, and raises the bound on messages to fit. A
@@ -29,7 +27,7 @@ export function shrink(
   if (property === PROGRESS || property === FAIR_PROGRESS) return counterexample;
   const bounds = { ...counterexample.bounds, messages: Number.POSITIVE_INFINITY };
   const start = initialWorld(bounds, kernel);
-  const rerun: Rerun = (actions) => {
+  const rerun: Rerun<Action> = (actions) => {
     const done = execute(start, actions, (before, outcome) =>
       violationIn(before, outcome, counterexample, conformance),
     );
@@ -116,29 +114,4 @@ function actionsOf(
     world = outcome.world;
   }
   return { actions, ignored };
-}
-
-/**
- * Delta debugging: removes ever smaller chunks of actions. Stops early at `deadline`, a
- * `performance.now()`.
- */
-export function minimised(
-  actions: readonly Action[],
-  rerun: Rerun,
-  deadline = Number.POSITIVE_INFINITY,
-): readonly Action[] {
-  let best = actions;
-  let size = best.length;
-  while (size > 0) {
-    const before = best.length;
-    for (let from = 0; from < best.length; ) {
-      if (performance.now() > deadline) return best;
-      const shorter = rerun(best.toSpliced(from, size));
-      if (shorter !== null && shorter.length < best.length) best = shorter;
-      else from += size;
-    }
-    // Repeat size 1 until a fixed point: one removal may enable another.
-    if (size > 1 || best.length === before) size = size >> 1;
-  }
-  return best;
 }

@@ -24,7 +24,7 @@ import {
 } from "../../../../model-checker/raft/model/bounds.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import type { Action } from "../../../../model-checker/raft/model/world.ts";
-import { minimised } from "../../../../model-checker/raft/trace/shrink.ts";
+import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
 
 /** What to attack, and how hard. */
 export interface AttackOptions {
@@ -254,7 +254,8 @@ function shortened({ plan, run }: Failure, kernel: Kernel, seconds: number): Vio
     return kept;
   };
   const chaos = run.violation === LIVENESS ? run.actions.slice(0, run.faultsEnd) : run.actions;
-  minimised(chaos, rerun, performance.now() + seconds * 1000);
+  const deadline = performance.now() + seconds * 1000;
+  minimised(chaos, rerun, () => performance.now() > deadline);
   const { violation, detail, actions } = best;
   return {
     property: violation ?? "",

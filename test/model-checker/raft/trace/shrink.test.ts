@@ -4,8 +4,9 @@ import { defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import type { Action } from "../../../../model-checker/raft/model/world.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
-import { minimised, shrink } from "../../../../model-checker/raft/trace/shrink.ts";
+import { shrink } from "../../../../model-checker/raft/trace/shrink.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
+import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
 
 /** A kernel that takes any answer to a request for votes as a vote for it. */
 const gullible: Kernel = {
@@ -73,13 +74,10 @@ describe("delta debugging shrinks a schedule", () => {
   };
 
   it("to the actions that matter", () => {
-    expect(minimised(timeouts, rerun, Number.POSITIVE_INFINITY)).toEqual([
-      timeouts[0],
-      timeouts[5],
-    ]);
+    expect(minimised(timeouts, rerun)).toEqual([timeouts[0], timeouts[5]]);
   });
 
   it("as far as time allows", () => {
-    expect(minimised(timeouts, rerun, 0)).toEqual(timeouts);
+    expect(minimised(timeouts, rerun, () => true)).toEqual(timeouts);
   });
 });
