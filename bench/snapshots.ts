@@ -32,7 +32,9 @@ function machineOfManyKeys() {
   return { ...machine, initial: { ...machine.initial, sessions: { ...sessions, machine: inner } } };
 }
 
-/** The longest time that a timer of a millisecond took while `work` went on, and how long it did. */
+/**
+ * The longest time that a timer of a millisecond took while `work` went on, and how long it did.
+ */
 async function pauseOf(work: () => Promise<unknown>): Promise<{ pause: number; took: number }> {
   const started = performance.now();
   let last = started;
@@ -76,13 +78,13 @@ async function measure(server: PromiseServer<unknown, unknown>): Promise<Snapsho
 
 export async function snapshotFigures(): Promise<SnapshotFigures> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const directory = join(folder, "n1");
   const server = await startServer({
     id: "n1",
     peers: new Map(),
     stateMachine: machineOfManyKeys(),
-    storage: sqliteStorage({ directory, cluster: "bench", server: "n1", founding }),
+    storage: sqliteStorage({ directory, cluster: "bench", server: "n1", founding: bootstrap }),
     transport: new LocalNetwork().transport("n1"),
     snapshots: { every: Number.MAX_SAFE_INTEGER },
   });

@@ -34,8 +34,8 @@ function append(from: number, count: number): PersistEffect {
 
 /** Seconds of each of several rounds of `writes` writes, on one log that grows. */
 async function rounds(directory: string, writes: number, size: number): Promise<readonly number[]> {
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
-  const store = Store.open({ directory, cluster: "bench", server: "n1", founding });
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const store = Store.open({ directory, cluster: "bench", server: "n1", founding: bootstrap });
   try {
     let next = 1;
     const seconds: number[] = [];
@@ -172,9 +172,9 @@ export async function rowsAgainstFile(snapshotBytes: number): Promise<RowsAgains
   const costs: Record<"file" | "rows", Cost[][]> = { file: [], rows: [] };
   for (let round = 0; round < ROUNDS; round++) {
     const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-    const places = { file: inFile(join(folder, "file")), rows: inRows(join(folder, "rows")) };
+    const backends = { file: inFile(join(folder, "file")), rows: inRows(join(folder, "rows")) };
     for (const name of ["file", "rows"] as const) {
-      const { write, read } = places[name];
+      const { write, read } = backends[name];
       costs[name].push([await costOf(() => write(data)), await costOf(read)]);
     }
     rmSync(folder, { recursive: true });

@@ -54,6 +54,8 @@ export {
 } from "../service/machines/key-value-command.ts";
 export * from "../shell/index.ts";
 export {
+  /** @deprecated Use `conformanceConfiguration`. */
+  conformanceConfiguration as conformanceFounding,
   /** @deprecated Use `LogFunction`. */
   type LogFunction as Tell,
   /** @deprecated Use `PeerRegistry`. */

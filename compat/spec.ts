@@ -1,6 +1,8 @@
 /** The package entry `quorate/spec`: its exports, and their deprecated names. */
 export * from "../spec/index.ts";
 export {
+  /** @deprecated Use `emptyHostRecord`. */
+  emptyHostRecord as nothingKnown,
   /** @deprecated Use `exactlyOnceViolation`. */
   exactlyOnceViolation as exactlyOnceFault,
   /** @deprecated Use `Fail`. */

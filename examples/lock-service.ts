@@ -5,7 +5,8 @@ import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-
 
 /**
  * The first in the queue owns the lock. Each owner gets a higher fencing token. The protected
- * resource refuses lower tokens, so an owner that has lost the lock unawares does no harm.
+ * resource refuses lower tokens, so an owner that has lost the lock without knowing it does no
+ * harm.
  */
 interface Lock {
   readonly queue: readonly string[];

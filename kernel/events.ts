@@ -29,8 +29,8 @@ export type Event =
   | { readonly kind: "propose-batch"; readonly commands: readonly string[] }
   /**
    * An operator asks for these members, whatever the members are now (thesis §4.3). With `force`,
-   * the leader does not ask whether the servers that must agree have answered lately. If they never
-   * answer again, the cluster stands still for ever.
+   * the leader does not ask whether the servers that must agree have answered recently. If they
+   * never answer again, the cluster is paused for ever.
    */
   | {
       readonly kind: "propose-configuration";
@@ -173,7 +173,7 @@ export type RejectReason =
   | "not-ready"
   | "change-in-progress"
   | "unchanged"
-  /** Servers that must agree to the change have not answered lately. `silent` names them. */
+  /** Servers that must agree to the change have not answered recently. `silent` names them. */
   | "silent"
   /** A learner that should become a voter lags by more than an election timeout (§4.2.1). */
   | "not-caught-up"

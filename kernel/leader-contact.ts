@@ -61,7 +61,7 @@ export function onMinimumElectionTimeout(t: Transition): void {
 
 /**
  * Steps down unless the leader heard a quorum since its last election timeout. Without
- * `checkQuorum` it only notes who was silent, because a change of members asks for that.
+ * `checkQuorum` it only notes who was silent, because a membership change asks for that.
  */
 export function checkQuorum(t: Transition): void {
   const leader = leaderRole(t.state);

@@ -68,8 +68,8 @@ function refusal(t: Transition, target: Configuration): RejectReason | null {
 
 /**
  * The servers whose silence forbids the change to `next`, or none. Each new voter must have
- * answered lately, so a server that is no member yet must first be a learner. Of the other voters,
- * a quorum must have answered.
+ * answered recently, so a server that is no member yet must first be a learner. Of the other
+ * voters, a quorum must have answered.
  */
 function silentVoters(t: Transition, next: Configuration): readonly ServerId[] {
   const heard = heardLately(t);

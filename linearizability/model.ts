@@ -33,7 +33,8 @@ export interface Model<State, Input, Output> {
   readonly isReadOnly?: (input: Input, output: Output | Unknown) => boolean;
   /**
    * The state after `input` returns `output`, if it is independent of the state before, as for a
-   * write or a read of the whole value; else `unknown`. With `outlook`, this enables the pre-check.
+   * write or a read of the whole value; else `unknown`. With `lookahead`, this enables the
+   * pre-check.
    */
   readonly stateAfter?: (input: Input, output: Output | Unknown) => State | Unknown;
   /**
@@ -42,12 +43,14 @@ export interface Model<State, Input, Output> {
    * Otherwise returns `state`, or one that is equivalent up to that response. Without this pruning,
    * the search tries every order of the writes whose order a later read reveals.
    */
-  readonly outlook?: (
+  readonly lookahead?: (
     state: State,
     input: Input,
     output: Output,
     hasOther: (test: (input: Input, output: Output | Unknown) => boolean) => boolean,
   ) => State | DeadState;
+  /** @deprecated Use `lookahead`. */
+  readonly outlook?: NonNullable<Model<State, Input, Output>["lookahead"]>;
   /** Whether states are the same; by default, by content (`sameData`). */
   readonly equal?: (a: State, b: State) => boolean;
   /** 32 bits that are the same for the same states; by default, `hashData`. */

@@ -2,7 +2,9 @@
  * Sequential specifications of common objects. `key` selects one of several independent objects. An
  * operation without a result has the output null.
  */
+
 import { type Data, hashData, hashText, sameData } from "./data.ts";
+import { withAlias } from "./deprecated-members.ts";
 import { deadState, type Model, type Unknown, unknown } from "./model.ts";
 
 export interface Keyed {
@@ -22,13 +24,13 @@ export type RegisterInput = Keyed &
   ({ readonly kind: "read" } | { readonly kind: "write"; readonly value: Data });
 
 /** One value that can be read and replaced. */
-export const register: Model<Data, RegisterInput, Data> = {
+export const register: Model<Data, RegisterInput, Data> = withAlias({
   name: "register",
   initial: null,
   partition: byKey,
   isReadOnly: ({ kind }) => kind === "read",
   stateAfter: (input, output) => (input.kind === "write" ? input.value : output),
-  outlook: (value, { kind }, output, hasOther) => {
+  lookahead: (value, { kind }, output, hasOther) => {
     if (kind === "write") return value;
     const canBe = (other: RegisterInput): boolean =>
       other.kind === "write" && sameData(other.value, output);
@@ -38,7 +40,7 @@ export const register: Model<Data, RegisterInput, Data> = {
     if (input.kind === "write") return [input.value];
     return allows(output, value) ? [value] : [];
   },
-};
+});
 
 /** As for a register; `cas` answers whether the value was `from`, and is `to` now. */
 export type CasRegisterInput =
@@ -46,7 +48,7 @@ export type CasRegisterInput =
   | (Keyed & { readonly kind: "cas"; readonly from: Data; readonly to: Data });
 
 /** A register that can also be compared and set. */
-export const casRegister: Model<Data, CasRegisterInput, Data> = {
+export const casRegister: Model<Data, CasRegisterInput, Data> = withAlias({
   name: "cas-register",
   initial: null,
   partition: byKey,
@@ -55,7 +57,7 @@ export const casRegister: Model<Data, CasRegisterInput, Data> = {
     if (input.kind !== "cas") return input.kind === "write" ? input.value : output;
     return output === true ? input.to : unknown;
   },
-  outlook: (value, input, output, hasOther) => {
+  lookahead: (value, input, output, hasOther) => {
     if (input.kind === "write") return value;
     const isRight = (it: Data): boolean =>
       input.kind === "cas" ? sameData(it, input.from) === output : sameData(it, output);
@@ -68,7 +70,7 @@ export const casRegister: Model<Data, CasRegisterInput, Data> = {
     const isSet = sameData(value, input.from);
     return allows(output, isSet) ? [isSet ? input.to : value] : [];
   },
-};
+});
 
 /**
  * An operation on a map. `get` answers the value, "" where there is none; `append` puts a text
@@ -95,10 +97,10 @@ function begins(start: Data | undefined, output: Data | Unknown, at = 0): boolea
   return typeof start === "string" && typeof output === "string" && output.startsWith(start, at);
 }
 
-type Outlook = NonNullable<Model<KeyValueState, KeyValueInput, Data>["outlook"]>;
+type Lookahead = NonNullable<Model<KeyValueState, KeyValueInput, Data>["lookahead"]>;
 
 /** A read reveals all appends since the last put, and their order. */
-const keyValueOutlook: Outlook = (state, { kind }, output, hasOther) => {
+const keyValueLookahead: Lookahead = (state, { kind }, output, hasOther) => {
   if (kind !== "get") return state;
   const { value } = state;
   if (sameData(value, output)) return state;
@@ -115,14 +117,14 @@ const keyValueOutlook: Outlook = (state, { kind }, output, hasOther) => {
 };
 
 /** A map from keys to values, each key an object of its own. */
-export const keyValue: Model<KeyValueState, KeyValueInput, Data> = {
+export const keyValue: Model<KeyValueState, KeyValueInput, Data> = withAlias({
   name: "key-value",
   initial: { value: "", hash: hashText("") },
   partition: byKey,
   isReadOnly: ({ kind }) => kind === "get",
   equal: (a, b) => a === b || (a.hash === b.hash && sameData(a.value, b.value)),
   hash: ({ hash }) => hash,
-  outlook: keyValueOutlook,
+  lookahead: keyValueLookahead,
   stateAfter: (input, output) => {
     if (input.kind === "append") return unknown;
     const value = input.kind === "put" ? input.value : output;
@@ -136,20 +138,20 @@ export const keyValue: Model<KeyValueState, KeyValueInput, Data> = {
     if (typeof value !== "string") return [];
     return [{ value: value + input.value, hash: hashText(input.value, hash) }];
   },
-};
+});
 
 /** An operation on a queue. `dequeue` answers what it took, null where the queue was empty. */
 export type QueueInput = Keyed &
   ({ readonly kind: "enqueue"; readonly value: Data } | { readonly kind: "dequeue" });
 
 /** First in, first out. */
-export const queue: Model<readonly Data[], QueueInput, Data> = {
+export const queue: Model<readonly Data[], QueueInput, Data> = withAlias({
   name: "queue",
   initial: [],
   partition: byKey,
   isReadOnly: ({ kind }, output) => kind === "dequeue" && output === null,
   stateAfter: ({ kind }, output) => (kind === "dequeue" && output === null ? [] : unknown),
-  outlook: (items, { kind }, output, hasOther) => {
+  lookahead: (items, { kind }, output, hasOther) => {
     if (kind === "enqueue" || output === null) return items;
     const isThere = items.some((item) => sameData(item, output));
     const puts = (other: QueueInput): boolean =>
@@ -161,7 +163,7 @@ export const queue: Model<readonly Data[], QueueInput, Data> = {
     const [first = null, ...others] = items;
     return allows(output, first) ? [others] : [];
   },
-};
+});
 
 /**
  * An operation on a lock. Each answers whether it succeeded: `acquire` where nobody holds the
@@ -173,7 +175,7 @@ export type LockInput = Keyed & {
 };
 
 /** A lock that at most one owner holds, and none twice. The state: who holds it, or null. */
-export const lock: Model<string | null, LockInput, Data> = {
+export const lock: Model<string | null, LockInput, Data> = withAlias({
   name: "lock",
   initial: null,
   partition: byKey,
@@ -182,7 +184,7 @@ export const lock: Model<string | null, LockInput, Data> = {
     if (output !== true) return unknown;
     return kind === "acquire" ? owner : null;
   },
-  outlook: (holder, { kind, owner }, output, hasOther) => {
+  lookahead: (holder, { kind, owner }, output, hasOther) => {
     const isRight = (it: string | null): boolean =>
       (it === (kind === "acquire" ? null : owner)) === output;
     const canBe = (other: LockInput): boolean =>
@@ -195,4 +197,4 @@ export const lock: Model<string | null, LockInput, Data> = {
     if (!succeeds) return [holder];
     return [kind === "acquire" ? owner : null];
   },
-};
+});

@@ -2,7 +2,9 @@
  * The model `queue` on states that share their items. A search keeps every state, so arrays would
  * take quadratic memory. Here a step takes constant memory and logarithmic time.
  */
+
 import { type Data, hashData, sameData } from "./data.ts";
+import { withAlias } from "./deprecated-members.ts";
 import { deadState, type Model, unknown } from "./model.ts";
 import { type QueueInput, queue } from "./models.ts";
 
@@ -75,15 +77,15 @@ function equal(a: PersistentQueue, b: PersistentQueue): boolean {
   return true;
 }
 
-export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = {
+export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = withAlias({
   ...queue,
   initial: EMPTY,
   equal,
   hash: ({ hash }) => hash,
   stateAfter: ({ kind }, output) => (kind === "dequeue" && output === null ? EMPTY : unknown),
-  outlook: (state, input, output, hasOther) => {
+  lookahead: (state, input, output, hasOther) => {
     if (output === null) return state;
-    return queue.outlook?.(itemsOf(state), input, output, hasOther) === deadState
+    return queue.lookahead?.(itemsOf(state), input, output, hasOther) === deadState
       ? deadState
       : state;
   },
@@ -92,4 +94,4 @@ export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = {
     const front = frontOf(state);
     return output === unknown || sameData(output, front) ? [dequeued(state, front)] : [];
   },
-};
+});

@@ -2,6 +2,7 @@
  * A pre-check that refutes a history without a search. It finds an output that no nearby operation
  * can explain: a value that was never written, or was overwritten before the read began.
  */
+import { lookaheadOf } from "./deprecated-members.ts";
 import { deadState, type Model, type Operation, unknown } from "./model.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -14,8 +15,8 @@ export function failsPreCheck<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   limit: number,
 ): boolean {
-  const { outlook, stateAfter } = model;
-  if (outlook === undefined) return false;
+  const [lookahead, { stateAfter }] = [lookaheadOf(model), model];
+  if (lookahead === undefined) return false;
   const { operations, completed, byInvocation, invokedAt, respondedAt } = timeline;
   const earliest = earliestInvocations(timeline);
   let examined = 0;
@@ -37,7 +38,7 @@ export function failsPreCheck<State, Input, Output>(
     const [input, output] = answerOf(operations[number] as Operation<Input, Output>);
     if (output === unknown) continue;
     const end = respondedAt[number] as number;
-    const hasOther: Parameters<typeof outlook>[3] = (test) => {
+    const hasOther: Parameters<typeof lookahead>[3] = (test) => {
       const passes = (other: number): boolean => {
         examined++;
         return other !== number && test(...answerOf(operations[other] as Operation<Input, Output>));
@@ -54,7 +55,7 @@ export function failsPreCheck<State, Input, Output>(
       }
       return examined >= limit;
     };
-    if (outlook(state, input, output, hasOther) === deadState) return true;
+    if (lookahead(state, input, output, hasOther) === deadState) return true;
     if (examined >= limit) return false;
   }
   return false;

@@ -7,7 +7,9 @@
  * earlier responses are linearized, so a configuration is stored as the level, a mask of the few
  * operations that are open there, and the state.
  */
+
 import { hashData, sameData } from "./data.ts";
+import { lookaheadOf } from "./deprecated-members.ts";
 import {
   type DeadState,
   deadState,
@@ -261,15 +263,17 @@ export class Search<State, Input, Output> {
   /** The model's lookahead from the current state to the next read to respond. */
   #lookahead(): State | DeadState {
     const { operations, completed, nextRead, respondedAt } = this.#timeline;
-    const { outlook } = this.#model;
-    if (outlook === undefined) return this.#state;
+    const lookahead = lookaheadOf(this.#model);
+    if (lookahead === undefined) return this.#state;
     let read = nextRead[this.#level] as number;
     while (read < completed && this.#isTaken[read] === 1) read = nextRead[read + 1] as number;
     if (read === completed) return this.#state;
     const { input, response } = operations[read] as Operation<Input, Output>;
     if (response === null || response.output === unknown) return this.#state;
     const end = respondedAt[read] as number;
-    return outlook(this.#state, input, response.output, (test) => this.#hasOther(read, end, test));
+    return lookahead(this.#state, input, response.output, (test) =>
+      this.#hasOther(read, end, test),
+    );
   }
 
   /** Whether an operation that is not linearized, and was invoked by `end`, passes `test`. */

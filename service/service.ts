@@ -75,7 +75,16 @@ export interface ServiceOptions {
   readonly logger?: Logger;
   readonly api: Omit<
     ApiOptions,
-    "server" | "cluster" | "places" | "peers" | "events" | "leases" | "disk" | "writes" | "expiry"
+    | "server"
+    | "cluster"
+    | "places"
+    | "knownAddresses"
+    | "peers"
+    | "events"
+    | "leases"
+    | "disk"
+    | "writes"
+    | "expiry"
   >;
 }
 
@@ -180,7 +189,7 @@ export const runService = Effect.fnUntraced(function* (
       ...options.api,
       server: withCounters(server, counters),
       cluster,
-      places: members,
+      knownAddresses: members,
       peers,
       events: () => events.latest,
       leases: options.leaseReads,
@@ -219,8 +228,8 @@ function replacing(
 }
 
 /** Prefixes an error with the purpose of the certificate. */
-function named(whom: string): (error: { readonly message: string }) => TransportError {
-  return ({ message }) => new TransportError({ message: `for ${whom}: ${message}` });
+function named(purpose: string): (error: { readonly message: string }) => TransportError {
+  return ({ message }) => new TransportError({ message: `for ${purpose}: ${message}` });
 }
 
 function bootstrapConfigurationOf({ join, members }: ServiceOptions): Configuration {

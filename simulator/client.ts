@@ -156,8 +156,8 @@ export class Client<S> {
       operation.answer = { at: this.#environment.now(), text };
     } else {
       const response = outcome.value as SessionResponse<string>;
-      const said = response.kind === "answered" ? response.response : textOfRefusal(response);
-      operation.answer = { at: this.#environment.now(), text: said };
+      const describe = response.kind === "answered" ? response.response : textOfRefusal(response);
+      operation.answer = { at: this.#environment.now(), text: describe };
     }
     this.#attempt++;
     if (operation !== null) this.#environment.answered(operation);

@@ -111,13 +111,13 @@ export class Cluster<S, R> {
     const count = options.servers + (options.joining ?? 0);
     const ids = Array.from({ length: count }, (_, i) => `n${i + 1}`);
     const voters = ids.slice(0, options.servers);
-    const founding = { voters, outgoingVoters: [], learners: [] };
+    const bootstrap = { voters, outgoingVoters: [], learners: [] };
     this.agreement = new Agreement((it) => this.findings.push(it), options.show ?? textOf);
     this.#machines = new Map(
       ids.map((id) => [id, this.agreement.watched(id, options.machineOf(id))]),
     );
     this.servers = ids.map((id) => {
-      const durable = initialDurable(voters.includes(id) ? founding : noConfiguration);
+      const durable = initialDurable(voters.includes(id) ? bootstrap : noConfiguration);
       return {
         id,
         durable,

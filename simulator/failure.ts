@@ -15,7 +15,7 @@ export class SimulationError extends Error {
   readonly rule: string;
   /** Runs the same again: `simulate(machine, { ...options, replay })`. */
   readonly replay: string;
-  readonly #story: string;
+  readonly #report: string;
 
   /** `repeat` is the call that runs the same again, where `OPTIONS` are the options. */
   constructor(
@@ -26,17 +26,22 @@ export class SimulationError extends Error {
     repeat = "simulate(machine, OPTIONS)",
   ) {
     const replay = tokenOf(plan);
-    const story = reportLines(finding, run, plan, notes).join("\n");
+    const report = reportLines(finding, run, plan, notes).join("\n");
     const call = repeat.replace("OPTIONS", `{ ...options, replay: "${replay}" }`);
-    super(`${story}\n\nSee it again:\n  ${call}`);
-    this.#story = story;
+    super(`${report}\n\nSee it again:\n  ${call}`);
+    this.#report = report;
     this.rule = finding.rule;
     this.replay = replay;
   }
 
   /** The message without the line that says how to run the same again. */
+  get report(): string {
+    return this.#report;
+  }
+
+  /** @deprecated Use `report`. */
   get story(): string {
-    return this.#story;
+    return this.#report;
   }
 }
 

@@ -73,8 +73,8 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
       faults: fc.array(fault, { maxLength: count, ...size }),
       jumps: fc.array(jump, { maxLength: 3 }),
     })
-    .map(({ orders, faults, jumps, ...rest }) => {
-      const written = orders.map(({ at, client, command }): ClientOperation => {
+    .map(({ orders: operations, faults, jumps, ...rest }) => {
+      const written = operations.map(({ at, client, command }): ClientOperation => {
         const text = typeof command === "function" ? command(clientTime(jumps, at)) : command;
         return { at, client, command: text === null ? null : checked(text) };
       });

@@ -61,16 +61,16 @@ function positionOfCommand<S, R>(
   at: number | undefined,
   floor: Placed | null,
 ): number | Finding {
-  const said = `${client} was answered ${answer?.text} to ${quoted(command ?? "")}`;
+  const claim = `${client} was answered ${answer?.text} to ${quoted(command ?? "")}`;
   if (at === undefined) {
-    return violation("Nothing Acknowledged Is Lost", `${said}, but no server has that command`);
+    return violation("Nothing Acknowledged Is Lost", `${claim}, but no server has that command`);
   }
   const response = responseOf(steps[at - 1] as Step<S, R>);
   if (response !== answer?.text) {
-    return violation("Linearizability", `${said}, but the machine answered ${response}`);
+    return violation("Linearizability", `${claim}, but the machine answered ${response}`);
   }
   if (floor === null || floor.at < at) return at;
-  const what = `${said}. It took effect before ${named(floor)}, which had ended before it began`;
+  const what = `${claim}. It took effect before ${named(floor)}, which had ended before it began`;
   return violation("Linearizability", what);
 }
 

@@ -113,13 +113,13 @@ export class MachineChecker<S, R> {
     let reason = "";
     let holds = true;
     try {
-      const said: unknown = callPure(
+      const answered: unknown = callPure(
         () => this.#system.invariant?.(state, before),
         (used) => new Error(`it uses ${used}, so the same run could end in another way`),
       );
-      if (said instanceof Promise) throw new TypeError("it must not be asynchronous");
+      if (answered instanceof Promise) throw new TypeError("it must not be asynchronous");
       // A function of assertions returns nothing.
-      holds = said === undefined || Boolean(said);
+      holds = answered === undefined || Boolean(answered);
     } catch (error) {
       holds = false;
       reason = `: ${error instanceof Error ? error.message : String(error)}`;
@@ -162,9 +162,9 @@ export class MachineChecker<S, R> {
     const result = checkLinearizability(model, history, { maxSteps: MODEL_STEPS });
     if (result.verdict !== "violated") return;
     const { core, unexplained } = result.failure;
-    const said = (it: (typeof core)[number]): string =>
+    const answered = (it: (typeof core)[number]): string =>
       `${it.process}: ${it.input} -> ${it.response === null ? "?" : shown(it.response.output)}`;
-    const what = `no order of the commands explains ${said(unexplained)}, says ${model.name}`;
-    this.#find({ rule: "Your Model", what, details: core.map(said) });
+    const what = `no order of the commands explains ${answered(unexplained)}, says ${model.name}`;
+    this.#find({ rule: "Your Model", what, details: core.map(answered) });
   }
 }

@@ -53,7 +53,7 @@ export interface Plan {
   readonly servers: number;
   /** Leaders answer reads under a lease (thesis §6.4.1). */
   readonly leases: boolean;
-  /** The operations of the clients. */
+  /** The workload: client operations, sorted by time. */
   readonly orders: readonly ClientOperation[];
   readonly faults: readonly Fault[];
 }
@@ -112,9 +112,9 @@ const MAX_COMMAND_CHARS = 1_000_000;
 const OPERATIONS_PER_READ = { always: 3, leased: 2 };
 /**
  * Milliseconds around the burst, in which half of all operations and faults begin. Clients are busy
- * before the faults, because a leader only holds a lease if it was read lately.
+ * before the faults, because a leader only holds a lease if it was read recently.
  */
-const BURST = { orders: [-300, 1200], faults: [0, 150] } as const;
+const BURST = { operations: [-300, 1200], faults: [0, 150] } as const;
 
 /** Half of the runs have clock jumps. A separate PRNG leaves the other draws unchanged. */
 function drawClockJumps(seed: number, span: number): readonly ClockJump[] {
@@ -167,8 +167,8 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const moment = ([first, last]: readonly [number, number]): number =>
     random() < 0.5 ? burst + first + below(last - first) : below(span);
   const jumps = drawClockJumps(seed, span);
-  const times = Array.from({ length }, () => moment(BURST.orders)).sort((a, b) => a - b);
-  const orders = times.map((at): ClientOperation => {
+  const times = Array.from({ length }, () => moment(BURST.operations)).sort((a, b) => a - b);
+  const operations = times.map((at): ClientOperation => {
     const client = below(clients);
     if (below(OPERATIONS_PER_READ[leases ? "leased" : "always"]) === 0) {
       return { at, client, command: null };
@@ -196,7 +196,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const all = [...drawn, ...together, ...drawLeaseFault(seed, burst, faults)].sort(
     (a, b) => a.at - b.at,
   );
-  return { seed, servers, leases, orders, faults: all };
+  return { seed, servers, leases, orders: operations, faults: all };
 }
 
 /** `command`, if a server would take it. Throws RangeError if not. */
@@ -215,12 +215,12 @@ export function checked(command: string): string {
 /** Tokens of another format begin with another character. */
 const FORMAT = "1";
 
-export function tokenOf({ seed, servers, leases, orders, faults }: Plan): string {
+export function tokenOf({ seed, servers, leases, orders: operations, faults }: Plan): string {
   const data = [
     seed,
     servers,
     leases ? 1 : 0,
-    orders.map(({ at, client, command }) => [at, client, command]),
+    operations.map(({ at, client, command }) => [at, client, command]),
     faults.map(({ kind, at, lasts, pick }) => [kind, at, lasts, pick]),
   ];
   return FORMAT + deflateRawSync(JSON.stringify(data)).toString("base64url");
@@ -235,12 +235,12 @@ export function planOf(token: string): Plan {
     throw wrong("this is no token of this version of quorate");
   try {
     const text = inflateRawSync(Buffer.from(token.slice(1), "base64url")).toString();
-    const [seed, servers, leases, orders, faults] = JSON.parse(text);
+    const [seed, servers, leases, operations, faults] = JSON.parse(text);
     return {
       seed,
       servers,
       leases: leases === 1,
-      orders: orders.map(([at, client, command]: never[]) => ({ at, client, command })),
+      orders: operations.map(([at, client, command]: never[]) => ({ at, client, command })),
       faults: faults.map(([kind, at, lasts, pick]: never[]) => ({ kind, at, lasts, pick })),
     };
   } catch {

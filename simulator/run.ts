@@ -61,11 +61,11 @@ class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
 export function runPlan<S, R>(system: SystemUnderTest<S, R>, given: Plan): Run {
   const { machine } = system;
   // The leader refuses some commands before they are in the log.
-  const orders = given.orders.filter(({ command }) => {
+  const planned = given.orders.filter(({ command }) => {
     return command === null || (machine.check?.(command) ?? null) === null;
   });
-  const plan = { ...given, orders };
-  const commands = plan.orders.flatMap(({ command }) => (command === null ? [] : [command]));
+  const plan = { ...given, orders: planned };
+  const commands = planned.flatMap(({ command }) => (command === null ? [] : [command]));
   const finding = checkWithoutCluster(system, commands);
   if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
   return withPurityChecks(() => runCluster(system, plan));
@@ -134,14 +134,18 @@ class SimulationRun<S, R> {
   }
 
   run(): Run {
-    const { orders, faults } = this.#plan;
+    const { orders: planned, faults } = this.#plan;
     const machine = this.#checker.machineForServer();
     this.#checker.begin(machine);
     if (this.#findings.length === 0) {
       for (const fault of faults) this.#events.after(fault.at, () => this.#faults.begin(fault));
-      const clients = new Set(orders.map(({ client }) => client));
+      const clients = new Set(planned.map(({ client }) => client));
       this.#clients = [...clients].sort((a, b) => a - b).map((at) => this.#client(at));
-      const end = Math.max(0, ...faults.map(({ at, lasts }) => at + lasts), orders.at(-1)?.at ?? 0);
+      const end = Math.max(
+        0,
+        ...faults.map(({ at, lasts }) => at + lasts),
+        planned.at(-1)?.at ?? 0,
+      );
       while (!this.#isOver(end)) this.#advance();
     }
     if (this.#finding === null) this.#checker.end(this.#operations, machine);
@@ -256,7 +260,8 @@ class SimulationRun<S, R> {
         if (server.writing === writing) this.#faults.crash(server, active);
       });
     }
-    const timeout = this.#system.bugs?.writePatience ?? Number.POSITIVE_INFINITY;
+    const { bugs } = this.#system;
+    const timeout = bugs?.writeTimeout ?? bugs?.writePatience ?? Number.POSITIVE_INFINITY;
     this.#events.after(Math.min(time, timeout), () => {
       if (server.writing !== writing) return;
       if (time <= timeout) return this.#cluster.completeWrite(server);

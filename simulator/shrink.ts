@@ -7,10 +7,10 @@ const ATTEMPTS = 400;
 const SEEDS = [1, 2, 3];
 
 /** How much happens in a plan, in words. */
-export function sizeOf({ orders, faults }: Plan): string {
+export function sizeOf({ orders: operations, faults }: Plan): string {
   const counted = (count: number, what: string): string =>
     `${count} ${what}${count === 1 ? "" : "s"}`;
-  return `${counted(orders.length, "command")} and ${counted(faults.length, "fault")}`;
+  return `${counted(operations.length, "command")} and ${counted(faults.length, "fault")}`;
 }
 
 export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {

@@ -30,12 +30,14 @@ export interface DiskBugs {
 
 /** Bugs around the state machine, to see that a simulation notices them. */
 export interface Bugs extends DiskBugs {
-  /** A host ends leases by its monotonic clock alone, which stands still in a suspend. */
+  /** A host ends leases by its monotonic clock alone, which is paused in a suspend. */
   readonly ignoresWallClock?: boolean;
   /** A kernel with a bug. */
   readonly kernel?: KernelCode & { readonly withSessions?: typeof withSessions };
   readonly timing?: Partial<Timing>;
-  /** The host takes a write for durable after so many milliseconds. */
+  /** The host treats a write as durable after this many milliseconds. */
+  readonly writeTimeout?: number;
+  /** @deprecated Use `writeTimeout`. */
   readonly writePatience?: number;
 }
 

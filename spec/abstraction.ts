@@ -58,7 +58,7 @@ export interface AbstractServer {
   readonly votesGranted: Abstract;
   readonly matchIndex: Abstract;
   readonly transferTo: Abstract;
-  /** The leader has sent a TimeoutNow in this term, and so holds no lease. */
+  /** The kernel's `sentTimeoutNow`: the leader began a transfer in this term, so has no lease. */
   readonly yielded: Abstract;
   readonly leaderContact: Abstract;
   /** The pending ReadIndex requests, and the lease. */

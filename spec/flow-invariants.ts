@@ -221,10 +221,10 @@ export const flowInvariants: readonly Always[] = [
       "nor known to be lost, stay within the limits of messages and characters (§10.2.2).",
     (fail, { state, config, host }) =>
       leadersPeers(state).every(({ id, mode }) => {
-        const underWay = inFlightTo(id, state, host);
+        const appends = inFlightTo(id, state, host);
         return (
-          !isFull(config, mode, underWay.slice(0, -1)) ||
-          fail`${SERVER} has ${underWay.length} AppendEntries under way to ${id}: more than its
+          !isFull(config, mode, appends.slice(0, -1)) ||
+          fail`${SERVER} has ${appends.length} AppendEntries under way to ${id}: more than its
             window allows`
         );
       }),

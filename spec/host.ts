@@ -30,7 +30,7 @@ export const allTimers: readonly Timer[] = ["election", "minimum-election", "hea
 const UNUSABLE = -1;
 
 /** The record of a server that is down. */
-export const nothingKnown: HostRecord = { timers: [], transfers: [], heard: [], applied: 0 };
+export const emptyHostRecord: HostRecord = { timers: [], transfers: [], heard: [], applied: 0 };
 
 /** Whether a leader answers reads by its clock, or will once the round is confirmed (§6.4.1). */
 export function reliesOnLease(role: Role): boolean {
@@ -81,7 +81,7 @@ export function hostAtStart(
     effects.filter((it) => it.kind === "reset-timer" && (it.atLeast ?? 0) >= promise),
   );
   const timers = neededTimers(config, state).filter((timer) => started.includes(timer));
-  return { ...nothingKnown, timers, applied: appliedAfter(0, effects) };
+  return { ...emptyHostRecord, timers, applied: appliedAfter(0, effects) };
 }
 
 /** The record after a step of the server. */

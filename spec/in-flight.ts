@@ -5,27 +5,31 @@
  */
 import type { ServerId, State } from "../kernel/index.ts";
 import { charsOf } from "./logs.ts";
-import type { HostRecord, KernelStep, UnderWay } from "./property.ts";
+import type { HostRecord, InFlightAppend, KernelStep } from "./property.ts";
 import { received, sends } from "./steps.ts";
 
 /** The leader's own list. */
-function listed({ role }: State): readonly UnderWay[] {
+function listed({ role }: State): readonly InFlightAppend[] {
   if (role.kind !== "leader") return [];
   return role.peers.flatMap(({ id, inFlight }) => inFlight.map((it) => ({ peer: id, ...it })));
 }
 
 /** The messages in flight to `peer`, oldest first. */
-export function inFlightTo(peer: ServerId, state: State, host: HostRecord): readonly UnderWay[] {
-  return (host.underWay ?? listed(state)).filter((it) => it.peer === peer);
+export function inFlightTo(
+  peer: ServerId,
+  state: State,
+  host: HostRecord,
+): readonly InFlightAppend[] {
+  return (host.inFlight ?? listed(state)).filter((it) => it.peer === peer);
 }
 
 /** The host's record after a step. It is left out if the leader's list says the same. */
-export function inFlightAfter(step: KernelStep): Pick<HostRecord, "underWay"> {
+export function inFlightAfter(step: KernelStep): Pick<HostRecord, "inFlight"> {
   const { config, host, before, after } = step;
   if (after.role.kind !== "leader") return {};
   const own = listed(after);
   const answer = received(step);
-  const underWay = after.role.peers.flatMap(({ id }) => {
+  const appends = after.role.peers.flatMap(({ id }) => {
     if (showsLoss(step, id)) return own.filter(({ peer }) => peer === id);
     const isAnswer =
       answer?.kind === "append-entries-accepted" &&
@@ -37,10 +41,10 @@ export function inFlightAfter(step: KernelStep): Pick<HostRecord, "underWay"> {
     // One too many is enough to tell, and keeps the states of a wrong kernel finite.
     return [...open, ...sentTo(step, id)].slice(-config.maxInFlight - 1);
   });
-  return JSON.stringify(underWay) === JSON.stringify(own) ? {} : { underWay };
+  return JSON.stringify(appends) === JSON.stringify(own) ? {} : { inFlight: appends };
 }
 
-function sentTo(step: KernelStep, peer: ServerId): readonly UnderWay[] {
+function sentTo(step: KernelStep, peer: ServerId): readonly InFlightAppend[] {
   return sends(step).flatMap(({ message }) => {
     if (message.kind !== "append-entries-request" || message.to !== peer) return [];
     const last = message.entries.at(-1);

@@ -92,13 +92,13 @@ export function hasCommitted(log: LogSpan, index: LogIndex, first: CommittedEntr
 
 /** The configuration in force after the first `length` committed entries. */
 export function committedConfiguration(
-  { founding, committed }: CommittedHistory,
+  { founding: bootstrap, committed }: CommittedHistory,
   length: number,
 ): Configuration {
   for (const { entry } of committed.slice(0, length).reverse()) {
     if (entry.payload.kind === "configuration") return entry.payload.configuration;
   }
-  return founding;
+  return bootstrap;
 }
 
 /**

@@ -59,7 +59,7 @@ function hasCommittedInTerm({ log, commitIndex, currentTerm }: State): boolean {
   return termAt(log, commitIndex) === currentTerm;
 }
 
-/** Whether a peer has answered lately, and was not lost since. */
+/** Whether a peer has answered recently, and was not lost since. */
 function hasAnswered({ silentFor, isUnreachable }: Peer): boolean {
   return silentFor < 2 && !isUnreachable;
 }
@@ -264,9 +264,9 @@ export const membershipInvariants: readonly Always[] = [
       const alive = [config.id, ...heard];
       const { voters } = latest(before).configuration;
       const next = { voters: event.voters, outgoingVoters: voters, learners: [] };
-      const unheard = event.voters.filter((id) => !voters.includes(id) && !alive.includes(id));
+      const silentVoters = event.voters.filter((id) => !voters.includes(id) && !alive.includes(id));
       return (
-        (isMajorityOfEach(next, alive) && unheard.length === 0) ||
+        (isMajorityOfEach(next, alive) && silentVoters.length === 0) ||
         fail`${SERVER} starts a change to the voters ${event.voters}, but only ${alive} have
           answered lately`
       );

@@ -18,7 +18,7 @@ const IMPOSSIBLE: readonly IgnoreReason[] = [
 ];
 
 /** The index up to which a leader's message lets its receiver commit. */
-function vouchedFor(step: KernelStep): number {
+function commitBoundOf(step: KernelStep): number {
   const message = received(step);
   switch (message?.kind) {
     case "append-entries-request":
@@ -69,7 +69,7 @@ export const messageInvariants: readonly Always[] = [
       "message has not compared (thesis Figure 3.1).",
     (fail, step) => {
       const { before, after } = step;
-      const limit = Math.max(before.commitIndex, vouchedFor(step));
+      const limit = Math.max(before.commitIndex, commitBoundOf(step));
       return (
         before.role.kind === "leader" ||
         after.commitIndex <= limit ||

@@ -31,11 +31,11 @@ export interface HostRecord {
   /** The last entry that the state machine was given, by itself or in a snapshot. */
   readonly applied: LogIndex;
   /** The AppendEntries on the network; absent while the leader counts the same. */
-  readonly underWay?: readonly UnderWay[];
+  readonly inFlight?: readonly InFlightAppend[];
 }
 
 /** An AppendEntries with entries that was sent to `peer`, and is neither answered nor lost. */
-export interface UnderWay {
+export interface InFlightAppend {
   readonly peer: ServerId;
   readonly lastIndex: LogIndex;
   readonly chars: number;
@@ -84,6 +84,7 @@ export interface ReadRecord {
 
 /** The committed entries, and the bootstrap configuration. */
 export interface CommittedHistory {
+  /** The bootstrap configuration, which is in force before the first entry. */
   readonly founding: Configuration;
   /** The first entry to be committed at index i + 1. */
   readonly committed: readonly CommittedEntry[];
@@ -181,7 +182,7 @@ export function whileUp(
   });
 }
 
-/** What a change of the members may do. */
+/** What a membership change may do. */
 export type KindOfChange = "changes voters" | "adds" | "removes" | "promotes" | "demotes";
 
 /** The minimum bounds under which a `sometimes` property must be reached. */

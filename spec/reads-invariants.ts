@@ -135,11 +135,13 @@ export const readsInvariants: readonly Always[] = [
     (fail, step) => {
       const { before, after, config } = step;
       if (after.role.kind !== "leader" || !config.leaseReads || !config.checkQuorum) return true;
-      const isTold = sends(step).some(({ message }) => message.kind === "timeout-now-request");
-      const wasTold = before.role.kind === "leader" && before.role.sentTimeoutNow;
+      const sendsTimeoutNow = sends(step).some(
+        ({ message }) => message.kind === "timeout-now-request",
+      );
+      const hadSentTimeoutNow = before.role.kind === "leader" && before.role.sentTimeoutNow;
       return (
         after.role.sentTimeoutNow ||
-        !(isTold || wasTold) ||
+        !(sendsTimeoutNow || hadSentTimeoutNow) ||
         fail`${SERVER} forgets that it told another server to campaign in term
           ${after.currentTerm}`
       );

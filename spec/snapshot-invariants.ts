@@ -118,7 +118,7 @@ export const snapshotInvariants: readonly Always[] = [
       "and no more than its log then holds (§5.1).",
     (fail, step) => {
       const message = received(step);
-      if (message?.kind !== "install-snapshot-request" || isUnheard(step)) return true;
+      if (message?.kind !== "install-snapshot-request" || isRejected(step)) return true;
       const [answer, ...more] = sends(step);
       return (
         (more.length === 0 &&
@@ -142,11 +142,11 @@ export const snapshotInvariants: readonly Always[] = [
         const peer = peerOf(after).find(({ id }) => id === to);
         const was = peerOf(before).find(({ id }) => id === to);
         const isDue = peer?.mode === "snapshot" && peer.matchIndex < snapshot.lastIndex;
-        const isSentAnew = was?.mode !== "snapshot" || (peer?.matchIndex ?? 0) > was.matchIndex;
+        const isNewTransfer = was?.mode !== "snapshot" || (peer?.matchIndex ?? 0) > was.matchIndex;
         const { base } = spanOf(after);
         return (
           (isDue &&
-            isSentAnew &&
+            isNewTransfer &&
             sameSpan({ base: snapshot, entries: [] }, { base, entries: [] })) ||
           fail`${SERVER} sends ${to} a snapshot up to index ${snapshot.lastIndex}. Its log begins
             after index ${base.lastIndex}, and ${to} has ${peer?.matchIndex ?? "nothing"}`
@@ -204,6 +204,6 @@ function sameBase({ before, after }: KernelStep): boolean {
 }
 
 /** Whether a server refused its message: it was stale, or no correct peer sends it. */
-function isUnheard(step: KernelStep): boolean {
+function isRejected(step: KernelStep): boolean {
   return isIgnored(step, "stale-term") || isRefused(step);
 }

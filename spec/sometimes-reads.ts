@@ -15,7 +15,7 @@ function isReady({ effects }: KernelStep): boolean {
 /** Reads need rounds of heartbeats, which leave at once: of their own, not by the timer. */
 const reading: Needs = { reads: 1, messages: 3 };
 const leasing: Needs = { reads: 2, messages: 2, leaseReads: true, checkQuorum: true };
-const handing: Needs = { transfers: 1, messages: 3 };
+const transferring: Needs = { transfers: 1, messages: 3 };
 
 export const sometimesReads: readonly Sometimes[] = [
   sometimesStep(
@@ -95,13 +95,13 @@ export const sometimesReads: readonly Sometimes[] = [
       before.role.kind === "leader" &&
       before.role.reads.round !== null,
   ),
-  sometimesStep("target told to campaign", "A leader hands over (§3.10).", handing, (s) =>
+  sometimesStep("target told to campaign", "A leader hands over (§3.10).", transferring, (s) =>
     sends(s).some(({ message }) => message.kind === "timeout-now-request"),
   ),
   sometimesStep(
     "target caught up first",
     "A leader brings the target up to date before it hands over (§3.10).",
-    handing,
+    transferring,
     (s) =>
       received(s)?.kind === "append-entries-accepted" &&
       sends(s).some(({ message }) => message.kind === "timeout-now-request"),
@@ -109,7 +109,7 @@ export const sometimesReads: readonly Sometimes[] = [
   sometimesStep(
     "vote given at the leader's wish",
     "A server that hears the leader still votes for the server it chose (§3.10, §4.2.3).",
-    { ...handing, terms: 2, checkQuorum: true },
+    { ...transferring, terms: 2, checkQuorum: true },
     (s) => {
       const message = received(s);
       if (message?.kind !== "request-vote-request" || !message.leadershipTransfer) return false;
@@ -119,13 +119,13 @@ export const sometimesReads: readonly Sometimes[] = [
   sometimesStep(
     "transfer given up",
     "A transfer takes too long, and the leader stays (§3.10).",
-    handing,
+    transferring,
     (s) => rejects(s, "transfer-leadership", "timed-out") && s.after.role.kind === "leader",
   ),
   sometimesStep(
     "proposal refused during a transfer",
     "A leader that hands over takes no commands (§3.10).",
-    { ...handing, proposals: 1 },
+    { ...transferring, proposals: 1 },
     (s) => rejects(s, "propose", "transferring"),
   ),
   sometimesStep(

@@ -45,14 +45,14 @@ export const transferInvariants: readonly Always[] = [
       const { before, after } = step;
       const to = leaderOf(after)?.transferTo ?? null;
       if (to === null || !isTargetReady(after)) return true;
-      const isBegun = leaderOf(before)?.transferTo !== to;
+      const isStarted = leaderOf(before)?.transferTo !== to;
       const message = received(step);
       const isHeard =
         message?.kind === "heartbeat-response" &&
         message.from === to &&
         message.term === before.currentTerm;
       return (
-        (!isBegun && !isHeard && isTargetReady(before)) ||
+        (!isStarted && !isHeard && isTargetReady(before)) ||
         sends(step).some(({ message }) => message.kind === "timeout-now-request") ||
         fail`${SERVER} hands over to ${to}, which has the whole log, but does not tell it`
       );
@@ -83,11 +83,11 @@ export const transferInvariants: readonly Always[] = [
     (fail, { before, event, after, effects }) => {
       const to = leaderOf(before)?.transferTo ?? null;
       if (event.kind !== "election-timeout" || to === null) return true;
-      const isTold = effects.some(
+      const reportsFailure = effects.some(
         (effect) => effect.kind === "reject" && effect.request === "transfer-leadership",
       );
       return (
-        (isTold && (leaderOf(after)?.transferTo ?? null) === null) ||
+        (reportsFailure && (leaderOf(after)?.transferTo ?? null) === null) ||
         fail`${SERVER} does not give up handing over to ${to}, or does not say so`
       );
     },
@@ -100,11 +100,11 @@ export const transferInvariants: readonly Always[] = [
     (fail, step) => {
       const { before, after } = step;
       const message = received(step);
-      const isWish = ({ message }: ReturnType<typeof sends>[number]): boolean =>
+      const isTransferVote = ({ message }: ReturnType<typeof sends>[number]): boolean =>
         message.kind === "request-vote-request" && message.leadershipTransfer;
       if (message?.kind !== "timeout-now-request") {
         return (
-          !sends(step).some(isWish) ||
+          !sends(step).some(isTransferVote) ||
           fail`${SERVER} asks for votes in the name of a leader that did not ask it to`
         );
       }
@@ -119,7 +119,7 @@ export const transferInvariants: readonly Always[] = [
       return (
         (after.currentTerm === term + 1 &&
           after.role.kind === "candidate" &&
-          requests.every(isWish)) ||
+          requests.every(isTransferVote)) ||
         fail`${from}, leader of term ${term}, tells ${SERVER} to campaign, but ${SERVER} becomes
           ${after.role.kind} of term ${after.currentTerm}`
       );

@@ -57,10 +57,10 @@ type Piece = { readonly text: string } & Partial<Omit<Witness, "sentence">>;
 export type Subjects = readonly (readonly ServerId[])[];
 
 /** The step of an action, and its server unless the sentence names it; empty if not in `run`. */
-function actionPiece(told: PastAction, subjects: Subjects, run: Run): Piece {
-  const isOfSubject = "server" in told && typeof told.server === "object";
-  const server = isOfSubject ? (subjects[told.server.subject]?.[0] ?? "") : null;
-  const action = server === null ? told : { ...told, server };
+function actionPiece(pastAction: PastAction, subjects: Subjects, run: Run): Piece {
+  const isOfSubject = "server" in pastAction && typeof pastAction.server === "object";
+  const server = isOfSubject ? (subjects[pastAction.server.subject]?.[0] ?? "") : null;
+  const action = server === null ? pastAction : { ...pastAction, server };
   const named = {
     ...("server" in action ? { servers: [action.server as ServerId] } : {}),
     ...("index" in action ? { indexes: [action.index] } : {}),

@@ -59,8 +59,8 @@ export function checkDeterminism<S, R>(
   options: DeterminismOptions = {},
 ): string | null {
   assertKnownOptions("checkDeterminism", options, { cuts: true });
-  const strange = commands.findIndex((it) => typeof it !== "string");
-  if (strange !== -1) throw new RangeError(`commands: command ${strange} is no text`);
+  const invalidAt = commands.findIndex((it) => typeof it !== "string");
+  if (invalidAt !== -1) throw new RangeError(`commands: command ${invalidAt} is no text`);
   const cuts = options.cuts ?? Array.from({ length: commands.length + 1 }, (_, cut) => cut);
   for (const cut of cuts) {
     if (!Number.isInteger(cut) || cut < 0 || cut > commands.length) {

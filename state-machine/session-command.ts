@@ -16,6 +16,7 @@ export const openSession = "open-session";
 export type SessionCommand =
   | { readonly kind: "open" }
   | CommandOfClient
+  /** `fault` is the parse error. */
   | { readonly kind: "malformed"; readonly fault: string };
 
 /** A command, and where it stands among those of its client. */
@@ -57,8 +58,8 @@ export function parseSessionCommand(text: string): SessionCommand {
   return { kind: "command", client, sequence, command };
 }
 
-function malformed(fault: string): SessionCommand {
-  return { kind: "malformed", fault };
+function malformed(error: string): SessionCommand {
+  return { kind: "malformed", fault: error };
 }
 
 function notCount(name: string, text: string): string {

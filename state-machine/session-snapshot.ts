@@ -86,8 +86,8 @@ export function readSessions<S>(
   if (typeof machineText !== "string") return fail("machine: expected a text");
   // Also refuse extra fields, spaces, and other ways to write a number.
   const canonical = sessionsParts({ ...numbers, table }, slices(machineText), maxSessions);
-  const fault = differsAt(text, canonical);
-  if (fault >= 0) fail(`not the canonical text from character ${fault}`);
+  const differsFrom = differsAt(text, canonical);
+  if (differsFrom >= 0) fail(`not the canonical text from character ${differsFrom}`);
   return { machine: restore(machineText), ...numbers, table };
 }
 

@@ -32,12 +32,12 @@ function startMember(place: string, at: number): ChildProcess {
   const words = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
   const child = start("etcd", words, { detached: true, stdio: ["ignore", "ignore", "pipe"] });
   // etcd warns of every client that leaves, so its output is shown only if it exits.
-  let said = "";
+  let output = "";
   child.stderr?.on("data", (chunk: Buffer) => {
-    said = `${said}${chunk}`.slice(-1000);
+    output = `${output}${chunk}`.slice(-1000);
   });
   child.once("close", (code, signal) => {
-    if (signal === null) giveUp(`etcd: server ${at} ended with exit code ${code}: ${said}`);
+    if (signal === null) giveUp(`etcd: server ${at} ended with exit code ${code}: ${output}`);
   });
   return child;
 }

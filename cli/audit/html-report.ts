@@ -30,7 +30,7 @@ export function escaped(text: string): string {
 export function auditPage(run: AuditRun): string {
   const { report, seconds } = run;
   const sentence = escaped(auditSentence(run));
-  const { fault } = report;
+  const { fault: violation } = report;
   const servers = report.servers.map(
     (it) =>
       `<li><strong>${escaped(it.server)}</strong>: ${escaped(serverLine(it))}<br>` +
@@ -46,14 +46,14 @@ export function auditPage(run: AuditRun): string {
     `<title>${sentence}</title><style>${STYLE}</style></head><body>`,
     `<h1 class="${verdictOf(run)}">${sentence}</h1>`,
     `<p>Audited by quorate in ${duration(seconds)}.</p>`,
-    ...(fault === null
+    ...(violation === null
       ? []
       : [
           "<h2>First offending step</h2>",
-          `<pre>${escaped(violationLines(fault).join("\n"))}</pre>`,
+          `<pre>${escaped(violationLines(violation).join("\n"))}</pre>`,
         ]),
     `<h2>Servers</h2><ul>${servers.join("\n")}</ul>`,
-    `<h2>Checked${fault === null ? "" : " before the violation"}</h2>`,
+    `<h2>Checked${violation === null ? "" : " before the violation"}</h2>`,
     `<table>${checks.join("\n")}</table>`,
     "<h2>Not covered</h2>",
     `<ul>${notCoveredOf(run)

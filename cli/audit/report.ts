@@ -43,7 +43,7 @@ export function exitCodeOf(run: AuditRun): number {
 /** The verdict in one sentence. */
 export function auditSentence(run: AuditRun): string {
   const { report, history } = run;
-  const { cluster, counts, servers, fault } = report;
+  const { cluster, counts, servers, fault: violation } = report;
   const whose = `cluster ${cluster}`;
   switch (verdictOf(run)) {
     case "verified": {
@@ -51,9 +51,9 @@ export function auditSentence(run: AuditRun): string {
       return `Verified: ${grouped(counts.steps)} steps of ${of}, ${whose}`;
     }
     case "violated": {
-      if (fault === null) return `Violated: ${history?.sentence}`;
-      const at = fault.place === null ? "" : ` at ${placeText(fault.place)}`;
-      return `Violated: ${fault.rule}${at}, ${whose}`;
+      if (violation === null) return `Violated: ${history?.sentence}`;
+      const at = violation.place === null ? "" : ` at ${placeText(violation.place)}`;
+      return `Violated: ${violation.rule}${at}, ${whose}`;
     }
     case "incomplete":
       return `Incomplete: no violation, but steps of an older kernel were not replayed, ${whose}`;
@@ -120,16 +120,16 @@ export function violationLines({ rule, what, place, event }: AuditViolation): re
 /** The whole report as text. */
 export function auditLines(run: AuditRun, paint: Paint): readonly string[] {
   const { report, seconds } = run;
-  const { fault } = report;
+  const { fault: violation } = report;
   return [
     paintVerdict(auditSentence(run), exitCodeOf(run), paint),
     `  in ${duration(seconds)}, ${grouped(report.counts.steps / seconds)} steps a second`,
-    ...(fault === null ? [] : ["", ...violationLines(fault).map((line) => `  ${line}`)]),
+    ...(violation === null ? [] : ["", ...violationLines(violation).map((line) => `  ${line}`)]),
     "",
     "Servers",
     ...report.servers.flatMap((it) => [`  ${it.server}: ${serverLine(it)}`, `    head ${it.head}`]),
     "",
-    fault === null ? "Checked" : "Checked before the violation",
+    violation === null ? "Checked" : "Checked before the violation",
     ...tableLines(checksOf(run), { isIndented: true }),
     "",
     "Not covered",

@@ -64,7 +64,7 @@ function traceWith(actions: readonly TraceAction[]): Trace {
 
 /** The outcome as data: `fault` where the trace does not replay exactly. */
 function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
-  const fault = outcome.ok
+  const error = outcome.ok
     ? null
     : { line: outcome.line, why: outcome.why, possible: outcome.possible };
   const data = {
@@ -79,7 +79,7 @@ function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
       return { line, action: text, digest, changes };
     }),
     notCovered: notCovered(trace, outcome.steps),
-    fault,
+    fault: error,
   };
   return jsonText(data);
 }

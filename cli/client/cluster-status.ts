@@ -104,8 +104,9 @@ function merged(answers: readonly Answer[]): ClusterStatus {
     const answer = answers.find(({ view }) => view?.status.id === id);
     if (answer?.view) return { id, url: answer.url, status: answer.view.status };
     const url = addresses.get(id)?.client ?? null;
-    const fault = url === null ? undefined : answers.find((it) => it.url === originOf(url))?.fault;
-    return { id, url, status: null, ...(fault && { fault }) };
+    const problem =
+      url === null ? undefined : answers.find((it) => it.url === originOf(url))?.fault;
+    return { id, url, status: null, ...(problem && { fault: problem }) };
   });
   // Another cluster may use the same names. One server at two addresses counts once.
   for (const { url, view } of answers) {

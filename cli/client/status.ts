@@ -30,14 +30,14 @@ const SILENT: Readonly<Record<string, string>> = {
 };
 
 function cellsOf(
-  { id, url, status, fault }: ServerStatus,
+  { id, url, status, fault: error }: ServerStatus,
   found: ClusterStatus,
 ): readonly string[] {
   const { voters, outgoingVoters, learners } = found.members;
   const isVoter = voters.includes(id) || outgoingVoters.includes(id);
   const votes = isVoter ? "yes" : learners.includes(id) ? "learner" : "no";
   if (status === null) {
-    const what = url === null ? "address unknown" : SILENT[fault?.code ?? ""];
+    const what = url === null ? "address unknown" : SILENT[error?.code ?? ""];
     return [id, what ?? "does not answer", "", "", "", "", "", "", "", votes, url ?? "?"];
   }
   const { role, term, commitIndex, appliedIndex, snapshotIndex, lastIndex, disk } = status;
@@ -61,10 +61,10 @@ function cellsOf(
 
 /** Warnings about a server, with advice. */
 function warningsOf(
-  { id, status, fault }: ServerStatus,
+  { id, status, fault: error }: ServerStatus,
   { members }: ClusterStatus,
 ): readonly string[] {
-  if (status === null) return fault === undefined ? [] : [`${id}: ${fault.message}`];
+  if (status === null) return error === undefined ? [] : [`${id}: ${error.message}`];
   const { voters, outgoingVoters, learners } = members;
   if (status.removedAt !== null) {
     return [`${id} ${removalText(status)}`];

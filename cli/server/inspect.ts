@@ -23,10 +23,10 @@ function linesOf(it: Inspection): readonly string[] {
     `  begins after entry ${snapshot.lastIndex} of term ${snapshot.lastTerm}`,
     `    voters there: ${voters.join(", ") || "none"}; learners: ${learners.join(", ") || "none"}`,
     ...it.snapshots.map(
-      ({ path, bytes, fault }) => `  ${path}: ${bytes} bytes, ${fault ?? "good"}`,
+      ({ path, bytes, fault: error }) => `  ${path}: ${bytes} bytes, ${error ?? "good"}`,
     ),
     `  ${it.writes} writes; ${it.records} records checked`,
-    ...it.faults.map((fault) => `  ERROR ${fault}`),
+    ...it.faults.map((error) => `  ERROR ${error}`),
     it.faults.length === 0 ? "good" : "this server cannot start",
   ];
 }

@@ -77,8 +77,8 @@ function reportOf(
     const what = `Seed ${found.seed} gave another run in another process`;
     return [ink(what, "red"), `hashes: ${found.hashes.join(" and ")}`];
   }
-  const { story = "", replay = "" } = found.block.failure ?? {};
-  const [first = "", ...rest] = story.split("\n");
+  const { story: report = "", replay = "" } = found.block.failure ?? {};
+  const [first = "", ...rest] = report.split("\n");
   if (quiet) return [ink(first, "red")];
   const again = `npx quorate simulate ${bug === null ? "" : `--bug ${bug} `}--replay ${replay}`;
   return [ink(first, "red"), ...rest, "", `Found after ${summary}.`, "", `See it again: ${again}`];

@@ -35,6 +35,7 @@ export interface Block {
 
 export interface Failure {
   readonly rule: string;
+  /** The violation and its trace. The name is a key of `--json`. */
   readonly story: string;
   readonly replay: string;
 }
@@ -112,13 +113,13 @@ export function runBlock(seed: number, bugs: Bugs, replay?: string): Block {
     return { seed, hash, counts, milliseconds, failure: null };
   } catch (error) {
     if (!(error instanceof SimulationError)) throw error;
-    const { rule, story, replay } = error;
+    const { rule, report, replay } = error;
     return {
       seed,
       hash: replay,
       counts: {},
       milliseconds: 0,
-      failure: { rule, story, replay },
+      failure: { rule, story: report, replay },
     };
   }
 }

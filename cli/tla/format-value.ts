@@ -11,7 +11,7 @@ import {
 const WIDTH = 80;
 
 /** A value in TLC's notation: on one line if that is not longer than 80 columns. */
-export function laidOut(value: Value): string {
+export function formatValue(value: Value): string {
   return layOut(value, { width: WIDTH, trailer: 0, indent: "" });
 }
 
@@ -61,11 +61,11 @@ function between<T>(
   lay: (part: T, room: Room) => string,
 ): string {
   const inner = indent + " ".repeat(open.length);
-  const laid = parts.map((part, i) => {
+  const formatted = parts.map((part, i) => {
     const end = i === parts.length - 1 ? trailer + close.length : separator.length;
     return lay(part, { width: width - open.length, trailer: end, indent: inner });
   });
-  return `${open}${laid.join(`${separator}\n${inner}`)}${close}`;
+  return `${open}${formatted.join(`${separator}\n${inner}`)}${close}`;
 }
 
 /** A key and its value, on one line or the value on the next. */

@@ -15,7 +15,7 @@ import { duration } from "../common/progress.ts";
 import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { laidOut } from "./format-value.ts";
+import { formatValue } from "./format-value.ts";
 import { place } from "./report.ts";
 
 export interface ProofRun {
@@ -200,7 +200,7 @@ function labelOf({ action, given }: NonNullable<Counterexample["step"]>): string
 function counterexampleLines(outcome: Outcome): readonly string[] {
   const { constants, before, after, step } = outcome.counterexample as Counterexample;
   const state = (assigned: Assigned) =>
-    assigned.map(([name, value]) => `/\\ ${name} = ${laidOut(value)}`);
+    assigned.map(([name, value]) => `/\\ ${name} = ${formatValue(value)}`);
   const label = step === null ? "" : `: <${labelOf(step)} ${place(step.at)}>`;
   const advice =
     after === null

@@ -14,7 +14,7 @@ import { duration, grouped, memory, rounded } from "../common/progress.ts";
 import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { laidOut } from "./format-value.ts";
+import { formatValue } from "./format-value.ts";
 import { errorLines } from "./module-error.ts";
 
 export interface TlaRun<Result = TlaResult> {
@@ -265,7 +265,7 @@ function traceLines({ trace }: TlaViolation, model: TlaModel): readonly string[]
     const by = action === null ? "Initial predicate" : `${action.label} ${place(action.body)}`;
     const parts = shown(step, trace[i + 1] ?? step, i + 1, model);
     const bullet = parts.length > 1 ? "/\\ " : "";
-    const lines = parts.map(([name, value]) => `${bullet}${name} = ${laidOut(value)}`);
+    const lines = parts.map(([name, value]) => `${bullet}${name} = ${formatValue(value)}`);
     return [...(i === 0 ? [] : [""]), `State ${i + 1}: <${by}>`, ...lines];
   });
 }

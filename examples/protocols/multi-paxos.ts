@@ -23,7 +23,7 @@ interface Proposal {
 
 export interface Server<S> {
   readonly role: "follower" | "candidate" | "leader";
-  /** The highest ballot that it knows. It takes part in no lower one. */
+  /** The highest ballot that it knows. It participates in no lower one. */
   readonly promised: number;
   readonly accepted: Slots<Proposal>;
   /** Of a candidate: who promised, each with what it had accepted. */

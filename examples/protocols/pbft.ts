@@ -115,7 +115,9 @@ export function pbft(replicas: number, bugs: PbftBugs = {}): Protocol<Replica, M
     return advance(name, { next: { ...replica, votes: { ...replica.votes, [from]: true } } });
   };
 
-  /** A backup that waits too long asks for the next view, and takes no part in the old one. */
+  /**
+   * A backup that waits too long asks for the next view, and does not participate in the old one.
+   */
   const changeView = (name: string, { phase, request, executed }: Replica): Step => {
     const prepared = phase === "prepared" || phase === "committed" ? request : null;
     const next = { ...start, view: 1, executed } as const;

@@ -7,7 +7,7 @@ import { type Bounds, validateBounds } from "../../model-checker/raft/model/boun
 import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
 import { scriptBounds } from "../../model-checker/raft/trace/script.ts";
 
-/** More changes of the members than anybody asks for. */
+/** More membership changes than anybody asks for. */
 const CHANGES = 999;
 
 export function unbounded(bounds: Bounds): Bounds {

@@ -28,6 +28,7 @@ export interface HistoryEvent {
 export interface HistoryError {
   /** From 1. */
   readonly line: number;
+  /** The error message. */
   readonly fault: string;
 }
 

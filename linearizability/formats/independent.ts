@@ -30,12 +30,12 @@ export function independentCalls(calls: readonly Call[]): readonly Call[] | Hist
 /** Refuses pairs that were not split: as values of one object they would get a wrong verdict. */
 export function unsplitPairs(calls: readonly Call[]): HistoryError | null {
   if (!calls.every(({ invoke }) => invoke.key === undefined && isPair(invoke.value))) return null;
-  const telling = calls.find(({ invoke: { f, value } }) => {
+  const keyedCall = calls.find(({ invoke: { f, value } }) => {
     const [key, inner] = value as readonly [Data, Data];
     if (f === "cas") return !Array.isArray(key) && Array.isArray(inner);
     return f !== "write" && f !== "enqueue";
   });
-  if (telling === undefined) return null;
+  if (keyedCall === undefined) return null;
   const advice = "use quorate linearizability --independent, or give each operation a key";
-  return { line: telling.invoke.line, fault: `the values look like [key value]: ${advice}` };
+  return { line: keyedCall.invoke.line, fault: `the values look like [key value]: ${advice}` };
 }

@@ -45,8 +45,8 @@ export function parseHistory(
   if (content.trim() === "") return { line: 1, fault: "the history is empty" };
   const actual = format === "auto" ? formatOf(content) : format;
   if (actual === null) {
-    const fault = 'expected JSON lines, EDN maps or lines with "jepsen.util"; found none of them';
-    return { line: 1, fault };
+    const error = 'expected JSON lines, EDN maps or lines with "jepsen.util"; found none of them';
+    return { line: 1, fault: error };
   }
   const events = PARSERS[actual](content);
   if (isHistoryError(events)) return events;

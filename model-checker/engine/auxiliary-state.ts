@@ -21,9 +21,9 @@ export interface AuxiliaryState {
   readonly spent: Readonly<Record<string, number>>;
 }
 
-/** A move's effect: it uses one unit of the budget `pays`, and `name` emits the facts `seen`. */
+/** A move's effect: it uses one unit of the budget `budget`, and `name` emits the facts `seen`. */
 export interface Change {
-  readonly pays: string | null;
+  readonly budget: string | null;
   readonly name: string;
   readonly seen: readonly unknown[];
 }
@@ -58,7 +58,7 @@ export class AuxiliaryStates {
     this.components = new InternTable("surroundings", group, rename, ({ history }) => {
       this.historyOf.push(this.histories.intern(history));
     });
-    this.changes.intern({ pays: null, name: "", seen: [] });
+    this.changes.intern({ budget: null, name: "", seen: [] });
   }
 
   initial(): number {
@@ -66,11 +66,11 @@ export class AuxiliaryStates {
   }
 
   /** The id of a change. An input without a budget costs nothing. */
-  changeOf(pays: string | null, name: string, seen: readonly unknown[]): number {
-    const isLimited = pays !== null && this.limitOf(pays) !== undefined;
+  changeOf(budget: string | null, name: string, seen: readonly unknown[]): number {
+    const isLimited = budget !== null && this.limitOf(budget) !== undefined;
     const facts = this.protocol.history === undefined ? [] : seen;
     return this.changes.intern({
-      pays: isLimited ? pays : null,
+      budget: isLimited ? budget : null,
       name: facts.length === 0 ? "" : name,
       seen: facts,
     });
@@ -81,9 +81,9 @@ export class AuxiliaryStates {
     const known = this.changeImages.get(change, r, UNKNOWN);
     if (known !== UNKNOWN) return known;
     const { names } = this.group[r] as { readonly names: NamePermutation };
-    const { pays, name, seen } = this.changes.values[change] as Change;
+    const { budget, name, seen } = this.changes.values[change] as Change;
     const image = this.changes.intern({
-      pays,
+      budget,
       name: names.get(name) ?? name,
       seen: seen.map((fact) => this.rename(fact, names)),
     });
@@ -93,7 +93,10 @@ export class AuxiliaryStates {
 
   /** `change` where it costs a duplication. */
   duplicated(change: number): number {
-    return this.changes.intern({ ...(this.changes.values[change] as Change), pays: DUPLICATIONS });
+    return this.changes.intern({
+      ...(this.changes.values[change] as Change),
+      budget: DUPLICATIONS,
+    });
   }
 
   private limitOf(item: string): number | undefined {
@@ -108,15 +111,15 @@ export class AuxiliaryStates {
     if (change === NO_CHANGE) return auxiliary;
     const known = this.next.get(auxiliary, change, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const { pays, name, seen } = this.changes.values[change] as Change;
+    const { budget, name, seen } = this.changes.values[change] as Change;
     const { spent, history } = this.components.valueOf(auxiliary);
-    const used = pays === null ? 0 : (countOf(spent, pays) ?? 0) + 1;
-    const isPaid = pays === null || used <= (this.limitOf(pays) ?? 0);
-    const later = isPaid ? this.historyAfter(history, name, seen) : { isPossible: false };
+    const used = budget === null ? 0 : (countOf(spent, budget) ?? 0) + 1;
+    const isWithinBudget = budget === null || used <= (this.limitOf(budget) ?? 0);
+    const later = isWithinBudget ? this.historyAfter(history, name, seen) : { isPossible: false };
     const result = later.isPossible
       ? this.components.intern({
           history: later.history,
-          spent: pays === null ? spent : { ...spent, [pays]: used },
+          spent: budget === null ? spent : { ...spent, [budget]: used },
         })
       : IMPOSSIBLE;
     this.next.add(auxiliary, change, result);

@@ -21,7 +21,7 @@ export function bisimulationQuotient(task: Task, closure: Closure): Task | null 
   const classes = new BisimulationClasses(
     transitions,
     closure,
-    rules.isKept || rules.mayLose,
+    rules.isDuplicating || rules.mayLose,
     rules.isFifo,
   );
   const representatives: number[] = [];
@@ -37,14 +37,14 @@ export function bisimulationQuotient(task: Task, closure: Closure): Task | null 
   const moves = new Moves(keyed, transitions.network.components, task.group.length);
   moves.mostSent = 0;
   const abstractMoves: AbstractMove[] = [];
-  const add = (slot: number, mover: number, from: number, arrives: number): number => {
+  const add = (slot: number, actor: number, from: number, arrives: number): number => {
     const { cells } = transitions.moves;
     const cell = (column: number): number => cells[slot * WIDTH + column] as number;
     const sent = [...transitions.moves.sentBy(slot)];
     moves.mostSent = Math.max(moves.mostSent, sent.length);
     abstractMoves.push(classes.abstractMoveOf(from, slot, arrives === NO_MOVE));
     return moves.add({
-      mover,
+      actor,
       from,
       to: representativeOf(cell(TO)) as number,
       arrives,

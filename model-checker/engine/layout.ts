@@ -14,7 +14,7 @@ export const EMPTY_SET = 0;
 /** The columns of a slot: entries `slot * WIDTH + column` of `cells`. */
 export const WIDTH = 12;
 /** The position of the process that moves, and its next local state. */
-export const MOVER = 0;
+export const ACTOR = 0;
 export const TO = 1;
 /** Its change of the auxiliary state: normally, and if the delivery is a duplication. */
 export const CHANGE = 2;

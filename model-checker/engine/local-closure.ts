@@ -3,7 +3,7 @@
  * that is ever sent may arrive at any time. This over-approximates all runs, and is still small.
  */
 
-import { MOVER, TO, WIDTH } from "./layout.ts";
+import { ACTOR, TO, WIDTH } from "./layout.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 import { SymmetricTransitions } from "./symmetric-transitions.ts";
 import type { Task } from "./task.ts";
@@ -116,7 +116,7 @@ export class ClosureBuilder {
   private follow(slot: number): void {
     if (slot < 0) return;
     const { cells } = this.transitions.moves;
-    this.addProcess(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + MOVER] as number);
+    this.addProcess(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + ACTOR] as number);
     for (const packet of this.transitions.moves.sentBy(slot)) this.send(packet);
   }
 

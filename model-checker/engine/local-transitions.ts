@@ -150,7 +150,7 @@ export class LocalTransitions {
     return this.add(
       { kind: "crash", name },
       {
-        mover: this.names.indexOf(name),
+        actor: this.names.indexOf(name),
         from,
         to,
         arrives: NO_MOVE,
@@ -171,7 +171,7 @@ export class LocalTransitions {
     quotes = 0,
   ): number {
     const { name, process: before } = this.processes.valueOf(from);
-    const mover = this.names.indexOf(name);
+    const actor = this.names.indexOf(name);
     const { auxiliary, evaluator } = this;
     this.calls += 1;
     let step: ReturnType<AnyProtocol["step"]>;
@@ -182,7 +182,7 @@ export class LocalTransitions {
       const change = auxiliary.changeOf(budget, name, []);
       const triggered = evaluator.ofThrown(THROWN + why);
       return this.add(action, {
-        mover,
+        actor,
         from,
         to: from,
         arrives,
@@ -200,7 +200,7 @@ export class LocalTransitions {
     const change = auxiliary.changeOf(budget, name, step.seen ?? []);
     const triggered = evaluator.ofStep({ ...step, name, before, event });
     const sent = this.packetsOf(name, step.sent ?? []);
-    return this.add(action, { mover, from, to, arrives, sent, change, triggered, quotes });
+    return this.add(action, { actor, from, to, arrives, sent, change, triggered, quotes });
   }
 
   /** Adds a move and returns its slot. `action` is null for a delivery. */

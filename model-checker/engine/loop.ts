@@ -221,7 +221,7 @@ function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
     losesAbove: rules.mayLose ? waitsUntil : UNBOUNDED,
     isFifo: Number(rules.isFifo),
     isSet: Number(rules.isSet),
-    isKept: Number(rules.isKept),
+    isDuplicating: Number(rules.isDuplicating),
     mayRepeat: Number(rules.mayRepeat),
     isDropping: Number(moves.isDropping),
     isExact: Number(exact),

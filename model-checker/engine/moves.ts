@@ -5,11 +5,11 @@
 import { doubled, Int32List } from "../../tables/growable.ts";
 import { PairTable } from "../../tables/pair-table.ts";
 import {
+  ACTOR,
   ARRIVES,
   ARRIVES_BIT,
   CHANGE,
   CHANGE_AGAIN,
-  MOVER,
   ORDER,
   QUOTES,
   SENT_BITS,
@@ -24,7 +24,7 @@ import type { KeyedBy } from "./loop-tables.ts";
 
 /** One row: see `layout.ts`. */
 export interface Move {
-  readonly mover: number;
+  readonly actor: number;
   readonly from: number;
   readonly to: number;
   readonly arrives: number;
@@ -79,7 +79,7 @@ export class Moves {
     if (this.length * WIDTH > this.cells.length) this.cells = doubled(this.cells);
     const { cells } = this;
     const at = slot * WIDTH;
-    cells[at + MOVER] = move.mover;
+    cells[at + ACTOR] = move.actor;
     cells[at + TO] = move.to;
     cells[at + CHANGE] = move.change;
     cells[at + CHANGE_AGAIN] = move.changeAgain;

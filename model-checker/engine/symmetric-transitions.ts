@@ -4,7 +4,7 @@
  */
 
 import type { Permutation } from "../protocol/symmetry.ts";
-import { CHANGE, MOVER, NO_MOVE, TO, TRIGGERED, UNKNOWN, WIDTH } from "./layout.ts";
+import { ACTOR, CHANGE, NO_MOVE, TO, TRIGGERED, UNKNOWN, WIDTH } from "./layout.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 
 /** One in so many derived moves is also computed, and must be equal. */
@@ -59,7 +59,7 @@ export class SymmetricTransitions {
     const { names, to } = this.group[r] as Permutation;
     const action = transitions.actions[slot] ?? null;
     return transitions.add(action && rename(action, names), {
-      mover: to[cell(MOVER)] as number,
+      actor: to[cell(ACTOR)] as number,
       from,
       to: processes.image(cell(TO), r),
       arrives,

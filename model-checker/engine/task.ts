@@ -15,7 +15,7 @@ export interface NetworkRules {
   /** Equal packets in flight count as one. */
   readonly isSet: boolean;
   /** A delivered message stays in flight. */
-  readonly isKept: boolean;
+  readonly isDuplicating: boolean;
   /** A delivery may leave a copy in flight, within the budget of duplications. */
   readonly mayRepeat: boolean;
   readonly mayLose: boolean;

@@ -10,7 +10,7 @@ import { Run } from "../search/run-search.ts";
 import type { ProtocolStopReason, Verdict } from "../search/verdict.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
 import { CheckedSearch } from "./checked-search.ts";
-import { growingIn, remarksOn } from "./gaps-and-notes.ts";
+import { gapsAndNotesOf, growingIn } from "./gaps-and-notes.ts";
 import { checkLiveness } from "./liveness.ts";
 import { type ProtocolOptions, validateOptions } from "./options.ts";
 import { Overrun } from "./overrun.ts";
@@ -110,7 +110,9 @@ export async function checkProtocol<P, M, I, F, H, V>(
     generated: search.generated,
     depth: violation === null ? search.depth : violation.steps.length,
     unreached: search.unreached(),
-    ...(found === null ? remarksOn(checked, bounds, search, stoppedBy) : { gaps: [], notes: [] }),
+    ...(found === null
+      ? gapsAndNotesOf(checked, bounds, search, stoppedBy)
+      : { gaps: [], notes: [] }),
     seconds: run.seconds,
     expectedCollisions: exact ? 0 : expectedCollisions(search.distinct),
     violation: violation as ProtocolResult<P, M, I, H>["violation"],

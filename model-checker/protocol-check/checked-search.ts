@@ -21,7 +21,7 @@ const FIRST_TEST: Extent = { depth: 32, distinct: 125_000 };
 const GIVE_UP: Extent = { depth: 256, distinct: 2_000_000 };
 
 /** Equal messages pile up, so there are infinitely many states. */
-export interface PileUp {
+export interface UnboundedGrowth {
   readonly packet: Packet<unknown>;
   /** Whether every `always` holds on a duplicating network, which covers any number of copies. */
   readonly isCovered: boolean;
@@ -29,7 +29,7 @@ export interface PileUp {
 
 /** A search in progress. */
 export class CheckedSearch extends ProtocolSearch {
-  pileUp: PileUp | null = null;
+  unboundedGrowth: UnboundedGrowth | null = null;
   /** Whether the search ended before its states did, because these are infinitely many. */
   isAbandoned = false;
   private readonly checked: CheckedProtocol;
@@ -67,22 +67,23 @@ export class CheckedSearch extends ProtocolSearch {
     if (firstError !== null) throw firstError;
     if (!this.isClosing) this.finalNote ??= this.reductionNote;
     if (!isMore || this.queue === 0) return isMore;
-    if (this.depth >= this.lastDepth || this.distinct >= this.nextTest) await this.testForPileUp();
+    if (this.depth >= this.lastDepth || this.distinct >= this.nextTest) await this.testForGrowth();
     this.isAbandoned =
-      this.pileUp !== null && (this.isDecidedWithDuplication || this.hasSeenEnough);
+      this.unboundedGrowth !== null && (this.isDecidedWithDuplication || this.hasSeenEnough);
     return !this.isAbandoned;
   }
 
-  private async testForPileUp(): Promise<void> {
+  private async testForGrowth(): Promise<void> {
     while (this.lastDepth <= this.depth) this.lastDepth *= 2;
     while (this.nextTest <= this.distinct) this.nextTest *= 2;
-    const packet = this.pileUp === null ? this.pumped() : null;
-    if (packet !== null) this.pileUp = { packet, isCovered: await this.holdsWithDuplication() };
+    const packet = this.unboundedGrowth === null ? this.pumped() : null;
+    if (packet !== null)
+      this.unboundedGrowth = { packet, isCovered: await this.holdsWithDuplication() };
   }
 
   /** Whether more states could change no result of `always` or `sometimes`. */
   get isDecidedWithDuplication(): boolean {
-    return this.pileUp?.isCovered === true && this.unreached().length === 0;
+    return this.unboundedGrowth?.isCovered === true && this.unreached().length === 0;
   }
 
   private get hasSeenEnough(): boolean {

@@ -24,7 +24,9 @@ export function searchKeyOf(
       .subarray(0, length)
       .reduce((hash, it) => Math.imul(hash ^ (hash >>> 15) ^ it, 0x9e3779b1), 1),
   );
-  return keyOf(encode([rules, budgets, packets, tables, evaluator.titles]));
+  // Stored keys were computed with the field name `isKept`.
+  const { isDuplicating: isKept, ...others } = rules;
+  return keyOf(encode([{ ...others, isKept }, budgets, packets, tables, evaluator.titles]));
 }
 
 export function writeHeader(to: Checkpoint, key: SearchKey, evaluated: Int32Array): void {

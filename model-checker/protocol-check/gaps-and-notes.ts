@@ -4,11 +4,11 @@ import { textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import type { ProtocolStopReason } from "../search/verdict.ts";
 import type { CheckedProtocol } from "./checked-protocol.ts";
-import type { CheckedSearch, PileUp } from "./checked-search.ts";
+import type { CheckedSearch, UnboundedGrowth } from "./checked-search.ts";
 import type { ProtocolSearch } from "./protocol-search.ts";
 
 /** Sentences without a full stop. */
-export interface Remarks {
+export interface GapsAndNotes {
   /** Something was to be checked and was not: it is no proof. */
   readonly gaps: readonly string[];
   /** What the bounds and the protocol excluded. */
@@ -19,12 +19,12 @@ export interface Remarks {
 const MANY = 20;
 
 /** Remarks on a search that ended or was stopped. */
-export function remarksOn(
+export function gapsAndNotesOf(
   checked: CheckedProtocol,
   bounds: ProtocolBounds,
   search: CheckedSearch,
   stoppedBy: ProtocolStopReason | null,
-): Remarks {
+): GapsAndNotes {
   const { mostUnsent, reductionNote } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
   const gaps = [
@@ -44,7 +44,7 @@ export function remarksOn(
       ...(reductionNote === null || (search.isClosing && stoppedBy === null)
         ? []
         : [reductionNote]),
-      ...(search.pileUp === null ? [] : [noteOnPileUp(search.pileUp)]),
+      ...(search.unboundedGrowth === null ? [] : [noteOnGrowth(search.unboundedGrowth)]),
       ...(checked.isSymmetrySplit
         ? ["The symmetry sets are too large, and were split into smaller ones"]
         : []),
@@ -88,7 +88,7 @@ export function refusalNotes({ stepCounts, ruledOut }: CheckedProtocol): readonl
 }
 
 /** What a search with infinitely many states can say. */
-function noteOnPileUp({ packet: { from, to, message }, isCovered }: PileUp): string {
+function noteOnGrowth({ packet: { from, to, message }, isCovered }: UnboundedGrowth): string {
   const what = `Copies of ${textOf(message)} from ${from} to ${to} pile up without end`;
   return isCovered
     ? `${what}. \`always\` holds on the network "unordered-duplicating", which covers them all`

@@ -103,8 +103,8 @@ function* decide(property: string, steps: FairSteps, maxStates: number): Generat
   if (livelock !== null) return lassoOf(property, steps, livelock);
   if (search.isFull) return "too large";
   if (!steps.isCut) return "holds";
-  // Runs were excused because they leave the bounds. Does the verdict rest on that?
-  steps.excusesCutRuns = false;
+  // Runs were ignored because they leave the bounds. Does the verdict rest on that?
+  steps.ignoresCutRuns = false;
   const cut = yield* new LivelockSearch(steps, maxStates).inSlicesFrom(steps.first);
   return cut === null ? "holds" : "cut off";
 }
@@ -139,8 +139,8 @@ class FairSteps {
   readonly protocol: AnyProtocol;
   /** Whether a bound has withheld a step that fairness demands. */
   isCut = false;
-  /** Whether a run that needs such a step is excused. */
-  excusesCutRuns = true;
+  /** Whether a run that needs such a step is ignored. */
+  ignoresCutRuns = true;
   readonly bounds: ProtocolBounds;
   private readonly loop: Loop;
   /** By process: the fairness constraints of its inputs. */
@@ -173,7 +173,7 @@ class FairSteps {
     for (const constraint of this.enabledWithoutBounds(record)) {
       if (taken.has(constraint)) continue;
       this.isCut = true;
-      if (this.excusesCutRuns)
+      if (this.ignoresCutRuns)
         yield { action: { slot: LOSS, removed: NONE }, constraint, next: null };
     }
   }
@@ -184,7 +184,7 @@ class FairSteps {
     const action = this.task.transitions.actions[slot] ?? null;
     if (action?.kind === "input") return this.inputConstraint(action.name, action.input);
     // A delivery that leaves its packet in flight is a fault, except on a duplicating network.
-    if (action !== null || (removed === NONE && !this.task.rules.isKept)) return null;
+    if (action !== null || (removed === NONE && !this.task.rules.isDuplicating)) return null;
     return arrival(this.task.moves.cells[slot * WIDTH + ARRIVES] as number);
   }
 

@@ -1,7 +1,7 @@
 /** Translates a protocol into a task for the engine, and the engine's paths back into actions. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { ARRIVES, LOSS, MOVER, NONE, TO, WIDTH } from "../engine/layout.ts";
+import { ACTOR, ARRIVES, LOSS, NONE, TO, WIDTH } from "../engine/layout.ts";
 import { LocalTransitions } from "../engine/local-transitions.ts";
 import type { Edge } from "../engine/search.ts";
 import type { Task } from "../engine/task.ts";
@@ -17,14 +17,14 @@ export interface PlanOptions {
   readonly symmetry?: boolean;
   readonly exact?: boolean;
   /** Drop dead messages even on a lossless network. This over-approximates the bounds. */
-  readonly isGenerous?: boolean;
+  readonly overApproximates?: boolean;
 }
 
 /** What to search for `protocol`. */
 export function planOf(
   protocol: AnyProtocol,
   bounds: ProtocolBounds,
-  { symmetry = true, exact = false, isGenerous = false }: PlanOptions,
+  { symmetry = true, exact = false, overApproximates = false }: PlanOptions,
 ): Task {
   const {
     network = "unordered-non-duplicating",
@@ -46,13 +46,13 @@ export function planOf(
       capacity: messages,
       isFifo,
       isSet: mergesEqual(bounds),
-      isKept: network === "unordered-duplicating",
+      isDuplicating: network === "unordered-duplicating",
       mayRepeat: network !== "unordered-duplicating" && (bounds.duplications ?? 0) > 0,
       mayLose,
       // On FIFO links a dead message still blocks those behind it.
       mayDrop:
         !isFifo &&
-        (mayLose || isUnbounded || (isGenerous && network === "unordered-non-duplicating")),
+        (mayLose || isUnbounded || (overApproximates && network === "unordered-non-duplicating")),
     },
     group,
     exact,
@@ -78,15 +78,15 @@ export function actionsOf(task: Task, path: readonly Edge[]): readonly Planned[]
   };
   const actionOf = ({ slot, removed }: Edge): ProtocolAction<unknown, unknown> => {
     if (slot === LOSS) return { kind: "lose", ...packetOf(removed) };
-    const mover = moves.cells[slot * WIDTH + MOVER] as number;
+    const actor = moves.cells[slot * WIDTH + ACTOR] as number;
     const packet = moves.cells[slot * WIDTH + ARRIVES] as number;
-    const process = processes[mover] as number;
+    const process = processes[actor] as number;
     const real =
       packet === NONE ? task.slotFor(process, slot) : transitions.onPacket(process, packet);
-    processes[mover] = transitions.moves.cells[real * WIDTH + TO] as number;
+    processes[actor] = transitions.moves.cells[real * WIDTH + TO] as number;
     const own = transitions.actions[real] ?? null;
     if (own !== null) return own;
-    const kind = removed === NONE && !rules.isKept ? "duplicate" : "deliver";
+    const kind = removed === NONE && !rules.isDuplicating ? "duplicate" : "deliver";
     return { kind, ...packetOf(packet) };
   };
   return path.map((edge) => ({ action: actionOf(edge), packets: edge.packets.map(packetOf) }));
@@ -122,10 +122,10 @@ export function replayed<P, M, I, H>(
   };
   for (const { action, packets } of plan) {
     const text = encode(action);
-    const isSpare = ({ kind: _, ...packet }: ProtocolAction<M, I>): boolean =>
+    const isSurplus = ({ kind: _, ...packet }: ProtocolAction<M, I>): boolean =>
       copiesOf(packet, visit.state.packets) > copiesOf(packet, packets);
     while (!take((it) => encode(it) === text)) {
-      if (take((it) => it.kind === "lose" && isSpare(it))) continue;
+      if (take((it) => it.kind === "lose" && isSurplus(it))) continue;
       throw new Error(`the engine and the reference model differ at ${text}`);
     }
   }

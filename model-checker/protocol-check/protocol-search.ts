@@ -60,7 +60,7 @@ export interface SearchOptions extends PlanOptions {
 }
 
 /** Options that are not public. */
-export type Tuning = "isGenerous" | "reevaluates" | "manyStates" | "statesPerCall";
+export type Tuning = "overApproximates" | "reevaluates" | "manyStates" | "statesPerCall";
 
 /** Runs `search` to its end (null) or to a limit. At a limit it writes the checkpoint. */
 export async function runToEnd(
@@ -209,8 +209,8 @@ export class ProtocolSearch implements Searching {
     if (closureBuilder === null || search.isViolated) return search.expandSome(count, lastDepth);
     const many = this.isReducing ? this.manyStates : this.threadsFrom;
     const isCheap = closureBuilder.calls * this.statesPerCall < search.distinct;
-    const isWorthIt = search.distinct > many && (isCheap || this.checkpoint !== null);
-    if (!this.isAtOnce && !isWorthIt) return search.expandSome(count, lastDepth);
+    const isLargeEnough = search.distinct > many && (isCheap || this.checkpoint !== null);
+    if (!this.isAtOnce && !isLargeEnough) return search.expandSome(count, lastDepth);
     this.isSpeculative = true;
     const closure = closureBuilder.advance(SLICE * share);
     if (closure === undefined) return true;

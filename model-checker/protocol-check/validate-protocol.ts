@@ -118,9 +118,9 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
   }
   deepFreeze(packets, "protocol.packets");
   for (const { from, to } of packets)
-    demandNames([...new Set([from, to])], names, "protocol.packets");
-  demandNames(symmetry.flat(), names, "protocol.symmetry");
-  demandNames(byzantine, names, "bounds.byzantine");
+    requireNames([...new Set([from, to])], names, "protocol.packets");
+  requireNames(symmetry.flat(), names, "protocol.symmetry");
+  requireNames(byzantine, names, "bounds.byzantine");
   if (byzantine.length > 0 && protocol.byzantineMessages === undefined) {
     throw new ProtocolError("bounds.byzantine needs protocol.byzantineMessages");
   }
@@ -132,7 +132,7 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
 }
 
 /** @throws ProtocolError where `given` has a name twice, or one that is not among `names`. */
-function demandNames(given: readonly string[], names: readonly string[], where: string): void {
+function requireNames(given: readonly string[], names: readonly string[], where: string): void {
   for (const [i, name] of given.entries()) {
     if (!names.includes(name)) {
       throw new ProtocolError(`${where}: there is no process ${name}, but ${names.join(", ")}`);

@@ -53,7 +53,7 @@ export function referenceModel<P, M, I, F, H, V>(
     ...byzantineMessagesOf(protocol, bounds, honest),
   };
   const beginning = initialStateOf(protocol, bounds);
-  const initial = { ...beginning, packets: beginning.packets.filter(isKept(context)) };
+  const initial = { ...beginning, packets: beginning.packets.filter(isRelevant(context)) };
   return {
     initial: [evaluateProperties(protocol, honest, initial, null)],
     *steps({ state }) {
@@ -221,8 +221,11 @@ function* processSteps<P, M, I, F, H, V>(
   for (const name of honest) {
     const process = state.processes[name] as P;
     for (const input of protocol.inputs?.(name, process) ?? []) {
-      const paid = spend(state, kindOf(input), countOf(bounds.inputs, kindOf(input)));
-      yield [{ kind: "input", name, input }, take(context, paid, name, { kind: "input", input })];
+      const charged = spend(state, kindOf(input), countOf(bounds.inputs, kindOf(input)));
+      yield [
+        { kind: "input", name, input },
+        take(context, charged, name, { kind: "input", input }),
+      ];
     }
     const crashed = spend(state, "crashes", bounds.crashes ?? 0);
     if (crashed === null) continue;
@@ -285,7 +288,7 @@ function send<P, M, I, F, H, V>(
   sent: readonly Sending<M>[],
 ): ProtocolState<P, M, H> | null {
   const { bounds } = context;
-  const known = sent.map((sending) => ({ from, ...sending })).filter(isKept(context));
+  const known = sent.map((sending) => ({ from, ...sending })).filter(isRelevant(context));
   const inFlight = inNetwork([...state.packets, ...known], bounds);
   return inFlight.length > (bounds.messages ?? Number.POSITIVE_INFINITY)
     ? null
@@ -293,7 +296,7 @@ function send<P, M, I, F, H, V>(
 }
 
 /** Whether an honest process receives the packet, or a Byzantine one may quote it. */
-function isKept<P, M, I, F, H, V>({ honest, quotable }: Context<P, M, I, F, H, V>) {
+function isRelevant<P, M, I, F, H, V>({ honest, quotable }: Context<P, M, I, F, H, V>) {
   return (packet: Packet<M>): boolean => {
     return honest.includes(packet.to) || quotable.has(signed(packet));
   };

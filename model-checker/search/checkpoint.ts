@@ -10,7 +10,7 @@ export interface Checkpoint {
   write(block: Int32Array): void;
   /**
    * Called if the saved search does not fit. Returns true if it was discarded, so that the search
-   * starts afresh: its states were those of an earlier release's kernel.
+   * starts over: its states were those of an earlier release's kernel.
    */
   discard?(): boolean;
 }

@@ -1,5 +1,5 @@
 /** From the moves of a concrete run to few actions with the same finding. */
-import { ARRIVES, IMPOSSIBLE, MOVER, NONE } from "../engine/layout.ts";
+import { ACTOR, ARRIVES, IMPOSSIBLE, NONE } from "../engine/layout.ts";
 import type { ProtocolAction } from "../protocol/protocol.ts";
 import { encode } from "../search/canonical.ts";
 import { minimised, type Rerun } from "../search/delta-debugging.ts";
@@ -51,7 +51,7 @@ function rerun(
   const taken: number[] = [];
   for (const wanted of run) {
     if (violated !== null) break;
-    const i = model.cell(wanted, MOVER);
+    const i = model.cell(wanted, ACTOR);
     let slot = NONE;
     model.forEachMove(
       states[i] as number,

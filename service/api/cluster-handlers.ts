@@ -198,7 +198,7 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
         Effect.retry({
           // It ends only between attempts: one that was accepted is waited for.
           schedule: Schedule.upTo(Schedule.spaced("50 millis"), {
-            duration: Math.max(0, request.patience - elapsed),
+            duration: Math.max(0, request.progressAfter - elapsed),
           }),
           while: isBehind,
         }),

@@ -47,7 +47,7 @@ export interface DispatchOptions {
   readonly maxBodyBytes: number;
   /** The requests on keys that may wait for an answer. */
   readonly waiting: ClientQuota;
-  /** Bytes of bodies and answers that may be under way. */
+  /** Bytes of bodies and answers that may be in flight. */
   readonly bytes: ClientQuota;
   /** Milliseconds. */
   readonly timeout: number;
@@ -220,14 +220,14 @@ function serve(
   const limit = operation.role === "admin" ? ADMIN_TIMEOUT : timeout;
   const wait = waitOf(request) ?? Infinity;
   // Early enough for the answer to arrive in time.
-  const patience = Math.min(0.9 * limit, wait);
+  const progressAfter = Math.min(0.9 * limit, wait);
   const milliseconds = Math.min(limit, wait + GRACE);
   const asked: ApiRequest = {
     params,
     query,
     body,
     idempotencyKey,
-    patience,
+    progressAfter,
     timeout: milliseconds,
     // Lets the client send its next request straight to the leader.
     atLeader: (url) => void response.setHeader(LEADER_HEADER, url),

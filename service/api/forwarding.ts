@@ -31,6 +31,7 @@ const Forwarded = Schema.Struct({
   query: Text,
   body: Schema.Record(Text, Unknown),
   idempotencyKey: Schema.optionalKey(Text),
+  /** The wire name of `ApiRequest.progressAfter`. */
   patience: Finite,
   timeout: Finite,
 });
@@ -55,11 +56,11 @@ export function forwarding({ name, handler }: Named): Handler<Operation> {
     return Effect.flatMap(server.status, (status) => {
       const [{ id }, leaderId] = [status, leaderToAsk(status)];
       if (leaderId === null) return handler(context, request);
-      const { query, idempotencyKey, atLeader, ...rest } = request;
+      const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
       const leader = leaderHint(context, Effect.runSync(server.stale), leaderId);
       if (leader?.url) atLeader?.(leader.url);
       const key = idempotencyKey === undefined ? {} : { idempotencyKey };
-      const asked: typeof Forwarded.Type = { name, query: `${query}`, ...rest, ...key };
+      const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
       return askLeader(server.status, peers, leaderId, asked).pipe(
         // It was not sent, so nothing happened.
         Effect.catchTag("TransportError", ({ message }) => {
@@ -148,13 +149,17 @@ export function answerForwarded(
 function answered(
   context: ApiContext,
   { handler, operation }: Named,
-  { query, timeout, ...rest }: typeof Forwarded.Type,
+  { query, patience, ...rest }: typeof Forwarded.Type,
 ): Effect.Effect<typeof Answered.Type> {
-  const search = new URLSearchParams(query);
-  const request: ApiRequest = { idempotencyKey: undefined, ...rest, timeout, query: search };
+  const request: ApiRequest = {
+    idempotencyKey: undefined,
+    ...rest,
+    progressAfter: patience,
+    query: new URLSearchParams(query),
+  };
   return Effect.exit(handler(context, request)).pipe(
     Effect.map((exit) => answerTo(exit, operation)),
-    Effect.timeoutOrElse({ duration: timeout, orElse: () => Effect.succeed(late) }),
+    Effect.timeoutOrElse({ duration: rest.timeout, orElse: () => Effect.succeed(late) }),
   );
 }
 

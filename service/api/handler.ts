@@ -42,7 +42,7 @@ export interface ApiRequest<O extends Operation = Operation> {
   readonly body: Readonly<Record<string, unknown>>;
   readonly idempotencyKey: string | undefined;
   /** Milliseconds after which an operation that waits should report its progress. */
-  readonly patience: number;
+  readonly progressAfter: number;
   /** Milliseconds after which nobody waits for the answer any more. */
   readonly timeout: number;
   /** Called with the leader's URL if the request is forwarded to it. */
@@ -71,7 +71,7 @@ export function stateAndStatus(server: KeyValueServer) {
   return Effect.zip(server.stale, server.status);
 }
 
-/** The message for a blank server that waits for the founders in `awaits`. */
+/** The message for a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
   const advice = `start ${awaits.join(", ")}, which would know it`;
   return `${id} has an empty data directory, and maybe lost another: ${advice}`;

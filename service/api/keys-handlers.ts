@@ -60,7 +60,7 @@ function get(context: ApiContext, request: ApiRequest<Keys["get"]>): Answer<Answ
 }
 
 /** Servers that have learnt the commit index since their start. */
-const informed = new WeakSet<KeyValueServer>();
+const caughtUp = new WeakSet<KeyValueServer>();
 
 /**
  * The state of this server, which may be old. After a start a server does not know which entries of
@@ -73,11 +73,11 @@ function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
       // Its state may be wrong, not only old.
       if (trouble !== undefined)
         return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
-      if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !informed.has(server)) {
+      if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
         const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
         return Effect.fail(new Problem({ code: "not-ready", detail }));
       }
-      informed.add(server);
+      caughtUp.add(server);
       return server.stale;
     },
   );

@@ -100,9 +100,9 @@ const Status = Schema.Struct({
   removedAt: Schema.NullOr(Int).pipe(Schema.withDecodingDefaultKey(Effect.succeed(null))),
   /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
   clusterId: optional(Text),
-  /** Why the server takes no part although it runs; absent if it does. */
+  /** Why the server does not participate although it runs; absent if it does. */
   trouble: optional(Text),
-  /** The server is new, and takes part once these have welcomed it; absent if it does. */
+  /** The server is new, and participates once these have welcomed it; absent if it does. */
   awaits: optional(Names),
   /** When the first of its certificates expires; absent if it has none. */
   certificateExpires: optional(Text),

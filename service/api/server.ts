@@ -84,6 +84,8 @@ export interface ApiOptions {
   /** The limits of the state machine. */
   readonly keyValueLimits?: ApiContext["keyValueLimits"];
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
+  readonly knownAddresses?: ApiContext["knownAddresses"];
+  /** @deprecated Use `knownAddresses`. */
   readonly places?: ApiContext["knownAddresses"];
   /** The recent log events of this server. */
   readonly events?: ApiContext["events"];
@@ -175,7 +177,7 @@ function dispatchOf(
       ),
       Effect.forkScoped,
     );
-    const knownAddresses = options.places ?? new Map();
+    const knownAddresses = options.knownAddresses ?? options.places ?? new Map();
     const advertised = function* (): Generator<string> {
       const { addresses } = Effect.runSync(server.stale);
       for (const { client } of [...addresses.values(), ...knownAddresses.values()]) yield client;
@@ -213,7 +215,7 @@ function dispatchOf(
   });
 }
 
-/** Bytes of large bodies and answers that may be under way. */
+/** Bytes of large bodies and answers that may be in flight. */
 const MAX_BYTES = 1 << 28;
 
 /** Node's timeouts in milliseconds. They end connections of slow clients. */

@@ -37,14 +37,14 @@ export const systemHandlers: Handlers<typeof operations.system> = {
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
   return Effect.flatMap(server.status, (status) => {
-    const detail = stopped() ?? troubleOf(status);
+    const detail = stopped() ?? unavailableReasonOf(status);
     if (detail === null) return Effect.succeed(done);
     return Effect.fail(new Problem({ code: "stopped", detail }));
   });
 }
 
 /** Why a server needs an operator; null if it is healthy. */
-function troubleOf(status: Status): string | null {
+function unavailableReasonOf(status: Status): string | null {
   if (status.trouble !== undefined) return status.trouble;
   return status.removedAt === null ? null : `${status.id} ${removalText(status)}`;
 }

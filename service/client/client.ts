@@ -50,7 +50,7 @@ type Member = Cluster["addMember"]["body"]["Type"];
 /** How the members change. */
 export interface ChangeOptions {
   /**
-   * Do not ask whether the servers that must agree have answered lately. If they never answer
+   * Do not ask whether the servers that must agree have answered recently. If they never answer
    * again, the cluster is blocked for ever.
    */
   readonly force?: boolean;

@@ -1,4 +1,4 @@
-/** Chooses the server to ask: the leader if it is known, and no server that failed lately. */
+/** Chooses the server to ask: the leader if it is known, and no server that failed recently. */
 
 /** A circuit breaker. It opens after `threshold` failures in a row, for longer each time. */
 interface Circuit {

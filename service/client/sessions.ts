@@ -1,6 +1,6 @@
 /**
  * The sessions of a client (thesis §6.3). A session refuses numbers below its latest one, so it can
- * only have one command under way. For more commands at the same time a client has more sessions.
+ * only have one command in flight. For more commands at the same time a client has more sessions.
  */
 import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";

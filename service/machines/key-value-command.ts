@@ -37,6 +37,7 @@ export type KeyValueCommand =
 /** A command, or what is wrong with the text. */
 export type ParsedCommand =
   | { readonly command: KeyValueCommand }
+  /** `fault` is the validation error. */
   | { readonly command: null; readonly fault: string };
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -58,8 +59,10 @@ export function parseKeyValueCommand(text: string, limits: KeyValueLimits): Pars
   } catch (error) {
     return { command: null, fault: `not JSON: ${(error as Error).message}` };
   }
-  const fault = validateCommand(fields, limits);
-  return fault === null ? { command: fields as KeyValueCommand } : { command: null, fault };
+  const problem = validateCommand(fields, limits);
+  return problem === null
+    ? { command: fields as KeyValueCommand }
+    : { command: null, fault: problem };
 }
 
 /**

@@ -80,13 +80,13 @@ export class Failures {
     const by = replicas.members.find((id) => votes.get(id) === "succeeded");
     const agrees = by === undefined ? hasVoted : (id: ServerId) => votes.get(id) === "failed";
     // Raft lets a follower work that reaches only its leader, so one healthy peer must suffice.
-    const vouches = (id: ServerId): boolean => {
+    const isHealthyPeer = (id: ServerId): boolean => {
       const report = reportOf(id);
       if (report === null) return id === replicas.leaderId;
       return report?.health === "sound" && report.confirmed >= index;
     };
-    const isVouched = replicas.members.some((id) => agrees(id) && vouches(id));
-    if (!isVouched && !replicas.isQuorumWith(agrees))
+    const hasHealthyPeer = replicas.members.some((id) => agrees(id) && isHealthyPeer(id));
+    if (!hasHealthyPeer && !replicas.isQuorumWith(agrees))
       return by === undefined ? "open" : { index, by };
     this.#open.delete(index);
     return "confirmed";
@@ -143,7 +143,7 @@ export class Failures {
   }
 
   /** The peers that wait for votes. They need not be members, as far as this replica knows. */
-  get askers(): readonly ServerId[] {
+  get waitingPeers(): readonly ServerId[] {
     return [...this.#asked].flatMap(([peer, indexes]) => (indexes.length > 0 ? [peer] : []));
   }
 

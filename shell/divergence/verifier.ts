@@ -94,7 +94,7 @@ export class Verifier<S, R> {
     return this.#stopped ?? this.#digests.outvote ?? this.#differs;
   }
 
-  /** Whether `peer` has lately reported that it serves. */
+  /** Whether `peer` has recently reported that it serves. */
   isHealthy(peer: ServerId, now: number): boolean {
     return this.#isLive(peer, now) && this.#heard.get(peer)?.report?.health === "sound";
   }
@@ -164,7 +164,7 @@ export class Verifier<S, R> {
     if (isRound) this.#lastRound = { at: now, index: this.#replica.at.index };
     if (!isRound && !this.#hasUpdates) return;
     this.#isDirty = false;
-    for (const peer of new Set([...replicas.members, ...this.#failures.askers])) {
+    for (const peer of new Set([...replicas.members, ...this.#failures.waitingPeers])) {
       reporting.send(peer, this.#reportFor(peer));
     }
   }

@@ -1,6 +1,11 @@
 /** Keeps both names of the renamed members of `Storage` and `Receiver` working. */
 
-const DEPRECATED = { peerRegistry: "acquaintances", quarantine: "condemn", log: "tell" } as const;
+const DEPRECATED = {
+  peerRegistry: "acquaintances",
+  quarantine: "condemn",
+  log: "tell",
+  onExcluded: "outcast",
+} as const;
 
 /** The service before it got its aliases. A wrapper made with `{ ...service }` copies this key. */
 const ORIGINAL = Symbol("original");

@@ -200,7 +200,7 @@ export class Driver<S, R> {
     this.#noticeRemoval();
     const write = this.#stream.takeWrite();
     if (write !== null) this.#write(write);
-    if (this.#trouble === null) this.#announcements.at(this.#state);
+    if (this.#unavailableReason === null) this.#announcements.at(this.#state);
   }
 
   /** When `handle` is due even without input. */
@@ -218,13 +218,13 @@ export class Driver<S, R> {
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
     const status = { ...plain, peers, ...this.#options.admission?.status };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };
-    const trouble = this.#trouble;
-    return trouble === null ? status : { ...status, trouble };
+    const unavailableReason = this.#unavailableReason;
+    return unavailableReason === null ? status : { ...status, trouble: unavailableReason };
   }
 
   /** Why this server refuses requests although it runs; null if it takes them. */
-  get #trouble(): string | null {
-    return this.#health.trouble ?? this.#health.divergence;
+  get #unavailableReason(): string | null {
+    return this.#health.unavailableReason ?? this.#health.divergence;
   }
 
   get counters(): Counters {
@@ -251,7 +251,7 @@ export class Driver<S, R> {
   }
 
   refuseAll(inputs: readonly Input<S, R>[]): void {
-    const message = this.#stopped ?? this.#trouble ?? "";
+    const message = this.#stopped ?? this.#unavailableReason ?? "";
     const failure = Effect.fail(new Stopped({ message }));
     for (const input of inputs) {
       if (input.kind === "request") input.request.answer(failure);
@@ -269,7 +269,7 @@ export class Driver<S, R> {
     this.#withdraw(why);
   }
 
-  /** Withdraws from the cluster for good. The process keeps running. */
+  /** Withdraws from the cluster permanently. The process keeps running. */
   #withdraw(why: string): void {
     this.#options.subscriptions?.stop(new Stopped({ message: why }));
     if (this.#health.quarantine(why)) this.#abandon(why);
@@ -323,7 +323,7 @@ export class Driver<S, R> {
       case "digested":
         this.#count("digests");
         return this.#verifier.digested(input.digested, this.#now);
-      case "outcast":
+      case "excluded":
         return this.#withdraw(input.why);
       case "wake":
         return;
@@ -359,8 +359,9 @@ export class Driver<S, R> {
 
   #request(request: ServerRequest<S, R>): void {
     // A replica that has diverged still votes and stores entries, and may transfer leadership.
-    const isExempt = request.kind === "transfer-leadership" && this.#health.trouble === null;
-    if (this.#trouble === null || isExempt) this.#batcher.take(request);
+    const isExempt =
+      request.kind === "transfer-leadership" && this.#health.unavailableReason === null;
+    if (this.#unavailableReason === null || isExempt) this.#batcher.take(request);
     else this.refuseAll([{ kind: "request", request }]);
   }
 
@@ -442,7 +443,9 @@ export class Driver<S, R> {
   #perform(effect: Action, request: ServerRequest<S, R> | null): void {
     switch (effect.kind) {
       case "send":
-        return this.#health.trouble === null ? this.#host.send(effect.message) : undefined;
+        return this.#health.unavailableReason === null
+          ? this.#host.send(effect.message)
+          : undefined;
       case "send-snapshot":
         if (this.#verifier.divergence === null) return this.#host.sendSnapshot(effect.message);
         return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });

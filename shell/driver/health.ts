@@ -1,5 +1,5 @@
 /**
- * Whether a server participates. It pauses while its disk hangs, and stops for good once it is
+ * Whether a server participates. It pauses while its disk hangs, and stops permanently once it is
  * quarantined. A diverged replica still participates in Raft, but serves no clients.
  */
 import type { LogFunction } from "./log.ts";
@@ -21,8 +21,8 @@ export class Health {
     this.#log = log;
   }
 
-  /** Why the server takes no part although it runs; null if it does. */
-  get trouble(): string | null {
+  /** Why the server does not participate although it runs; null if it does. */
+  get unavailableReason(): string | null {
     return this.#quarantined ?? this.#hanging;
   }
 

@@ -45,8 +45,8 @@ export type Input<S, R> =
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
   /** The digest that `Reporting.digest` has begun is made. */
   | { readonly kind: "digested"; readonly digested: Digested }
-  /** This server has learnt that it must not take part. */
-  | { readonly kind: "outcast"; readonly why: string }
+  /** This server has learnt that it must not participate. */
+  | { readonly kind: "excluded"; readonly why: string }
   /** A timer may have run out. */
   | { readonly kind: "wake" };
 

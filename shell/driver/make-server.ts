@@ -81,7 +81,7 @@ export interface ServerOptions<S, R> {
   readonly digest?: ((state: S) => string) | false;
   /**
    * The machine leaves its state as it is at a command that it does not know. Then servers of
-   * earlier releases, which give it identity records, may take part after the upgrade too.
+   * earlier releases, which give it identity records, may participate after the upgrade too.
    */
   readonly ignoresUnknownCommands?: boolean;
   /** Called with the machine's state after entries were applied. */
@@ -181,7 +181,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
         isChecked: transport.introduces === true,
         isRecordHarmless: options.ignoresUnknownCommands === true,
         wallClock: () => clock.currentTimeMillisUnsafe(),
-        exclude: (why) => void offer({ kind: "outcast", why }),
+        exclude: (why) => void offer({ kind: "excluded", why }),
         fail: (error) => void run(stop(`the storage failed: ${messageOf(error)}`)),
       }),
     catch: (error) => new StorageError({ message: messageOf(error) }),

@@ -85,7 +85,7 @@ export interface MembersWanted {
   readonly voters: readonly ServerId[];
   readonly learners: readonly ServerId[];
   /**
-   * Do not ask whether the servers that must agree have answered lately. If they never answer
+   * Do not ask whether the servers that must agree have answered recently. If they never answer
    * again, the cluster is blocked for ever.
    */
   readonly force?: boolean;
@@ -121,9 +121,9 @@ export interface Status {
   readonly peers: readonly PeerStatus[];
   /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
   readonly clusterId?: string;
-  /** Why this server takes no part although it runs; absent if it does. */
+  /** Why this server does not participate although it runs; absent if it does. */
   readonly trouble?: string;
-  /** This server is new, and takes part once these have welcomed it; absent if it does. */
+  /** This server is new, and participates once these have welcomed it; absent if it does. */
   readonly awaits?: readonly ServerId[];
 }
 

@@ -67,7 +67,7 @@ export interface PeerRegistry {
   /** Without it the server gets no cluster id, and peers treat it as one of an earlier release. */
   readonly identity?: IdentityStore;
   readonly own: () => DataIdentity;
-  /** Why `peer`, which has this data, must not take part; null if it may. */
+  /** Why `peer`, which has this data, must not participate; null if it may. */
   readonly meet: (peer: ServerId, data: DataIdentity) => string | null;
   /** Whether the removal of this server from the cluster was committed. */
   readonly isRemoved: (id: ServerId) => boolean;
@@ -129,15 +129,19 @@ export interface ElectionTimeouts {
  * handshake. A connection for messages shows them again before its first message, and whenever the
  * watcher is called.
  */
-export interface PeerGate {
+export interface PeerAdmission {
   /** The credentials for `peer`. Those of a handshake are abbreviated. */
   readonly credentials: (peer: ServerId, isHandshake: boolean) => Required<Credentials>;
   /** Checks the credentials of `peer`; `hasWelcomed` if they came in its answer to a hello. */
-  readonly meet: (peer: ServerId, said: Credentials, hasWelcomed?: boolean) => PeerRefusal | null;
-  /** Whether a connection on which `peer` has last said this may stay open. */
-  readonly admits: (peer: ServerId, said: Credentials) => boolean;
-  /** A peer of an earlier release refuses this server for good. */
-  readonly refusedForGood: (why: string) => void;
+  readonly meet: (
+    peer: ServerId,
+    credentials: Credentials,
+    hasWelcomed?: boolean,
+  ) => PeerRefusal | null;
+  /** Whether a connection on which `peer` last presented these credentials may stay open. */
+  readonly admits: (peer: ServerId, credentials: Credentials) => boolean;
+  /** A peer of an earlier release refuses this server permanently. */
+  readonly refusedPermanently: (why: string) => void;
   /** `watcher` is called when credentials or admissions may have changed. */
   readonly watch: (watcher: () => void) => void;
 }
@@ -146,8 +150,8 @@ export interface PeerGate {
 export interface Receiver {
   /** Returns false under backpressure: the transport then counts the event as dropped. */
   readonly receive: (arrival: Received) => boolean;
-  /** A transport that uses it needs neither `peerRegistry.meet`, `outcast` nor `welcomed`. */
-  readonly gate?: PeerGate;
+  /** A transport that uses it needs neither `peerRegistry.meet`, `onExcluded` nor `welcomed`. */
+  readonly admission?: PeerAdmission;
   /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */
   readonly reported?: (peer: ServerId, report: ReplicaReport | null) => void;
   readonly peerRegistry?: PeerRegistry;
@@ -158,7 +162,9 @@ export interface Receiver {
   readonly log?: LogFunction;
   /** @deprecated Use `log`. */
   readonly tell?: LogFunction;
-  /** A peer refuses this server for good: it must not take part any more. */
+  /** A peer refuses this server permanently: it must not participate any more. */
+  readonly onExcluded?: (why: string) => void;
+  /** @deprecated Use `onExcluded`. */
   readonly outcast?: (why: string) => void;
   /** A peer accepts this server with the data that it has. */
   readonly welcomed?: (peer: ServerId) => void;
@@ -182,7 +188,7 @@ export class Transport extends Context.Service<
   Transport,
   {
     readonly owner?: Owner;
-    /** Whether it shows peers the data of this server, and uses `gate` or calls `welcomed`. */
+    /** Whether it shows peers the data of this server, and uses `admission` or calls `welcomed`. */
     readonly introduces?: boolean;
     /**
      * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it

@@ -33,8 +33,8 @@ export class LocalCluster<S, R> {
   /** No server runs yet: call `start` or `startAll`. */
   constructor(options: LocalClusterOptions<S, R>) {
     this.options = options;
-    const founding = { voters: options.ids, outgoingVoters: [], learners: [] };
-    this.storages = new Map(options.ids.map((id) => [id, memoryStorage(founding)]));
+    const bootstrap = { voters: options.ids, outgoingVoters: [], learners: [] };
+    this.storages = new Map(options.ids.map((id) => [id, memoryStorage(bootstrap)]));
   }
 
   get servers(): readonly PromiseServer<S, R>[] {

@@ -19,7 +19,7 @@ interface Reported {
 
 export class LocalNetwork {
   private readonly receivers = new Map<ServerId, Receiver>();
-  private readonly answerers = new Map<ServerId, AnswerPeer>();
+  private readonly requestHandlers = new Map<ServerId, AnswerPeer>();
   private readonly isolated = new Set<ServerId>();
   private inFlight: (Message | Reported)[] = [];
 
@@ -53,7 +53,7 @@ export class LocalNetwork {
       };
       return Context.add(Context.make(Transport, transport), PeerRequests, {
         ask: (to, request) => Effect.suspend(() => this.ask(id, to, reaches(to), request)),
-        serve: (answer) => void this.answerers.set(id, answer),
+        serve: (answer) => void this.requestHandlers.set(id, answer),
       });
     });
   }
@@ -74,7 +74,7 @@ export class LocalNetwork {
     isReached: boolean,
     request: unknown,
   ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
-    const answer = isReached ? this.answerers.get(to) : undefined;
+    const answer = isReached ? this.requestHandlers.get(to) : undefined;
     if (answer === undefined) {
       return Effect.fail(new TransportError({ message: `request to ${to}: nobody takes it` }));
     }
@@ -99,7 +99,7 @@ export class LocalNetwork {
     });
     const detach = Effect.sync(() => {
       this.receivers.delete(id);
-      this.answerers.delete(id);
+      this.requestHandlers.delete(id);
       // As when a connection breaks. Nobody notices this of a server that is only cut off.
       for (const [other, { receive }] of this.receivers) {
         if (!this.isCut(id, other)) receive({ kind: "peer-unreachable", peer: id });

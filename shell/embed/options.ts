@@ -41,8 +41,8 @@ export interface SimpleOptions<M>
   /** The cluster's name. Servers and data of other clusters are refused. */
   readonly cluster: string;
   /**
-   * Where the servers are: `{ n1: "10.0.0.1:9101" }`. All founders must give the same. A server
-   * that stays alone may have port 0, which takes any free port.
+   * Where the servers are: `{ n1: "10.0.0.1:9101" }`. All bootstrap members must give the same. A
+   * server that stays alone may have port 0, which takes any free port.
    */
   readonly members: Readonly<Record<ServerId, string>>;
   /** Made if it does not exist. */
@@ -51,7 +51,7 @@ export interface SimpleOptions<M>
   readonly machine: M;
   /** Certificates. Without them, servers must be on loopback addresses. */
   readonly tls?: TlsOptions;
-  /** The server is not a founder, and waits until `changeMembers` adds it. */
+  /** The server is not a bootstrap member, and waits until `changeMembers` adds it. */
   readonly join?: boolean;
 }
 
@@ -78,13 +78,13 @@ export function generalOptions<S, R>(
   const listen = listenAddressOf(members[id] ?? "");
   if (listen === null) throw new RangeError(`members: expected host:port for ${id}, this server`);
   const voters = join ? [] : Object.keys(members);
-  const founding: Configuration = { voters, outgoingVoters: [], learners: [] };
+  const bootstrap: Configuration = { voters, outgoingVoters: [], learners: [] };
   return {
     ...rest,
     id,
     stateMachine: machine,
     peers: new Map(Object.entries(members)),
-    storage: sqliteStorage({ directory: dataDir, cluster, server: id, founding }),
+    storage: sqliteStorage({ directory: dataDir, cluster, server: id, founding: bootstrap }),
     transport: tcpTransport({
       id,
       cluster,

@@ -1,7 +1,7 @@
 /**
  * Runs the admission protocol in one server: it persists the identity, decides which peers the
- * transport admits, and computes the identity records that a leader must propose. A *founder*
- * is a bootstrap member. A *blank* server belongs to no cluster yet.
+ * transport admits, and computes the identity records that a leader must propose. A *bootstrap
+ * member* is a bootstrap member. A *blank* server belongs to no cluster yet.
  */
 import {
   type Configuration,
@@ -16,7 +16,7 @@ import {
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../driver/log.ts";
 import { removalText } from "../driver/server.ts";
-import type { IdentityStore, PeerGate } from "../driver/services.ts";
+import type { IdentityStore, PeerAdmission } from "../driver/services.ts";
 import {
   type Admission,
   afterFinalRefusal,
@@ -27,7 +27,7 @@ import {
   type Start,
   started,
 } from "./admission.ts";
-import { awaitedFounders } from "./bootstrap.ts";
+import { awaitedMembers } from "./bootstrap.ts";
 import {
   type Credentials,
   type DataIdentity,
@@ -46,7 +46,7 @@ export interface AdmissionHost {
   readonly log: LogFunction;
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
-  /** This server must take no part any more. */
+  /** This server must not participate any more. */
   readonly exclude: (why: string) => void;
 }
 
@@ -60,7 +60,7 @@ interface Admitted {
 const MAX_AGE_MS = 1000;
 
 /** Its methods throw `StorageError` if the identity cannot be stored. */
-export class AdmissionController implements PeerGate {
+export class AdmissionController implements PeerAdmission {
   readonly #host: AdmissionHost;
   #self: Admission;
   #configuration: Configuration = noConfiguration;
@@ -90,8 +90,8 @@ export class AdmissionController implements PeerGate {
   }
 
   /**
-   * Whether the election timer may fire. A blank server must not write. One that was added instead
-   * of founding must wait for a real configuration: two of them would elect each other.
+   * Whether the election timer may fire. A blank server must not write. One that joined a running
+   * cluster must wait for a real configuration: two of them would elect each other.
    */
   mayCampaign(state: State): boolean {
     return this.isOpen && !(this.isAdded && latestConfiguration(state).index === 0);
@@ -105,11 +105,12 @@ export class AdmissionController implements PeerGate {
   get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
     const { id, stored, blank, excluded } = this.#self;
     const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
-    const trouble = excluded ?? late ?? this.#isolation();
+    const unavailableReason = excluded ?? late ?? this.#isolation();
     return {
       ...(stored.cluster && { clusterId: stored.cluster.id }),
-      ...(blank !== null && blank.founders.length > 0 && { awaits: awaitedFounders(id, blank) }),
-      ...(trouble !== null && { trouble }),
+      ...(blank !== null &&
+        blank.bootstrapMembers.length > 0 && { awaits: awaitedMembers(id, blank) }),
+      ...(unavailableReason !== null && { trouble: unavailableReason }),
     };
   }
 
@@ -146,15 +147,15 @@ export class AdmissionController implements PeerGate {
     if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
     else this.#foreign.set(id, refusal.reason);
     this.#transition(next);
-    const hasFounded = next.blank === null && !next.stored.isAdded;
-    if (before.blank?.founders.length && hasFounded) this.#logBootstrap();
+    const hasBootstrapped = next.blank === null && !next.stored.isAdded;
+    if (before.blank?.bootstrapMembers.length && hasBootstrapped) this.#logBootstrap();
     return refusal;
   };
 
   readonly admits = (id: ServerId, presented: Credentials): boolean =>
     meet({ ...this.#self, data: this.#host.own() }, { ...presented, id }).refusal === null;
 
-  readonly refusedForGood = (why: string): void => {
+  readonly refusedPermanently = (why: string): void => {
     this.#transition(afterFinalRefusal({ ...this.#self, data: this.#host.own() }, why));
   };
 
@@ -238,7 +239,7 @@ export class AdmissionController implements PeerGate {
   #isolation(): string | null {
     if (this.#foreign.size === 0) return null;
     const { id, blank } = this.#self;
-    const members = blank?.founders ?? [id, ...otherMembers(this.#configuration, id)];
+    const members = blank?.bootstrapMembers ?? [id, ...otherMembers(this.#configuration, id)];
     const others = members.filter((member) => !this.#foreign.has(member));
     if (blank === null && isQuorum(this.#configuration, others)) return null;
     return members.map((member) => this.#foreign.get(member)).find(Boolean) ?? null;
@@ -248,7 +249,7 @@ export class AdmissionController implements PeerGate {
     const { awaits = [] } = this.status;
     if (awaits.length === 0 || awaits.join() === this.#awaits) return;
     this.#awaits = awaits.join();
-    const text = "is new: it takes part once all other founders have welcomed it";
+    const text = "is new: it takes part once all other bootstrap members have welcomed it";
     this.#host.log("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
   }
 
@@ -257,6 +258,6 @@ export class AdmissionController implements PeerGate {
     if (!this.#host.isChecked) return;
     const advice = "if there was one with data, stop all servers and mount their disks";
     const { clusterId } = this.status;
-    this.#host.log("warn", "founding", `founds a new, empty cluster: ${advice}`, { clusterId });
+    this.#host.log("warn", "founding", `bootstraps a new, empty cluster: ${advice}`, { clusterId });
   }
 }

@@ -20,7 +20,7 @@ export interface AdmissionOptions
 /** The controller, and the members of `Receiver` through which a transport uses it. */
 export interface AdmissionSetup {
   readonly controller: AdmissionController;
-  readonly receiver: Pick<Receiver, "gate" | "peerRegistry" | "welcomed" | "outcast">;
+  readonly receiver: Pick<Receiver, "admission" | "peerRegistry" | "welcomed" | "onExcluded">;
 }
 
 /** Throws `StorageError` if the identity cannot be stored. */
@@ -32,16 +32,17 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
   const isRemoved = peerRegistry.isRemoved.bind(peerRegistry);
   const { lastIndex, lastTerm, configuration } = durable.snapshot;
   const voters = configuration.voters.toSorted();
-  const founders = voters.includes(id) ? voters : [];
-  const founding = founders.length === 0 ? "" : fingerprint(JSON.stringify(founders));
+  const bootstrapMembers = voters.includes(id) ? voters : [];
+  const bootstrapHash =
+    bootstrapMembers.length === 0 ? "" : fingerprint(JSON.stringify(bootstrapMembers));
   const isAlone =
-    founders.length > 0 &&
+    bootstrapMembers.length > 0 &&
     otherMembers(configuration, id).length === 0 &&
     durable.entries.every(({ payload }) => payload.kind !== "configuration");
   const isRestored = data !== null && !hasWritten(own()) && identity !== undefined;
   const controller = new AdmissionController(
     { ...options, own, isRemoved, store: identity ?? volatileStore() },
-    { id, founders, founding, isAlone, isRecordHarmless },
+    { id, bootstrapMembers, bootstrapHash, isAlone, isRecordHarmless },
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
   const meet: AdmissionController["meet"] = (peer, presented, hasWelcomed) => {
@@ -52,7 +53,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
       return { reason: `${id} cannot store its identity`, isFinal: false };
     }
   };
-  const { credentials, admits, refusedForGood, watch } = controller;
+  const { credentials, admits, refusedPermanently, watch } = controller;
   // For a transport or a storage that was written for an earlier release: it acts as one.
   const earlier: AdmissionSetup["receiver"] = {
     peerRegistry: {
@@ -66,12 +67,12 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
         null,
     },
     welcomed: (peer) => void meet(peer, {}, true),
-    outcast: options.exclude,
+    onExcluded: options.exclude,
   };
   if (identity === undefined) return { controller, receiver: earlier };
   return {
     controller,
-    receiver: { ...earlier, gate: { credentials, meet, admits, refusedForGood, watch } },
+    receiver: { ...earlier, admission: { credentials, meet, admits, refusedPermanently, watch } },
   };
 }
 

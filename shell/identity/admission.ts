@@ -1,5 +1,5 @@
 /**
- * The admission protocol, as pure functions: whom a server talks to, and when it takes part.
+ * The admission protocol, as pure functions: whom a server talks to, and when it participates.
  * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
  *
  * Servers exchange facts, never verdicts. Each refuses the peers that contradict what it knows,
@@ -26,7 +26,7 @@ export interface Admission {
   readonly stored: StoredIdentity;
   /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
   readonly blank: Blank | null;
-  /** Why it takes no part until it restarts. */
+  /** Why it does not participate until it restarts. */
   readonly excluded: string | null;
   /** Its state machine ignores identity records, so peers of earlier releases may get them. */
   readonly isRecordHarmless: boolean;
@@ -41,19 +41,19 @@ export interface Peer extends Credentials {
 
 export interface Start extends Omit<Admission, "blank" | "excluded"> {
   /** The voters with which its directory was made, sorted, if it is one of them; else none. */
-  readonly founders: readonly ServerId[];
-  /** The fingerprint of `founders`; "" if there are none. */
-  readonly founding: string;
+  readonly bootstrapMembers: readonly ServerId[];
+  /** The fingerprint of `bootstrapMembers`; "" if there are none. */
+  readonly bootstrapHash: string;
   /** Its snapshot names it as the only member, and its log has no other configuration. */
   readonly isAlone: boolean;
 }
 
-export function started({ founders, founding, isAlone, ...start }: Start): Admission {
+export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: Start): Admission {
   const { id, stored, data } = start;
   const self = { ...start, blank: null, excluded: stored.excluded ?? null };
   if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
   if (!hasWritten(data)) {
-    const blank = { founders, founding, met: {} };
+    const blank = { bootstrapMembers, bootstrapHash, met: {} };
     return { ...self, ...afterBootstrapStep({ ...self, blank }, null) };
   }
   // An earlier release wrote its data. Alone, it needs nobody's agreement on an id.
@@ -71,7 +71,7 @@ export function introduction(
   const seen = valueFor(peers, peer);
   return {
     ...stored,
-    ...(self.blank && { founding: self.blank.founding }),
+    ...(self.blank && { founding: self.blank.bootstrapHash }),
     ...(seen && { seen }),
     isMember: role !== null,
     isVoter: role === "voter",
@@ -88,8 +88,8 @@ export function meet(
     const reason = `${before.id} takes no part: ${excluded}`;
     // An empty directory may only have met a foreign server. It can do no harm after a restart.
     const isKnown = peer.identity?.seen?.directory === before.data.directory;
-    const isLasting = before.excluded === null && (isKnown || !hasNothingToLose(before));
-    const stored = isLasting ? { ...before.stored, excluded } : before.stored;
+    const isPermanent = before.excluded === null && (isKnown || !hasNothingToLose(before));
+    const stored = isPermanent ? { ...before.stored, excluded } : before.stored;
     return { next: { ...before, stored, excluded }, refusal: { reason, isFinal: false } };
   }
   const foreign = detectForeignPeer(before, peer);
@@ -108,7 +108,7 @@ export function afterRecord(self: Admission, record: ClusterIdentity): Admission
   return cluster === self.stored.cluster ? self : { ...self, stored: { ...self.stored, cluster } };
 }
 
-/** The state after an earlier release has refused this server for good. */
+/** The state after an earlier release has refused this server permanently. */
 export function afterFinalRefusal(self: Admission, why: string): Admission {
   // Such a peer trusts the first directory that it sees, so its refusal excludes only a server
   // without data.
@@ -147,7 +147,7 @@ function hasNothingToLose({ data, stored }: Admission): boolean {
 /** Why the peer's credentials exclude this server; null if they do not. */
 function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   const { id, data, stored, blank } = self;
-  const { cluster, seen, backup, founding, isVoter } = peer.identity ?? {};
+  const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity ?? {};
   const floor = seen?.run === data.run ? data.writes : data.found;
   const rollback = detectRollback(id, seen, data.directory, floor);
   if (rollback !== null) return rollback;
@@ -160,9 +160,9 @@ function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   if (incarnation !== undefined && isOwnCluster) return otherDirectory(id);
   // A voter of a running cluster may have voted before. Any other server can wait to be added.
   const mayHaveVoted = peer.identity
-    ? founding === undefined && isVoter
+    ? peerHash === undefined && isVoter
     : (peer.data?.found ?? 0) > 1;
-  if (!mayHaveVoted || blank?.founders.includes(peer.id) !== true) return null;
+  if (!mayHaveVoted || blank?.bootstrapMembers.includes(peer.id) !== true) return null;
   const advice = `start it with its data directory; if it has none, ${replace(id)}, with --join`;
   return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
 }
@@ -176,10 +176,12 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
     return `${peer.id} runs a release that cannot apply the log of ${id}: upgrade it`;
   }
   if (blank !== null) {
-    const differ = blank.founding && identity.founding && blank.founding !== identity.founding;
+    const differ =
+      blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
     if (!differ) return null;
-    const advice = "delete their data directories, and give all founders the same --members";
-    return `${peer.id} and ${id} were started with different founders: ${advice}`;
+    const advice =
+      "delete their data directories, and give all bootstrap members the same --members";
+    return `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
   }
   if (identity.founding !== undefined) return null;
   if (identity.backup !== stored.backup) {

@@ -1,14 +1,14 @@
 /**
- * The bootstrap: how a blank server (one with an empty directory) gets its cluster. The founders
- * are the voters of the bootstrap configuration.
+ * The bootstrap: how a blank server (one with an empty directory) gets its cluster. The bootstrap
+ * members are the voters of the bootstrap configuration.
  *
- * Founders run a two-phase commit. The first by name coordinates, and proposes the name of its run
- * as the cluster id. Each other founder durably promises to accept no other id from a coordinator.
- * With all promises, the coordinator binds the founders' incarnations. It needs every founder,
- * because a majority may be blank only for lack of their disks.
+ * Bootstrap members run a two-phase commit. The first by name coordinates, and proposes the name of
+ * its run as the cluster id. Each other bootstrap member durably promises to accept no other id
+ * from a coordinator. With all promises, the coordinator binds the bootstrap members' incarnations.
+ * It needs every bootstrap member, because a majority may be blank only for lack of their disks.
  *
- * A server that is no founder joins the cluster of the first peer that has it as a member. So does
- * a founder that finds a running cluster, which has never known it.
+ * A server that is no bootstrap member joins the cluster of the first peer that has it as a member.
+ * So does a bootstrap member that finds a running cluster, which has never known it.
  */
 import type { ServerId } from "../../kernel/index.ts";
 import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } from "./identity.ts";
@@ -16,22 +16,24 @@ import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } fr
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {
   /** Sorted. Empty if this server waits to be added. */
-  readonly founders: readonly ServerId[];
-  readonly founding: string;
-  readonly met: Readonly<Record<ServerId, Founder>>;
-  /** It was to be a founder, but another founder belongs to a cluster without it. */
+  readonly bootstrapMembers: readonly ServerId[];
+  readonly bootstrapHash: string;
+  readonly met: Readonly<Record<ServerId, BootstrapPeer>>;
+  /**
+   * It was to be a bootstrap member, but another bootstrap member belongs to a cluster without it.
+   */
   readonly isTooLate?: boolean;
 }
 
-/** Another founder, as it was last met. */
-interface Founder {
+/** Another bootstrap member, as it was last met. */
+interface BootstrapPeer {
   readonly data?: DataIdentity;
   /**
-   * - `blank`: it has the same founders. `promised`: it has also promised this run's id.
+   * - `blank`: it has the same bootstrap members. `promised`: it has also promised this run's id.
    * - `earlier`: it runs an earlier release, which chooses no id.
    */
   readonly phase: "blank" | "promised" | "earlier" | "none";
-  /** It takes this server for a founder of a cluster without an id. */
+  /** It takes this server for a bootstrap member of a cluster without an id. */
   readonly hasWelcomed: boolean;
 }
 
@@ -49,37 +51,40 @@ type Outcome = { readonly stored: StoredIdentity; readonly blank: Blank | null }
 export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   const { stored, blank } = self;
   if (peer === null) return decided(self);
-  if (blank.founders.length === 0) return joined(self, peer);
-  if (!blank.founders.includes(peer.id)) return { stored, blank };
-  const { cluster, isPartial, founding, seen } = peer.identity ?? {};
-  const isCoordinator = peer.id === blank.founders[0];
+  if (blank.bootstrapMembers.length === 0) return joined(self, peer);
+  if (!blank.bootstrapMembers.includes(peer.id)) return { stored, blank };
+  const { cluster, isPartial, founding: peerHash, seen } = peer.identity ?? {};
+  const isCoordinator = peer.id === blank.bootstrapMembers[0];
   if (cluster !== undefined && !isPartial) {
     const names = (id: ServerId, data?: DataIdentity): boolean =>
       valueFor(cluster.incarnations, id) === data?.directory;
-    // A coordinator that was replaced may have decided in vain. Any other founder kept a promise.
+    // A replaced coordinator's decision may be void. Any other member kept a promise.
     const isValid = !isCoordinator || cluster.id === stored.promised;
     if (isValid && names(self.id, self.data) && names(peer.id, peer.data)) {
       return { stored: { peers: stored.peers, cluster }, blank: null };
     }
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
-  if (peer.identity && founding === undefined && known === undefined) {
-    const late = { founders: [], founding: "", met: {}, isTooLate: true };
+  if (peer.identity && peerHash === undefined && known === undefined) {
+    const late = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
     return joined({ ...self, blank: late }, peer);
   }
-  const asked = isCoordinator && founding === blank.founding ? peer.data?.run : undefined;
+  const asked = isCoordinator && peerHash === blank.bootstrapHash ? peer.data?.run : undefined;
   return decided({
     ...self,
     stored: asked === undefined ? stored : withPromise(stored, asked),
-    blank: { ...blank, met: { ...blank.met, [peer.id]: founderOf(self, peer) } },
+    blank: { ...blank, met: { ...blank.met, [peer.id]: bootstrapPeerOf(self, peer) } },
   });
 }
 
-export function awaitedFounders(id: ServerId, { founders, met }: Blank): readonly ServerId[] {
-  const others = founders.filter((other) => other !== id);
+export function awaitedMembers(
+  id: ServerId,
+  { bootstrapMembers, met }: Blank,
+): readonly ServerId[] {
+  const others = bootstrapMembers.filter((other) => other !== id);
   const missing = others.filter((other) => !isReady(valueFor(met, other)));
   if (missing.length > 0) return missing;
-  return id === founders[0]
+  return id === bootstrapMembers[0]
     ? others.filter((other) => valueFor(met, other)?.phase !== "promised")
     : others.slice(0, 1);
 }
@@ -91,7 +96,7 @@ function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
   return { ...stored, promised: id, superseded: [...superseded, promised] };
 }
 
-function founderOf({ data: own, blank }: Server, peer: Peer): Founder {
+function bootstrapPeerOf({ data: own, blank }: Server, peer: Peer): BootstrapPeer {
   const { data, identity, hasWelcomed = false } = peer;
   if (identity === undefined) {
     // Its hello and its welcome come on two connections, in either order.
@@ -100,7 +105,7 @@ function founderOf({ data: own, blank }: Server, peer: Peer): Founder {
     return { ...(data && { data }), phase: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
   }
   const known = data && { data };
-  if (identity.founding === blank.founding) {
+  if (identity.founding === blank.bootstrapHash) {
     const phase = identity.promised === own.run ? "promised" : "blank";
     return { ...known, phase, hasWelcomed: false };
   }
@@ -108,23 +113,24 @@ function founderOf({ data: own, blank }: Server, peer: Peer): Founder {
   return { ...known, phase: goesOnWithoutId ? "earlier" : "none", hasWelcomed: goesOnWithoutId };
 }
 
-function isReady(founder: Founder | undefined): boolean {
-  if (founder === undefined || founder.phase === "none") return false;
-  return founder.phase !== "earlier" || founder.hasWelcomed;
+function isReady(member: BootstrapPeer | undefined): boolean {
+  if (member === undefined || member.phase === "none") return false;
+  return member.phase !== "earlier" || member.hasWelcomed;
 }
 
-/** Ends the bootstrap if all other founders have agreed. */
+/** Ends the bootstrap if all other bootstrap members have agreed. */
 function decided({ id, data, stored, blank }: Server): Outcome {
-  const others = blank.founders.filter((other) => other !== id);
+  const others = blank.bootstrapMembers.filter((other) => other !== id);
   const met = Object.entries(blank.met);
   const areAllReady = others.every((other) => isReady(valueFor(blank.met, other)));
-  if (blank.founders.length === 0 || !areAllReady) return { stored, blank };
+  if (blank.bootstrapMembers.length === 0 || !areAllReady) return { stored, blank };
   const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
   if (met.some(([, { phase }]) => phase === "earlier")) {
     // The cluster gets its id when its last server is upgraded.
     return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
   }
-  const isDecided = id === blank.founders[0] && met.every(([, it]) => it.phase === "promised");
+  const isDecided =
+    id === blank.bootstrapMembers[0] && met.every(([, it]) => it.phase === "promised");
   if (!isDecided) return { stored, blank };
   const bound = [...all, [id, data] as const].map(([name, it]) => [name, it.directory]);
   const cluster = { id: data.run, incarnations: Object.fromEntries(bound), isLogged: false };
@@ -135,8 +141,8 @@ function joined({ stored, blank }: Server, { identity, hasWelcomed }: Peer): Out
   // An earlier release connects only to servers whose addresses it was given.
   const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };
-  const { cluster, backup, founding, isMember, isPartial } = identity;
-  if (founding !== undefined || !isMember || isPartial) return { stored, blank };
+  const { cluster, backup, founding: peerHash, isMember, isPartial } = identity;
+  if (peerHash !== undefined || !isMember || isPartial) return { stored, blank };
   const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
   return { stored: { ...own, ...origin }, blank: null };
 }

@@ -14,7 +14,7 @@ import { recordCommand, recordOf } from "./record.ts";
 
 export class IdentityProposer {
   readonly #admission: AdmissionController;
-  /** The record that this leader has proposed last. One is under way at a time. */
+  /** The record that this leader has proposed last. One is in flight at a time. */
   #proposed: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
   #applied: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
 

@@ -37,7 +37,9 @@ export interface StoredIdentity {
   readonly superseded?: readonly string[];
   /** It was made to found a cluster, but was added to one: its first configuration is void. */
   readonly isAdded?: boolean;
-  /** Why this directory must never take part again. The peer that knew it may not be there then. */
+  /**
+   * Why this directory must never participate again. The peer that knew it may not be there then.
+   */
   readonly excluded?: string;
   /** The high-water mark of each peer: the most writes that it was seen with. */
   readonly peers: Readonly<Record<ServerId, DataIdentity>>;
@@ -46,7 +48,10 @@ export interface StoredIdentity {
 /** The identity that a server presents in the handshake, and again whenever it changes. */
 export interface Introduction
   extends Omit<StoredIdentity, "peers" | "superseded" | "excluded" | "isAdded"> {
-  /** Present while it is blank: the fingerprint of its founders, or "" if it waits to be added. */
+  /**
+   * Present while it is blank: the fingerprint of its bootstrap members, or "" if it waits to be
+   * added.
+   */
   readonly founding?: string;
   /** `cluster` names only the receiver's incarnation, because a handshake is short. */
   readonly isPartial?: boolean;

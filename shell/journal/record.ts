@@ -57,8 +57,10 @@ export function digestOf(state: State, effects: readonly KernelEffect[]): string
   const { role, currentTerm, votedFor, commitIndex, log } = state;
   const facts = [role.kind, currentTerm, votedFor, commitIndex];
   const ends = [baseIndex(log), lastIndex(log), lastTerm(log)];
-  const told = effects.map((it) => (it.kind === "ignored" ? { ...it, detail: undefined } : it));
-  return shortHash(JSON.stringify([told, ...facts, ...ends]));
+  const withoutDetails = effects.map((it) =>
+    it.kind === "ignored" ? { ...it, detail: undefined } : it,
+  );
+  return shortHash(JSON.stringify([withoutDetails, ...facts, ...ends]));
 }
 
 /** A line, and its hash, which the next line continues. */

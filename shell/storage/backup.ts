@@ -74,9 +74,9 @@ export async function restoreContents(
   const snapshot: Snapshot = { lastIndex, lastTerm, configuration: founding };
   withErrorContext(directory, () => {
     makeDirectory(directory, 0o700);
-    const occupant = firstDataEntry(directory);
-    if (occupant !== undefined) {
-      fail(directory, `it is not empty: it holds "${occupant}"`, "give a new directory");
+    const existing = firstDataEntry(directory);
+    if (existing !== undefined) {
+      fail(directory, `it is not empty: it holds "${existing}"`, "give a new directory");
     }
     makeDirectory(snapshotsFolder(directory), 0o700);
   });

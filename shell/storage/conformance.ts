@@ -31,7 +31,7 @@ export interface StorageCheck {
 }
 
 /** The bootstrap configuration of every storage under test. */
-export const conformanceFounding: Configuration = {
+export const conformanceConfiguration: Configuration = {
   voters: ["n1", "n2", "n3"],
   outgoingVoters: [],
   learners: ["n4"],
@@ -66,7 +66,7 @@ function put(
 
 /** Makes the writes, and compares what is durable, also after a restart. */
 async function follows(place: StoragePlace, writes: readonly PersistEffect[]): Promise<void> {
-  let expected: Durable = initialDurable(conformanceFounding);
+  let expected: Durable = initialDurable(conformanceConfiguration);
   await using(place, (storage) =>
     Effect.gen(function* () {
       deepStrictEqual(yield* storage.load, expected);
@@ -93,12 +93,16 @@ function* broken(): Generator<Uint8Array> {
   throw new Error("the machine broke");
 }
 
-const at: Snapshot = { lastIndex: 3, lastTerm: 1, configuration: conformanceFounding };
+const at: Snapshot = { lastIndex: 3, lastTerm: 1, configuration: conformanceConfiguration };
 const six = put(1, commands(1, 6, 1), { lastIndex: 6, lastTerm: 1 });
 
 const odd: readonly Entry[] = [
   { index: 1, term: 1, payload: { kind: "no-op" } },
-  { index: 2, term: 1, payload: { kind: "configuration", configuration: conformanceFounding } },
+  {
+    index: 2,
+    term: 1,
+    payload: { kind: "configuration", configuration: conformanceConfiguration },
+  },
   command(3, 1, ""),
   command(4, 1, "a\0b\n\u2028\u{1F600}\uFFFD'\"\\"),
   command(5, 1, "x".repeat(100_000)),
@@ -106,7 +110,7 @@ const odd: readonly Entry[] = [
 ];
 
 const writeCases: Readonly<Record<string, readonly PersistEffect[]>> = {
-  "a new place holds the founding configuration": [],
+  "a new storage holds the bootstrap configuration": [],
   "entries of every kind and any text come back": [
     put(2 ** 40, odd, { lastIndex: 6, lastTerm: 2 ** 40 }),
   ],
@@ -232,7 +236,7 @@ function randomCheck(newPlace: () => StoragePlace, seed: number): StorageCheck {
     name,
     run: async () => {
       const place = newPlace();
-      let expected = initialDurable(conformanceFounding);
+      let expected = initialDurable(conformanceConfiguration);
       const next = randomWrites(seed);
       for (let opening = 0; opening < 5; opening++) {
         await using(place, (storage) =>
@@ -254,7 +258,7 @@ function randomCheck(newPlace: () => StoragePlace, seed: number): StorageCheck {
 
 /**
  * All checks. `newPlace` gives a new, empty location with the bootstrap configuration
- * `conformanceFounding`.
+ * `conformanceConfiguration`.
  */
 export function storageChecks(newPlace: () => StoragePlace): readonly StorageCheck[] {
   const ofWrites = Object.entries(writeCases).map(([name, writes]) => ({

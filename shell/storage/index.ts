@@ -2,7 +2,7 @@
 
 export { readBackup, restoreBackup, saveBackup } from "./backup.ts";
 export {
-  conformanceFounding,
+  conformanceConfiguration,
   type StorageCheck,
   type StoragePlace,
   storageChecks,

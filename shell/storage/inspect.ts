@@ -120,35 +120,35 @@ function inspectSnapshots(directory: string, owner: Meta): Promise<readonly Insp
   const inspected = listSnapshots(directory).map(async (listed) => {
     const advice = "take a new snapshot, or replace this server";
     const read = loadSnapshot(directory, owner, listed, advice);
-    const fault = await read.then(
+    const error = await read.then(
       () => null,
       (error: Error) => error.message,
     );
-    return { ...listed, bytes: sizeOf(listed.path), fault };
+    return { ...listed, bytes: sizeOf(listed.path), fault: error };
   });
   return Promise.all(inspected);
 }
 
 async function inspect(database: DatabaseSync, directory: string): Promise<Inspection> {
-  const faults: string[] = [];
+  const errors: string[] = [];
   const path = databasePath(directory);
-  checked(faults, path, () => checkDatabase(database, directory));
+  checked(errors, path, () => checkDatabase(database, directory));
   // Nothing can be said of a log whose meta record cannot be read.
   const meta = withErrorContext(path, () => loadMeta(database, directory));
-  checked(faults, directory, () => checkMark(meta, directory));
-  checked(faults, directory, () => checkQuarantine(directory));
-  const identity = checked(faults, directory, () => readIdentityFile(directory));
+  checked(errors, directory, () => checkMark(meta, directory));
+  checked(errors, directory, () => checkQuarantine(directory));
+  const identity = checked(errors, directory, () => readIdentityFile(directory));
   const clusterId = identity?.cluster?.id;
-  if (identity?.excluded !== undefined) faults.push(`${directory}: ${identity.excluded}`);
-  const entries = checked(faults, path, () => loadEntries(database, directory, meta));
+  if (identity?.excluded !== undefined) errors.push(`${directory}: ${identity.excluded}`);
+  const entries = checked(errors, path, () => loadEntries(database, directory, meta));
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;
   const base = snapshotPath(directory, snapshot);
   const found = snapshots.find((it) => it.path === base);
   if (snapshot.lastIndex > 0 && found === undefined) {
-    faults.push(`${base}: the snapshot that the log begins at is missing; ${REPLACE}`);
+    errors.push(`${base}: the snapshot that the log begins at is missing; ${REPLACE}`);
   } else if (found !== undefined && found.fault !== null) {
-    faults.push(found.fault);
+    errors.push(found.fault);
   }
   const { cluster, server, currentTerm, votedFor, lastIndex, lastTerm } = meta;
   return {
@@ -159,8 +159,8 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
     writes: meta.sequence,
     logBytes: logBytesOf(directory),
     snapshots,
-    records: 1 + (entries?.length ?? 0) + snapshots.filter(({ fault }) => fault === null).length,
-    faults,
+    records: 1 + (entries?.length ?? 0) + snapshots.filter((it) => it.fault === null).length,
+    faults: errors,
   };
 }
 

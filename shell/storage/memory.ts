@@ -15,9 +15,9 @@ function nameOf({ lastIndex, lastTerm }: Snapshot): string {
   return `snapshot ${lastIndex} of term ${lastTerm}`;
 }
 
-/** A storage that begins with `founding`. It forgets snapshots from before its log. */
-export function memoryStorage(founding: Configuration): Storage["Service"] {
-  let { currentTerm, votedFor, snapshot: base } = initialDurable(founding);
+/** A storage that begins with `bootstrap`. It forgets snapshots from before its log. */
+export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
+  let { currentTerm, votedFor, snapshot: base } = initialDurable(bootstrap);
   let promise = promiseOf({});
   // Changed in place: `durableAfter` would copy the whole log at each write.
   const entries: Entry[] = [];

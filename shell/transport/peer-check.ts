@@ -6,7 +6,7 @@ import type { Receiver } from "../driver/services.ts";
 import type { Credentials, PeerRefusal } from "../identity/identity.ts";
 import type { Greeting } from "./schema.ts";
 
-/** Asks the receiver's gate. A receiver without one gets the checks of earlier releases. */
+/** Asks the receiver's `admission`. A receiver without it gets the checks of earlier releases. */
 export class PeerCheck {
   private readonly receiver: Partial<Receiver>;
   private readonly peerRegistry: Receiver["peerRegistry"];
@@ -17,9 +17,9 @@ export class PeerCheck {
   }
 
   greeting(peer: ServerId): Greeting {
-    const [{ gate, reported }, peerRegistry] = [this.receiver, this.peerRegistry];
+    const [{ admission, reported }, peerRegistry] = [this.receiver, this.peerRegistry];
     const credentials =
-      gate?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
+      admission?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
     return { ...credentials, ...(reported && { reports: true }) };
   }
 
@@ -30,33 +30,34 @@ export class PeerCheck {
 
   /** Takes a hello, or credentials that come later. */
   greeted(peer: ServerId, { data, identity }: Credentials): PeerRefusal | null {
-    const { gate } = this.receiver;
-    if (gate) return gate.meet(peer, { ...(data && { data }), ...(identity && { identity }) });
+    const { admission } = this.receiver;
+    if (admission)
+      return admission.meet(peer, { ...(data && { data }), ...(identity && { identity }) });
     const reason = data && this.peerRegistry?.meet(peer, data);
     return reason ? { reason, isFinal: true } : null;
   }
 
   /** Takes a welcome. Returns why the connection must not be used, or null. */
   welcomed(peer: ServerId, welcome: Credentials): string | null {
-    const { gate, welcomed } = this.receiver;
-    if (gate) return gate.meet(peer, welcome, true)?.reason ?? null;
+    const { admission, welcomed } = this.receiver;
+    if (admission) return admission.meet(peer, welcome, true)?.reason ?? null;
     welcomed?.(peer);
     return null;
   }
 
-  /** Takes a refusal. Its credentials may show that this server must not take part. */
+  /** Takes a refusal. Its credentials may show that this server must not participate. */
   refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
-    const { gate, outcast } = this.receiver;
-    if (gate && presented.identity) gate.meet(peer, presented);
-    else if (finalReason !== null) (gate?.refusedForGood ?? outcast)?.(finalReason);
+    const [{ admission }, onExcluded] = [this.receiver, memberOf(this.receiver, "onExcluded")];
+    if (admission && presented.identity) admission.meet(peer, presented);
+    else if (finalReason !== null) (admission?.refusedPermanently ?? onExcluded)?.(finalReason);
   }
 
   admits(peer: ServerId, presented: Credentials): boolean {
-    return this.receiver.gate?.admits(peer, presented) ?? true;
+    return this.receiver.admission?.admits(peer, presented) ?? true;
   }
 
   /** The credentials to send between messages; null if there are none. */
   credentials(peer: ServerId): Credentials | null {
-    return this.receiver.gate?.credentials(peer, false) ?? null;
+    return this.receiver.admission?.credentials(peer, false) ?? null;
   }
 }

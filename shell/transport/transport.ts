@@ -132,7 +132,7 @@ class TcpTransport {
     );
     const address = server.address() as AddressInfo;
     this.running = { receiver, inbound, server, address, fork };
-    receiver.gate?.watch(() => {
+    receiver.admission?.watch(() => {
       inbound.recheck();
       for (const [outbound] of this.outbound.values()) outbound.introduce();
     });

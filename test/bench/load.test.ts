@@ -49,7 +49,7 @@ withWrk("every request is a put of the value to one of the keys", async () => {
 
 withWrk("what is refused counts as an error, and not as done", async () => {
   const { point, seen } = await load(2);
-  // A few are under way when the second is over.
+  // A few are in flight when the second is over.
   expect(point.errors).toBeGreaterThanOrEqual(Math.floor(seen.length / 2) - 4);
   expect(point.errors).toBeGreaterThan(0);
   expect(point.perSecond).toBeLessThan(seen.length * 0.6 + 4);

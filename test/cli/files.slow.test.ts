@@ -1,7 +1,7 @@
 /** The commands on files as people have them: saved by any editor, too deep, long, or old. */
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { SAVED } from "../text/saved.ts";
+import { ENCODINGS } from "../text/encodings.ts";
 import { file, quorate } from "./run.ts";
 
 const moduleWith = (init: string) =>
@@ -14,7 +14,7 @@ function check(module: string | Buffer, config: string | Buffer) {
   return quorate(["tla", "check", file("M.tla"), "--quiet"]);
 }
 
-it.each(SAVED)("a module and its configuration in %s show their violation", async (_, save) => {
+it.each(ENCODINGS)("a module and its configuration in %s show their violation", async (_, save) => {
   const ran = await check(save(moduleWith("n = 1")), save(CONFIG));
   expect(ran).toMatchObject({ code: 1, stdout: expect.stringContaining("Low") });
 });
@@ -82,11 +82,11 @@ it.each([
   ["2\nproperty none\nkernel 1", 0, "is of kernel revision 1"],
   ["2\nproperty Election Safety\nkernel 1", 2, "nothing is violated"],
   ["2\nproperty none\nkernel x", 2, 'expected "kernel NUMBER"'],
-])("trace %j with other digests ends with %i: %s", async (head, code, said) => {
+])("trace %j with other digests ends with %i: %s", async (head, code, output) => {
   const path = file("old.trace", `quorate trace ${head}\ntimeout n1 = 0123456789ab\n`);
   expect(await quorate(["replay", path])).toMatchObject({
     code,
-    stderr: expect.stringContaining(said),
+    stderr: expect.stringContaining(output),
   });
 });
 

@@ -11,14 +11,14 @@ import { main } from "../../cli/run.ts";
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
 
 /** What a command printed and answered. */
-export interface Ran {
+export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** How to run it: with a module loaded first, in an environment, until it says something. */
-export interface How {
+export interface RunOptions {
   readonly preload?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Sent when the first line of progress appears. */
@@ -32,24 +32,27 @@ let last: Promise<unknown> = Promise.resolve();
  * `quorate ARGS`, to its end. It runs in this process, because to start one and load everything
  * takes a second; with `how`, it gets one of its own.
  */
-export async function quorate(args: readonly string[], how: How = {}): Promise<Ran> {
-  if (Object.keys(how).length > 0) return quorateApart(args, how);
+export async function quorate(
+  args: readonly string[],
+  how: RunOptions = {},
+): Promise<CommandResult> {
+  if (Object.keys(how).length > 0) return quorateProcess(args, how);
   const run = last.then(() => quorateHere(args));
   last = run.catch(() => {});
   return run;
 }
 
-async function quorateHere(args: readonly string[]): Promise<Ran> {
+async function quorateHere(args: readonly string[]): Promise<CommandResult> {
   const { stdout, stderr } = process;
-  const [printed, complained] = [new Printed(), new Printed()];
+  const [printed, errors] = [new Printed(), new Printed()];
   const show = (out: Writable, errors: Writable): void => {
     Object.defineProperty(process, "stdout", { value: out, configurable: true });
     Object.defineProperty(process, "stderr", { value: errors, configurable: true });
   };
-  show(printed, complained);
+  show(printed, errors);
   try {
     await main(args);
-    const stderr = withoutProgress(complained.text);
+    const stderr = withoutProgress(errors.text);
     return { code: Number(process.exitCode ?? 0), stdout: printed.text, stderr };
   } finally {
     process.exitCode = undefined;
@@ -73,7 +76,10 @@ class Printed extends Writable {
 }
 
 /** `quorate ARGS` as a user runs it: a process of its own. */
-export async function quorateApart(args: readonly string[], how: How = {}): Promise<Ran> {
+export async function quorateProcess(
+  args: readonly string[],
+  how: RunOptions = {},
+): Promise<CommandResult> {
   const { preload, env = {}, signal } = how;
   const imports = preload === undefined ? [] : ["--import", preload];
   const child = spawn(process.execPath, [...imports, MAIN, ...args], {

@@ -1,10 +1,10 @@
 /** `quorate simulate --bug NAME` finds the bug, and repeats the run that shows it. */
 import { expect, it } from "vitest";
-import { quorate, quorateApart } from "./run.ts";
+import { quorate, quorateProcess } from "./run.ts";
 
 it("a kernel with a seeded bug fails, and the printed command shows the same run", async () => {
   const bug = ["--bug", "log-not-written"];
-  const { code, stdout } = await quorateApart([
+  const { code, stdout } = await quorateProcess([
     "simulate",
     "--minutes",
     "0.0001",

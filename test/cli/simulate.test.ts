@@ -1,12 +1,12 @@
 /** `quorate simulate` from its flags to its exit code. */
 import { expect, it } from "vitest";
-import { quorate, quorateApart } from "./run.ts";
+import { quorate, quorateProcess } from "./run.ts";
 
 // Long enough for one block of runs in each process.
 const SHORT = ["--minutes", "0.0001", "--seed", "1"];
 
 it("a simulation of the real kernel finds nothing, and counts the faults", async () => {
-  const { code, stdout, stderr } = await quorateApart(["simulate", ...SHORT, "--json"]);
+  const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, "--json"]);
   expect([code, stderr]).toEqual([0, ""]);
   const { found, runs, counts } = JSON.parse(stdout);
   expect(found).toBeNull();

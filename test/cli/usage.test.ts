@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { moduleOf, quorate, quorateApart } from "./run.ts";
+import { moduleOf, quorate, quorateProcess } from "./run.ts";
 
 describe("help and version", () => {
   it.each([
@@ -92,11 +92,11 @@ describe("what is asked wrongly of a cluster", () => {
       /^quorate get: --ca: package.json: it is not a certificate in PEM: expected -----BEGIN CERTIFICATE---/,
     ],
     [["cluster", "--data-dir", "/dev/null/x"], /^quorate cluster: --data-dir: ENOTDIR: .*\n$/],
-  ])("%j is refused with what is expected", async (args, said) => {
+  ])("%j is refused with what is expected", async (args, output) => {
     const { code, stderr } = await quorate(args);
     expect(code).toBe(2);
-    if (typeof said === "string") expect(stderr).toBe(said);
-    else expect(stderr).toMatch(said);
+    if (typeof output === "string") expect(stderr).toBe(output);
+    else expect(stderr).toMatch(output);
   });
 });
 
@@ -109,7 +109,7 @@ describe("for programs and shells", () => {
   });
 
   it.each(["bash", "zsh", "fish"])("completes its subcommands and flags in %s", async (shell) => {
-    const { code, stdout } = await quorateApart(["--completions", shell]);
+    const { code, stdout } = await quorateProcess(["--completions", shell]);
     expect(code).toBe(0);
     for (const word of ["members", "transfer", "endpoints", "data-dir", "max-states"]) {
       expect(stdout).toContain(word);

@@ -9,13 +9,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
-import type { Ran } from "../cli/run.ts";
+import type { CommandResult } from "../cli/run.ts";
 
 export { freePort } from "../tools/free-port.ts";
 
 export interface Checkout {
   readonly root: string;
-  readonly run: (args: readonly string[]) => Promise<Ran>;
+  readonly run: (args: readonly string[]) => Promise<CommandResult>;
 }
 
 function launch(root: string, args: readonly string[]) {

@@ -6,7 +6,7 @@ import { afterEach, expect, it } from "vitest";
 import { quorate } from "../cli/run.ts";
 import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
-import { cleanUp, newFolder, place } from "../service/running.ts";
+import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
 import { cloneAndBuild } from "./clone.ts";
 import { RELEASES } from "./releases.ts";
 
@@ -23,7 +23,7 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and gets an id", asyn
   const [root, folder] = [newFolder(), newFolder()];
   cloneAndBuild(release, root);
   const earlier = [join(root, "dist/cli/main.js")];
-  const places = await Promise.all([...IDS, "n4"].map(place));
+  const places = await Promise.all([...IDS, "n4"].map(freeAddress));
   const urls = places.map(({ client }) => client);
   const items = places.map(({ peer, client }, at) => `n${at + 1}=${peer}@${client}`);
   const urlOf = (id: string): string => urls[Number(id.slice(1)) - 1]!;

@@ -58,10 +58,10 @@ describe("a cluster from the command line", () => {
     expect(await ask("transfer", other)).toEqual([0, `${other} leads\n`]);
     expect((await ask("members"))[1]).toMatch(/n3 +voter/);
     expect((await ask("members", "promote", "n9"))[0]).toBe(4);
-    const said = (why: string): string => `quorate transfer: ${why}\n`;
-    expect(await ask("transfer", "n9")).toEqual([4, said("n9 is not a member (not-a-voter)")]);
+    const output = (why: string): string => `quorate transfer: ${why}\n`;
+    expect(await ask("transfer", "n9")).toEqual([4, output("n9 is not a member (not-a-voter)")]);
     expect((await ask("transfer", other))[1]).toBe(
-      said(`${other} is the leader already (already-leader)`),
+      output(`${other} is the leader already (already-leader)`),
     );
     expect((await ask("snapshot"))[1]).toMatch(/^a snapshot up to entry \d+ of term \d+\n$/);
     const file = join(cluster.directory, "backup");

@@ -32,7 +32,7 @@ describe("quorate cluster", () => {
     await servers.crash(IDS.find((id) => id !== second) as string);
     await load.progress(20);
 
-    // A leader that stands still must not answer from the past when it goes on.
+    // A leader that is paused must not answer from the past when it goes on.
     const third = await leaderOf(servers.urls);
     const others = servers.urls.filter((_, at) => IDS[at] !== third);
     servers.signal(third, "SIGSTOP");

@@ -62,7 +62,7 @@ export class Load {
   readonly #clients: readonly Promise<void>[];
   #isStopping = false;
   #pause: Promise<void> | null = null;
-  #underWay = 0;
+  #inFlight = 0;
   #processes = 0;
   #leader = 0;
   /** Names of keys begin with this. Few operations on each key make a history easy to check. */
@@ -95,12 +95,12 @@ export class Load {
     });
   }
 
-  /** Does `work` while no client has a request under way. */
+  /** Does `work` while no client has a request in flight. */
   async pausedFor<T>(work: () => Promise<T>): Promise<T> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#pause = promise;
     try {
-      if (this.#underWay > 0) await this.until(() => this.#underWay === 0);
+      if (this.#inFlight > 0) await this.until(() => this.#inFlight === 0);
       return await work();
     } finally {
       this.#pause = null;
@@ -140,7 +140,7 @@ export class Load {
     let process = ++this.#processes;
     for (let turn = 0; !this.#isStopping; turn++) {
       while (this.#pause !== null) await this.#pause;
-      this.#underWay++;
+      this.#inFlight++;
       const key = `${this.prefix}${(client + turn) % 3}`;
       const isPut = turn % 2 === 0;
       const value = `${client}.${turn}`;
@@ -161,7 +161,7 @@ export class Load {
       // After an unknown outcome the client continues as a new process of the history.
       if (outcome === "info") process = ++this.#processes;
       if (outcome === "ok") this.succeeded++;
-      this.#underWay--;
+      this.#inFlight--;
       this.answers.push({ url, invoked, outcome });
       for (const look of this.#waiting) look();
       const rest = outcome === "ok" ? restMs : retryMs;

@@ -19,13 +19,13 @@ afterEach(() => {
 });
 
 /** Why this machine gives no network namespaces; null where it does. */
-function namespacesFault(): string | null {
+function namespacesError(): string | null {
   const [program = "", ...words] = [...UNSHARE, process.execPath, SCENARIO, "probe"];
   const { status, error, stderr } = spawnSync(program, words, { env, encoding: "utf8" });
   return status === 0 ? null : (error?.message ?? stderr.trim());
 }
 
-const fault = namespacesFault();
+const fault = namespacesError();
 if (fault !== null) {
   console.warn(`No network namespaces, so the network is cut by proxies instead: ${fault}`);
 }

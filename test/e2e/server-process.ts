@@ -15,7 +15,7 @@ export function serve(
 }
 
 /** How a server ended. */
-export interface Ending {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -26,8 +26,8 @@ export class ServerProcess {
   /** The lines that it has printed. */
   readonly said: string[] = [];
   /** Completes when it serves, or has ended before. */
-  readonly begun: Promise<"serves" | Ending>;
-  readonly ended: Promise<Ending>;
+  readonly begun: Promise<"serves" | ExitStatus>;
+  readonly ended: Promise<ExitStatus>;
 
   /** Runs a command that starts a server: see `serve`. */
   constructor(words: readonly string[]) {
@@ -50,7 +50,7 @@ export class ServerProcess {
   }
 
   /** Sends a signal and waits for the end. */
-  async end(signal: "SIGTERM" | "SIGKILL"): Promise<Ending> {
+  async end(signal: "SIGTERM" | "SIGKILL"): Promise<ExitStatus> {
     this.child.kill(signal);
     return this.ended;
   }

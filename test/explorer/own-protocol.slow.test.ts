@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { file } from "../cli/run.ts";
-import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
+import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
@@ -20,7 +20,7 @@ it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", as
   const browser = await launchChromium();
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(PATIENCE);
+  page.setDefaultTimeout(PAGE_TIMEOUT_MS);
   await page.goto(/http:\S+/.exec(String(line))?.[0] ?? "");
   await page.getByRole("button", { name: "Check every interleaving" }).click();
   expect(await page.getByText(/Every property|failed/).textContent()).toMatch(

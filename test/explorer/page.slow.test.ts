@@ -12,7 +12,7 @@ import { chapters } from "../../explorer/model/stories.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
-import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
+import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 
 const MOST_BYTES = 300_000;
 
@@ -37,7 +37,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   /** A page of its own, as another user would see it. */
   async function visit(end: string, url = address): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
-    context.setDefaultTimeout(PATIENCE);
+    context.setDefaultTimeout(PAGE_TIMEOUT_MS);
     const page = await context.newPage();
     page.on("pageerror", (error) => errors.push(error.message));
     page.on("console", (line) => line.type() === "error" && errors.push(line.text()));

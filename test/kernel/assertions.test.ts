@@ -9,7 +9,7 @@ import { candidateOf, leaderOf, minimumElectionTimeout, server } from "./build.t
 
 const follower = server({ currentTerm: 1 });
 const leader = leaderOf(3);
-const unfaithful = { ...candidateOf(2), votedFor: "n2" };
+const votedForOther = { ...candidateOf(2), votedFor: "n2" };
 
 const calls = [
   ["only a leader has a leader's state", follower, "updateLeader(t, {})"],
@@ -21,7 +21,7 @@ const calls = [
   ["a leader does not campaign", leader, "startElection(t, false)"],
   [
     "a leader voted for itself",
-    unfaithful,
+    votedForOther,
     `handleRequestVoteResponse(t, { voteGranted: true, from: "n2" })`,
   ],
   ["only a leader sends heartbeats", follower, "sendHeartbeats(t)"],

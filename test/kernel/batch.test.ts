@@ -59,7 +59,7 @@ describe("a batch", () => {
     );
   });
 
-  const handingOver = happens(leader, { kind: "transfer-leadership", to: "n2" }).state;
+  const transferring = happens(leader, { kind: "transfer-leadership", to: "n2" }).state;
   it.each([
     ["malformed", leader, []],
     ["malformed", leader, "ab"],
@@ -67,7 +67,7 @@ describe("a batch", () => {
     ["malformed", leader, ["a", 1]],
     ["malformed", leader, new Array(2)],
     ["not-leader", server(), ["a"]],
-    ["transferring", handingOver, ["a"]],
+    ["transferring", transferring, ["a"]],
     ["too-large", leader, ["a", "long"]],
     ["overloaded", leader, ["abc", "abc"]],
   ])("is rejected as a whole: %s (%#)", (reason, state, commands) => {

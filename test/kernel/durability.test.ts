@@ -33,7 +33,7 @@ import {
   receive,
   server,
 } from "./build.ts";
-import { boot, run, scenario, type Taken } from "./random.ts";
+import { boot, type ObservedStep, run, scenario } from "./random.ts";
 
 function written(term: number, index: number, lastTerm: number): Event {
   return { kind: "persisted", currentTerm: term, lastIndex: index, lastTerm };
@@ -159,7 +159,7 @@ const PROMISES: readonly Message["kind"][] = [
   "heartbeat-response",
 ];
 
-function checkWrites({ before, result }: Taken): void {
+function checkWrites({ before, result }: ObservedStep): void {
   const { state, effects } = result;
   const changed =
     before.currentTerm !== state.currentTerm ||
@@ -175,7 +175,7 @@ function endOf({ snapshot, entries }: Durable): number {
   return snapshot.lastIndex + entries.length;
 }
 
-function checkReplay({ host }: Taken): void {
+function checkReplay({ host }: ObservedStep): void {
   const { state, durable, writes } = host;
   const all = writes.reduce(durableAfter, durable);
   expect(all).toEqual({
@@ -190,7 +190,7 @@ function checkReplay({ host }: Taken): void {
   });
 }
 
-function checkPromises({ result, host }: Taken): void {
+function checkPromises({ result, host }: ObservedStep): void {
   const all = host.writes.reduce(durableAfter, host.durable);
   for (const { message: it, early } of result.effects.filter(isSend)) {
     if (PROMISES.includes(it.kind)) expect([it.kind, early]).toEqual([it.kind, false]);
@@ -204,7 +204,7 @@ function checkPromises({ result, host }: Taken): void {
   }
 }
 
-function checkLeader({ before, host }: Taken): void {
+function checkLeader({ before, host }: ObservedStep): void {
   const { role, currentTerm } = host.state;
   if (role.kind !== "leader") return;
   // It counts no entry of its own that a crash could take.
@@ -218,7 +218,7 @@ function checkLeader({ before, host }: Taken): void {
 }
 
 describe("in random runs with crashes and slow disks", () => {
-  const holds = (check: (taken: Taken) => void) =>
+  const holds = (check: (taken: ObservedStep) => void) =>
     fc.assert(
       fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
@@ -247,7 +247,7 @@ describe("in random runs with crashes and slow disks", () => {
 describe("the random runs cover the rules", () => {
   it("random runs elect, append, truncate, commit and step down", () => {
     const seen = new Set<string>();
-    const note = ({ before, result }: Taken): void => {
+    const note = ({ before, result }: ObservedStep): void => {
       const { state, effects } = result;
       if (before.role.kind !== state.role.kind)
         seen.add(`${before.role.kind} -> ${state.role.kind}`);

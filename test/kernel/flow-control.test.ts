@@ -242,9 +242,9 @@ describe("a connection breaks", () => {
   });
 
   it("the broken connection of an unknown peer is ignored", () => {
-    const stranger = happens(piped, { kind: "peer-unreachable", peer: "n9" });
-    expect(ignoredFor(stranger)).toEqual(["unknown-peer"]);
-    expect(stranger.state).toBe(piped);
+    const nonMember = happens(piped, { kind: "peer-unreachable", peer: "n9" });
+    expect(ignoredFor(nonMember)).toEqual(["unknown-peer"]);
+    expect(nonMember.state).toBe(piped);
     expect(ignoredFor(happens(server(), unreachable))).toEqual(["unknown-peer"]);
   });
 });

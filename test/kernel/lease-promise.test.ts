@@ -9,7 +9,7 @@ import {
   names,
   propose,
 } from "./build.ts";
-import { Wire } from "./wire.ts";
+import { Wire } from "./delayed-network.ts";
 
 const LOST = Number.POSITIVE_INFINITY;
 const leases = { leaseReads: true, minimumElectionTimeout: 900 };

@@ -34,13 +34,15 @@ import {
   server,
 } from "./build.ts";
 
-/** What an operator asks for. Whether the leader may refuse it for lack of answers is told below. */
+/**
+ * What an operator asks for. Whether the leader may refuse it for lack of answers is told below.
+ */
 function change(voters: readonly string[], learners: readonly string[] = []): Event {
   return { kind: "propose-configuration", voters, learners, force: true };
 }
 
 /** The same, unless servers that must agree are silent or lag. */
-function carefully(voters: readonly string[], learners: readonly string[] = []): Event {
+function unforcedChange(voters: readonly string[], learners: readonly string[] = []): Event {
   return { kind: "propose-configuration", voters, learners };
 }
 
@@ -166,7 +168,7 @@ describe("a change is refused", () => {
     [
       "a learner lacks committed entries (§4.2.1)",
       acknowledgedBy(behind, ["n2"]),
-      carefully(n123),
+      unforcedChange(n123),
       "not-caught-up",
     ],
   ] as const)("a membership change is rejected: %s", (_, state, event, reason) => {
@@ -199,7 +201,7 @@ describe("a change is refused", () => {
   });
 
   it("a change is malformed if its force is neither true nor false", () => {
-    const event = { ...carefully(n124), force: "yes" } as unknown as Event;
+    const event = { ...unforcedChange(n124), force: "yes" } as unknown as Event;
     expect(reasonOf(happens(ready(3), event))).toBe("malformed");
   });
 });
@@ -208,18 +210,18 @@ describe("promotion and demotion (§4.2.1)", () => {
   const learning = ready(cluster(2, { learners: ["n3"] }));
 
   it("a learner with all committed entries becomes a voter (§4.2.1)", () => {
-    const { state } = happens(learning, carefully(n123));
+    const { state } = happens(learning, unforcedChange(n123));
     expect(configurationOf(state)).toEqual(joint(["n1", "n2"], n123));
   });
 
   it("a learner that only lacks uncommitted entries becomes a voter", () => {
     const proposed = happens(learning, propose("x")).state;
-    expect(reasonOf(happens(proposed, carefully(n123)))).toBeUndefined();
+    expect(reasonOf(happens(proposed, unforcedChange(n123)))).toBeUndefined();
   });
 
   it("a server that was no member becomes a voter at once only if an operator insists", () => {
     const [voters, learners] = [["n1", "n2", "n4"], ["n3"]];
-    expect(reasonOf(happens(learning, carefully(voters, learners)))).toBe("silent");
+    expect(reasonOf(happens(learning, unforcedChange(voters, learners)))).toBe("silent");
     expect(reasonOf(happens(learning, change(voters, learners)))).toBeUndefined();
   });
 
@@ -256,20 +258,38 @@ describe("a change needs servers that answer, because nothing can undo it", () =
       "promote a dead learner",
       cluster(1, { learners: ["n2"] }),
       ["n2"],
-      carefully(["n1", "n2"]),
+      unforcedChange(["n1", "n2"]),
       ["n2"],
     ],
-    ["remove a live voter beside a dead one", cluster(3), ["n3"], carefully(["n1", "n3"]), ["n3"]],
-    ["add a stranger as a voter", cluster(3), [], carefully([...n123, "n9"]), ["n9"]],
-    ["add two strangers", cluster(3), ["n3"], carefully([...n123, "n8", "n9"]), ["n3", "n8", "n9"]],
+    [
+      "remove a live voter beside a dead one",
+      cluster(3),
+      ["n3"],
+      unforcedChange(["n1", "n3"]),
+      ["n3"],
+    ],
+    ["add a stranger as a voter", cluster(3), [], unforcedChange([...n123, "n9"]), ["n9"]],
+    [
+      "add two strangers",
+      cluster(3),
+      ["n3"],
+      unforcedChange([...n123, "n8", "n9"]),
+      ["n3", "n8", "n9"],
+    ],
     [
       "replace two by dead learners",
       threeAndTwo,
       ["n4", "n5"],
-      carefully(["n1", "n4", "n5"]),
+      unforcedChange(["n1", "n4", "n5"]),
       ["n4", "n5"],
     ],
-    ["remove itself and leave a dead voter", cluster(3), ["n3"], carefully(["n2", "n3"]), ["n3"]],
+    [
+      "remove itself and leave a dead voter",
+      cluster(3),
+      ["n3"],
+      unforcedChange(["n2", "n3"]),
+      ["n3"],
+    ],
   ])("a leader refuses to %s, and says who is silent", (_, bootstrap, silent, event, named) => {
     const state = silenced(bootstrap, silent);
     const result = happens(state, event);
@@ -279,23 +299,23 @@ describe("a change needs servers that answer, because nothing can undo it", () =
   });
 
   it.each<[string, Configuration, string[], Event]>([
-    ["remove a dead voter", cluster(3), ["n3"], carefully(["n1", "n2"])],
-    ["replace a dead voter by a learner", threeAndTwo, ["n3"], carefully(n124, ["n5"])],
-    ["remove a dead learner", threeAndTwo, ["n5"], carefully(n123, ["n4"])],
-    ["add a learner that nobody has seen", cluster(3), ["n3"], carefully(n123, ["n9"])],
+    ["remove a dead voter", cluster(3), ["n3"], unforcedChange(["n1", "n2"])],
+    ["replace a dead voter by a learner", threeAndTwo, ["n3"], unforcedChange(n124, ["n5"])],
+    ["remove a dead learner", threeAndTwo, ["n5"], unforcedChange(n123, ["n4"])],
+    ["add a learner that nobody has seen", cluster(3), ["n3"], unforcedChange(n123, ["n9"])],
   ])("a leader agrees to %s", (_, bootstrap, silent, event) => {
     expect(reasonOf(happens(silenced(bootstrap, silent), event))).toBeUndefined();
   });
 
   it("a server that answered before the last election timeout counts as alive", () => {
     const state = happens(ready(cluster(2, { learners: ["n3"] })), electionTimeout).state;
-    expect(reasonOf(happens(state, carefully(n123)))).toBeUndefined();
+    expect(reasonOf(happens(state, unforcedChange(n123)))).toBeUndefined();
   });
 
   it("a new leader counts nobody that has not answered in its term", () => {
     const leader = acknowledgedBy(leaderOf(3), ["n2"]);
-    expect(reasonOf(happens(leader, carefully(["n1", "n3"])))).toBe("silent");
-    expect(reasonOf(happens(leader, carefully(["n1", "n2"])))).toBeUndefined();
+    expect(reasonOf(happens(leader, unforcedChange(["n1", "n3"])))).toBe("silent");
+    expect(reasonOf(happens(leader, unforcedChange(["n1", "n2"])))).toBeUndefined();
   });
 });
 
@@ -419,7 +439,7 @@ describe("a change that an earlier leader began", () => {
 });
 
 describe("a server that lags behind several configurations", () => {
-  const stranger = server({ bootstrap: noConfiguration });
+  const nonMember = server({ bootstrap: noConfiguration });
   const two = joint(["n2"], ["n2", "n3"]);
   const three = joint(["n2", "n3"], n123);
   const entries = [
@@ -430,13 +450,13 @@ describe("a server that lags behind several configurations", () => {
   ];
 
   it("a server follows a leader that it does not know as a member (§4.1)", () => {
-    const result = receive(stranger, message("append-entries-request", { entries }));
+    const result = receive(nonMember, message("append-entries-request", { entries }));
     expect(result.state.leaderId).toBe("n2");
     expect(sent(result)).toMatchObject([{ kind: "append-entries-accepted", matchIndex: 4 }]);
   });
 
   it("a server uses the latest configuration in its log, whatever is committed", () => {
-    const { state } = receive(stranger, message("append-entries-request", { entries }));
+    const { state } = receive(nonMember, message("append-entries-request", { entries }));
     expect(state.commitIndex).toBe(0);
     expect(configurationOf(state)).toEqual(three);
     const shorter = { term: 2, prevLogIndex: 2, prevLogTerm: 1, entries: [command(3, 2)] };
@@ -445,13 +465,13 @@ describe("a server that lags behind several configurations", () => {
   });
 
   it("a server that knows neither itself nor the candidate as a voter still votes (§4.1)", () => {
-    const result = receive(stranger, message("request-vote-request", { from: "n9" }));
+    const result = receive(nonMember, message("request-vote-request", { from: "n9" }));
     expect(sent(result)).toMatchObject([{ kind: "request-vote-response", voteGranted: true }]);
     expect(ignoredFor(happens(result.state, electionTimeout))).toEqual(["not-a-voter"]);
   });
 
   it("a server grants a pre-vote to a candidate that it does not know", () => {
-    const result = receive(stranger, message("pre-vote-request", { from: "n9" }));
+    const result = receive(nonMember, message("pre-vote-request", { from: "n9" }));
     expect(sent(result)).toMatchObject([{ kind: "pre-vote-response", voteGranted: true }]);
   });
 });

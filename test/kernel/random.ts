@@ -117,7 +117,7 @@ export interface Host {
 }
 
 /** A step as a test sees it. */
-export interface Taken {
+export interface ObservedStep {
   readonly before: State;
   readonly event: Event;
   readonly result: Result;
@@ -171,7 +171,7 @@ function eventOf(host: Host, it: Move): Event | null {
 }
 
 /** Makes the move; null where it was no step of the kernel. */
-export function make(host: Host, it: Move): { host: Host; taken: Taken | null } {
+export function make(host: Host, it: Move): { host: Host; taken: ObservedStep | null } {
   const event = eventOf(host, it);
   if (event === null) {
     const crashes = it.what === "crash";
@@ -191,8 +191,8 @@ export function make(host: Host, it: Move): { host: Host; taken: Taken | null } 
 }
 
 /** Every step of a run of `moves`. */
-export function run(start: Host, moves: readonly Move[]): readonly Taken[] {
-  const all: Taken[] = [];
+export function run(start: Host, moves: readonly Move[]): readonly ObservedStep[] {
+  const all: ObservedStep[] = [];
   let host = start;
   for (const it of moves) {
     const made = make(host, it);

@@ -391,8 +391,8 @@ describe("a message about reads that no server sends is malformed", () => {
 });
 
 it("reads are answered during a leadership transfer, and after a membership change", () => {
-  const handing = after(leader, [{ kind: "transfer-leadership", to: "n2" }, read("r1")]);
-  expect(outcomes(happens(handing, confirms("n3", "n1 r1")))).toEqual(["r1 at 1"]);
+  const transferring = after(leader, [{ kind: "transfer-leadership", to: "n2" }, read("r1")]);
+  expect(outcomes(happens(transferring, confirms("n3", "n1 r1")))).toEqual(["r1 at 1"]);
   const changed = server({ log: [configurationEntry(1, 1, cluster(5))], leaderId: "n2" });
   expect(reply(happens(changed, read("r1"))).to).toBe("n2");
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { type Effect, type Event, lastIndex, transferOf } from "../../kernel/index.ts";
 import { electionTimeout, heartbeatTimeout, names, propose } from "./build.ts";
-import { Wire } from "./wire.ts";
+import { Wire } from "./delayed-network.ts";
 
 const LOST = Number.POSITIVE_INFINITY;
 const voters = names(3);

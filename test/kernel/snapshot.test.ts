@@ -204,7 +204,7 @@ function rejection(conflictIndex: number, prevLogIndex: number): Message {
   return message("append-entries-rejected", fields);
 }
 
-/** The leader after n3 said that it has nothing: its snapshot is under way. */
+/** The leader after n3 said that it has nothing: its snapshot is in flight. */
 const asked = receive(compacted, rejection(1, 4));
 const sending = asked.state;
 
@@ -438,8 +438,8 @@ describe("a follower that lacks what the snapshot stands for takes it in place o
   });
 
   it("a server that waits to join learns the configuration from a snapshot", () => {
-    const stranger = server({ bootstrap: { voters: [], outgoingVoters: [], learners: [] } });
-    const joined = receive(stranger, install(snapshot(5, 3))).state;
+    const nonMember = server({ bootstrap: { voters: [], outgoingVoters: [], learners: [] } });
+    const joined = receive(nonMember, install(snapshot(5, 3))).state;
     expect(configurationOf(joined)).toEqual(cluster(3));
   });
 

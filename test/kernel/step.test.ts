@@ -41,11 +41,11 @@ const follower = server({ log: [1, 1], currentTerm: 3 });
 const following = server({ currentTerm: 3, leaderId: "n3", leaderContact: true });
 const asked = happens(server(), electionTimeout).state;
 const open = acknowledgedBy(leaderOf(2), ["n2"]);
-const stranger = server({ bootstrap: cluster(3, { voters: ["n2", "n3"] }) });
+const nonMember = server({ bootstrap: cluster(3, { voters: ["n2", "n3"] }) });
 const withLearner = acknowledgedBy(leaderOf(cluster(2, { learners: ["n3"] })), ["n2"]);
 const reading = receive(leaderOf(3), message("read-index-request")).state;
 const waiting = happens(following, { kind: "read", read: "r1" }).state;
-const handingOver = happens(open, { kind: "transfer-leadership", to: "n2" }).state;
+const transferring = happens(open, { kind: "transfer-leadership", to: "n2" }).state;
 const compacted = happens(open, { kind: "snapshot-taken", lastIndex: 1 }).state;
 /** n2 lost what it had acknowledged to nobody: it needs what is in the snapshot now. */
 const sendingSnapshot = after(
@@ -66,7 +66,7 @@ const SITUATIONS: Readonly<Record<IgnoreReason, readonly [State, Event]>> = {
   "stale-term": [follower, arrival(message("heartbeat-request", { term: 2 }))],
   "impossible-term": [asked, arrival(message("pre-vote-response", { term: 2 }))],
   "leader-contact": [following, arrival(message("request-vote-request", { term: 4 }))],
-  "not-a-voter": [stranger, electionTimeout],
+  "not-a-voter": [nonMember, electionTimeout],
   "not-leader": [follower, heartbeatTimeout],
   "not-campaigning": [follower, arrival(message("request-vote-response", { term: 3 }))],
   "vote-refused": [
@@ -115,7 +115,7 @@ const REJECTIONS: Readonly<Record<RejectReason, readonly [State, Event]>> = {
   malformed: [open, { kind: "propose", command: 7 as unknown as string }],
   "too-large": [open, propose("x".repeat(9))],
   overloaded: [happens(open, propose("four")).state, propose("five")],
-  transferring: [handingOver, propose("x")],
+  transferring: [transferring, propose("x")],
   "not-ready": [leaderOf(2), change(["n1", "n2", "n3"])],
   "change-in-progress": [happens(open, change(["n1"])).state, change(["n1", "n2"])],
   unchanged: [open, change(["n1", "n2"])],
@@ -125,9 +125,9 @@ const REJECTIONS: Readonly<Record<RejectReason, readonly [State, Event]>> = {
     change(["n1", "n2", "n3"]),
   ],
   "already-leader": [open, { kind: "campaign" }],
-  "not-a-voter": [stranger, { kind: "campaign" }],
+  "not-a-voter": [nonMember, { kind: "campaign" }],
   "leader-contact": [following, { kind: "campaign" }],
-  "timed-out": [handingOver, electionTimeout],
+  "timed-out": [transferring, electionTimeout],
   "leader-lost": [waiting, arrival(message("heartbeat-request", { from: "n2", term: 4 }))],
   repeated: [waiting, { kind: "read", read: "r1" }],
 };
@@ -189,7 +189,7 @@ const STATES: readonly (readonly [string, State])[] = [
   ["a candidate", candidateOf(3)],
   ["a leader", leaderOf(3, { log: [1, 1] })],
   ["a leader with an open pipeline", open],
-  ["a server that was never a member", stranger],
+  ["a server that was never a member", nonMember],
 ];
 
 const someState = fc.constantFrom(...STATES.map(([, state]) => deepFreeze(state)));

@@ -20,8 +20,8 @@ function namesACampaign(it: Message): boolean {
   return it.kind === "pre-vote-request" || (it.kind === "pre-vote-response" && it.voteGranted);
 }
 
-const carriers = oneOfEach.filter((it) => !namesACampaign(it));
-carriers.push(message("pre-vote-response", { voteGranted: false }));
+const termMessages = oneOfEach.filter((it) => !namesACampaign(it));
+termMessages.push(message("pre-vote-response", { voteGranted: false }));
 const campaigns = oneOfEach.filter(namesACampaign);
 
 const follower = server({ currentTerm: 5, votedFor: "n3", leaderId: "n3" });
@@ -32,7 +32,7 @@ const roles = [
 ] as const;
 
 describe("if one server's current term is smaller, it updates it to the larger value (§3.3)", () => {
-  it.each(carriers.map((it) => [it.kind, it] as const))(
+  it.each(termMessages.map((it) => [it.kind, it] as const))(
     "a server adopts the higher term of %s",
     (_kind, it) => {
       // Without CheckQuorum, so that no RequestVote is disregarded.
@@ -76,7 +76,7 @@ describe("a candidate or leader whose term is out of date reverts to follower st
 });
 
 describe("if a server receives a request with a stale term number, it rejects it (§3.3)", () => {
-  it.each(carriers.map((it) => [it.kind, it] as const))(
+  it.each(termMessages.map((it) => [it.kind, it] as const))(
     "a server ignores %s of an earlier term",
     (_kind, it) => {
       for (const [, state] of roles) {
@@ -110,7 +110,7 @@ describe("if a server receives a request with a stale term number, it rejects it
   });
 
   it("a stale response gets no answer", () => {
-    const answers = carriers.filter((it) => !it.kind.endsWith("request"));
+    const answers = termMessages.filter((it) => !it.kind.endsWith("request"));
     for (const it of answers) expect(sent(receive(follower, { ...it, term: 4 }))).toEqual([]);
   });
 

@@ -161,17 +161,17 @@ describe("the target of a transfer (§3.10, §4.2.3)", () => {
     leaderId: "n2",
     leaderContact: true,
   });
-  const wish = message("timeout-now-request", { term: 2 });
+  const timeoutNow = message("timeout-now-request", { term: 2 });
 
   it("a server that gets a TimeoutNow starts an election without a pre-vote", () => {
-    const result = receive(following, wish, { preVote: true });
+    const result = receive(following, timeoutNow, { preVote: true });
     expect(result.state).toMatchObject({ currentTerm: 3, votedFor: "n1", leaderContact: false });
     expect(result.state.role).toEqual({ kind: "candidate", votesGranted: [] });
     expect(timersOf(result)).toEqual(["election"]);
   });
 
   it("an election after a TimeoutNow says so, and servers that hear the leader vote in it", () => {
-    const requests = sent(receive(following, wish));
+    const requests = sent(receive(following, timeoutNow));
     expect(requests.map((it) => it.kind)).toEqual(["request-vote-request", "request-vote-request"]);
     expect(requests).toMatchObject([{ leadershipTransfer: true }, { leadershipTransfer: true }]);
     const vote = receive(following, {
@@ -197,26 +197,26 @@ describe("the target of a transfer (§3.10, §4.2.3)", () => {
   });
 
   it("the target's next election does not claim the leader's permission", () => {
-    const candidate = receive(following, wish).state;
+    const candidate = receive(following, timeoutNow).state;
     const requests = sent(happens(candidate, electionTimeout, { preVote: false }));
     expect(requests).toMatchObject([{ leadershipTransfer: false }, { leadershipTransfer: false }]);
   });
 
   it("a pre-candidate and a candidate obey a TimeoutNow of their term", () => {
     const preCandidate = happens(server({ currentTerm: 2 }), electionTimeout).state;
-    expect(receive(preCandidate, wish).state.role.kind).toBe("candidate");
+    expect(receive(preCandidate, timeoutNow).state.role.kind).toBe("candidate");
     const candidate = receive(candidateOf(3), message("timeout-now-request")).state;
     expect(candidate).toMatchObject({ currentTerm: 2, role: { kind: "candidate" } });
   });
 
   it("a server that gets a TimeoutNow rejects the reads that it had forwarded", () => {
     const reading = happens(following, { kind: "read", read: "r1" }).state;
-    expect(rejections(receive(reading, wish))).toEqual(["read: leader-lost"]);
+    expect(rejections(receive(reading, timeoutNow))).toEqual(["read: leader-lost"]);
   });
 
   it("a single voter that gets a TimeoutNow leads once its vote is stored", () => {
     const alone = server({ bootstrap: cluster(1), currentTerm: 2 });
-    const candidate = receive(alone, wish).state;
+    const candidate = receive(alone, timeoutNow).state;
     expect(after(candidate, [allPersisted(candidate)]).role.kind).toBe("leader");
   });
 });

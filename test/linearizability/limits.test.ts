@@ -28,7 +28,7 @@ function hard(key: string, size: number): readonly QueueOperation[] {
 }
 
 /** An enqueue, and then a dequeue that finds nothing. */
-function plainlyWrong(key: string): readonly QueueOperation[] {
+function obviouslyWrong(key: string): readonly QueueOperation[] {
   const enqueue: QueueInput = { kind: "enqueue", key, value: 1 };
   const dequeue: QueueInput = { kind: "dequeue", key };
   return [
@@ -66,7 +66,7 @@ describe("limits", () => {
 
 describe("turns", () => {
   it("a violation is found although another object is never decided", () => {
-    const history = [...hard("a", 20), ...plainlyWrong("b")];
+    const history = [...hard("a", 20), ...obviouslyWrong("b")];
     const result = checkLinearizability(queue, history, { maxSteps: 2_000_000 });
     expect(result).toMatchObject({ verdict: "violated", failure: { partition: "b" } });
   });
@@ -79,7 +79,7 @@ describe("turns", () => {
   });
 
   it("progress is told between slices", () => {
-    const slices = linearizabilityInSlices(queue, plainlyWrong("b"));
+    const slices = linearizabilityInSlices(queue, obviouslyWrong("b"));
     const told = [...slices];
     expect(told[0]).toMatchObject({ partitions: 1, decided: 0, isExplaining: false });
     expect(told.at(-1)).toMatchObject({ isExplaining: true });

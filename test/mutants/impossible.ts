@@ -1,7 +1,7 @@
 /**
- * Impossible input: sound messages that no correct server would send to a server in this state, such
- * as those of a second leader in the same term, and reports that no host would make. No search meets
- * them, because all its servers are correct. A server must ignore them.
+ * Impossible input: sound messages that no correct server would send to a server in this state,
+ * such as those of a second leader in the same term, and reports that no host would make. No search
+ * meets them, because all its servers are correct. A server must ignore them.
  */
 import {
   baseIndex,
@@ -107,7 +107,7 @@ function* impossible({ state, message }: Receipt): Generator<Event> {
 }
 
 /** What counts of a state. A leader may note that the sender is alive. */
-function essenceOf({ role, ...rest }: State): string {
+function relevantState({ role, ...rest }: State): string {
   if (role.kind !== "leader") return JSON.stringify({ role, ...rest });
   const peers = role.peers.map((peer) => ({ ...peer, silentFor: 0 }));
   return JSON.stringify({ ...rest, role: { ...role, peers } });
@@ -116,11 +116,11 @@ function essenceOf({ role, ...rest }: State): string {
 /** What is wrong with how `kernel` takes impossible input in the place of `receipts`, or null. */
 export function checkImpossible(kernel: Kernel, receipts: readonly Receipt[]): string | null {
   for (const receipt of [...receipts, compactedLearner()]) {
-    const before = essenceOf(receipt.state);
+    const before = relevantState(receipt.state);
     for (const event of impossible(receipt)) {
       const { state, effects } = kernel.step(receipt.config, receipt.state, event);
       const isIgnored = effects.length === 1 && effects[0]?.kind === "ignored";
-      if (!isIgnored || essenceOf(state) !== before) {
+      if (!isIgnored || relevantState(state) !== before) {
         return "Impossible Input Is Ignored";
       }
     }

@@ -39,10 +39,10 @@ function entriesAfter(index: LogIndex, count: number, term: number): readonly En
 
 /** What a server has stored whose log goes from `base` to `end`. */
 function stored(base: LogIndex, end: LogIndex): Durable {
-  const founding = { ...initialDurable(members), currentTerm: 1 };
+  const bootstrap = { ...initialDurable(members), currentTerm: 1 };
   const snapshot = { lastIndex: base, lastTerm: 1, configuration: members };
   return {
-    ...founding,
+    ...bootstrap,
     ...(base > 0 && { snapshot }),
     entries: entriesAfter(base, end - base, 1),
   };

@@ -62,15 +62,15 @@ class TestThread {
     const workerData: WorkerData = { isThorough, calls: this.#calls };
     this.#worker ??= new Worker(new URL("./worker.ts", import.meta.url), { workerData });
     Atomics.store(this.#calls, 0, 0);
-    const patience = new AbortController();
-    const watch = setInterval(this.#watch(patience), 1000);
+    const cancellation = new AbortController();
+    const watch = setInterval(this.#watch(cancellation), 1000);
     this.#worker.postMessage(mutation);
     let answer: Answer;
     try {
-      [answer] = (await once(this.#worker, "message", patience)) as [Answer];
+      [answer] = (await once(this.#worker, "message", cancellation)) as [Answer];
     } catch (error) {
-      if (!patience.signal.aborted) throw error;
-      answer = patience.signal.reason;
+      if (!cancellation.signal.aborted) throw error;
+      answer = cancellation.signal.reason;
       // Only its end stops a thread that is in a loop.
       await this.end();
     } finally {
@@ -85,15 +85,15 @@ class TestThread {
   }
 
   /** What to do every second: give up with a verdict once that is due. */
-  #watch(patience: AbortController): () => void {
+  #watch(cancellation: AbortController): () => void {
     const { maxSilence = MAX_SILENCE, maxCalls = MAX_CALLS } = this.#options;
     let [known, silence] = [0, 0];
     return () => {
       const calls = Atomics.load(this.#calls, 0);
       silence = calls === known ? silence + 1 : 0;
       known = calls;
-      if (silence >= maxSilence) patience.abort(endless);
-      else if (calls > maxCalls) patience.abort(undecided);
+      if (silence >= maxSilence) cancellation.abort(endless);
+      else if (calls > maxCalls) cancellation.abort(undecided);
     };
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Situations: every step that a server of the right kernel takes within a scope. A mutant is asked
- * what it does in each. A server must do right in all of them: it may be restarted with the mutant in
- * any state that the right kernel left.
+ * what it does in each. A server must do right in all of them: it may be restarted with the mutant
+ * in any state that the right kernel left.
  */
 import { hash } from "node:crypto";
 import { Script } from "node:vm";
@@ -27,8 +27,8 @@ import {
 import { always } from "../../spec/index.ts";
 import { isPlain } from "./long-logs.ts";
 import type { Receipt } from "./malformed.ts";
+import { withOutOfScopeEvents } from "./out-of-scope-events.ts";
 import { isSame } from "./same.ts";
-import { unasked } from "./unasked.ts";
 
 /** A call of the right kernel, and its answer. */
 interface Call {
@@ -43,7 +43,7 @@ const CHUNK = 200;
 const askMutant = new Script("askMutant()");
 
 /** Says that a kernel is in a loop without an end. */
-export class Endless extends Error {}
+export class NonTermination extends Error {}
 
 /**
  * What `ask` returns.
@@ -55,7 +55,7 @@ function limited<T>(ask: () => T): T {
     return askMutant.runInThisContext({ timeout: MAX_SECONDS * 1000 }) as T;
   } catch (error) {
     const isLate = (error as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT";
-    throw isLate ? new Endless() : error;
+    throw isLate ? new NonTermination() : error;
   }
 }
 
@@ -70,14 +70,14 @@ export class Calls {
   }
 
   /** The right kernel, with a list that gets the place of each call. */
-  recorder(places: number[]): Kernel {
+  recorder(callIndexes: number[]): Kernel {
     const remember = <T>(question: unknown, ask: (kernel: Kernel) => T): T => {
       const key = hash("sha1", JSON.stringify(question), "base64");
-      const place = this.#places.get(key) ?? this.#calls.length;
+      const callIndex = this.#places.get(key) ?? this.#calls.length;
       const answer = ask(this.right);
-      if (place === this.#calls.length) this.#calls.push({ ask, answer });
-      this.#places.set(key, place);
-      places.push(place);
+      if (callIndex === this.#calls.length) this.#calls.push({ ask, answer });
+      this.#places.set(key, callIndex);
+      callIndexes.push(callIndex);
       return answer;
     };
     return {
@@ -113,31 +113,31 @@ export class Answers {
    * or -1.
    * @throws Endless where the kernel does not answer.
    */
-  nextDifferent(places: readonly number[], start: number): number {
-    for (let from = start; from < places.length; from += CHUNK) {
-      const some = places.slice(from, from + CHUNK);
-      const found = limited(() => some.findIndex((place) => this.#isDifferent(place)));
+  nextDifferent(callIndexes: readonly number[], start: number): number {
+    for (let from = start; from < callIndexes.length; from += CHUNK) {
+      const some = callIndexes.slice(from, from + CHUNK);
+      const found = limited(() => some.findIndex((callIndex) => this.#isDifferent(callIndex)));
       if (found !== -1) return from + found;
     }
     return -1;
   }
 
   /** Whether the mutant answers every call as the right kernel does. */
-  areAlike(): boolean {
+  areEqual(): boolean {
     return this.nextDifferent([...this.#calls.keys()], 0) === -1;
   }
 
-  #isDifferent(place: number): boolean {
-    const known = this.#differs[place];
+  #isDifferent(callIndex: number): boolean {
+    const known = this.#differs[callIndex];
     if (known !== undefined) return known;
-    const { ask, answer } = this.#calls[place] as Call;
+    const { ask, answer } = this.#calls[callIndex] as Call;
     let differs = true;
     try {
       differs = !isSame(ask(this.#kernel), answer);
     } catch {
       // The right kernel does not throw.
     }
-    this.#differs[place] = differs;
+    this.#differs[callIndex] = differs;
     return differs;
   }
 }
@@ -189,10 +189,10 @@ export class Situations {
     });
     const kernel = calls.right;
     await check({ bounds, kernel, maxStates, conform: recorder, reduce: false, threads: 1 });
-    const situations = [...found, ...unasked(found, bounds)].flatMap((step) => {
-      const places: number[] = [];
-      runStep(calls.recorder(places), step, bounds);
-      return places.map((call): Situation => ({ step, call }));
+    const situations = [...found, ...withOutOfScopeEvents(found, bounds)].flatMap((step) => {
+      const callIndexes: number[] = [];
+      runStep(calls.recorder(callIndexes), step, bounds);
+      return callIndexes.map((call): Situation => ({ step, call }));
     });
     return new Situations(bounds, situations);
   }
@@ -212,10 +212,10 @@ export class Situations {
 
   /** The steps in which a mutant differs, `MAX_STEPS` at most, each found when it is asked for. */
   *different(answers: Answers): Generator<ServerStep> {
-    const places = this.#situations.map(({ call }) => call);
+    const callIndexes = this.#situations.map(({ call }) => call);
     const seen = new Set<number>();
     for (let at = -1; seen.size < MAX_STEPS; ) {
-      at = answers.nextDifferent(places, at + 1);
+      at = answers.nextDifferent(callIndexes, at + 1);
       const situation = this.#situations[at];
       if (situation === undefined) return;
       if (seen.has(situation.call)) continue;

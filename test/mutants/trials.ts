@@ -17,7 +17,7 @@ import { attack } from "../model-checker/raft/adversary/run.ts";
 import { checkImpossible } from "./impossible.ts";
 import { checkLongLogs } from "./long-logs.ts";
 import { checkMalformed, oneOfEachShape } from "./malformed.ts";
-import { Calls, Endless, Situations, specificationOf } from "./situations.ts";
+import { Calls, NonTermination, Situations, specificationOf } from "./situations.ts";
 
 /** States that a scope visits at most: most mutants fail early. */
 const MAX_STATES = 6000;
@@ -102,7 +102,7 @@ export class MutantTester {
     try {
       return await this.#test(kernel);
     } catch (error) {
-      if (error instanceof Endless) return endless;
+      if (error instanceof NonTermination) return endless;
       // A mutant may leave a log that no check can read. If the right kernel fails too, the fault
       // is in the trials, and this throws.
       await this.#test(this.#right);
@@ -128,10 +128,10 @@ export class MutantTester {
       }
     }
     if (!isNew(kernel.initialDurable(NOBODY))) return killed("a new server", "Init");
-    const tangled = faultOrThrown(() => checkLongLogs(kernel));
-    if (tangled !== null) return killed("long logs", tangled);
+    const longLogError = errorOrThrown(() => checkLongLogs(kernel));
+    if (longLogError !== null) return killed("long logs", longLogError);
     const receipts = await this.#receipts();
-    const refused = faultOrThrown(
+    const refused = errorOrThrown(
       () => checkMalformed(kernel, receipts) ?? checkImpossible(kernel, receipts),
     );
     if (refused !== null) return killed("wrong input", refused);
@@ -145,10 +145,10 @@ export class MutantTester {
   }
 
   #testRandomly(kernel: Kernel, differs: number): Verdict {
-    const isAlike = this.#scheduled().answersOf(kernel).areAlike();
-    const violation = isAlike ? null : attack({ ...SCHEDULES, kernel }).violation;
+    const isEquivalent = this.#scheduled().answersOf(kernel).areEqual();
+    const violation = isEquivalent ? null : attack({ ...SCHEDULES, kernel }).violation;
     const killedBy = violation && { trial: "schedules", fault: violation.property };
-    return { killedBy, differs: differs + Number(!isAlike) };
+    return { killedBy, differs: differs + Number(!isEquivalent) };
   }
 
   /** A violation within the scope, or what the right kernel reaches and this one does not. */
@@ -175,7 +175,7 @@ function isNew({ currentTerm, votedFor, snapshot, entries }: Durable): boolean {
 }
 
 /** The fault that `trial` finds. That the kernel throws is one too. */
-function faultOrThrown(trial: () => string | null): string | null {
+function errorOrThrown(trial: () => string | null): string | null {
   try {
     return trial();
   } catch {

@@ -5,19 +5,19 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import { Load, request } from "../e2e/load.ts";
-import { Namespaces, placeOf } from "../e2e/partitions/namespaces.ts";
+import { addressesOf, Namespaces } from "../e2e/partitions/namespaces.ts";
 import { CLUSTER } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
-import { type Ending, ServerProcess, serve } from "../e2e/server-process.ts";
+import { type ExitStatus, ServerProcess, serve } from "../e2e/server-process.ts";
 import { Disk } from "./disk.ts";
 
 const HOSTS: readonly string[] = ["h1", "h2", "h3", "h4", "h5"];
-const FOUNDERS = 3;
+const BOOTSTRAP_MEMBERS = 3;
 /** What has not happened after so long never will, however busy the machine is. */
 const PATIENCE_MS = 900_000;
 
 /** A violated guarantee of the cluster. */
-export class Broken extends Error {
+export class Violation extends Error {
   override readonly name = "Broken";
 }
 
@@ -36,21 +36,21 @@ export interface Status {
 export class Server {
   readonly id: string;
   readonly disk: Disk;
-  readonly isFounder: boolean;
+  readonly isBootstrapMember: boolean;
   host: string;
   process: ServerProcess | null = null;
   /** It cannot answer, so nobody should ask it. */
   isAway = false;
 
-  constructor(id: string, host: string, disk: Disk, isFounder: boolean) {
+  constructor(id: string, host: string, disk: Disk, isBootstrapMember: boolean) {
     this.id = id;
     this.host = host;
     this.disk = disk;
-    this.isFounder = isFounder;
+    this.isBootstrapMember = isBootstrapMember;
   }
 
   get place(): { readonly id: string; readonly peer: string; readonly client: string } {
-    return { id: this.id, ...placeOf(this.host) };
+    return { id: this.id, ...addressesOf(this.host) };
   }
 
   async kill(): Promise<void> {
@@ -59,15 +59,15 @@ export class Server {
 }
 
 /** What an operator gets wrong when starting a server. */
-export interface Mistake {
+export interface OperatorError {
   readonly dataDir?: string;
   readonly joins?: boolean;
 }
 
 /** How it went with a server that was started on doubtful data. */
-export type Fate =
+export type StartOutcome =
   | { readonly kind: "well" }
-  /** It ended by itself, or takes no part. */
+  /** It ended by itself, or does not participate. */
   | { readonly kind: "refused"; readonly why: string };
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
@@ -86,7 +86,7 @@ export class Cluster {
     { name: CLUSTER, journals: [] },
   ];
   #names = 0;
-  /** Why changes of the members did not happen at once. */
+  /** Why membership changes did not happen at once. */
   readonly refusals: string[] = [];
   /** How often a server was started. */
   starts = 0;
@@ -108,7 +108,7 @@ export class Cluster {
     load: LoadSettings,
   ): Promise<Cluster> {
     const cluster = new Cluster(directory, program, load);
-    for (let at = 0; at < FOUNDERS; at++) cluster.#add(true);
+    for (let at = 0; at < BOOTSTRAP_MEMBERS; at++) cluster.#add(true);
     await cluster.startAll();
     return cluster;
   }
@@ -127,11 +127,11 @@ export class Cluster {
     return HOSTS.filter((host) => !this.servers.some((server) => server.host === host));
   }
 
-  #add(isFounder: boolean): Server {
+  #add(isBootstrapMember: boolean): Server {
     const id = `n${++this.#names}`;
     const [host] = this.spareHosts;
     if (host === undefined) throw new Error("no host is left");
-    const server = new Server(id, host, new Disk(this.directory, id), isFounder);
+    const server = new Server(id, host, new Disk(this.directory, id), isBootstrapMember);
     this.#servers.add(server);
     return server;
   }
@@ -151,10 +151,10 @@ export class Cluster {
   async begin(
     server: Server,
     isJournaled = true,
-    mistake: Mistake = {},
-  ): Promise<"serves" | Ending> {
-    const { id, host, disk, isFounder } = server;
-    const { dataDir = disk.data, joins = !isFounder } = mistake;
+    mistake: OperatorError = {},
+  ): Promise<"serves" | ExitStatus> {
+    const { id, host, disk, isBootstrapMember } = server;
+    const { dataDir = disk.data, joins = !isBootstrapMember } = mistake;
     const { name, journals } = this.#generation;
     const journal = join(this.directory, "journals", name, id);
     if (isJournaled && !journals.includes(journal)) journals.push(journal);
@@ -178,7 +178,7 @@ export class Cluster {
     const begun = await this.begin(server);
     if (begun === "serves") return;
     const words = server.process?.said.join("\n");
-    throw new Broken(`${server.id} does not start again: ${JSON.stringify(begun)}: ${words}`);
+    throw new Violation(`${server.id} does not start again: ${JSON.stringify(begun)}: ${words}`);
   }
 
   /** Starts all that do not run. */
@@ -198,7 +198,7 @@ export class Cluster {
     const timer = setTimeout(() => {
       const words = this.servers.map(({ id, process: it }) => `${id}: ${it?.said.slice(-3)}`);
       words.push(...this.refusals.slice(-3));
-      reject(new Broken(`${what}: not in ${PATIENCE_MS / 1000} s\n${words.join("\n")}`));
+      reject(new Violation(`${what}: not in ${PATIENCE_MS / 1000} s\n${words.join("\n")}`));
     }, PATIENCE_MS);
     try {
       return await Promise.race([promise, late]);
@@ -263,13 +263,17 @@ export class Cluster {
   }
 
   /** What becomes of a server that was started on data of which nobody knows whether it is good. */
-  async fateOf(server: Server, isJournaled: boolean, mistake: Mistake = {}): Promise<Fate> {
+  async startOutcome(
+    server: Server,
+    isJournaled: boolean,
+    mistake: OperatorError = {},
+  ): Promise<StartOutcome> {
     const begun = await this.begin(server, isJournaled, mistake);
     if (begun !== "serves") return refused(server, begun);
     const { commitIndex = 0 } = (await this.status(await this.leader(server))) ?? {};
     const { process: own } = server;
     return await this.until(`${server.id} is well, or says why not`, async () => {
-      if (own?.isRunning !== true) return refused(server, (await own?.ended) as Ending);
+      if (own?.isRunning !== true) return refused(server, (await own?.ended) as ExitStatus);
       const status = await this.status(server);
       if (status?.trouble !== undefined) return { kind: "refused", why: status.trouble };
       return (status?.appliedIndex ?? -1) >= commitIndex ? { kind: "well" } : null;
@@ -283,8 +287,8 @@ export class Cluster {
     return server;
   }
 
-  /** A new server that does not run yet, and that takes itself for a founder. */
-  falseFounder(): Server {
+  /** A new server that does not run yet, and that takes itself for a bootstrap member. */
+  falseBootstrapMember(): Server {
     return this.#add(true);
   }
 
@@ -316,7 +320,7 @@ export class Cluster {
     return next;
   }
 
-  /** Asks for a change of the members until `ask`, which is given the voters, has nothing to ask. */
+  /** Asks for a membership change until `ask`, which is given the voters, has nothing to ask. */
   async changes(
     what: string,
     ask: (voters: readonly string[], learners: readonly string[]) => Promise<void> | null,
@@ -346,7 +350,7 @@ export class Cluster {
   async stop(): Promise<void> {
     for (const { id, process: it } of this.servers) {
       const ending = it === null ? null : await this.soon(`${id} stops`, it.end("SIGTERM"));
-      if (ending?.code !== 0) throw new Broken(`${id} ended with ${JSON.stringify(ending)}`);
+      if (ending?.code !== 0) throw new Violation(`${id} ended with ${JSON.stringify(ending)}`);
     }
     for (const { disk } of this.servers) disk.discard();
     await this.client.close();
@@ -357,8 +361,10 @@ export class Cluster {
 export type LoadSettings = Pick<ConstructorParameters<typeof Load>[2] & object, "plant">;
 
 /** A server that ends by itself says why, with the exit code of a failure. */
-function refused(server: Server, { code, signal }: Ending): Fate {
+function refused(server: Server, { code, signal }: ExitStatus): StartOutcome {
   const why = server.process?.said.at(-1) ?? "";
   if (code === 4 && why !== "") return { kind: "refused", why };
-  throw new Broken(`${server.id} ended with ${code ?? signal}: ${server.process?.said.join("\n")}`);
+  throw new Violation(
+    `${server.id} ended with ${code ?? signal}: ${server.process?.said.join("\n")}`,
+  );
 }

@@ -2,7 +2,7 @@
 import type { Cluster, Server } from "./cluster.ts";
 
 /** A seeded PRNG. */
-export class Dice {
+export class Prng {
   readonly #next: () => number;
 
   constructor(next: () => number) {
@@ -38,5 +38,5 @@ export interface Fault {
   readonly name: string;
   /** Whether clients must be served while it lasts, because a majority is left. */
   readonly isServed: boolean;
-  readonly inject: (cluster: Cluster, dice: Dice) => Promise<Injected>;
+  readonly inject: (cluster: Cluster, random: Prng) => Promise<Injected>;
 }

@@ -27,8 +27,8 @@ describe.skipIf(!isAble)("the nemesis", () => {
   });
 
   it("finds no violation on real servers", () => {
-    const { code, said } = attack("--minutes", "8");
-    expect(said).toContain("Everything held");
+    const { code, said: output } = attack("--minutes", "8");
+    expect(output).toContain("Everything held");
     expect(code).toBe(0);
   });
 
@@ -37,8 +37,8 @@ describe.skipIf(!isAble)("the nemesis", () => {
     ["lost-writes", "kill -9 of a server", /client history: Violated/],
     ["stale-reads", "a server is isolated", /client history: Violated/],
   ])("finds %s, which is put in", (plant, only, found) => {
-    const { code, said } = attack("--minutes", "1", "--plant", plant, "--only", only);
-    expect(said).toMatch(found);
+    const { code, said: output } = attack("--minutes", "1", "--plant", plant, "--only", only);
+    expect(output).toMatch(found);
     expect(code).toBe(1);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * `npm run nemesis -- --minutes 30 --seed 1`: real servers on real disks, whose machines, networks,
- * disks, operators and clients do them every harm of `faults/`, one after another. Meanwhile clients
- * read and write, and note what they see. The exit code is 1 if a promise was broken.
+ * disks, operators and clients do them every harm of `faults/`, one after another. Meanwhile
+ * clients read and write, and note what they see. The exit code is 1 if a promise was broken.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -12,8 +12,8 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { randomNumbers } from "../../tables/random-numbers.ts";
 import { UNSHARE } from "../e2e/partitions/namespaces.ts";
-import { Broken, Cluster, type LoadSettings } from "./cluster.ts";
-import { Dice, type Fault } from "./fault.ts";
+import { Cluster, type LoadSettings, Violation } from "./cluster.ts";
+import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
 
 const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--only TEXT] [--plant BUG] [--keep]
@@ -54,29 +54,29 @@ function chosenBy(only: string): readonly Fault[] {
 }
 
 /** The faults in the order that the seed draws: each kind once, then each once more. */
-function* plan(chosen: readonly Fault[], seed: number): Generator<readonly [Fault, Dice]> {
-  const dice = new Dice(randomNumbers(seed));
+function* plan(chosen: readonly Fault[], seed: number): Generator<readonly [Fault, Prng]> {
+  const random = new Prng(randomNumbers(seed));
   for (;;) {
     const rest = [...chosen];
     while (rest.length > 0) {
-      const [fault] = rest.splice(dice.below(rest.length), 1);
+      const [fault] = rest.splice(random.below(rest.length), 1);
       // Each fault has its own PRNG, so that its draws do not change the next fault.
-      yield [fault as Fault, new Dice(randomNumbers(dice.below(2 ** 31)))];
+      yield [fault as Fault, new Prng(randomNumbers(random.below(2 ** 31)))];
     }
   }
 }
 
 /** Injects a fault, looks whether clients are served, and heals it. */
-async function suffer(cluster: Cluster, fault: Fault, dice: Dice): Promise<void> {
+async function injectAndHeal(cluster: Cluster, fault: Fault, random: Prng): Promise<void> {
   say(fault.name);
-  const { what, heal } = await fault.inject(cluster, dice);
+  const { what, heal } = await fault.inject(cluster, random);
   say(`    ${what}`);
   if (fault.isServed) await cluster.works();
-  else await wait(500 + dice.below(3_000));
+  else await wait(500 + random.below(3_000));
   await heal();
   await cluster.isWell();
   // Some logs are compacted, so that servers that come back need a snapshot.
-  if (dice.below(2) === 0) await cluster.takesSnapshot(dice.oneOf(cluster.servers));
+  if (random.below(2) === 0) await cluster.takesSnapshot(random.oneOf(cluster.servers));
 }
 
 /** `counts` has every kind, and learns how often it came. */
@@ -88,11 +88,11 @@ async function attack(cluster: Cluster, options: Options, counts: Map<string, nu
   });
   const end = performance.now() + options.minutes * 60_000;
   let round = 0;
-  for (const [fault, dice] of plan(chosenBy(options.only), options.seed)) {
+  for (const [fault, random] of plan(chosenBy(options.only), options.seed)) {
     // However slow the machine is, no kind is left out.
     if (isOver || (performance.now() > end && round >= counts.size)) return;
     cluster.load.prefix = `${++round}.`;
-    await suffer(cluster, fault, dice);
+    await injectAndHeal(cluster, fault, random);
     counts.set(fault.name, (counts.get(fault.name) ?? 0) + 1);
   }
 }
@@ -145,8 +145,8 @@ function summary(cluster: Cluster, counts: ReadonlyMap<string, number>): void {
 async function run(options: Options): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-nemesis-"));
   const { plant } = options;
-  const spoilt = ["--import", new URL("no-sync.mjs", import.meta.url).href];
-  const program = [...(plant === "no-sync" ? spoilt : []), MAIN];
+  const withoutFsync = ["--import", new URL("no-sync.mjs", import.meta.url).href];
+  const program = [...(plant === "no-sync" ? withoutFsync : []), MAIN];
   const load = plant === undefined || plant === "no-sync" ? {} : ({ plant } as LoadSettings);
   const cluster = await Cluster.found(directory, program, load);
   const counts = new Map(chosenBy(options.only).map(({ name }) => [name, 0]));
@@ -165,7 +165,7 @@ async function run(options: Options): Promise<number> {
     summary(cluster, counts);
     console.log(error);
     // A command that this machine lacks, for example.
-    if (!(error instanceof Broken)) code = 70;
+    if (!(error instanceof Violation)) code = 70;
   }
   const { minutes, seed, only } = options;
   const more = `${only && ` --only "${only}"`}${plant === undefined ? "" : ` --plant ${plant}`}`;

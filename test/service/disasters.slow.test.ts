@@ -1,4 +1,4 @@
-/** What an operator does when servers have moved, lag behind, or are lost for good. */
+/** What an operator does when servers have moved, lag behind, or are lost permanently. */
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
@@ -6,21 +6,21 @@ import { backupOfStored, snapshotOfBackup } from "../../service/backup.ts";
 import { OutcomeUnknown } from "../../shell/driver/server.ts";
 import { readStored, restoreBackup, saveBackup } from "../../shell/storage/index.ts";
 import { host, stub } from "./api/host.ts";
-import { cleanUp, clientOf, newFolder, place, runStoppable } from "./running.ts";
+import { cleanUp, clientOf, freeAddress, newFolder, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
 
-async function places() {
-  return { n1: await place(), n2: await place(), n3: await place() };
+async function freeAddresses() {
+  return { n1: await freeAddress(), n2: await freeAddress(), n3: await freeAddress() };
 }
 
 test("servers that all come back at other addresses find each other", async () => {
   const folder = newFolder();
-  const start = (members: Awaited<ReturnType<typeof places>>) =>
+  const start = (members: Awaited<ReturnType<typeof freeAddresses>>) =>
     Promise.all(
       ["n1", "n2", "n3"].map((id) => runStoppable(id, members, { dataDir: join(folder, id) })),
     );
-  const before = await start(await places());
+  const before = await start(await freeAddresses());
   const first = clientOf(
     before.map(({ service }) => service),
     60_000,
@@ -30,7 +30,7 @@ test("servers that all come back at other addresses find each other", async () =
   while ((await first.members.list()).addresses.length < 3);
   await Promise.all(before.map(({ stop }) => stop()));
 
-  const moved = await places();
+  const moved = await freeAddresses();
   const after = await start(moved);
   const second = clientOf(
     after.map(({ service }) => service),
@@ -44,8 +44,8 @@ test("servers that all come back at other addresses find each other", async () =
 
 test("a server that moves tells the others, which still run", async () => {
   const folder = newFolder();
-  const before = await places();
-  const start = (id: string, members: Awaited<ReturnType<typeof places>>) =>
+  const before = await freeAddresses();
+  const start = (id: string, members: Awaited<ReturnType<typeof freeAddresses>>) =>
     runStoppable(id, members, { dataDir: join(folder, id), timing: { electionTimeout: 1500 } });
   const [one, two, three] = await Promise.all([
     start("n1", before),
@@ -65,7 +65,7 @@ test("a server that moves tells the others, which still run", async () => {
   await expectAt(before.n3);
   await three.stop();
   // The others are not told: they still run.
-  const n3 = await place();
+  const n3 = await freeAddress();
   const again = await start("n3", { ...before, n3 });
   await expectAt(n3);
   while (!(await fetch(`${again.service.api.url}/ready`)).ok);
@@ -74,8 +74,8 @@ test("a server that moves tells the others, which still run", async () => {
 
 test("a server that moves while another one is down is found again", async () => {
   const folder = newFolder();
-  const before = await places();
-  const start = (id: string, members: Awaited<ReturnType<typeof places>>) =>
+  const before = await freeAddresses();
+  const start = (id: string, members: Awaited<ReturnType<typeof freeAddresses>>) =>
     runStoppable(id, members, { dataDir: join(folder, id), timing: { electionTimeout: 1000 } });
   const [one, two, three] = await Promise.all([
     start("n1", before),
@@ -87,24 +87,24 @@ test("a server that moves while another one is down is found again", async () =>
   while ((await client.members.list()).addresses.length < 3);
   await Promise.all([one.stop(), three.stop()]);
   // n2 is not told. Without n1 it cannot elect the leader that would tell it.
-  await start("n1", { ...before, n1: await place() });
+  await start("n1", { ...before, n1: await freeAddress() });
   await client.put("a", "2");
 }, 60_000);
 
 test("a server with --join goes on with its data, and bootstraps no cluster if that is lost", async () => {
-  const [n1, dataDir] = [await place(), newFolder()];
+  const [n1, dataDir] = [await freeAddress(), newFolder()];
   const told: string[] = [];
   const tell = (text: string): void => void told.push(text);
   const logger = { info: tell, warn: tell, error: tell };
   const first = await runStoppable("n1", { n1 }, { dataDir, logger });
   await clientOf([first.service], 60_000).put("a", "1");
-  expect(told.join("\n")).toContain("n1 founds a new, empty cluster");
+  expect(told.join("\n")).toContain("n1 bootstraps a new, empty cluster");
   await first.stop();
 
   told.length = 0;
   const second = await runStoppable("n1", { n1 }, { dataDir, logger, join: true });
   expect(await clientOf([second.service], 60_000).get("a")).toMatchObject({ value: "1" });
-  expect(told.join("\n")).not.toContain("founds");
+  expect(told.join("\n")).not.toContain("bootstraps");
   await second.stop();
 
   const { service } = await runStoppable("n1", { n1 }, { join: true });
@@ -119,7 +119,7 @@ test("a server with --join goes on with its data, and bootstraps no cluster if t
 
 test("a backup from the directory of a stopped server starts a new cluster", async () => {
   const folder = newFolder();
-  const members = { n1: await place() };
+  const members = { n1: await freeAddress() };
   const old = await runStoppable("n1", members, { dataDir: join(folder, "n1") });
   const client = clientOf([old.service], 60_000);
   await client.put("a", "1");
@@ -134,11 +134,16 @@ test("a backup from the directory of a stopped server starts a new cluster", asy
   expect(cluster).toBe("test");
   const file = join(folder, "backup");
   await saveBackup(file, cluster, snapshot, data);
-  const founding = { voters: ["m1"], outgoingVoters: [], learners: [] };
-  const place1 = { directory: join(folder, "m1"), cluster: "new", server: "m1", founding };
+  const bootstrap = { voters: ["m1"], outgoingVoters: [], learners: [] };
+  const place1 = {
+    directory: join(folder, "m1"),
+    cluster: "new",
+    server: "m1",
+    founding: bootstrap,
+  };
   await restoreBackup(file, place1);
   const options = { dataDir: place1.directory, cluster: "new" };
-  const again = await runStoppable("m1", { m1: await place() }, options);
+  const again = await runStoppable("m1", { m1: await freeAddress() }, options);
   const restored = clientOf([again.service], 60_000);
   expect([await restored.get("a"), await restored.get("b")]).toMatchObject([
     { value: "1" },

@@ -8,7 +8,7 @@ import { makePromiseClient } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { committing, type Hosted, host, stub } from "./api/host.ts";
-import { cleanUp, cluster, inOrder, later, place } from "./running.ts";
+import { cleanUp, cluster, freeAddress, inOrder, onCleanUp } from "./in-process.ts";
 
 let services: readonly Service[];
 beforeAll(async () => {
@@ -56,7 +56,7 @@ async function balancer(services: readonly Service[]): Promise<string> {
     });
     request.pipe(onward);
   });
-  later(() => void proxy.close());
+  onCleanUp(() => void proxy.close());
   await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
   return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
 }
@@ -64,14 +64,14 @@ async function balancer(services: readonly Service[]): Promise<string> {
 test("behind a load balancer every write works, whichever server it reaches", async () => {
   const url = await balancer(services);
   const client = makePromiseClient({ endpoints: [url], token: "admin", deadline: 60_000 });
-  later(() => client.close());
+  onCleanUp(() => client.close());
   // Three of each, so that each server gets one.
   for (const key of ["a", "b", "c"]) await client.put(key, "1");
   for (const key of ["a", "b", "c"]) await client.compareAndSet(key, "2", { expected: "1" });
   for (const key of ["a", "b", "c"]) await client.increment(key);
   expect((await client.list()).items.map(({ value }) => value)).toEqual(["3", "3", "3"]);
   for (const key of ["a", "b", "c"]) await client.delete(key);
-  const n4 = { id: "n4", ...(await place()) };
+  const n4 = { id: "n4", ...(await freeAddress()) };
   await client.members.add(n4);
   await client.members.add({ ...n4, id: "n5" });
   await client.members.remove("n4");
@@ -129,7 +129,7 @@ async function follower(
   const status = Effect.map(stub({}).status, (it) => ({ ...it, id, leaderId, configuration }));
   const peers = { ask: (_: string, request: unknown) => ask(request), serve };
   const hosted = await host(stub({ id, status }), { peers });
-  later(hosted.close);
+  onCleanUp(hosted.close);
   return hosted;
 }
 
@@ -174,7 +174,7 @@ test("a write at a frozen leader is answered once the follower knows the next on
     return Effect.never;
   });
   const hosted = await host(stub({ status }), { peers: { ask: () => frozen, serve: () => {} } });
-  later(hosted.close);
+  onCleanUp(hosted.close);
   const { body } = await ask(hosted.api.url, "", "PUT", "/v1/kv/a", { body: { value: "1" } });
   expect(body["code"]).toBe("outcome-unknown");
   expect(body["detail"]).toContain("the leader n2 was lost before it answered");
@@ -185,7 +185,7 @@ test("a leader does for other servers what members may ask, and nothing else", a
   const { server } = committing();
   const peers = { ask: () => Effect.never, serve: (it: AnswerPeer) => void served.push(it) };
   const hosted = await host(server, { peers });
-  later(hosted.close);
+  onCleanUp(hosted.close);
   const asked = {
     ...{ name: "keys.put", params: { key: "a" }, query: "", body: { value: "1" } },
     ...{ patience: 1000, timeout: 60_000 },

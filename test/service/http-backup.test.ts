@@ -3,20 +3,25 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { restoreServiceBackup } from "../../service/backup.ts";
-import { cleanUp, clientOf, newFolder, place, run } from "./running.ts";
+import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 afterEach(cleanUp);
 
-const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
 
 async function restore(text: string, directory: string): Promise<void> {
   const file = join(newFolder(), "saved");
   writeFileSync(file, text);
-  await restoreServiceBackup(file, { directory, cluster: "next", server: "n1", founding });
+  await restoreServiceBackup(file, {
+    directory,
+    cluster: "next",
+    server: "n1",
+    founding: bootstrap,
+  });
 }
 
 async function response(): Promise<string> {
-  const service = await run("n1", { n1: await place() });
+  const service = await run("n1", { n1: await freeAddress() });
   await clientOf([service], 50_000).put("a", "kept 🦀");
   return (await fetch(`${service.api.url}/v1/backup`)).text();
 }
@@ -26,7 +31,7 @@ it("a new cluster has the keys of a saved response, also one saved on Windows", 
   for (const saved of [text, `\ufeff${text.replaceAll("\n", "\r\n")}`]) {
     const dataDir = newFolder();
     await restore(saved, dataDir);
-    const next = await run("n1", { n1: await place() }, { dataDir, cluster: "next" });
+    const next = await run("n1", { n1: await freeAddress() }, { dataDir, cluster: "next" });
     expect((await clientOf([next], 50_000).list()).items).toMatchObject([{ value: "kept 🦀" }]);
   }
 });

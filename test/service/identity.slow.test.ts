@@ -10,7 +10,7 @@ import type { Address } from "../../service/machines/cluster.ts";
 import type { ServiceOptions } from "../../service/service.ts";
 import { inspectStorage } from "../../shell/index.ts";
 import { quorate } from "../cli/run.ts";
-import { cleanUp, later, newFolder, place, runStoppable } from "./running.ts";
+import { cleanUp, freeAddress, newFolder, onCleanUp, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
 
@@ -24,8 +24,8 @@ async function until(isTrue: () => unknown): Promise<void> {
 /** Four places, on which servers are started and stopped by name. */
 async function hosts() {
   const folder = newFolder();
-  const places: Record<string, Address> = {};
-  for (const id of [...THREE, "n4"]) places[id] = await place();
+  const addresses: Record<string, Address> = {};
+  for (const id of [...THREE, "n4"]) addresses[id] = await freeAddress();
   const running = new Map<string, Awaited<ReturnType<typeof runStoppable>>>();
   const stop = async (...ids: string[]): Promise<void> => {
     await Promise.all(ids.map((id) => running.get(id)?.stop()));
@@ -38,7 +38,7 @@ async function hosts() {
     more: Partial<ServiceOptions> = {},
   ) => {
     await stop(...ids);
-    const told = Object.fromEntries(members.map((id) => [id, places[id]!]));
+    const told = Object.fromEntries(members.map((id) => [id, addresses[id]!]));
     for (const id of ids) {
       const options = {
         dataDir: join(folder, disk, id),
@@ -51,39 +51,54 @@ async function hosts() {
   const status = (id: string) => Effect.runPromise(running.get(id)!.service.server.status);
   const client = (...ids: string[]) => {
     const made = makePromiseClient({
-      endpoints: ids.map((id) => places[id]!.client),
+      endpoints: ids.map((id) => addresses[id]!.client),
       deadline: 120_000,
     });
-    later(() => made.close());
+    onCleanUp(() => made.close());
     return made;
   };
-  const troubleOf = async (id: string): Promise<string> => {
+  const unavailableReasonOf = async (id: string): Promise<string> => {
     await until(async () => (await status(id)).trouble);
     return (await status(id)).trouble!;
   };
   const restore = (backup: string, id: string, voters: string[], cluster: string) => {
-    const founding = { voters, outgoingVoters: [], learners: [] };
+    const bootstrap = { voters, outgoingVoters: [], learners: [] };
     const directory = join(folder, cluster, id);
-    return restoreServiceBackup(join(folder, backup), { directory, cluster, server: id, founding });
+    return restoreServiceBackup(join(folder, backup), {
+      directory,
+      cluster,
+      server: id,
+      founding: bootstrap,
+    });
   };
   const statusCommand = (...ids: string[]) =>
-    quorate(["status", "--endpoints", ids.map((id) => places[id]!.client).join()]);
-  return { folder, places, start, stop, status, client, troubleOf, restore, statusCommand };
+    quorate(["status", "--endpoints", ids.map((id) => addresses[id]!.client).join()]);
+  return {
+    folder,
+    addresses,
+    start,
+    stop,
+    status,
+    client,
+    unavailableReasonOf,
+    restore,
+    statusCommand,
+  };
 }
 
-test("founders agree on an id, and bind each newcomer in the log", async () => {
+test("bootstrap members agree on an id, and bind each newcomer in the log", async () => {
   const it = await hosts();
   await it.start(THREE, THREE);
   await it.client("n1").put("k", "v");
   await it.start(["n4"], [...THREE, "n4"], "own", { join: true });
   expect((await it.status("n4")).clusterId).toBeUndefined();
-  await it.client("n1").members.replace("n3", { id: "n4", ...it.places["n4"]! });
+  await it.client("n1").members.replace("n3", { id: "n4", ...it.addresses["n4"]! });
   const { clusterId } = await it.status("n1");
   expect(clusterId).toMatch(/^[0-9a-f-]{36}$/);
   expect(await it.status("n4")).toMatchObject({ clusterId });
   await it.stop("n3");
   await it.start(["n4"], [...THREE, "n4"], "empty", { join: true });
-  expect(await it.troubleOf("n4")).toContain("n4 had another data directory before");
+  expect(await it.unavailableReasonOf("n4")).toContain("n4 had another data directory before");
   await it.stop("n1");
   expect(await inspectStorage(join(it.folder, "own", "n1"))).toMatchObject({
     clusterId,
@@ -97,35 +112,37 @@ test("servers that are added by editing the members bootstrap no second cluster"
   await it.client("n1").put("k", "precious");
   await it.start(THREE, THREE);
   for (const id of ["n2", "n3"]) {
-    expect(await it.troubleOf(id)).toContain(
+    expect(await it.unavailableReasonOf(id)).toContain(
       `${id} is not a member of the cluster, say the others`,
     );
   }
   expect(await it.client("n1").get("k")).toMatchObject({ value: "precious" });
   expect((await it.statusCommand(...THREE)).code).toBe(1);
   for (const id of ["n2", "n3"]) {
-    await it.client("n1").members.add({ id, ...it.places[id]! });
+    await it.client("n1").members.add({ id, ...it.addresses[id]! });
     expect(await it.client(id).get("k")).toMatchObject({ value: "precious" });
   }
 });
 
-test("a directory that was refused as a founder does not use up its name", async () => {
+test("a directory that was refused as a bootstrap member does not use up its name", async () => {
   const it = await hosts();
   await it.start(["n1"], ["n1"]);
   await it.start(["n2"], ["n1", "n2"], "mistaken");
-  await it.troubleOf("n2");
+  await it.unavailableReasonOf("n2");
   await it.stop("n2");
-  await it.client("n1").members.add({ id: "n2", ...it.places["n2"]! });
+  await it.client("n1").members.add({ id: "n2", ...it.addresses["n2"]! });
   await it.client("n1").put("k", "v");
   await it.start(["n2"], ["n1", "n2"], "own", { join: true });
   expect(await it.client("n2").get("k")).toMatchObject({ value: "v" });
 });
 
-test("founders with different members say so", async () => {
+test("bootstrap members with different members say so", async () => {
   const it = await hosts();
   await it.start(["n1"], ["n1", "n2"]);
   await it.start(["n2", "n3"], THREE);
-  expect(await it.troubleOf("n2")).toContain("n1 and n2 were started with different founders");
+  expect(await it.unavailableReasonOf("n2")).toContain(
+    "n1 and n2 were started with different bootstrap members",
+  );
 });
 
 test("status fails if two clusters have one name", async () => {
@@ -154,7 +171,7 @@ test.each([
   await it.stop(...THREE);
   await it.start(["n1", "n2"], THREE, disk, more);
   await it.start(["n3"], THREE);
-  const why = await it.troubleOf(disk === "empty" ? "n1" : "n3");
+  const why = await it.unavailableReasonOf(disk === "empty" ? "n1" : "n3");
   expect(why).toMatch(disk === "empty" ? /another data directory/ : /data of different clusters/);
   await it.start(["n1"], THREE);
   expect(await it.client("n3").get("k")).toMatchObject({ value: "own" });
@@ -168,7 +185,7 @@ test("a newcomer that has met a member's empty disk admits its own disk", async 
   await it.client("n3").put("k", "v");
   await it.start(["n3"], four, "empty", { join: true });
   await it.start(["n4"], four, "own", { join: true });
-  await it.client("n1").members.add({ id: "n4", ...it.places["n4"]! });
+  await it.client("n1").members.add({ id: "n4", ...it.addresses["n4"]! });
   await it.client("n4").get("k");
   await it.start(["n3"], four);
   expect(await it.client("n3").get("k")).toMatchObject({ value: "v" });
@@ -193,11 +210,11 @@ test("a follower alone knows that another follower was rolled back within its ru
   await it.stop(...THREE);
   await it.start([other], THREE);
   await it.start([copied], THREE, "copy");
-  expect(await it.troubleOf(copied)).toContain(`the data of ${copied} is an old copy`);
+  expect(await it.unavailableReasonOf(copied)).toContain(`the data of ${copied} is an old copy`);
   // It still knows when nobody is there to tell it.
   await it.stop(other);
   await it.start([copied], THREE, "copy");
-  expect(await it.troubleOf(copied)).toContain("is an old copy");
+  expect(await it.unavailableReasonOf(copied)).toContain("is an old copy");
 });
 
 test("a server that was restored from another backup is refused, and a majority serves", async () => {
@@ -210,7 +227,7 @@ test("a server that was restored from another backup is refused, and a majority 
   for (const id of THREE) await it.restore(id === "n3" ? "tuesday" : "monday", id, THREE, "second");
   await it.start(THREE, THREE, "second", { cluster: "second" });
   expect(await it.client("n2").get("k")).toMatchObject({ value: "monday" });
-  expect(await it.troubleOf("n3")).toContain("were not restored from the same backup");
+  expect(await it.unavailableReasonOf("n3")).toContain("were not restored from the same backup");
 });
 
 test("no session and no revision is issued again, however often a backup is restored", async () => {

@@ -10,7 +10,7 @@ import { afterEach, expect, test } from "vitest";
 import type { Message } from "../../kernel/index.ts";
 import type { Service } from "../../service/service.ts";
 import { LocalNetwork, sqliteStorage, startServer, Transport } from "../../shell/index.ts";
-import { cleanUp, clientOf, newFolder, place, runStoppable } from "./running.ts";
+import { cleanUp, clientOf, freeAddress, newFolder, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
 
@@ -18,7 +18,7 @@ async function until(isTrue: () => unknown): Promise<void> {
   while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
-const troubleOf = async ({ server }: Service): Promise<string | undefined> =>
+const unavailableReasonOf = async ({ server }: Service): Promise<string | undefined> =>
   (await Effect.runPromise(server.status)).trouble;
 
 /** Whether both peers have welcomed the server, and so know its data. */
@@ -28,7 +28,7 @@ async function isConnected({ api }: Service): Promise<boolean> {
 }
 
 test("a server that lost its disk, or has an old copy, takes no part and says why", async () => {
-  const members = { n1: await place(), n2: await place(), n3: await place() };
+  const members = { n1: await freeAddress(), n2: await freeAddress(), n3: await freeAddress() };
   const folder = newFolder();
   const start = (id: string) => runStoppable(id, members, { dataDir: join(folder, id) });
   const [n1, n2] = await Promise.all([start("n1"), start("n2")]);
@@ -58,8 +58,8 @@ test("a server that lost its disk, or has an old copy, takes no part and says wh
     rmSync(join(folder, "n3"), { recursive: true });
     if (source !== null) cpSync(join(folder, source), join(folder, "n3"), { recursive: true });
     const again = await start("n3");
-    await until(async () => (await troubleOf(again.service)) !== undefined);
-    expect(await troubleOf(again.service)).toContain(why);
+    await until(async () => (await unavailableReasonOf(again.service)) !== undefined);
+    expect(await unavailableReasonOf(again.service)).toContain(why);
     const health = await fetch(`${again.service.api.url}/health`);
     expect([health.status, await health.text()]).toEqual([503, expect.stringContaining(why)]);
     await again.stop();
@@ -68,7 +68,7 @@ test("a server that lost its disk, or has an old copy, takes no part and says wh
 });
 
 test("a majority that lost its disks bootstraps no cluster while the third server is down", async () => {
-  const members = { n1: await place(), n2: await place(), n3: await place() };
+  const members = { n1: await freeAddress(), n2: await freeAddress(), n3: await freeAddress() };
   const folder = newFolder();
   const start = (id: string) => runStoppable(id, members, { dataDir: join(folder, id) });
   const all = await Promise.all([start("n1"), start("n2"), start("n3")]);
@@ -91,14 +91,14 @@ test("a majority that lost its disks bootstraps no cluster while the third serve
   ]);
   await start("n3");
   for (const { service } of empty) {
-    await until(async () => (await troubleOf(service)) !== undefined);
-    expect(await troubleOf(service)).toContain("had another data directory before");
+    await until(async () => (await unavailableReasonOf(service)) !== undefined);
+    expect(await unavailableReasonOf(service)).toContain("had another data directory before");
   }
 });
 
 test("messages of a removed server and of a non-member are ignored", async () => {
   const network = new LocalNetwork();
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const directory = join(newFolder(), "n1");
   const scope = await Effect.runPromise(Scope.make());
   /** Sends whatever it likes under a name that the network takes for proven. */
@@ -122,7 +122,7 @@ test("messages of a removed server and of a non-member are ignored", async () =>
         snapshot: String,
         restore: Number,
       },
-      storage: sqliteStorage({ directory, cluster: "c", server: "n1", founding }),
+      storage: sqliteStorage({ directory, cluster: "c", server: "n1", founding: bootstrap }),
       transport: network.transport("n1"),
     });
     await until(() => server.status().role === "leader");

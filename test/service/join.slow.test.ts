@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { Unknown } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
-import { cleanUp, clientOf, newFolder, place, run, runStoppable } from "./running.ts";
+import { cleanUp, clientOf, freeAddress, newFolder, run, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
 
@@ -12,7 +12,7 @@ async function ready(service: Service): Promise<unknown> {
 }
 
 it("a server joins though it was told nothing of the leader", async () => {
-  const [n5, n6, gone] = [await place(), await place(), await place()];
+  const [n5, n6, gone] = [await freeAddress(), await freeAddress(), await freeAddress()];
   const leader = await run("n5", { n5 });
   const joiner = await run("n6", { n1: gone, n6 }, { join: true });
   expect(await ready(joiner)).toMatchObject({
@@ -31,7 +31,7 @@ it("a server joins though it was told nothing of the leader", async () => {
 });
 
 it("a replacement by a server that is not there says what is so, and what to do", async () => {
-  const [n5, n6] = [await place(), await place()];
+  const [n5, n6] = [await freeAddress(), await freeAddress()];
   const leader = await run("n5", { n5 });
   const client = clientOf([leader], 4000);
   await client.put("a", "1");
@@ -44,7 +44,7 @@ it("a replacement by a server that is not there says what is so, and what to do"
 });
 
 it("a leader that joined by a snapshot knows who was removed, and forgets where they were", async () => {
-  const [n1, n2, n3] = [await place(), await place(), await place()];
+  const [n1, n2, n3] = [await freeAddress(), await freeAddress(), await freeAddress()];
   const first = await run("n1", { n1 });
   const second = await run("n3", { n1, n3 }, { join: true });
   const client = clientOf([first, second], 50_000);
@@ -71,7 +71,7 @@ it("a leader that joined by a snapshot knows who was removed, and forgets where 
 });
 
 /** What /health says once it is not well. */
-async function complaintOf({ api }: Service): Promise<string> {
+async function healthErrorOf({ api }: Service): Promise<string> {
   for (;;) {
     const health = await fetch(`${api.url}/health`);
     if (health.status === 503) return ((await health.json()) as { detail: string }).detail;
@@ -80,7 +80,7 @@ async function complaintOf({ api }: Service): Promise<string> {
 }
 
 it("a leader that removes itself is not healthy afterwards, also when it is started again", async () => {
-  const members = { n1: await place(), n2: await place() };
+  const members = { n1: await freeAddress(), n2: await freeAddress() };
   const dataDir = newFolder();
   const first = await runStoppable("n1", members, { dataDir });
   const n2 = await run("n2", members);
@@ -90,27 +90,27 @@ it("a leader that removes itself is not healthy afterwards, also when it is star
   await client.members.remove("n1").catch((error: unknown) => {
     if (!(error instanceof Unknown)) throw error;
   });
-  expect(await complaintOf(first.service)).toContain("n1 was removed from the cluster: stop it");
+  expect(await healthErrorOf(first.service)).toContain("n1 was removed from the cluster: stop it");
   await first.stop();
   const again = await run("n1", members, { dataDir });
-  expect(await complaintOf(again)).toContain("n1 was removed from the cluster: stop it");
+  expect(await healthErrorOf(again)).toContain("n1 was removed from the cluster: stop it");
 });
 
 it("a server that is removed while it runs says so, as does one that was never added", async () => {
-  const members = { n1: await place(), n2: await place() };
+  const members = { n1: await freeAddress(), n2: await freeAddress() };
   const [n1, n2] = await Promise.all([run("n1", members), run("n2", members)]);
   const client = clientOf([n1, n2], 50_000);
   await client.put("a", "1");
   const { id } = await client.status();
   const [stays, leaves] = id === "n1" ? [n1, n2] : [n2, n1];
   await client.members.remove(leaves.server.id);
-  expect(await complaintOf(leaves)).toContain("was removed from the cluster");
-  const n3 = await place();
+  expect(await healthErrorOf(leaves)).toContain("was removed from the cluster");
+  const n3 = await freeAddress();
   // Its operator forgot --join.
-  const hasty = await run("n3", { [id]: members[id as "n1"], n3 });
-  expect(await complaintOf(hasty)).toContain("n3 is not a member of the cluster, say the others");
-  const metrics = await (await fetch(`${hasty.api.url}/metrics`)).text();
+  const early = await run("n3", { [id]: members[id as "n1"], n3 });
+  expect(await healthErrorOf(early)).toContain("n3 is not a member of the cluster, say the others");
+  const metrics = await (await fetch(`${early.api.url}/metrics`)).text();
   expect(metrics).toMatch(/^quorate_in_trouble 1$/m);
   await clientOf([stays], 50_000).members.add({ id: "n3", ...n3 });
-  while (!(await fetch(`${hasty.api.url}/health`)).ok);
+  while (!(await fetch(`${early.api.url}/health`)).ok);
 });

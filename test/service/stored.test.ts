@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, expect, it } from "vitest";
 import { inspectStorage, restoreBackup } from "../../shell/storage/index.ts";
-import { cleanUp, clientOf, newFolder, place, run } from "./running.ts";
+import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 const STORED = fileURLToPath(new URL("stored", import.meta.url));
 
@@ -26,7 +26,7 @@ it("a server starts from a data directory of format 1 with all its data", async 
   const inspected = await inspectStorage(dataDir);
   expect(inspected).toMatchObject({ cluster: "orders", currentTerm: 2, votedFor: "n1" });
   expect(inspected).toMatchObject({ firstIndex: 13, lastIndex: 23, faults: [] });
-  const service = await run("n1", { n1: await place() }, { dataDir, cluster: "orders" });
+  const service = await run("n1", { n1: await freeAddress() }, { dataDir, cluster: "orders" });
   const client = clientOf([service], 50_000);
   expect((await client.list()).items).toEqual(KEYS);
   // n2 was added before the snapshot and removed after it, when n3 was added.
@@ -43,9 +43,9 @@ it("a server starts from a data directory of format 1 with all its data", async 
 
 it("a new cluster starts from a backup of format 1 with all its keys", async () => {
   const [dataDir, cluster] = [join(newFolder(), "n1"), "copy"];
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const file = join(STORED, "format-1.backup");
-  await restoreBackup(file, { directory: dataDir, cluster, server: "n1", founding });
-  const service = await run("n1", { n1: await place() }, { dataDir, cluster });
+  await restoreBackup(file, { directory: dataDir, cluster, server: "n1", founding: bootstrap });
+  const service = await run("n1", { n1: await freeAddress() }, { dataDir, cluster });
   expect((await clientOf([service], 50_000).list()).items).toEqual(KEYS);
 });

@@ -12,7 +12,7 @@ import { VERSION } from "../../shell/version.ts";
 import { quorate } from "../cli/run.ts";
 import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
-import { cleanUp, newFolder, place } from "./running.ts";
+import { cleanUp, freeAddress, newFolder } from "./in-process.ts";
 
 const PACKED = fileURLToPath(new URL("stored/serve-2026-12-17.mjs.gz", import.meta.url));
 const IDS = ["n1", "n2", "n3"];
@@ -39,9 +39,9 @@ function earlierRelease(folder: string): string {
 it("a cluster is upgraded server by server under load, and one goes back", async () => {
   const folder = newFolder();
   const earlier = [earlierRelease(folder)];
-  const places = await Promise.all(IDS.map(place));
-  const urls = places.map(({ client }) => client);
-  const members = IDS.map((id, at) => `${id}=${places[at]?.peer}@${urls[at]}`).join(",");
+  const addresses = await Promise.all(IDS.map(freeAddress));
+  const urls = addresses.map(({ client }) => client);
+  const members = IDS.map((id, at) => `${id}=${addresses[at]?.peer}@${urls[at]}`).join(",");
   /** Starts a server, in place of the process that it has. */
   const run = async (id: string, program?: readonly string[]): Promise<void> => {
     const ending = await running.get(id)?.end("SIGTERM");

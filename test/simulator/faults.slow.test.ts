@@ -69,7 +69,7 @@ const CASES: Readonly<Record<FaultKind, Case>> = {
   crash: { what: "a kernel that restarts as a leader", bugs: "restart-as-leader" },
   "lost-write": { what: "a disk that never syncs", bugs: { neverSyncs: true } },
   "torn-write": { what: "a disk that writes in place", bugs: { writesInPlace: true } },
-  "slow-disk": { what: "a host that waits 40 ms for its disk", bugs: { writePatience: 40 } },
+  "slow-disk": { what: "a host that waits 40 ms for its disk", bugs: { writeTimeout: 40 } },
   partition: {
     what: "a leader that reads without asking anybody",
     bugs: "read-without-quorum",

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasChromium, launchChromium, PATIENCE } from "../tools/chromium.ts";
+import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -69,7 +69,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
 
   async function visit(path: string): Promise<Page> {
     const context = await browser.newContext();
-    context.setDefaultTimeout(PATIENCE);
+    context.setDefaultTimeout(PAGE_TIMEOUT_MS);
     const page = await context.newPage();
     page.on("pageerror", (error) => errors.push(error.message));
     page.on("console", (line) => line.type() === "error" && errors.push(line.text()));

@@ -12,10 +12,10 @@ import {
 import {
   type Always,
   awaitedTransfers,
+  emptyHostRecord,
   type HostRecord,
   type KernelStep,
   neededTimers,
-  nothingKnown,
   type ServerView,
   witnessOf,
 } from "../../spec/index.ts";
@@ -50,7 +50,7 @@ export function receiptOf(
 }
 
 /** A step as no kernel should take it: the real one, with some of its outcome replaced. */
-export function spoilt(
+export function tampered(
   step: KernelStep,
   after: Partial<State>,
   effects = step.effects,
@@ -59,7 +59,7 @@ export function spoilt(
 }
 
 /** A step that nothing but `after` says anything about. */
-export function quietly(before: State, after: Partial<State>): KernelStep {
+export function bareStep(before: State, after: Partial<State>): KernelStep {
   const event: Event = { kind: "minimum-election-timeout" };
   const config = kernelConfig("n1");
   const host = hostOf(config, before);
@@ -74,7 +74,7 @@ export function sending(message: Message, early = false): SendEffect {
 /** n1 as properties see it, with everything that it has stored unless told otherwise. */
 export function viewOf(state: State | null, durable = {}, options = {}): ServerView {
   const config = kernelConfig("n1", options);
-  const host = state === null ? nothingKnown : hostOf(config, state);
+  const host = state === null ? emptyHostRecord : hostOf(config, state);
   return { id: "n1", config, state, host, durable: { ...initialDurable(cluster(3)), ...durable } };
 }
 

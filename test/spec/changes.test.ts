@@ -1,4 +1,4 @@
-/** One change of the members at a time holds where it should, and can fail. */
+/** One membership change at a time holds where it should, and can fail. */
 import { describe, expect, it } from "vitest";
 import type { Configuration, Entry } from "../../kernel/index.ts";
 import { oneChangeAtATime } from "../../spec/changes.ts";

@@ -16,7 +16,7 @@ import {
   receive,
   server,
 } from "../kernel/build.ts";
-import { reasonsOf, receiptOf, spoilt, stepOf, viewOf } from "./build.ts";
+import { reasonsOf, receiptOf, stepOf, tampered, viewOf } from "./build.ts";
 
 const leader = leaderOf(3);
 const follower = server({ currentTerm: 1 });
@@ -69,7 +69,7 @@ const bad: readonly (readonly [string, KernelStep | ServerView])[] = [
     "Awaited Snapshots Are Under Way",
     { ...viewOf(sending), host: { ...viewOf(sending).host, transfers: [] } },
   ],
-  ["A Late Report Changes Nothing", spoilt(stepOf(compacted, report), { leaderId: null })],
+  ["A Late Report Changes Nothing", tampered(stepOf(compacted, report), { leaderId: null })],
   [must, starting(stepOf(follower, arrival(message("heartbeat-request"))), [])],
   [must, starting(stepOf(follower, arrival(message("heartbeat-request"))), ["election"])],
   [must, starting(stepOf(follower, arrival(vote)), [])],

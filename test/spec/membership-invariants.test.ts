@@ -17,7 +17,7 @@ import {
   message,
   server,
 } from "../kernel/build.ts";
-import { quietly, reasonsOf, sending, spoilt, stepOf, viewOf } from "./build.ts";
+import { bareStep, reasonsOf, sending, stepOf, tampered, viewOf } from "./build.ts";
 
 const n123 = ["n1", "n2", "n3"];
 const n23 = ["n2", "n3"];
@@ -121,46 +121,49 @@ const follower = { role: { kind: "follower", reads: [] }, leaderId: null } as co
 const promoted = server({ log: logOf(joint(["n1", "n2"], n123)) }).configurations;
 
 const badSteps: readonly (readonly [string, KernelStep])[] = [
-  ["A Leader Leads Until Its Removal Is Committed", quietly(ready, follower)],
-  ["A Leader Leads Until Its Removal Is Committed", quietly(left, follower)],
-  ["A Majority Of Each Half Elects", spoilt(stepOf(candidate, allPersisted(candidate)), ready)],
+  ["A Leader Leads Until Its Removal Is Committed", bareStep(ready, follower)],
+  ["A Leader Leads Until Its Removal Is Committed", bareStep(left, follower)],
+  ["A Majority Of Each Half Elects", tampered(stepOf(candidate, allPersisted(candidate)), ready)],
   [
     "A Majority Of Each Half Elects",
-    spoilt(stepOf(candidateOf(both), vote), { role: leaderRoleOf(ready) }),
+    tampered(stepOf(candidateOf(both), vote), { role: leaderRoleOf(ready) }),
   ],
-  ["A Majority Of Each Half Keeps A Leader", spoilt(stepOf(heard(false), electionTimeout), ready)],
   [
     "A Majority Of Each Half Keeps A Leader",
-    spoilt(stepOf(heard(true), electionTimeout), follower),
+    tampered(stepOf(heard(false), electionTimeout), ready),
+  ],
+  [
+    "A Majority Of Each Half Keeps A Leader",
+    tampered(stepOf(heard(true), electionTimeout), follower),
   ],
   [
     "A Removed Leader Leaves In Time",
-    spoilt(stepOf(gone.after, electionTimeout), { role: gone.after.role }),
+    tampered(stepOf(gone.after, electionTimeout), { role: gone.after.role }),
   ],
   [
     "A Leader Counts Silence",
-    spoilt(stepOf(heard(true), electionTimeout), { role: heard(true).role }),
+    tampered(stepOf(heard(true), electionTimeout), { role: heard(true).role }),
   ],
   [
     "A Change Needs Servers That Answer",
-    spoilt(stepOf(heard(false), change(["n1", "n2"])), removing.after),
+    tampered(stepOf(heard(false), change(["n1", "n2"])), removing.after),
   ],
-  ["A Change Is Refused For A Reason", spoilt(removing, ready)],
+  ["A Change Is Refused For A Reason", tampered(removing, ready)],
   [
     "A Removed Server Is Told",
-    spoilt(stepOf(ready, arrival(message("pre-vote-request"))), {}, [sending(notMember)]),
+    tampered(stepOf(ready, arrival(message("pre-vote-request"))), {}, [sending(notMember)]),
   ],
   [
     "Every Candidate Is Answered",
-    spoilt(stepOf(candidate, arrival(message("pre-vote-request"))), {}, []),
+    tampered(stepOf(candidate, arrival(message("pre-vote-request"))), {}, []),
   ],
   [
     "A Removed Server Learns It",
-    spoilt(stepOf(candidate, arrival({ ...notMember, from: "n2", to: "n1" })), {}, []),
+    tampered(stepOf(candidate, arrival({ ...notMember, from: "n2", to: "n1" })), {}, []),
   ],
   [
     "Only Caught-Up Learners Are Promoted",
-    spoilt(stepOf(behind, change(n123)), {
+    tampered(stepOf(behind, change(n123)), {
       configurations: [...behind.configurations, ...promoted],
     }),
   ],

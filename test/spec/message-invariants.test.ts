@@ -12,7 +12,7 @@ import {
   message,
   server,
 } from "../kernel/build.ts";
-import { reasonsOf, receiptOf, sending, spoilt, stepOf } from "./build.ts";
+import { reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
 
 const follower = server({ log: [1, 2], leaderId: "n2", leaderContact: true });
 const leader = acknowledgedBy(leaderOf(3, { log: [1, 2] }), ["n2", "n3"]);
@@ -58,14 +58,14 @@ function acknowledging(matchIndex: number): readonly KernelStep["effects"][numbe
 }
 
 const beyond = message("heartbeat-request", { term: 2, leaderCommit: 9 });
-const usurper = message("heartbeat-request", { term });
+const otherLeader = message("heartbeat-request", { term });
 const forged = message("append-entries-accepted", { term, matchIndex: 99 });
 const overwriting = { ...append, prevLogIndex: 1, prevLogTerm: 1, entries: entries([2], 2) };
 const committed = server({ log: [1, 1], currentTerm: 2, commitIndex: 2 });
 
 const bad: readonly (readonly [string, string, KernelStep])[] = [
   ["Nothing Impossible Arrives", "a commit of what was never sent", receiptOf(follower, beyond)],
-  ["Nothing Impossible Arrives", "a second leader", receiptOf(leader, usurper)],
+  ["Nothing Impossible Arrives", "a second leader", receiptOf(leader, otherLeader)],
   ["Nothing Impossible Arrives", "a forged acknowledgement", receiptOf(leader, forged)],
   [
     "Nothing Impossible Arrives",
@@ -77,37 +77,37 @@ const bad: readonly (readonly [string, string, KernelStep])[] = [
   [
     "A Follower Commits What Its Leader Vouched For",
     "the end of its own log",
-    spoilt(receiptOf(follower, question), { commitIndex: 2 }),
+    tampered(receiptOf(follower, question), { commitIndex: 2 }),
   ],
   [
     "A Follower Commits What Its Leader Vouched For",
     "more than a heartbeat says",
-    spoilt(receiptOf(follower, heartbeat), { commitIndex: 2 }),
+    tampered(receiptOf(follower, heartbeat), { commitIndex: 2 }),
   ],
   [
     "A Follower Commits What Its Leader Vouched For",
     "more than the snapshot",
-    spoilt(receiptOf(follower, snapshot), { commitIndex: 6 }),
+    tampered(receiptOf(follower, snapshot), { commitIndex: 6 }),
   ],
   [
     "A Follower Commits What Its Leader Vouched For",
     "by itself",
-    spoilt(stepOf(follower, electionTimeout), { commitIndex: 1 }),
+    tampered(stepOf(follower, electionTimeout), { commitIndex: 1 }),
   ],
   [
     "An Acknowledgement Vouches For Its Message",
     "the end of its own log",
-    spoilt(receiptOf(follower, question), {}, acknowledging(2)),
+    tampered(receiptOf(follower, question), {}, acknowledging(2)),
   ],
   [
     "An Acknowledgement Vouches For Its Message",
     "more than the snapshot",
-    spoilt(receiptOf(follower, snapshot), {}, acknowledging(6)),
+    tampered(receiptOf(follower, snapshot), {}, acknowledging(6)),
   ],
   [
     "An Acknowledgement Vouches For Its Message",
     "unasked",
-    spoilt(receiptOf(follower, heartbeat), {}, acknowledging(0)),
+    tampered(receiptOf(follower, heartbeat), {}, acknowledging(0)),
   ],
 ];
 

@@ -12,7 +12,7 @@ import {
   message,
   propose,
 } from "../kernel/build.ts";
-import { receiptOf, spoilt, stepOf } from "./build.ts";
+import { receiptOf, stepOf, tampered } from "./build.ts";
 
 const leader = acknowledgedBy(leaderOf(cluster(2, { learners: ["n3"] })), ["n2", "n3"]);
 const loses = stepOf(leader, { kind: "peer-unreachable", peer: "n2" });
@@ -40,11 +40,11 @@ it("the kernel keeps them", () => {
 });
 
 it.each([
-  ["A Lost Peer Stays Lost Until It Answers", spoilt(loses, leader)],
-  ["A Lost Peer Stays Lost Until It Answers", spoilt(hears, loses.after)],
-  ["A Lost Peer Gets No Snapshot", spoilt(writes, {}, [snapshot])],
-  ["A Round Lasts An Election Timeout", spoilt(checks, withPeers(checks.after, { roundEnd: 1 }))],
-  ["A Round Lasts An Election Timeout", spoilt(writes, withPeers(writes.after, { roundEnd: 2 }))],
+  ["A Lost Peer Stays Lost Until It Answers", tampered(loses, leader)],
+  ["A Lost Peer Stays Lost Until It Answers", tampered(hears, loses.after)],
+  ["A Lost Peer Gets No Snapshot", tampered(writes, {}, [snapshot])],
+  ["A Round Lasts An Election Timeout", tampered(checks, withPeers(checks.after, { roundEnd: 1 }))],
+  ["A Round Lasts An Election Timeout", tampered(writes, withPeers(writes.after, { roundEnd: 2 }))],
 ])("%s can fail (%#)", (name, step) => {
   expect(violatedIn(step)).toEqual([name]);
 });

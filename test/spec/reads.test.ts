@@ -22,7 +22,7 @@ import {
   oneOfEach,
   server,
 } from "../kernel/build.ts";
-import { reasonsOf, receiptOf, spoilt, stepOf, viewOf } from "./build.ts";
+import { reasonsOf, receiptOf, stepOf, tampered, viewOf } from "./build.ts";
 
 const leases = { leaseReads: true };
 const read: Event = { kind: "read", read: "r1" };
@@ -69,20 +69,20 @@ const answerToOther: Effect = {
 const begun = stepOf(leader, read, leases);
 const changed = stepOf(leased, change, leases);
 const badSteps: readonly (readonly [string, KernelStep])[] = [
-  ["Reads Are Confirmed By A Quorum", spoilt(stepOf(leader, read), {}, [answer])],
-  ["Reads Are Confirmed By A Quorum", spoilt(stepOf(running, electionTimeout), {}, [answer])],
-  ["Reads Are Confirmed By A Quorum", spoilt(stepOf(forwarded, read), {}, [answerToOther])],
+  ["Reads Are Confirmed By A Quorum", tampered(stepOf(leader, read), {}, [answer])],
+  ["Reads Are Confirmed By A Quorum", tampered(stepOf(running, electionTimeout), {}, [answer])],
+  ["Reads Are Confirmed By A Quorum", tampered(stepOf(forwarded, read), {}, [answerToOther])],
   [
     "Reads Are Confirmed By A Quorum",
-    spoilt(receiptOf(running, message("heartbeat-response")), {}, [answer]),
+    tampered(receiptOf(running, message("heartbeat-response")), {}, [answer]),
   ],
   [
     "Reads Are Confirmed By A Quorum",
-    spoilt(receiptOf(running, { ...confirmation, from: "n9" }), {}, [answer]),
+    tampered(receiptOf(running, { ...confirmation, from: "n9" }), {}, [answer]),
   ],
   [
     "Reads Are Confirmed By A Quorum",
-    spoilt(receiptOf(running, { ...confirmation, term: 0 }), {}, [answer]),
+    tampered(receiptOf(running, { ...confirmation, term: 0 }), {}, [answer]),
   ],
   [
     "A Lease Starts With Its Round",
@@ -90,28 +90,31 @@ const badSteps: readonly (readonly [string, KernelStep])[] = [
   ],
   [
     "A Lease Starts With Its Round",
-    spoilt(stepOf(leader, electionTimeout, leases), { role: leased.role }),
+    tampered(stepOf(leader, electionTimeout, leases), { role: leased.role }),
   ],
-  ["A Lease Ends In Time", spoilt(stepOf(leased, leaseTimeout, leases), { role: leased.role })],
-  ["A Lease Ends In Time", spoilt(stepOf(running, leaseTimeout, leases), { role: running.role })],
+  ["A Lease Ends In Time", tampered(stepOf(leased, leaseTimeout, leases), { role: leased.role })],
+  ["A Lease Ends In Time", tampered(stepOf(running, leaseTimeout, leases), { role: running.role })],
   [
     "A Lease Rests On Promises",
-    spoilt(stepOf(leader, electionTimeout, leases), { leasePromise: 1 }),
+    tampered(stepOf(leader, electionTimeout, leases), { leasePromise: 1 }),
   ],
-  ["A Lease Ends In Time", spoilt(changed, withReads(changed.after, { lease: true }))],
+  ["A Lease Ends In Time", tampered(changed, withReads(changed.after, { lease: true }))],
   [
     "A Told Target Costs The Term's Leases",
-    spoilt(stepOf(leader, transfer, leases), {
+    tampered(stepOf(leader, transfer, leases), {
       role: { ...leaderRoleOf(told), sentTimeoutNow: false },
     }),
   ],
   [
     "A Told Target Costs The Term's Leases",
-    spoilt(stepOf(told, electionTimeout, leases), { role: leader.role }),
+    tampered(stepOf(told, electionTimeout, leases), { role: leader.role }),
   ],
-  ["A Read Is Taken To The Leader", spoilt(stepOf(follower, read), {}, [])],
-  ["A Read Is Taken To The Leader", spoilt(stepOf(asking, { kind: "heartbeat-timeout" }), {}, [])],
-  ["Reads Are Taken Within Limits", spoilt(stepOf(leader, read), leader)],
+  ["A Read Is Taken To The Leader", tampered(stepOf(follower, read), {}, [])],
+  [
+    "A Read Is Taken To The Leader",
+    tampered(stepOf(asking, { kind: "heartbeat-timeout" }), {}, []),
+  ],
+  ["Reads Are Taken Within Limits", tampered(stepOf(leader, read), leader)],
   ["Reads Are Taken Within Limits", limited(stepOf(running, second))],
   ["Reads Are Taken Within Limits", limited(stepOf(asking, second))],
 ];

@@ -13,7 +13,7 @@ import {
   stateMachineSafety,
 } from "../../spec/safety.ts";
 import { cluster, command, configurationEntry, entries, leaderOf, noOp } from "../kernel/build.ts";
-import { quietly, viewOf } from "./build.ts";
+import { bareStep, viewOf } from "./build.ts";
 
 type Over<K extends Always["over"]> = Extract<Always, { over: K }>;
 
@@ -57,12 +57,12 @@ describe("Leader Append-Only: a leader never overwrites or deletes entries in it
   const other = leaderOf(3, { log: [1, command(2, 1, "other")] });
 
   it.each([
-    ["a leader that keeps its log", quietly(leader, {}), true],
-    ["a leader that loses an entry", quietly(leader, { log: leaderOf(3).log }), false],
-    ["a leader that changes a command", quietly(leader, { log: other.log }), false],
-    ["a follower that loses an entry", quietly(follower, { log: leaderOf(3).log }), true],
-    ["a leader deposed with its log", quietly(leader, follower), true],
-    ["a new term's log", quietly(leader, { currentTerm: 9, log: leaderOf(3).log }), true],
+    ["a leader that keeps its log", bareStep(leader, {}), true],
+    ["a leader that loses an entry", bareStep(leader, { log: leaderOf(3).log }), false],
+    ["a leader that changes a command", bareStep(leader, { log: other.log }), false],
+    ["a follower that loses an entry", bareStep(follower, { log: leaderOf(3).log }), true],
+    ["a leader deposed with its log", bareStep(leader, follower), true],
+    ["a new term's log", bareStep(leader, { currentTerm: 9, log: leaderOf(3).log }), true],
   ])("%s", (_, step, expected) => {
     expect(holds(step)).toBe(expected);
   });

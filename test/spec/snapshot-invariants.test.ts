@@ -19,7 +19,7 @@ import {
   propose,
   server,
 } from "../kernel/build.ts";
-import { quietly, reasonsOf, receiptOf, sending, spoilt, stepOf, viewOf } from "./build.ts";
+import { bareStep, reasonsOf, receiptOf, sending, stepOf, tampered, viewOf } from "./build.ts";
 
 const invariants = [...snapshotInvariants, ...flowInvariants];
 
@@ -92,7 +92,7 @@ const repeated = receiptOf(follower, append(0, 0, [1, 1]));
 const rejected = receiptOf(follower, append(6, 2, []));
 
 function without(step: KernelStep, kind: Effect["kind"]): KernelStep {
-  return spoilt(
+  return tampered(
     step,
     {},
     step.effects.filter((effect) => effect.kind !== kind),
@@ -104,7 +104,7 @@ function writing(step: KernelStep, change: Partial<Extract<Effect, { kind: "pers
   const effects = step.effects.map((effect) =>
     effect.kind === "persist" ? { ...effect, ...change } : effect,
   );
-  return spoilt(step, {}, effects);
+  return tampered(step, {}, effects);
 }
 
 /** The step with its answer changed. */
@@ -114,11 +114,11 @@ function answering(step: KernelStep, change: Partial<Message>): KernelStep {
       ? sending({ ...effect.message, ...change } as Message, effect.early)
       : effect,
   );
-  return spoilt(step, {}, effects);
+  return tampered(step, {}, effects);
 }
 
 function also(step: KernelStep, effect: Effect): KernelStep {
-  return spoilt(step, {}, [...step.effects, effect]);
+  return tampered(step, {}, [...step.effects, effect]);
 }
 
 function sendSnapshot(it: Snapshot, to = "n3"): Effect {
@@ -136,21 +136,21 @@ const bad: readonly (readonly [string, KernelStep])[] = [
   ["A Write Tells All That Changed", writing(compaction, { snapshot: snapshot(2, 1, 5) })],
   ["A Write Tells All That Changed", writing(compaction, { snapshot: snapshot(2, 2) })],
   ["A Write Tells All That Changed", writing(accepted, { entries: [] })],
-  ["A Write Tells All That Changed", spoilt(accepted, { log: follower.log })],
-  ["Compaction Keeps What Follows", spoilt(compaction, { log: purged.log })],
-  ["Compaction Keeps What Follows", spoilt(compaction, { log: after(other, [taken(2)]).log })],
-  ["Compaction Keeps What Follows", spoilt(compaction, { commitIndex: 4 })],
-  ["A Snapshot Replaces Or Is Known", spoilt(installed, { log: longer.log })],
-  ["A Snapshot Replaces Or Is Known", spoilt(known, { log: compacted.log })],
+  ["A Write Tells All That Changed", tampered(accepted, { log: follower.log })],
+  ["Compaction Keeps What Follows", tampered(compaction, { log: purged.log })],
+  ["Compaction Keeps What Follows", tampered(compaction, { log: after(other, [taken(2)]).log })],
+  ["Compaction Keeps What Follows", tampered(compaction, { commitIndex: 4 })],
+  ["A Snapshot Replaces Or Is Known", tampered(installed, { log: longer.log })],
+  ["A Snapshot Replaces Or Is Known", tampered(known, { log: compacted.log })],
   [
     "A Snapshot Replaces Or Is Known",
     also(known, { kind: "install-snapshot", snapshot: snapshot(3, 2) }),
   ],
   [
     "A Snapshot Replaces Or Is Known",
-    also(quietly(follower, {}), { kind: "install-snapshot", snapshot: snapshot(3, 2) }),
+    also(bareStep(follower, {}), { kind: "install-snapshot", snapshot: snapshot(3, 2) }),
   ],
-  ["A Snapshot Replaces Or Is Known", quietly(follower, { log: compacted.log })],
+  ["A Snapshot Replaces Or Is Known", bareStep(follower, { log: compacted.log })],
   ["A Snapshot Is Installed Or Entries Are Applied", also(installed, apply)],
   [
     "A Snapshot Is Installed Or Entries Are Applied",
@@ -172,7 +172,7 @@ const bad: readonly (readonly [string, KernelStep])[] = [
   ],
   ["A Peer That Lags Is Served", without(served, "send-snapshot")],
   ["A Peer That Lags Is Served", without(receiptOf(leader, heard), "send")],
-  ["Proposals Are Taken Within Limits", spoilt(taking, { log: leader.log })],
+  ["Proposals Are Taken Within Limits", tampered(taking, { log: leader.log })],
   [
     "Proposals Are Taken Within Limits",
     { ...taking, config: { ...taking.config, maxCommandChars: 1 } },
@@ -194,11 +194,11 @@ const bad: readonly (readonly [string, KernelStep])[] = [
   ],
   [
     "A Broken Connection Loses What Was In Flight",
-    spoilt(stepOf(cut, { kind: "peer-unreachable", peer: "n2" }), { role: cut.role }),
+    tampered(stepOf(cut, { kind: "peer-unreachable", peer: "n2" }), { role: cut.role }),
   ],
   [
     "A Retry Frees Only The Room It Needs",
-    spoilt(
+    tampered(
       stepOf(cut, {
         kind: "message",
         message: {
@@ -352,7 +352,7 @@ const badStates: readonly (readonly [string, ServerView])[] = [
     "The Network Holds No More Than The Window",
     {
       ...viewOf(leader),
-      host: { ...viewOf(leader).host, underWay: flights.map((it) => ({ peer: "n3", ...it })) },
+      host: { ...viewOf(leader).host, inFlight: flights.map((it) => ({ peer: "n3", ...it })) },
     },
   ],
   ["The Window Is Kept And Used", knowing(leader, { inFlight: flights })],

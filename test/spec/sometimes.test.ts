@@ -5,7 +5,7 @@ import { parseTrace, replay, type Trace } from "../../model-checker/index.ts";
 import { reachedBy } from "../../model-checker/raft/model/evaluate.ts";
 import { sometimes } from "../../spec/index.ts";
 import { server } from "../kernel/build.ts";
-import { quietly, viewOf } from "./build.ts";
+import { bareStep, viewOf } from "./build.ts";
 
 describe("sometimes", () => {
   it.each(sometimes.map((property) => [property.name, property] as const))(
@@ -14,7 +14,7 @@ describe("sometimes", () => {
       const idle = server();
       const isReached =
         property.over === "step"
-          ? property.reached(quietly(idle, {}))
+          ? property.reached(bareStep(idle, {}))
           : property.reached(viewOf(idle));
       expect(isReached).toBe(false);
     },

@@ -16,7 +16,7 @@ import {
   propose,
   server,
 } from "../kernel/build.ts";
-import { quietly, reasonsOf, receiptOf, sending, spoilt, stepOf } from "./build.ts";
+import { bareStep, reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
 
 const follower = server({ log: [1, 2], leaderId: "n2", leaderContact: true });
 const alone = server({ log: [1, 2] });
@@ -83,15 +83,15 @@ const rejection = message("append-entries-rejected", {
 const stale = { ...rejection, prevLogIndex: 1 };
 
 const bad: readonly (readonly [string, KernelStep])[] = [
-  ["Applies What It Commits", quietly(alone, { commitIndex: 1 })],
-  ["A Stale Rejection Changes Nothing", spoilt(receiptOf(leader, stale), {}, [sending(append)])],
+  ["Applies What It Commits", bareStep(alone, { commitIndex: 1 })],
+  ["A Stale Rejection Changes Nothing", tampered(receiptOf(leader, stale), {}, [sending(append)])],
   [
     "A Stale Rejection Changes Nothing",
-    spoilt(receiptOf(leader, stale), leading({ nextIndex: 4 })),
+    tampered(receiptOf(leader, stale), leading({ nextIndex: 4 })),
   ],
   [
     "A Stale Acknowledgement Changes Nothing",
-    spoilt(
+    tampered(
       receiptOf(
         leader,
         message("append-entries-accepted", { term: leader.currentTerm, matchIndex: 0 }),
@@ -99,101 +99,107 @@ const bad: readonly (readonly [string, KernelStep])[] = [
       leading({ nextIndex: 4 }),
     ),
   ],
-  ["Monotonic Term", quietly(follower, { currentTerm: 1 })],
-  ["Monotonic Commit", quietly({ ...follower, commitIndex: 2 }, { commitIndex: 1 })],
+  ["Monotonic Term", bareStep(follower, { currentTerm: 1 })],
+  ["Monotonic Commit", bareStep({ ...follower, commitIndex: 2 }, { commitIndex: 1 })],
   [
     "Monotonic Commit",
-    quietly({ ...follower, commitIndex: 2 }, { log: server({ log: [1, 1] }).log }),
+    bareStep({ ...follower, commitIndex: 2 }, { log: server({ log: [1, 1] }).log }),
   ],
-  ["One Vote Per Term", quietly({ ...alone, votedFor: "n2" }, { votedFor: "n3" })],
-  ["One Vote Per Term", quietly({ ...alone, votedFor: "n2" }, { votedFor: null })],
-  ["Higher Terms Are Adopted", spoilt(receiptOf(alone, request), { currentTerm: 2 })],
-  ["Changes Are Persisted First", quietly(alone, { votedFor: "n2" })],
-  ["Changes Are Persisted First", quietly(alone, { log: server({ log: [1, 1] }).log })],
+  ["One Vote Per Term", bareStep({ ...alone, votedFor: "n2" }, { votedFor: "n3" })],
+  ["One Vote Per Term", bareStep({ ...alone, votedFor: "n2" }, { votedFor: null })],
+  ["Higher Terms Are Adopted", tampered(receiptOf(alone, request), { currentTerm: 2 })],
+  ["Changes Are Persisted First", bareStep(alone, { votedFor: "n2" })],
+  ["Changes Are Persisted First", bareStep(alone, { log: server({ log: [1, 1] }).log })],
   [
     "Changes Are Persisted First",
-    spoilt(receiptOf(alone, request), {}, [...receiptOf(alone, request).effects].reverse()),
+    tampered(receiptOf(alone, request), {}, [...receiptOf(alone, request).effects].reverse()),
   ],
-  ["Promises Wait For The Disk", spoilt(receiptOf(alone, request), {}, [{ ...vote, early: true }])],
-  ["Only Promises Wait For The Disk", spoilt(receiptOf(alone, poll), {}, [sending(poll)])],
-  ["Pre-Vote Promises Nothing", spoilt(receiptOf(alone, poll), { votedFor: "n2" })],
+  [
+    "Promises Wait For The Disk",
+    tampered(receiptOf(alone, request), {}, [{ ...vote, early: true }]),
+  ],
+  ["Only Promises Wait For The Disk", tampered(receiptOf(alone, poll), {}, [sending(poll)])],
+  ["Pre-Vote Promises Nothing", tampered(receiptOf(alone, poll), { votedFor: "n2" })],
   [
     "Pre-Vote Promises Nothing",
-    spoilt(receiptOf(alone, poll), {}, [{ kind: "reset-timer", timer: "election" }]),
+    tampered(receiptOf(alone, poll), {}, [{ kind: "reset-timer", timer: "election" }]),
   ],
-  ["No Pre-Vote Under A Leader", spoilt(receiptOf(follower, poll), {}, [preVote])],
-  ["No Vote Under A Leader", spoilt(receiptOf(follower, request), {}, [vote])],
+  ["No Pre-Vote Under A Leader", tampered(receiptOf(follower, poll), {}, [preVote])],
+  ["No Vote Under A Leader", tampered(receiptOf(follower, request), {}, [vote])],
   [
     "Pre-Vote Grants Can Be Counted",
-    spoilt(receiptOf(alone, poll), {}, [sending({ ...preVote.message, term: 2 } as Message)]),
+    tampered(receiptOf(alone, poll), {}, [sending({ ...preVote.message, term: 2 } as Message)]),
   ],
   [
     "Votes Follow The Election Restriction",
-    spoilt(receiptOf(alone, { ...request, lastLogTerm: 1 }), {}, [vote]),
+    tampered(receiptOf(alone, { ...request, lastLogTerm: 1 }), {}, [vote]),
   ],
   [
     "Votes Follow The Election Restriction",
-    spoilt(receiptOf(alone, { ...request, lastLogTerm: 2, lastLogIndex: 1 }), {}, [vote]),
+    tampered(receiptOf(alone, { ...request, lastLogTerm: 2, lastLogIndex: 1 }), {}, [vote]),
   ],
-  ["Votes Follow The Election Restriction", spoilt(receiptOf(alone, request), {}, [])],
+  ["Votes Follow The Election Restriction", tampered(receiptOf(alone, request), {}, [])],
   [
     "A Campaign Starts Without A Leader",
-    spoilt(stepOf(follower, electionTimeout), { leaderContact: true }),
+    tampered(stepOf(follower, electionTimeout), { leaderContact: true }),
   ],
   [
     "A Campaign Starts With No Votes",
-    spoilt(stepOf(alone, electionTimeout), {
+    tampered(stepOf(alone, electionTimeout), {
       role: { kind: "pre-candidate", votesGranted: ["n1", "n2"] },
     }),
   ],
   [
     "A Campaign Starts With No Votes",
-    spoilt(stepOf(alone, electionTimeout), { role: { kind: "candidate", votesGranted: ["n2"] } }),
+    tampered(stepOf(alone, electionTimeout), { role: { kind: "candidate", votesGranted: ["n2"] } }),
   ],
   [
     "Elections Start By Timeout Or Pre-Vote",
-    quietly(alone, { currentTerm: 3, role: { kind: "candidate", votesGranted: [] } }),
+    bareStep(alone, { currentTerm: 3, role: { kind: "candidate", votesGranted: [] } }),
   ],
   [
     "No Proposal While Handing Over",
-    spoilt(stepOf(handingOver, propose("x")), { log: longer.log }),
+    tampered(stepOf(handingOver, propose("x")), { log: longer.log }),
   ],
   [
     "Only A Full Log Takes Over",
-    spoilt(stepOf(leader, heartbeatTimeout), {}, [
+    tampered(stepOf(leader, heartbeatTimeout), {}, [
       sending(message("timeout-now-request", { from: "n1", to: "n2" })),
     ]),
   ],
-  ["Changes Start In A Committed Term", spoilt(stepOf(leader, change), { log: longer.log })],
+  ["Changes Start In A Committed Term", tampered(stepOf(leader, change), { log: longer.log })],
   [
     "Reads Wait For A Commit In The Term",
-    spoilt(stepOf(leader, { kind: "read", read: "r1" }), {}, [
+    tampered(stepOf(leader, { kind: "read", read: "r1" }), {}, [
       { kind: "read-ready", read: "r1", index: 0 },
     ]),
   ],
   [
     "Every Read Is Answered Or Rejected",
-    spoilt(stepOf(leader, { kind: "read", read: "r1" }), { role: leader.role }),
+    tampered(stepOf(leader, { kind: "read", read: "r1" }), { role: leader.role }),
   ],
-  ["A Current Leader Is Followed", spoilt(receiptOf(alone, append), { leaderId: null })],
-  ["Only A Rejection Moves Back", quietly(leading({ matchIndex: 1 }), leading({}))],
-  ["Only A Rejection Moves Back", quietly(leader, leading({ nextIndex: 1 }))],
-  ["Only A Rejection Moves Back", spoilt(receiptOf(leader, rejection), leading({ nextIndex: 1 }))],
+  ["A Current Leader Is Followed", tampered(receiptOf(alone, append), { leaderId: null })],
+  ["Only A Rejection Moves Back", bareStep(leading({ matchIndex: 1 }), leading({}))],
+  ["Only A Rejection Moves Back", bareStep(leader, leading({ nextIndex: 1 }))],
+  [
+    "Only A Rejection Moves Back",
+    tampered(receiptOf(leader, rejection), leading({ nextIndex: 1 })),
+  ],
   [
     "A Rejection Skips A Conflicting Term",
-    spoilt(receiptOf(alone, append), {}, [
+    tampered(receiptOf(alone, append), {}, [
       sending({ ...rejection, from: "n1", to: "n2", prevLogIndex: 5, conflictIndex: 5 }),
     ]),
   ],
   [
     "A Rejection Skips A Conflicting Term",
-    spoilt(receiptOf(alone, append), {}, [
+    tampered(receiptOf(alone, append), {}, [
       sending({ ...rejection, from: "n1", to: "n2", prevLogIndex: 1, conflictIndex: 2 }),
     ]),
   ],
   [
     "A Rejection Leads To Where The Logs May Agree",
-    spoilt(receiptOf(leader, { ...rejection, prevLogIndex: 2 }), leading({ nextIndex: 3 })),
+    tampered(receiptOf(leader, { ...rejection, prevLogIndex: 2 }), leading({ nextIndex: 3 })),
   ],
 ];
 

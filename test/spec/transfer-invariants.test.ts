@@ -15,7 +15,7 @@ import {
   propose,
   server,
 } from "../kernel/build.ts";
-import { quietly, reasonsOf, receiptOf, sending, spoilt, stepOf } from "./build.ts";
+import { bareStep, reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
 
 const transfer: Event = { kind: "transfer-leadership", to: "n2" };
 const campaign: Event = { kind: "campaign" };
@@ -50,33 +50,33 @@ const request = message("request-vote-request", { from: "n1", leadershipTransfer
 const { peers, ...handing } = leaderRoleOf(waiting);
 const idle = { ...handing, peers: peers.map((peer) => ({ ...peer, inFlight: [] })) };
 const bad: readonly (readonly [string, KernelStep])[] = [
-  ["A Full Log Is Told", spoilt(stepOf(leader, transfer), {}, [])],
-  ["A Full Log Is Told", spoilt(receiptOf(waiting, caughtUp), {}, [])],
-  ["A Full Log Is Told", spoilt(receiptOf(told, heard), {}, [])],
-  ["A Target Is Brought Up To Date", spoilt(stepOf(behind, transfer), { role: idle })],
-  ["A Transfer Ends In Time", spoilt(stepOf(waiting, electionTimeout), { role: waiting.role })],
-  ["A Transfer Ends In Time", spoilt(stepOf(waiting, electionTimeout), {}, [])],
-  ["A Leader's Wish Is Obeyed", spoilt(receiptOf(follower, wish), { role: preCandidate.role })],
-  ["A Leader's Wish Is Obeyed", spoilt(receiptOf(follower, wish), { currentTerm: 1 })],
+  ["A Full Log Is Told", tampered(stepOf(leader, transfer), {}, [])],
+  ["A Full Log Is Told", tampered(receiptOf(waiting, caughtUp), {}, [])],
+  ["A Full Log Is Told", tampered(receiptOf(told, heard), {}, [])],
+  ["A Target Is Brought Up To Date", tampered(stepOf(behind, transfer), { role: idle })],
+  ["A Transfer Ends In Time", tampered(stepOf(waiting, electionTimeout), { role: waiting.role })],
+  ["A Transfer Ends In Time", tampered(stepOf(waiting, electionTimeout), {}, [])],
+  ["A Leader's Wish Is Obeyed", tampered(receiptOf(follower, wish), { role: preCandidate.role })],
+  ["A Leader's Wish Is Obeyed", tampered(receiptOf(follower, wish), { currentTerm: 1 })],
   [
     "A Leader's Wish Is Obeyed",
-    spoilt(receiptOf(follower, wish), {}, [sending({ ...request, leadershipTransfer: false })]),
+    tampered(receiptOf(follower, wish), {}, [sending({ ...request, leadershipTransfer: false })]),
   ],
-  ["A Leader's Wish Is Obeyed", spoilt(candidate, {}, [sending(request)])],
+  ["A Leader's Wish Is Obeyed", tampered(candidate, {}, [sending(request)])],
   [
     "A Leader's Wish Is Obeyed",
-    spoilt(receiptOf(server({ currentTerm: 2 }), wish), { currentTerm: 3 }),
+    tampered(receiptOf(server({ currentTerm: 2 }), wish), { currentTerm: 3 }),
   ],
   [
     "No Campaign On Request Under A Leader",
-    spoilt(stepOf(follower, campaign), { role: preCandidate.role }),
+    tampered(stepOf(follower, campaign), { role: preCandidate.role }),
   ],
-  ["Every Request Is Taken Or Rejected", spoilt(proposed, {}, [rejection])],
-  ["Every Request Is Taken Or Rejected", spoilt(stepOf(follower, campaign), {}, [])],
-  ["Every Request Is Taken Or Rejected", spoilt(stepOf(told, transfer), {}, [])],
-  ["Every Request Is Taken Or Rejected", spoilt(stepOf(follower, change), {}, [])],
-  ["What Is Rejected Is Not Taken", spoilt(proposed, {}, [rejection])],
-  ["What Is Rejected Is Not Taken", { ...quietly(leader, {}), effects: [rejection] }],
+  ["Every Request Is Taken Or Rejected", tampered(proposed, {}, [rejection])],
+  ["Every Request Is Taken Or Rejected", tampered(stepOf(follower, campaign), {}, [])],
+  ["Every Request Is Taken Or Rejected", tampered(stepOf(told, transfer), {}, [])],
+  ["Every Request Is Taken Or Rejected", tampered(stepOf(follower, change), {}, [])],
+  ["What Is Rejected Is Not Taken", tampered(proposed, {}, [rejection])],
+  ["What Is Rejected Is Not Taken", { ...bareStep(leader, {}), effects: [rejection] }],
 ];
 
 function brokenBy(step: KernelStep): readonly string[] {

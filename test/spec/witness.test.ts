@@ -31,10 +31,10 @@ import {
   joint,
   leaderOf,
 } from "../kernel/build.ts";
-import { quietly, stepOf } from "./build.ts";
+import { bareStep, stepOf } from "./build.ts";
 
-const founding = cluster(3);
-const base = { lastIndex: 0, lastTerm: 0, configuration: founding };
+const bootstrap = cluster(3);
+const base = { lastIndex: 0, lastTerm: 0, configuration: bootstrap };
 
 function viewOf(log: readonly Entry[], more: Partial<LogView> = {}): LogView {
   const span = { base, entries: log };
@@ -43,7 +43,7 @@ function viewOf(log: readonly Entry[], more: Partial<LogView> = {}): LogView {
 
 function historyOf(log: readonly Entry[], more: Partial<History> = {}): History {
   const committed = log.map((entry) => ({ entry, committedInTerm: 1 }));
-  return { founding, committed, leaders: [], reads: [], ...more };
+  return { founding: bootstrap, committed, leaders: [], reads: [], ...more };
 }
 
 /** n1 is elected in step 2, commits entry 1 in step 3 and answers a read in step 4. */
@@ -53,8 +53,8 @@ const read = stepOf(committing, { kind: "read", read: "r1" });
 const answer = { kind: "read-ready", read: "r1", index: 1 } as const;
 const run: Run = [
   [],
-  [quietly(candidateOf(3), leader)],
-  [quietly(leader, committing)],
+  [bareStep(candidateOf(3), leader)],
+  [bareStep(leader, committing)],
   [{ ...read, effects: [answer] }],
   [],
 ];
@@ -64,7 +64,7 @@ const b = [command(1, 2, "b")];
 const members = (...all: readonly Configuration[]): readonly Entry[] =>
   all.map((it, i) => configurationEntry(i + 1, 1, it));
 const both = joint(["n1", "n2", "n3"], ["n1", "n2", "n4"]);
-const compacted = (lastTerm: number, configuration = founding): LogView =>
+const compacted = (lastTerm: number, configuration = bootstrap): LogView =>
   viewOf([], { log: { base: { lastIndex: 1, lastTerm, configuration }, entries: [] } });
 const reading = (record: Partial<ReadRecord>): History =>
   historyOf(a, { reads: [{ read: "r1", floor: 1, outcome: "stale", ...record }] });
@@ -72,7 +72,7 @@ const reading = (record: Partial<ReadRecord>): History =>
 const reasons: Readonly<Record<string, Reason | null>> = {
   "two leaders": electionSafety.why(historyOf([], { leaders: [["n1", "n2"]] })),
   "a leader changes its log": leaderAppendOnly.why(
-    quietly(committing, { log: leaderOf(3, { log: [1] }).log }),
+    bareStep(committing, { log: leaderOf(3, { log: [1] }).log }),
   ),
   "another past": logMatching.why(viewOf(entries([1, 3])).log, viewOf(entries([2, 3])).log),
   "another entry": leaderCompleteness.why(viewOf(b, { leadsTerm: 2 }), historyOf(a)),

@@ -7,9 +7,9 @@ import { readLines } from "../../text/lines.ts";
 import { printable } from "../../text/printable.ts";
 import { readStream, readText } from "../../text/read.ts";
 import { file } from "../cli/run.ts";
-import { SAVED } from "./saved.ts";
+import { ENCODINGS } from "./encodings.ts";
 
-it.each(SAVED)("a file in %s is read as a whole and by lines", (_, save) => {
+it.each(ENCODINGS)("a file in %s is read as a whole and by lines", (_, save) => {
   const lines = ["Müller 😀", "", "\u0a0d\uFFFD"];
   const path = file("saved.txt");
   writeFileSync(path, save(`${lines.join("\n")}\n`));

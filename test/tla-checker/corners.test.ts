@@ -4,8 +4,8 @@ import { explore } from "../../tla-checker/exploration/explore.ts";
 import { graphOf } from "../../tla-checker/exploration/graph.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
-import { exploreApart } from "../tools/tla-apart.ts";
 import { cornerCases, pathsOf, readGraphs, type TlaCase } from "../tools/tla-cases.ts";
+import { exploreInWorker } from "../tools/tla-worker.ts";
 
 /** What these come to shows the order of strings. */
 const ORDERED = ["Choose.cfg", "StringNames.cfg", "StringOrder.cfg"];
@@ -39,7 +39,7 @@ describe("what depends on the order of strings", () => {
   it.each(ordered)("$config: $about", async (model) => {
     const { module, config } = pathsOf(model);
     const { generated, distinct, depth } = model;
-    expect(await exploreApart(module, config)).toEqual({
+    expect(await exploreInWorker(module, config)).toEqual({
       generated,
       distinct,
       depth,

@@ -1,4 +1,6 @@
-/** Raft's core is proved for any size, the proof notices bugs, and its formulas are true of runs. */
+/**
+ * Raft's core is proved for any size, the proof notices bugs, and its formulas are true of runs.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -60,7 +62,7 @@ describe("the proof fails, with a step that shows why, if", () => {
 
 /** Follows a run as far as the core permits it. */
 async function follow(run: Run): Promise<TlaResult> {
-  const { servers, founding, maxTerm, maxLog, steps } = run;
+  const { servers, founding: bootstrap, maxTerm, maxLog, steps } = run;
   const disjuncts = steps.map((step, i) => `    \\/ step = ${i} /\\ ${step}`);
   writeFileSync(
     join(folder, "Harm.tla"),
@@ -82,7 +84,7 @@ ${disjuncts.join("\n")})
 ${[...servers, "x"].map((name) => `${name} = ${name}`).join("\n")}
 Server = {${servers.join(", ")}}
 Value = {x}
-FirstMembers = ${founding}
+FirstMembers = ${bootstrap}
 MaxTerm = ${maxTerm}
 MaxLog = ${maxLog}
 ${replacements.join("\n")}

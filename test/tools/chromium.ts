@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { type Browser, chromium } from "playwright-core";
 
 /** Far beyond what a page takes, in milliseconds: a busy machine fails no test. */
-export const PATIENCE = 300_000;
+export const PAGE_TIMEOUT_MS = 300_000;
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 const executablePath = (process.env["PATH"] ?? "")
@@ -20,5 +20,9 @@ if (!hasChromium) {
 
 export function launchChromium(): Promise<Browser> {
   const args = ["--no-sandbox"];
-  return chromium.launch({ executablePath: executablePath as string, args, timeout: PATIENCE });
+  return chromium.launch({
+    executablePath: executablePath as string,
+    args,
+    timeout: PAGE_TIMEOUT_MS,
+  });
 }

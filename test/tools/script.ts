@@ -88,9 +88,9 @@ function worldOf(head: string): World {
 function runCommand(run: Run, command: string, isOneOfMany: boolean): void {
   const [verb = "", ...words] = command.trim().split(/\s+/);
   if (verb === "quietly") {
-    const said = run.output.length;
+    const printed = run.output.length;
     runCommand(run, words.join(" "), isOneOfMany);
-    run.output.length = said;
+    run.output.length = printed;
     return;
   }
   if (verb === "deliver-all") return deliverAll(run, words);

@@ -114,7 +114,7 @@ export class GoalCompiler {
     return { name, holds };
   }
 
-  /** As `state`, memoised where that pays. */
+  /** As `state`, memoised where that saves time. */
   invariant(name: string, goal: Goal, polarity = true): StateGoal {
     const { holds } = this.state(name, goal, polarity);
     const cache = this.cacheFor(goal);
@@ -125,7 +125,7 @@ export class GoalCompiler {
     };
   }
 
-  /** As `step`, memoised where that pays. */
+  /** As `step`, memoised where that saves time. */
   actionProperty(name: string, goal: Goal, polarity: boolean): StepGoal {
     const { holds } = this.step(name, goal, polarity);
     const cache = this.cacheFor(goal);

@@ -31,7 +31,7 @@ export type Read = () => Value;
 export class ModelDecoder {
   /** The terms to evaluate in the model, in this order: `ask0`, `ask1`, ... */
   readonly asked: { readonly term: Term; readonly sort: string }[] = [];
-  private readonly places = new Map<string, number>();
+  private readonly indexes = new Map<string, number>();
   private readonly c: Vocabulary;
   private answers: ReadonlyMap<string, string> = new Map();
   /** Constants that stand for an element, and the term of it: the element is shown by its name. */
@@ -48,12 +48,12 @@ export class ModelDecoder {
   private ask(term: Term, sort: string): () => string {
     const isKnown = /^(?:true|false|\d+|\(- \d+\)|\$\w+@\d+|\|\$"[^|]*"\|)$/.test(term.text);
     if (isKnown) return () => term.text;
-    let place = this.places.get(term.text);
-    if (place === undefined) {
-      place = this.asked.push({ term, sort }) - 1;
-      this.places.set(term.text, place);
+    let index = this.indexes.get(term.text);
+    if (index === undefined) {
+      index = this.asked.push({ term, sort }) - 1;
+      this.indexes.set(term.text, index);
     }
-    return () => this.answers.get(`ask${place}`) ?? "?";
+    return () => this.answers.get(`ask${index}`) ?? "?";
   }
 
   private truth(term: Term): () => boolean {

@@ -72,7 +72,7 @@ export class Linker {
   private readModule(module: Module, scope: Scope, given: Given | null): void {
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);
-      // What is extended takes part in the substitution, so it is read again.
+      // What is extended participates in the substitution, so it is read again.
       const other =
         inner !== undefined
           ? this.readInner(inner, given)

@@ -56,12 +56,12 @@ export class Overrides {
     meaning: Meaning,
     { root, find }: { readonly root: string; readonly find: FindModule },
   ): boolean {
-    const home = homeOf(name, module ?? root, find, module !== null);
-    if (home === null) return false;
+    const definer = definingModule(name, module ?? root, find, module !== null);
+    if (definer === null) return false;
     if (module === null) this.visible.set(name, meaning);
     // Of `I!name` only that copy is replaced.
     if (name.includes("!")) return true;
-    this.definitions.set(`${home}!${name}`, { meaning, isScoped: module !== null });
+    this.definitions.set(`${definer}!${name}`, { meaning, isScoped: module !== null });
     return true;
   }
 
@@ -87,7 +87,7 @@ export class Overrides {
 }
 
 /** The module that defines, or declares, what `name` is in `module`; null where nothing is. */
-function homeOf(
+function definingModule(
   name: string,
   module: string,
   find: FindModule,
@@ -97,13 +97,13 @@ function homeOf(
   if (found === undefined) {
     const standard = standardModules.get(module);
     if (standard?.operators.has(name)) return module;
-    return firstHome(name, standard?.extends ?? [], find, isDefinition);
+    return firstDefiningModule(name, standard?.extends ?? [], find, isDefinition);
   }
   const [instance = "", ...rest] = name.split("!");
   if (rest.length > 0) {
     const named = found.units.find((unit) => unit.kind === "instance" && unit.name === instance);
     const member = rest.join("!");
-    return named?.kind === "instance" ? homeOf(member, named.module, find, true) : null;
+    return named?.kind === "instance" ? definingModule(member, named.module, find, true) : null;
   }
   for (const unit of found.units) {
     const isHere =
@@ -118,18 +118,18 @@ function homeOf(
     unit.kind === "instance" && unit.name === null ? [unit.module] : [],
   );
   const extended = found.extends.map((each) => each.name);
-  return firstHome(name, [...extended, ...copied], find, isDefinition);
+  return firstDefiningModule(name, [...extended, ...copied], find, isDefinition);
 }
 
-function firstHome(
+function firstDefiningModule(
   name: string,
   modules: readonly string[],
   find: FindModule,
   isDefinition: boolean,
 ): string | null {
   for (const module of modules) {
-    const home = homeOf(name, module, find, isDefinition);
-    if (home !== null) return home;
+    const definer = definingModule(name, module, find, isDefinition);
+    if (definer !== null) return definer;
   }
   return null;
 }

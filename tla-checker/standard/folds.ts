@@ -62,7 +62,7 @@ function selectInPart(find: "findIndex" | "findLastIndex") {
   };
 }
 
-const places = (elements: readonly Value[]): readonly Value[] => elements.map((_, i) => i + 1);
+const indexes = (elements: readonly Value[]): readonly Value[] => elements.map((_, i) => i + 1);
 
 const REPLACED: Readonly<Record<string, readonly StandardOperator[]>> = {
   FiniteSetsExt: [
@@ -79,11 +79,11 @@ const REPLACED: Readonly<Record<string, readonly StandardOperator[]>> = {
       [2, 0, 0, 0],
       (op: Operator, base: Value, f: Value, on: Value) => {
         const applied = asFunction(f, "FoldFunctionOnSet");
-        const places = asSet(on, "FoldFunctionOnSet").elements();
+        const indexes = asSet(on, "FoldFunctionOnSet").elements();
         return fold(
           op,
           base,
-          places.map((place) => applied.apply(place)),
+          indexes.map((index) => applied.apply(index)),
         );
       },
     ),
@@ -99,10 +99,10 @@ const REPLACED: Readonly<Record<string, readonly StandardOperator[]>> = {
       fold(op, base, sequence(s, "FoldRight").toReversed()),
     ),
     operator("FoldLeftDomain", [2, 0, 0], (op: Operator, base: Value, s: Value) =>
-      foldLeft(op, base, places(sequence(s, "FoldLeftDomain"))),
+      foldLeft(op, base, indexes(sequence(s, "FoldLeftDomain"))),
     ),
     operator("FoldRightDomain", [2, 0, 0], (op: Operator, s: Value, base: Value) =>
-      fold(op, base, places(sequence(s, "FoldRightDomain")).toReversed()),
+      fold(op, base, indexes(sequence(s, "FoldRightDomain")).toReversed()),
     ),
     operator("SelectInSubSeq", [0, 0, 0, 1], selectInPart("findIndex")),
     operator("SelectLastInSubSeq", [0, 0, 0, 1], selectInPart("findLastIndex")),

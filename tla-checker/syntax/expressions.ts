@@ -206,25 +206,25 @@ function lambda(source: ParseContext, node: SyntaxNode, at: Span): Expression {
 function partOfDefinition(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const [prefix, last] = node.children;
   const steps = [...prefix!.children, last!];
-  const isPlace = (step: SyntaxNode) => step.type === "subexpr_tree_nav";
-  const first = steps.findIndex(isPlace);
+  const isSelector = (step: SyntaxNode) => step.type === "subexpr_tree_nav";
+  const first = steps.findIndex(isSelector);
   const names = steps.slice(0, first).map((step) => step.children[0]!);
-  const places = steps.slice(first);
+  const selectors = steps.slice(first);
   if (
-    !places.every(isPlace) ||
+    !selectors.every(isSelector) ||
     !names.every((name) => /^(identifier_ref|bound_op)$/.test(name.type))
   ) {
     return { kind: "unsupported", what: NAMED_PART, at };
   }
   const called = names.map((name, i) => instanceStep(source, name, steps[i]!));
   const { name, arguments: given } = called.at(-1)!;
-  const path = places.map(({ children: [place] }) => {
-    if (place!.type === "operator_args") return `(${place!.children.length})`;
-    if (place!.type === "langle_bracket") return "<<";
-    return place!.type === "rangle_bracket" ? ">>" : textOf(source, place!);
+  const path = selectors.map(({ children: [selector] }) => {
+    if (selector!.type === "operator_args") return `(${selector!.children.length})`;
+    if (selector!.type === "langle_bracket") return "<<";
+    return selector!.type === "rangle_bracket" ? ">>" : textOf(source, selector!);
   });
-  const bound = places.flatMap(({ children: [place] }) =>
-    place!.type === "operator_args" ? expressions(source, place!.children) : [],
+  const bound = selectors.flatMap(({ children: [selector] }) =>
+    selector!.type === "operator_args" ? expressions(source, selector!.children) : [],
   );
   return {
     kind: "apply",

@@ -7,7 +7,7 @@ export interface OpenConstruct {
   readonly wants: string;
 }
 
-const WANTS: Readonly<Record<string, string>> = {
+const CLOSING_TOKEN: Readonly<Record<string, string>> = {
   "(": ")",
   "[": "]",
   "{": "}",
@@ -29,7 +29,7 @@ export function innermostOpen(text: string, end: number): OpenConstruct | null {
   let open: OpenConstruct[] = [];
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
     if (index >= end) break;
-    const wanted = WANTS[token];
+    const wanted = CLOSING_TOKEN[token];
     const closes = open.findLastIndex(({ wants }) => wants === token);
     if (wanted !== undefined) open.push({ word: token, offset: index, wants: wanted });
     else if (token === "THEN" && closes >= 0) {

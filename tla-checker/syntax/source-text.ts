@@ -18,7 +18,7 @@ export interface SourceText {
 
 const MODULE_START = /-{4,}[ \t]*MODULE\b[ \t]*(\w*)/g;
 /** What decides where a module's text goes on: `/\` is here because `/\*` holds no comment. */
-const LANDMARK = /"(?:[^"\\\n]|\\.)*"|\/\\|\\\*[^\n]*|\(\*|-{4,}[ \t]*MODULE\b|={4,}/g;
+const SIGNIFICANT_TOKEN = /"(?:[^"\\\n]|\\.)*"|\/\\|\\\*[^\n]*|\(\*|-{4,}[ \t]*MODULE\b|={4,}/g;
 const COMMENT_MARK = /\(\*|\*\)/g;
 
 /**
@@ -129,20 +129,24 @@ function copyModule(source: SourceText, start: number, pieces: string[]): number
   const { text } = source;
   let copied = start;
   let depth = 0;
-  LANDMARK.lastIndex = start;
-  for (let found = LANDMARK.exec(text); found !== null; found = LANDMARK.exec(text)) {
+  SIGNIFICANT_TOKEN.lastIndex = start;
+  for (
+    let found = SIGNIFICANT_TOKEN.exec(text);
+    found !== null;
+    found = SIGNIFICANT_TOKEN.exec(text)
+  ) {
     const [mark] = found;
     if (mark.startsWith("-")) depth += 1;
     else if (mark.startsWith("=")) depth -= 1;
     else if (mark === "(*" || mark.startsWith("\\*")) {
-      const end = mark === "(*" ? commentEnd(source, found.index) : LANDMARK.lastIndex;
+      const end = mark === "(*" ? commentEnd(source, found.index) : SIGNIFICANT_TOKEN.lastIndex;
       pieces.push(text.slice(copied, found.index), blank(text.slice(found.index, end)));
       copied = end;
-      LANDMARK.lastIndex = end;
+      SIGNIFICANT_TOKEN.lastIndex = end;
     }
     if (depth === 0) {
-      pieces.push(text.slice(copied, LANDMARK.lastIndex));
-      return LANDMARK.lastIndex;
+      pieces.push(text.slice(copied, SIGNIFICANT_TOKEN.lastIndex));
+      return SIGNIFICANT_TOKEN.lastIndex;
     }
   }
   const header = spanOf(source, start, start + 4);

@@ -9,7 +9,7 @@ export declare const isFifo: bool;
 /** Equal packets in flight count as one. */
 export declare const isSet: bool;
 /** A delivered packet stays in flight: a duplicating network. */
-export declare const isKept: bool;
+export declare const isDuplicating: bool;
 export declare const mayRepeat: bool;
 /** A message may be lost where more than so many are in flight. */
 export declare const losesAbove: i32;

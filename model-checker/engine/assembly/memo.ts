@@ -7,7 +7,7 @@ import { List, PairCache } from "./lists.ts";
 /** A row of `cells`, in the order of `../layout.ts`. */
 @unmanaged
 export class Move {
-  mover: i32;
+  actor: i32;
   to: i32;
   change: i32;
   changeAgain: i32;

@@ -65,8 +65,8 @@ export class State {
   }
 
   @inline private make(move: Move): void {
-    if (isDropping && this.process(move.mover) !== move.to) this.dropFor(move);
-    store<i32>(this.part(move.mover), move.to);
+    if (isDropping && this.process(move.actor) !== move.to) this.dropFor(move);
+    store<i32>(this.part(move.actor), move.to);
     const kept = this.count;
     for (let i = 0; i < move.sentCount; i++) {
       let packet = sent.at(move.sentFrom + i);
@@ -78,13 +78,13 @@ export class State {
     this.added = this.count - kept;
   }
 
-  /** Drops the packets that are dead after `move`: the mover will never react to them. */
+  /** Drops the packets that are dead after `move`: the actor will never react to them. */
   @inline private dropFor(move: Move): void {
     let count = 0;
     for (let i = 0; i < this.count; i++) {
       const packet = this.packet(i);
       this.setPacket(count++, packet);
-      if (receivers.at(packet) !== move.mover) continue;
+      if (receivers.at(packet) !== move.actor) continue;
       count -= i32(memo.onPacket(move.to, packet) === DROPPED);
     }
     this.count = count;

@@ -1,7 +1,15 @@
 /** The steps that are enabled in a state, within the bounds. */
 import { LOSS, NO_CHANGE, NONE } from "../layout.ts";
 import { lists, ranks, receivers, sent, signatures } from "./columns.ts";
-import { capacity, isFifo, isKept, isSet, losesAbove, mayRepeat, processCount } from "./host.ts";
+import {
+  capacity,
+  isDuplicating,
+  isFifo,
+  isSet,
+  losesAbove,
+  mayRepeat,
+  processCount,
+} from "./host.ts";
 import { List } from "./lists.ts";
 import { Move, memo } from "./memo.ts";
 import { State } from "./state.ts";
@@ -52,7 +60,7 @@ export class Steps {
     if (!isSet && !isFifo && state.isCopy(place)) return;
     const slot = memo.onPacket(state.process(receiver), packet);
     if (slot >= 0) {
-      this.offer(state, slot, place, isKept ? NONE : place, Move.of(slot).change);
+      this.offer(state, slot, place, isDuplicating ? NONE : place, Move.of(slot).change);
       if (mayRepeat) this.offer(state, slot, place, NONE, Move.of(slot).changeAgain);
     }
     if (state.count > losesAbove) this.offer(state, LOSS, place, place, NO_CHANGE);

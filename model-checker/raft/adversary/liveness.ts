@@ -40,7 +40,7 @@ export function roundsAllowed(bounds: Bounds): number {
 
 /**
  * Checks that the core converges; that it does so again after a membership change, as if the other
- * servers were gone for good; and then that all servers converge.
+ * servers were gone permanently; and then that all servers converge.
  */
 export function checkLiveness(run: Simulation, offset: number): void {
   run.faultsEnd = run.actions.length;

@@ -66,29 +66,29 @@ export async function auditPart(options: AuditOptions, shard: Shard): Promise<Au
     replays: new Map(),
     yielder,
   };
-  let fault: AuditViolation | null = null;
+  let violation: AuditViolation | null = null;
   try {
     await run(servers, scanned.cluster, state);
     if (!yielder.isStopped) state.facts.finish(missingOf(state));
   } catch (error) {
     if (!(error instanceof AuditFailure)) throw error;
-    fault = await withDivergence(error, scanned.cluster, servers, state);
+    violation = await withDivergence(error, scanned.cluster, servers, state);
   }
-  return partOf(servers, scanned, state, fault, options);
+  return partOf(servers, scanned, state, violation, options);
 }
 
 /** The violation of `failure`. If logs diverge, it lists each server's entry. */
 async function withDivergence(
-  { fault, divergentEntry }: AuditFailure,
+  { violation, divergentEntry }: AuditFailure,
   cluster: string,
   servers: ReadonlyMap<string, readonly JournalFile[]>,
   { yielder }: AuditState,
 ): Promise<AuditViolation> {
-  if (divergentEntry === null) return fault;
-  const scan = reportLogDivergence(fault, divergentEntry, cluster, servers);
+  if (divergentEntry === null) return violation;
+  const scan = reportLogDivergence(violation, divergentEntry, cluster, servers);
   let next = scan.next();
   while (next.done !== true) {
-    if (yielder.isOver && !(await yielder.next(next.value))) return fault;
+    if (yielder.isOver && !(await yielder.next(next.value))) return violation;
     next = scan.next();
   }
   return next.value;
@@ -158,14 +158,14 @@ function partOf(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
   scanned: Prescan,
   { facts, steps, replays, yielder }: AuditState,
-  fault: AuditViolation | null,
+  violation: AuditViolation | null,
   { wholeLogs = false }: AuditOptions,
 ): AuditPart {
   const reports = [...replays].map(([server, replay]) => replay.report(servers.get(server) ?? []));
   const divergences = [...replays.values()].flatMap((it) => it.divergences);
   const finished = divergences.length > 0 ? "incomplete" : "verified";
   return {
-    verdict: fault !== null ? "violated" : yielder.isStopped ? "interrupted" : finished,
+    verdict: violation !== null ? "violated" : yielder.isStopped ? "interrupted" : finished,
     cluster: scanned.cluster,
     servers: reports,
     counts: {
@@ -186,13 +186,13 @@ function partOf(
       ...(steps === null ? [NOT_COMPARED] : wholeLogs ? [] : [COMPARED_IN_PART]),
       ...NEVER_COVERED,
     ],
-    fault,
+    fault: violation,
   };
 }
 
 /** Merges the shards: the report with the earliest violation, and the summed counts. */
 export function reportOf(parts: readonly AuditPart[]): AuditReport {
-  const violating = parts.filter(({ fault }) => fault !== null);
+  const violating = parts.filter(({ fault: violation }) => violation !== null);
   const [first] = (violating.length > 0 ? violating : parts).toSorted(
     (a, b) => a.counts.steps - b.counts.steps,
   );

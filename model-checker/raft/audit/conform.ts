@@ -4,11 +4,11 @@ import { baseIndex, type KernelConfig, recover } from "../../../kernel/index.ts"
 import {
   type Always,
   always,
+  emptyHostRecord,
   type HostRecord,
   hostAfter,
   hostAtStart,
   neededTimers,
-  nothingKnown,
 } from "../../../spec/index.ts";
 import {
   CONFORMANCE,
@@ -121,7 +121,7 @@ export class StepCheck implements Observer {
     const states = { before: transition.before.state, after: transition.after.state };
     const timers = neededTimers(config, states.before);
     const { commitIndex: applied } = states.before;
-    const host = this.#hostRecord ?? { ...nothingKnown, timers, applied };
+    const host = this.#hostRecord ?? { ...emptyHostRecord, timers, applied };
     const known = hostAfter({ config, host, event, effects, ...states });
     this.#hostRecord = known;
     if (!this.#isNextInShard()) return;

@@ -30,11 +30,12 @@ import { upgradeEvent } from "./version-1.ts";
 const MOST_STEPS = 3000;
 /** More servers than a cluster of the explorer has. */
 const MOST_SERVERS = 9;
-/** More changes of the members than a journal of so many steps has. */
+/** More membership changes than a journal of so many steps has. */
 const CHANGES = MOST_STEPS;
 
 /** Why no trace can be reconstructed. */
 export interface ReconstructionError {
+  /** The error message. */
   readonly fault: string;
 }
 
@@ -53,7 +54,7 @@ interface Cursor {
 /** The steps that led to `fault`, as a schedule for `quorate explore`. */
 export function reconstructTrace(
   directories: readonly string[],
-  fault: AuditViolation,
+  violation: AuditViolation,
 ): Schedule | ReconstructionError {
   const files = journalFiles(directories);
   const reading = prescan(files);
@@ -75,7 +76,7 @@ export function reconstructTrace(
       for (const { text, number } of linesOf(path)) {
         const record = parseRecord(text);
         if (record !== null) records.push(names.inRecord(record));
-        if (path === fault.place?.file && number === fault.place.line) end = records.length;
+        if (path === violation.place?.file && number === violation.place.line) end = records.length;
       }
     }
     const [first] = records;
@@ -84,14 +85,14 @@ export function reconstructTrace(
     }
     cursors.push({ id: names.of(server), records, end: Math.min(end, records.length), next: 1 });
   }
-  const violator = fault.place === null ? undefined : names.of(fault.place.server);
+  const violator = violation.place === null ? undefined : names.of(violation.place.server);
   // A property of several servers may need steps that do not causally precede the last one.
-  const isShared = violator === undefined || always.some(({ name }) => name === fault.rule);
+  const isShared = violator === undefined || always.some(({ name }) => name === violation.rule);
   const { property, schedule } = new CausalMerge(bounds, cursors).upTo(violator, isShared);
   if (schedule.length > MOST_STEPS)
     return { fault: `more than ${MOST_STEPS} steps led there, even without idle time` };
   // A trace has one line for it.
-  const [rule, what] = [fault.rule, fault.what.replace(/\s+/g, " ")];
+  const [rule, what] = [violation.rule, violation.what.replace(/\s+/g, " ")];
   return { property, bounds, schedule, ...(property === null && { claim: { rule, what } }) };
 }
 

@@ -80,13 +80,13 @@ export interface EntryName {
 /** Carries a violation out of the replay. */
 export class AuditFailure extends Error {
   override readonly name = "AuditFailure";
-  readonly fault: AuditViolation;
+  readonly violation: AuditViolation;
   /** The entry that logs disagree about, if that is the violation. */
   readonly divergentEntry: EntryName | null;
 
-  constructor(fault: AuditViolation, divergentEntry: EntryName | null = null) {
-    super(`${fault.rule}: ${fault.what}`);
-    this.fault = fault;
+  constructor(violation: AuditViolation, divergentEntry: EntryName | null = null) {
+    super(`${violation.rule}: ${violation.what}`);
+    this.violation = violation;
     this.divergentEntry = divergentEntry;
   }
 }

@@ -25,7 +25,7 @@ import {
   type State,
   termAt,
 } from "../../../kernel/index.ts";
-import { nothingKnown, once } from "../../../spec/index.ts";
+import { emptyHostRecord, once } from "../../../spec/index.ts";
 import type { Up } from "../model/process.ts";
 import type { Disk, Host } from "./host.ts";
 import type { Transition } from "./replay.ts";
@@ -104,7 +104,7 @@ export class View {
       kind: "up",
       id: this.#id,
       state: this.#state(state),
-      host: nothingKnown,
+      host: emptyHostRecord,
       durable: this.#durable(disk),
       stream: writes.flatMap(({ effect, disk: stored, held }): Up["stream"] => [
         this.#write(effect, stored),

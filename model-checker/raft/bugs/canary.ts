@@ -13,7 +13,7 @@ export async function checkCanary(options: CheckOptions, name: string): Promise<
     conform: false,
     progress: false,
     fair: false,
-    // The violation comes long before a reduction pays.
+    // The violation comes long before a reduction saves time.
     reduce: false,
   });
 }

@@ -14,15 +14,16 @@ const IMPORT = /^import \{([^}]*)\}/gm;
 export function withBug(sources: Sources, bug: Patch): Sources {
   const result = new Map(sources);
   for (const { find, replace } of [bug, ...(bug.also ?? [])]) {
-    const places = [...result].flatMap(([path, text]) =>
+    const matches = [...result].flatMap(([path, text]) =>
       text
         .split(find)
         .slice(1)
         .map(() => path),
     );
-    const [path, ...others] = places;
+    const [path, ...others] = matches;
     if (path === undefined || others.length > 0) {
-      const where = path === undefined ? "nowhere" : `${places.length} times: ${places.join(", ")}`;
+      const where =
+        path === undefined ? "nowhere" : `${matches.length} times: ${matches.join(", ")}`;
       throw new Error(`bug ${bug.name}: this text stands ${where}\n${find}`);
     }
     const text = (result.get(path) as string).replace(find, () => replace);

@@ -31,7 +31,9 @@ export const sessions: readonly Bug[] = [
     about: "the snapshot leaves out the latest command of each session",
     find: `    return useSession(table, { client, sequence, response });`,
     replace: `    return useSession(table, { client, sequence: 0, response: null });`,
-    also: [{ find: `  if (fault >= 0) fail(`, replace: `  if (fault > text.length) fail(` }],
+    also: [
+      { find: `  if (differsFrom >= 0) fail(`, replace: `  if (differsFrom > text.length) fail(` },
+    ],
     harms: "safety",
     within: "sessions",
     breaks: "Exactly Once",

@@ -6,7 +6,7 @@
  * messages arrive, writes complete, and no timer waits for ever. The order is otherwise free: the
  * server that can win may always time out last.
  *
- * Runs that leave the bounds are excused, so nothing is said of elections beyond the last term.
+ * Runs that leave the bounds are ignored, so nothing is said of elections beyond the last term.
  */
 import { packetsIn, processesIn } from "../../engine/task.ts";
 import { type Livelock, LivelockSearch } from "../../search/fair-cycles.ts";

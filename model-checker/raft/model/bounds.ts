@@ -44,7 +44,8 @@ export interface Bounds {
   /**
    * Membership changes, in the order in which they are asked for, each as `VOTERS+LEARNERS` with
    * commas between names: `n1,n2,n4` or `n1,n2,n3+n4`. With `!` at its end, a change is forced:
-   * then the leader does not ask who has answered lately. So a search of forced changes sees more.
+   * then the leader does not ask who has answered recently. So a search of forced changes sees
+   * more.
    */
   readonly changes: readonly string[];
   /** Leadership transfers asked for in all. */

@@ -67,7 +67,7 @@ interface Detail extends Pick<ServerOutcome, "steps" | "broken"> {
   readonly actions: ReadonlySet<string>;
 }
 
-/** The detail of a step in which the kernel takes no part. */
+/** The detail of a step in which the kernel does not participate. */
 export const NO_KERNEL_STEP: Detail = {
   steps: [],
   broken: null,

@@ -55,8 +55,8 @@ const NOTHING_USED: Budget = {
 };
 
 export function initialEnvironment(bounds: Bounds): Environment {
-  const founding = bootstrapConfiguration(bounds);
-  const history = { founding, leaders: [], committed: [], reads: [] };
+  const bootstrap = bootstrapConfiguration(bounds);
+  const history = { founding: bootstrap, leaders: [], committed: [], reads: [] };
   return { budget: NOTHING_USED, history, leases: [] };
 }
 

@@ -16,11 +16,11 @@ import {
   type State,
 } from "../../../kernel/index.ts";
 import {
+  emptyHostRecord,
   type History,
   hostAfter,
   hostAtStart,
   type KernelStep,
-  nothingKnown,
   type ServerView,
 } from "../../../spec/index.ts";
 import { asksWhoAnswered, type Bounds, otherSettings } from "./bounds.ts";
@@ -73,7 +73,7 @@ export function settingsOf(usual: KernelConfig, process: Process): KernelConfig 
 export function viewOf(usual: KernelConfig, process: Process): ServerView {
   const { id, durable } = process;
   const config = settingsOf(usual, process);
-  const { state, host } = process.kind === "up" ? process : { state: null, host: nothingKnown };
+  const { state, host } = process.kind === "up" ? process : { state: null, host: emptyHostRecord };
   return { id, config, state, host, durable };
 }
 

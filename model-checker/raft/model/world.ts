@@ -60,7 +60,7 @@ export type ServerAction = { readonly server: ServerId } & (
   | { readonly kind: "propose"; readonly command: string }
   | { readonly kind: "propose-batch"; readonly commands: readonly string[] }
   | { readonly kind: "read"; readonly read: string }
-  /** A change of the members to `target`, as the bounds write it. */
+  /** A membership change to `target`, as the bounds write it. */
   | { readonly kind: "configure"; readonly target: string }
   | { readonly kind: "transfer" | "disconnect"; readonly peer: ServerId }
   | (SnapshotTransfer & { readonly kind: "snapshot-sent" | "snapshot-failed" })
@@ -264,7 +264,7 @@ export function perform(world: World, action: Action): WorldStep | Refusal {
   }
 }
 
-/** A step in which no server takes part; also used for the initial state. */
+/** A step in which no server participates; also used for the initial state. */
 export function environmentStep(world: World): WorldStep {
   return { world, server: null, sent: [], serverSteps: [], steps: [], broken: null };
 }

@@ -75,6 +75,7 @@ function unescaped(word: string): string {
 
 /** A line that is no action, or names an unknown server or message. */
 export interface ScheduleSyntaxError {
+  /** The error message. */
   readonly fault: string;
 }
 

@@ -301,8 +301,8 @@ function parseProperty(
   const name = words.join(" ");
   if (word !== "property" || name === "") {
     const found = line === undefined ? "the end" : `"${line.text}"`;
-    const fault = `expected "property NAME" or "property none", found ${found}`;
-    return { line: line?.number ?? expectedAt, fault };
+    const problem = `expected "property NAME" or "property none", found ${found}`;
+    return { line: line?.number ?? expectedAt, fault: problem };
   }
   if (name === "none") return null;
   const known = [
@@ -313,8 +313,8 @@ function parseProperty(
     FAIR_PROGRESS,
   ];
   if (known.includes(name)) return name;
-  const fault = `there is no property "${name}"; there are none, ${known.join(", ")}`;
-  return { line: line?.number ?? expectedAt, fault };
+  const problem = `there is no property "${name}"; there are none, ${known.join(", ")}`;
+  return { line: line?.number ?? expectedAt, fault: problem };
 }
 
 function withBound(bounds: Bounds, line: Line): Bounds | TraceSyntaxError {

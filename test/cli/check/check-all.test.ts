@@ -29,14 +29,14 @@ describe("check --all", () => {
 const bounds = { ...defaultBounds, terms: 1, log: 1, proposals: 0, messages: 1 };
 
 /** A checker that answers what each task's `maxSeconds` says, and what it prints. */
-async function conducted(
+async function runAll(
   answers: readonly Partial<CheckResult>[],
   how: { readonly json?: boolean; readonly quiet?: boolean } = {},
 ): Promise<string> {
   const model = await check({ bounds });
-  const said: string[] = [];
+  const output: string[] = [];
   vi.spyOn(process.stdout, "write").mockImplementation((text) => {
-    said.push(String(text));
+    output.push(String(text));
     return true;
   });
   const tasks: readonly Task[] = answers.map((_, i) => {
@@ -51,7 +51,7 @@ async function conducted(
   } finally {
     vi.restoreAllMocks();
   }
-  return said.join("");
+  return output.join("");
 }
 
 describe("the verdict on all", () => {
@@ -75,15 +75,15 @@ describe("the verdict on all", () => {
       "violated: Election Safety",
     ],
   ])("where %s", async (_, answers, code, words) => {
-    expect(await conducted(answers)).toContain(words);
+    expect(await runAll(answers)).toContain(words);
     expect(process.exitCode).toBe(code);
   });
 
   it("tells how to see a violation, and is one line with --quiet", async () => {
-    expect(await conducted([violated])).toMatch(
+    expect(await runAll([violated])).toMatch(
       /\nTo see the counterexample: npx quorate check scope-1\n$/,
     );
-    const quiet = await conducted([violated, {}], { quiet: true });
+    const quiet = await runAll([violated, {}], { quiet: true });
     expect(quiet).toMatch(/^1 of 2 scopes [^\n]*; scope-1: violated: Election Safety\n$/);
   });
 });

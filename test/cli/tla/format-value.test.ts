@@ -1,6 +1,6 @@
 /** Long values break where TLC breaks them: the expected texts are TLC's. */
 import { describe, expect, it } from "vitest";
-import { laidOut } from "../../../cli/tla/format-value.ts";
+import { formatValue } from "../../../cli/tla/format-value.ts";
 import {
   finiteSet,
   functionFromPairs,
@@ -26,17 +26,19 @@ const RECORD = record(["roomy", "single", "nested"].map(tlaString), [
 
 describe("laidOut", () => {
   it("keeps on one line what fits", () => {
-    expect(laidOut(tuple([1, tlaString("a")]))).toBe('<<1, "a">>');
-    expect(laidOut(true)).toBe("TRUE");
+    expect(formatValue(tuple([1, tlaString("a")]))).toBe('<<1, "a">>');
+    expect(formatValue(true)).toBe("TRUE");
   });
 
   it("breaks tuples and functions after each element", () => {
-    expect(laidOut(LONG)).toMatch(/^<< 1000,\n {3}2000,\n[\s\S]*\n {3}30000 >>$/);
-    expect(laidOut(FUNCTION)).toMatch(/^\( 2 :> 2000 @@\n {2}3 :> 3000 @@\n[\s\S]*31 :> 31000 \)$/);
+    expect(formatValue(LONG)).toMatch(/^<< 1000,\n {3}2000,\n[\s\S]*\n {3}30000 >>$/);
+    expect(formatValue(FUNCTION)).toMatch(
+      /^\( 2 :> 2000 @@\n {2}3 :> 3000 @@\n[\s\S]*31 :> 31000 \)$/,
+    );
   });
 
   it("breaks records and sets inside others, each below where it begins", () => {
-    expect(laidOut(tuple([2000, RECORD])).split("\n")).toEqual([
+    expect(formatValue(tuple([2000, RECORD])).split("\n")).toEqual([
       "<< 2000,",
       '   [ roomy |-> "a string that takes some room",',
       "     single |-> {1},",

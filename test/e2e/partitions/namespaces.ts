@@ -21,7 +21,7 @@ export const UNSHARE: readonly string[] = [
 const CLIENTS = "10.0.0.100";
 const addressOf = (host: string): string => `10.0.0.${host.slice(1)}`;
 /** Where a server on `host` listens for others, and for clients: as `--members` has it. */
-export const placeOf = (host: string): { readonly peer: string; readonly client: string } => ({
+export const addressesOf = (host: string): { readonly peer: string; readonly client: string } => ({
   peer: `${addressOf(host)}:9101`,
   client: `http://${addressOf(host)}:8101`,
 });
@@ -51,9 +51,9 @@ export class Namespaces implements Network {
 
   /** Hosts are a letter and a number below 100, and each runs the server of its name. */
   constructor(hosts: readonly string[] = IDS) {
-    this.urls = hosts.map((host) => placeOf(host).client);
+    this.urls = hosts.map((host) => addressesOf(host).client);
     this.members = hosts
-      .map((host) => `${host}=${placeOf(host).peer}@${placeOf(host).client}`)
+      .map((host) => `${host}=${addressesOf(host).peer}@${addressesOf(host).client}`)
       .join(",");
     // Where `ip` keeps the names of namespaces: in this process's mounts alone.
     run("mount -t tmpfs tmpfs /run");

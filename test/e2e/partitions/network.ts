@@ -13,7 +13,7 @@ export type Link = "open" | "slow" | "silent" | "down";
 
 /** A network that servers run in. */
 export interface Network {
-  /** The founding servers, as `--members` has them. */
+  /** The bootstrap members, as `--members` has them. */
   readonly members: string;
   /** Where clients reach each server, in order. */
   readonly urls: readonly string[];

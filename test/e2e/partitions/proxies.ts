@@ -110,21 +110,21 @@ export class Proxies implements Network {
   /** Waits for the hello of who connects to server `to`, then connects it. */
   #accept(inner: Socket, to: string, port: number): void {
     inner.on("error", () => {});
-    let said: Buffer[] | null = [];
+    let output: Buffer[] | null = [];
     const reader = new FrameReader(4_096, true, (type, body) => {
       const hello = type === FRAME.hello ? readHello(body) : null;
       if (hello?._tag !== "Success") inner.destroy();
-      else this.#join(inner, port, hello.success.from, to, said ?? []);
-      said = null;
+      else this.#join(inner, port, hello.success.from, to, output ?? []);
+      output = null;
       return false;
     });
     inner.on("data", (piece: Buffer) => {
-      said?.push(piece);
-      if (said !== null) reader.push(piece);
+      output?.push(piece);
+      if (output !== null) reader.push(piece);
     });
   }
 
-  #join(inner: Socket, port: number, from: string, to: string, said: readonly Buffer[]): void {
+  #join(inner: Socket, port: number, from: string, to: string, output: readonly Buffer[]): void {
     const outer = connect({ port, host: "127.0.0.1", noDelay: true });
     const there = new Stream(outer, () => this.#link(from, to));
     const back = new Stream(inner, () => this.#link(to, from));
@@ -137,7 +137,7 @@ export class Proxies implements Network {
     if (this.#link(from, to) === "down") return end();
     this.#connections.add(connection);
     outer.on("error", () => {});
-    for (const piece of said) there.push(piece);
+    for (const piece of output) there.push(piece);
     inner.on("data", (piece: Buffer) => there.push(piece)).on("close", end);
     outer.on("data", (piece: Buffer) => back.push(piece)).on("close", end);
   }

@@ -120,10 +120,10 @@ class Scenario {
   /** A follower that the leader cannot reach, but that reaches everyone: work goes on. */
   async #followerIsDeaf(): Promise<void> {
     const leader = await this.#leader();
-    const deaf = IDS.find((id) => id !== leader) as string;
-    say(`${leader} leads, and ${deaf} does not hear it`);
-    this.#set([[leader, deaf]], "silent");
-    await this.#when(deaf, (status) => status.leader?.id !== leader);
+    const cutOff = IDS.find((id) => id !== leader) as string;
+    say(`${leader} leads, and ${cutOff} does not hear it`);
+    this.#set([[leader, cutOff]], "silent");
+    await this.#when(cutOff, (status) => status.leader?.id !== leader);
     await this.#load.progress(20);
     await this.#heals();
   }

@@ -1,7 +1,7 @@
 /** The bundled kernel computes the same states and effects on Node and in Chromium. */
 import { execFileSync } from "node:child_process";
 import { expect, it, onTestFinished } from "vitest";
-import { hasChromium, launchChromium, PATIENCE } from "../../tools/chromium.ts";
+import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../../tools/chromium.ts";
 import { bundle, expectedLine, SEED } from "./bundle.ts";
 import { workload } from "./workload.ts";
 
@@ -22,7 +22,7 @@ it.skipIf(!hasChromium)("the bundle gives the same digest in Chromium", async ()
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
   const [printed] = await Promise.all([
-    page.waitForEvent("console", { timeout: PATIENCE }),
+    page.waitForEvent("console", { timeout: PAGE_TIMEOUT_MS }),
     page.evaluate(bundle()),
   ]);
   expect(printed.text()).toBe(expectedLine());

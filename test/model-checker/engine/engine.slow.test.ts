@@ -11,7 +11,7 @@ import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { clusterModel } from "../../../model-checker/raft/model/cluster-model.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
-import { opinionsOn } from "./opinions.ts";
+import { verdictsOn } from "./verdicts.ts";
 
 const least: Bounds = {
   ...defaultBounds,
@@ -135,12 +135,12 @@ describe("engine and oracle find equally short counterexamples", () => {
   ];
   test.each(bugs)("%s, seen in %s", async (name, _where, change) => {
     const kernel = await kernelWith(bugNamed(name));
-    const opinions = await opinionsOn(kernel, { ...least, ...change });
-    expect(opinions.length).toBe(10);
-    for (const { route, property, length, isReplayed } of opinions) {
+    const verdicts = await verdictsOn(kernel, { ...least, ...change });
+    expect(verdicts.length).toBe(10);
+    for (const { route, property, length, isReplayed } of verdicts) {
       expect(property, route).not.toBeNull();
       // A step may violate several properties: which is named first is free, its length is not.
-      expect(length, route).toBe(opinions[0]?.length);
+      expect(length, route).toBe(verdicts[0]?.length);
       expect(isReplayed, route).toBe(true);
     }
   });

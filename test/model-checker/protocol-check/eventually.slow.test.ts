@@ -29,7 +29,7 @@ test("`eventually` is decided as in the reference model", async () => {
             const ahead = packets.slice(0, i).some((it) => it.from === from && it.to === to);
             return to in processes && !(bounds.network === "fifo" && ahead);
           });
-          const duties = new Set([
+          const constraints = new Set([
             ...heads.map((packet) => encode({ kind: "deliver", ...packet })),
             ...Object.entries(processes).flatMap(([name, process]) =>
               (asked.inputs?.(name, process) ?? [])
@@ -41,9 +41,9 @@ test("`eventually` is decided as in the reference model", async () => {
           for (const [action, next] of model.steps(visit)) {
             const text = encode(action);
             taken.add(text);
-            yield { action: text, constraint: duties.has(text) ? text : null, next };
+            yield { action: text, constraint: constraints.has(text) ? text : null, next };
           }
-          for (const constraint of duties)
+          for (const constraint of constraints)
             if (!taken.has(constraint)) yield { action: "", constraint, next: null };
         },
         // Not `violated`: that also reports a step that throws, which says nothing of the goal.

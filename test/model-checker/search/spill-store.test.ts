@@ -13,14 +13,14 @@ import { file, quorate } from "../../cli/run.ts";
 
 const folder = (): string => dirname(file("any"));
 
-function shelfOnDisk(): SpillStore {
+function storeOnDisk(): SpillStore {
   const store = new SpillStore(folder());
   onTestFinished(() => store.close());
   return store;
 }
 
 test("a spill store gives every block back from the disk, in any order", () => {
-  const store = shelfOnDisk();
+  const store = storeOnDisk();
   fc.assert(
     fc.property(fc.array(fc.oneof(fc.int32Array(), fc.nat()), { size: "medium" }), (acts) => {
       const kept: (readonly [SpilledBlock, Block])[] = [];
@@ -38,14 +38,14 @@ test("a spill store gives every block back from the disk, in any order", () => {
 
 test("a spill store reuses freed space, and leaves no file in its folder", () => {
   const before = readdirSync(folder());
-  const store = shelfOnDisk();
+  const store = storeOnDisk();
   store.take(store.put(new Int32Array(100)));
   expect(store.put(new Int32Array(128))).toEqual({ start: 0, length: 128 });
   expect(readdirSync(folder())).toEqual(before);
 });
 
 test("a full disk loses no block", () => {
-  const store = shelfOnDisk();
+  const store = storeOnDisk();
   const write = vi.spyOn(process.getBuiltinModule("node:fs"), "writeSync");
   write.mockReturnValueOnce(4).mockImplementationOnce(() => {
     throw new Error("ENOSPC");
@@ -57,7 +57,7 @@ test("a full disk loses no block", () => {
 });
 
 test("a long trail comes back from the disk, with numbers that do not fit a byte", () => {
-  const trail = new Trail(shelfOnDisk());
+  const trail = new Trail(storeOnDisk());
   const path = Array.from({ length: 70_000 }, (_, i) => (i % 40_000 === 9 ? 2 * i + 238 : i % 256));
   for (const [parent, ordinal] of path.entries()) trail.add(parent, ordinal);
   expect(trail.pathTo(path.length).join()).toBe(path.join());

@@ -27,7 +27,7 @@ function dial(address: string, text: string): Socket {
 }
 
 /** Hostile clients at every server. Each reconnects as soon as it is disconnected. */
-function besiege(cluster: Cluster, text: string, count: number): () => void {
+function flood(cluster: Cluster, text: string, count: number): () => void {
   const sockets = new Set<Socket>();
   let isOver = false;
   const come = (address: string): void => {
@@ -53,9 +53,9 @@ function besiege(cluster: Cluster, text: string, count: number): () => void {
 export const clientFaults: readonly Fault[] = REQUESTS.map(([what, text]) => ({
   name: `hostile clients send ${what}`,
   isServed: true,
-  inject: async (cluster, dice) => {
-    const count = 20 + dice.below(text.length > 1e5 ? 40 : 300);
-    const end = besiege(cluster, text, count);
+  inject: async (cluster, random) => {
+    const count = 20 + random.below(text.length > 1e5 ? 40 : 300);
+    const end = flood(cluster, text, count);
     return { what: `${count} at each server`, heal: async () => end() };
   },
 }));

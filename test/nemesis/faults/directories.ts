@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { Broken, type Cluster, type Server } from "../cluster.ts";
-import type { Dice, Fault, Injected } from "../fault.ts";
+import { type Cluster, type Server, Violation } from "../cluster.ts";
+import type { Fault, Injected, Prng } from "../fault.ts";
 
 /** Copies a directory, as a careful operator does it: a power failure must not undo it. */
 function copy(from: string, to: string): void {
@@ -24,15 +24,15 @@ function sync(directory: string): void {
 }
 
 /** Damages one file of a directory; gives what was done. */
-function damage(directory: string, dice: Dice): string {
+function damage(directory: string, random: Prng): string {
   const files = readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((name) => statSync(join(directory, name)).isFile())
     .sort();
-  const name = dice.oneOf(files);
+  const name = random.oneOf(files);
   const path = join(directory, name);
   const bytes = readFileSync(path);
-  const at = dice.below(bytes.length);
-  switch (dice.below(4)) {
+  const at = random.below(bytes.length);
+  switch (random.below(4)) {
     case 0:
       rmSync(path);
       return `${name} deleted`;
@@ -43,7 +43,7 @@ function damage(directory: string, dice: Dice): string {
       writeFileSync(path, bytes.fill(0, at, Math.min(at + 4096, bytes.length)));
       return `${name} zeroed from ${at} on`;
     default:
-      bytes[at] = (bytes[at] ?? 0) ^ (1 << dice.below(8));
+      bytes[at] = (bytes[at] ?? 0) ^ (1 << random.below(8));
       writeFileSync(path, bytes);
       return `${name} with a bit turned in byte ${at}`;
   }
@@ -51,9 +51,9 @@ function damage(directory: string, dice: Dice): string {
 
 /** Starts a server on data that it must not take, and waits until it says so. */
 async function isRefused(cluster: Cluster, server: Server, data: string): Promise<string> {
-  const fate = await cluster.fateOf(server, false);
-  if (fate.kind === "refused") return fate.why;
-  throw new Broken(`${server.id} takes part with ${data}`);
+  const outcome = await cluster.startOutcome(server, false);
+  if (outcome.kind === "refused") return outcome.why;
+  throw new Violation(`${server.id} takes part with ${data}`);
 }
 
 /** Starts a server on `old`, which it must refuse. Healing gives it its latest data again. */
@@ -88,24 +88,24 @@ export const directoryFaults: readonly Fault[] = [
   {
     name: "a data directory is damaged",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
-      await server.process?.end(dice.oneOf(["SIGKILL", "SIGTERM"]));
-      const done = damage(server.disk.data, dice);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      await server.process?.end(random.oneOf(["SIGKILL", "SIGTERM"]));
+      const done = damage(server.disk.data, random);
       sync(server.disk.data);
-      const fate = await cluster.fateOf(server, true);
+      const outcome = await cluster.startOutcome(server, true);
       const heal = async (): Promise<void> => {
-        if (fate.kind === "refused") await cluster.replace(server);
+        if (outcome.kind === "refused") await cluster.replace(server);
       };
-      const end = fate.kind === "well" ? "changes nothing" : `refused: ${fate.why}`;
+      const end = outcome.kind === "well" ? "changes nothing" : `refused: ${outcome.why}`;
       return { what: `${server.id}: ${done}: ${end}`, heal };
     },
   },
   {
     name: "a data directory is lost",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       await server.kill();
       rmSync(server.disk.data, { recursive: true });
       const why = await isRefused(cluster, server, "an empty directory under its old name");
@@ -118,8 +118,8 @@ export const directoryFaults: readonly Fault[] = [
   {
     name: "a data directory is an old copy",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       const old = join(server.disk.directory, "old");
       await server.process?.end("SIGTERM");
       copy(server.disk.data, old);
@@ -131,8 +131,8 @@ export const directoryFaults: readonly Fault[] = [
   {
     name: "a data directory is a disk snapshot from the present run",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       const old = join(server.disk.directory, "old");
       server.process?.child.kill("SIGSTOP");
       copy(server.disk.data, old);
@@ -146,9 +146,9 @@ export const directoryFaults: readonly Fault[] = [
   {
     name: "a server gets the data directory of another",
     isServed: false,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
-      const other = dice.oneOf(cluster.servers.filter((it) => it !== server));
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      const other = random.oneOf(cluster.servers.filter((it) => it !== server));
       await Promise.all([server.kill(), other.kill()]);
       const own = join(server.disk.directory, "own");
       copy(server.disk.data, own);

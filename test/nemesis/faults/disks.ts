@@ -1,5 +1,5 @@
 /** Disks that are full, fail, hang, or lose their power. */
-import { Broken, type Cluster, type Server } from "../cluster.ts";
+import { type Cluster, type Server, Violation } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
 
 /** Writes until a server can write no more. It must end by itself, and say why. */
@@ -14,7 +14,7 @@ async function ends(cluster: Cluster, { id, process: it }: Server): Promise<void
   isOver = true;
   await Promise.all(written);
   const { code } = ending as { readonly code: number | null };
-  if (code !== 4) throw new Broken(`${id} ended with ${code}: ${it?.said.join("\n")}`);
+  if (code !== 4) throw new Violation(`${id} ended with ${code}: ${it?.said.join("\n")}`);
 }
 
 /** As when the plug is pulled: nothing that the server does is seen after it. */
@@ -28,8 +28,8 @@ export const diskFaults: readonly Fault[] = [
   {
     name: "a disk is full",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       server.disk.fill();
       await ends(cluster, server);
       const heal = async (): Promise<void> => {
@@ -42,8 +42,8 @@ export const diskFaults: readonly Fault[] = [
   {
     name: "a disk fails at every read and write",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       server.disk.cutPower();
       await ends(cluster, server);
       const heal = async (): Promise<void> => {
@@ -56,8 +56,8 @@ export const diskFaults: readonly Fault[] = [
   {
     name: "a disk hangs",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       server.isAway = true;
       server.disk.freeze();
       const heal = async (): Promise<void> => {
@@ -70,8 +70,8 @@ export const diskFaults: readonly Fault[] = [
   {
     name: "power failure of a server",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       await losesPower(server);
       const heal = async (): Promise<void> => {
         server.disk.repair();

@@ -5,8 +5,8 @@ export const memberFaults: readonly Fault[] = [
   {
     name: "a server is replaced by a new one",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const old = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const old = await random.server(cluster);
       const { id } = await cluster.replace(old);
       return { what: `${old.id} by ${id}`, heal: async () => {} };
     },
@@ -14,8 +14,8 @@ export const memberFaults: readonly Fault[] = [
   {
     name: "a server is added step by step, and another removed",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const old = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const old = await random.server(cluster);
       const next = await cluster.joining();
       const { members } = cluster.client;
       await cluster.changes(`${next.id} is added`, (voters, learners) => {
@@ -34,9 +34,9 @@ export const memberFaults: readonly Fault[] = [
   {
     name: "a server moves to another address",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
-      const host = dice.oneOf(cluster.spareHosts);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      const host = random.oneOf(cluster.spareHosts);
       const from = server.host;
       await server.process?.end("SIGTERM");
       server.host = host;
@@ -53,13 +53,13 @@ export const memberFaults: readonly Fault[] = [
   {
     name: "all servers come back at other addresses",
     isServed: false,
-    inject: async (cluster, dice) => {
+    inject: async (cluster, random) => {
       await Promise.all(cluster.servers.map((server) => server.kill()));
       // Some of them where another was.
       const { spareHosts, servers } = cluster;
       const hosts = [...spareHosts, ...servers.map(({ host }) => host)];
       // Not where they are, which begins after the spare hosts.
-      const first = (spareHosts.length + 1 + dice.below(hosts.length - 1)) % hosts.length;
+      const first = (spareHosts.length + 1 + random.below(hosts.length - 1)) % hosts.length;
       const isMoved = cluster.servers.map((server, at) => {
         const host = hosts[(first + at) % hosts.length] as string;
         const moved = `${server.id} from ${server.host} to ${host}`;
@@ -72,11 +72,11 @@ export const memberFaults: readonly Fault[] = [
   {
     name: "repeated leadership transfer",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const times = 2 + dice.below(6);
+    inject: async (cluster, random) => {
+      const times = 2 + random.below(6);
       let done = 0;
       for (let turn = 0; turn < times; turn++) {
-        const { id } = dice.oneOf(cluster.servers);
+        const { id } = random.oneOf(cluster.servers);
         // It is refused if that one leads already, or does not keep up.
         await cluster.client.transfer(id).then(
           () => done++,

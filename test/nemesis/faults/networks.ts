@@ -26,8 +26,8 @@ function cutOff(name: string, link: Link, isCut: (pair: Pair, server: Server) =>
   return {
     name,
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       const pairs = pairsOf(cluster).filter((pair) => isCut(pair, server));
       return broken(cluster, server.id, pairs, link);
     },
@@ -50,8 +50,8 @@ export const networkFaults: readonly Fault[] = [
   {
     name: "asymmetric partition: random links drop packets",
     isServed: false,
-    inject: async (cluster, dice) => {
-      const pairs = pairsOf(cluster).filter(() => dice.below(2) === 0);
+    inject: async (cluster, random) => {
+      const pairs = pairsOf(cluster).filter(() => random.below(2) === 0);
       return broken(cluster, pairs.map((pair) => pair.join("->")).join(" "), pairs, "silent");
     },
   },
@@ -68,13 +68,13 @@ export const networkFaults: readonly Fault[] = [
   {
     name: "flapping links",
     isServed: false,
-    inject: async (cluster, dice) => {
+    inject: async (cluster, random) => {
       const pairs = pairsOf(cluster);
       const links: readonly Link[] = ["silent", "down", "slow", "open", "open"];
-      const times = 20 + dice.below(30);
+      const times = 20 + random.below(30);
       for (let turn = 0; turn < times; turn++) {
-        cluster.network.set(...dice.oneOf(pairs), dice.oneOf(links));
-        await wait(20 + dice.below(200));
+        cluster.network.set(...random.oneOf(pairs), random.oneOf(links));
+        await wait(20 + random.below(200));
       }
       return broken(cluster, `${times} times`, pairs, "open");
     },

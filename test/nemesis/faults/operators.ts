@@ -1,7 +1,7 @@
 /** Operators who mount disks late, mix up clusters, edit the members, and restore backups. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Broken, type Cluster, type Server } from "../cluster.ts";
+import { type Cluster, type Server, Violation } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
 
 /** Another directory on the disk of a server. */
@@ -33,10 +33,10 @@ async function restoreUnderClients(cluster: Cluster): Promise<string> {
     const client = turn % 2 === 0 ? late : early;
     const { revision } = await client.put(key(turn === 0 ? "fenced" : `${turn}`), "new");
     const found = await client.get(key(turn === 0 ? "fenced" : `${turn}`));
-    if (found?.revision !== revision) throw new Broken(`acknowledged put ${turn} is absent`);
-    if (revision <= lost) throw new Broken(`revision ${revision} is not above ${lost}`);
+    if (found?.revision !== revision) throw new Violation(`acknowledged put ${turn} is absent`);
+    if (revision <= lost) throw new Violation(`revision ${revision} is not above ${lost}`);
   }
-  if ((await late.get(key("kept"))) === null) throw new Broken("the backup lacks a key");
+  if ((await late.get(key("kept"))) === null) throw new Violation("the backup lacks a key");
   await late.close();
   return `revision ${lost} was the last before it`;
 }
@@ -45,13 +45,16 @@ export const operatorFaults: readonly Fault[] = [
   {
     name: "a server starts before its disk is mounted",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       await server.kill();
-      const mistake = { dataDir: beside(server, "empty"), joins: dice.below(2) === 0 };
-      const fate = await cluster.fateOf(server, false, mistake);
-      if (fate.kind === "well") throw new Broken(`${server.id} takes part without its disk`);
-      return { what: `${server.id}: ${fate.why}`, heal: () => remount(cluster, server, "empty") };
+      const mistake = { dataDir: beside(server, "empty"), joins: random.below(2) === 0 };
+      const outcome = await cluster.startOutcome(server, false, mistake);
+      if (outcome.kind === "well") throw new Violation(`${server.id} takes part without its disk`);
+      return {
+        what: `${server.id}: ${outcome.why}`,
+        heal: () => remount(cluster, server, "empty"),
+      };
     },
   },
   {
@@ -71,8 +74,8 @@ export const operatorFaults: readonly Fault[] = [
   {
     name: "a server gets the disk of another cluster with the same names",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       const foreign = (it: Server) => ({ dataDir: beside(it, "foreign"), joins: false });
       await cluster.load.pausedFor(async () => {
         await cluster.killAll();
@@ -85,20 +88,25 @@ export const operatorFaults: readonly Fault[] = [
       });
       for (const other of cluster.servers)
         if (other !== server) await remount(cluster, other, "foreign");
-      const fate = await cluster.fateOf(server, false, foreign(server));
-      if (fate.kind === "well") throw new Broken(`${server.id} takes part with a foreign disk`);
-      return { what: `${server.id}: ${fate.why}`, heal: () => remount(cluster, server, "foreign") };
+      const outcome = await cluster.startOutcome(server, false, foreign(server));
+      if (outcome.kind === "well")
+        throw new Violation(`${server.id} takes part with a foreign disk`);
+      return {
+        what: `${server.id}: ${outcome.why}`,
+        heal: () => remount(cluster, server, "foreign"),
+      };
     },
   },
   {
     name: "the cluster is grown by editing --members",
     isServed: true,
     inject: async (cluster) => {
-      const added = cluster.spareHosts.map(() => cluster.falseFounder());
-      const fates = await Promise.all(added.map((it) => cluster.fateOf(it, false)));
-      const reasons = fates.map((fate) => {
-        if (fate.kind === "well") throw new Broken("a server that was never added takes part");
-        return fate.why;
+      const added = cluster.spareHosts.map(() => cluster.falseBootstrapMember());
+      const fates = await Promise.all(added.map((it) => cluster.startOutcome(it, false)));
+      const reasons = fates.map((outcome) => {
+        if (outcome.kind === "well")
+          throw new Violation("a server that was never added takes part");
+        return outcome.why;
       });
       const heal = async (): Promise<void> => {
         for (const server of added) await cluster.retire(server);

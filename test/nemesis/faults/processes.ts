@@ -1,4 +1,4 @@
-/** Servers that crash or stand still. */
+/** Servers that crash or pause. */
 import type { Fault } from "../fault.ts";
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
@@ -7,8 +7,8 @@ export const processFaults: readonly Fault[] = [
   {
     name: "kill -9 of a server",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       await server.kill();
       return { what: server.id, heal: () => cluster.start(server) };
     },
@@ -16,9 +16,9 @@ export const processFaults: readonly Fault[] = [
   {
     name: "kill -9 of a server, again and again while it starts",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
-      for (let times = 1 + dice.below(4); times > 0; times--) {
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      for (let times = 1 + random.below(4); times > 0; times--) {
         await server.kill();
         const begun = cluster.begin(server);
         // Its certificate is made first. A kill before that would leave the process running.
@@ -27,7 +27,7 @@ export const processFaults: readonly Fault[] = [
           `${server.id} has a process`,
           async () => server.process !== old || null,
         );
-        await Promise.race([begun, wait(dice.below(2_000))]);
+        await Promise.race([begun, wait(random.below(2_000))]);
       }
       await server.kill();
       return { what: server.id, heal: () => cluster.start(server) };
@@ -44,8 +44,8 @@ export const processFaults: readonly Fault[] = [
   {
     name: "a server is paused (SIGSTOP)",
     isServed: true,
-    inject: async (cluster, dice) => {
-      const server = await dice.server(cluster);
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
       server.isAway = true;
       server.process?.child.kill("SIGSTOP");
       const heal = async (): Promise<void> => {
@@ -58,13 +58,13 @@ export const processFaults: readonly Fault[] = [
   {
     name: "servers are paused by turns",
     isServed: false,
-    inject: async (cluster, dice) => {
-      for (let turns = 4 + dice.below(6); turns > 0; turns--) {
-        const still = cluster.servers.filter(() => dice.below(2) === 0);
+    inject: async (cluster, random) => {
+      for (let turns = 4 + random.below(6); turns > 0; turns--) {
+        const still = cluster.servers.filter(() => random.below(2) === 0);
         for (const { process: it } of still) it?.child.kill("SIGSTOP");
-        await wait(dice.below(1_500));
+        await wait(random.below(1_500));
         for (const { process: it } of still) it?.child.kill("SIGCONT");
-        await wait(dice.below(500));
+        await wait(random.below(500));
       }
       return { what: "any", heal: async () => {} };
     },

@@ -53,7 +53,7 @@ it("the examples of the API answer as the page says, with curl", { timeout: 120_
   const { api, close } = await host(
     { ...server, status, takeSnapshot: Effect.succeed(snapshot) },
     {
-      places: new Map([["n1", { peer: EXAMPLE_PEER, client: EXAMPLE_URL }]]),
+      knownAddresses: new Map([["n1", { peer: EXAMPLE_PEER, client: EXAMPLE_URL }]]),
       disk: () => ({ log: 28848, snapshots: 0 }),
       events: () => examples.cluster.events.answer.events,
     },

@@ -36,8 +36,8 @@ export async function host(server: KeyValueServer, options: HostOptions = {}): P
 /** Starts a server of its own, which leads, and serves its API. */
 export async function hostOwn(options: HostOptions = {}): Promise<Hosted> {
   const scope = await Effect.runPromise(Scope.make());
-  const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
-  const storage = Layer.succeed(Storage, memoryStorage(founding));
+  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const storage = Layer.succeed(Storage, memoryStorage(bootstrap));
   const { promise: leads, resolve } = Promise.withResolvers<void>();
   const server = await Effect.runPromise(
     makeServer({
@@ -92,7 +92,7 @@ export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
 }
 
 export interface Refusals {
-  /** What the next changes of members come to, before they are committed. */
+  /** What the next membership changes come to, before they are committed. */
   readonly change?: RequestError[];
   /** Whether addresses are refused from the given command on. */
   readonly addressesFrom?: number;

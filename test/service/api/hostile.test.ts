@@ -97,8 +97,8 @@ describe("DNS rebinding", () => {
   };
 
   it("is refused, and names of this server are not", async () => {
-    const places = new Map([["n1", { peer: "h:1", client: "http://db.example:8101" }]]);
-    const hosted = await serve({ places, allowedHosts: ["proxy.example"] });
+    const addresses = new Map([["n1", { peer: "h:1", client: "http://db.example:8101" }]]);
+    const hosted = await serve({ knownAddresses: addresses, allowedHosts: ["proxy.example"] });
     for (const name of ["localhost", "127.0.0.1:8101", "[::1]:8101", "DB.example:1"]) {
       expect(await asked(hosted, name), name).toBe("200");
     }

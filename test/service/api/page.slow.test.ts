@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Service } from "../../../service/service.ts";
-import { hasChromium, launchChromium, PATIENCE } from "../../tools/chromium.ts";
-import { cleanUp, cluster, inOrder } from "../running.ts";
+import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../../tools/chromium.ts";
+import { cleanUp, cluster, inOrder } from "../in-process.ts";
 
 describe.runIf(hasChromium)("the page of a cluster", () => {
   let browser: Browser;
@@ -12,16 +12,18 @@ describe.runIf(hasChromium)("the page of a cluster", () => {
   beforeAll(async () => {
     services = await cluster();
     browser = await launchChromium();
-  }, PATIENCE);
+  }, PAGE_TIMEOUT_MS);
   afterAll(async () => {
     await browser?.close();
     await cleanUp();
   });
 
-  it("asks for a token, shows all servers, and keeps nothing", { timeout: PATIENCE }, async () => {
+  it("asks for a token, shows all servers, and keeps nothing", {
+    timeout: PAGE_TIMEOUT_MS,
+  }, async () => {
     const [leader, follower] = await inOrder(services);
     const page = await browser.newPage();
-    page.setDefaultTimeout(PATIENCE);
+    page.setDefaultTimeout(PAGE_TIMEOUT_MS);
     const faults: string[] = [];
     page.on("console", (it) => it.type() === "error" && faults.push(it.text()));
     page.on("pageerror", (error) => faults.push(error.message));
@@ -55,7 +57,7 @@ describe.runIf(hasChromium)("the page of a cluster", () => {
     }
   });
 
-  it("runs no script but its own", { timeout: PATIENCE }, async () => {
+  it("runs no script but its own", { timeout: PAGE_TIMEOUT_MS }, async () => {
     const [server] = await inOrder(services);
     const page = await browser.newPage();
     await page.goto(`${server.api.url}/docs`);

@@ -26,10 +26,10 @@ it("serves over TLS to clients that trust its certificate, and no others", async
     message: expect.stringMatching(/self[- ]signed/),
   });
   const { ca } = await certificate();
-  const deceived = makePromiseClient({ endpoints, ca, deadline: 10_000 });
-  await expect(deceived.put("a", "y")).rejects.toMatchObject({ code: "untrusted" });
+  const misdirected = makePromiseClient({ endpoints, ca, deadline: 10_000 });
+  await expect(misdirected.put("a", "y")).rejects.toMatchObject({ code: "untrusted" });
   expect(await client.get("a")).toMatchObject({ value: "x" });
-  for (const it of [client, stranger, deceived]) await it.close();
+  for (const it of [client, stranger, misdirected]) await it.close();
   await own.close();
 });
 

@@ -37,8 +37,8 @@ async function cluster(
   more: Partial<ServerOptions<number, number>> = {},
 ) {
   const network = new LocalNetwork();
-  const founding = { voters: ids, outgoingVoters: [], learners: [] };
-  const disks = new Map(ids.map((id) => [id, memoryStorage(founding)]));
+  const bootstrap = { voters: ids, outgoingVoters: [], learners: [] };
+  const disks = new Map(ids.map((id) => [id, memoryStorage(bootstrap)]));
   const errors: string[] = [];
   const start = async (id: string, stateMachine: Machine): Promise<Server> =>
     owned(

@@ -141,8 +141,10 @@ export class Cluster extends simulator.Cluster<Register, number> {
     for (const server of this.servers) this.input(server, { kind: "wake" });
   }
 
-  /** No faults any more: everything arrives and is stored at once, until `isDone`, or long enough. */
-  calm(isDone: () => boolean, rounds = 2000): boolean {
+  /**
+   * No faults any more: everything arrives and is stored at once, until `isDone`, or long enough.
+   */
+  stabilize(isDone: () => boolean, rounds = 2000): boolean {
     this.isolated = null;
     for (const server of this.servers) if (server.driver === null) this.start(server);
     for (let round = 0; round < rounds; round++) {

@@ -106,7 +106,7 @@ const moves = fc.array(fc.tuple(fc.nat(10_000), fc.nat(10_000)), {
   size: "max",
 });
 
-function demandNoFault({ findings }: Cluster): void {
+function expectNoViolation({ findings }: Cluster): void {
   if (findings.length > 0) throw new Error(findings[0]?.what);
 }
 
@@ -117,7 +117,7 @@ function propertyOf(
 ) {
   return fc.property(fc.nat(), moves, (seed, drawn) => {
     const cluster = attack({ ...options, seed }, drawn, mix);
-    demandNoFault(cluster);
+    expectNoViolation(cluster);
     see(cluster);
     const before = cluster.agreement.steps.length;
     // Faults end: then the cluster takes commands again, on every server that is a member.
@@ -127,8 +127,8 @@ function propertyOf(
       if (cluster.agreement.steps.length <= before) cluster.ask(leader, "write");
       return cluster.agreement.steps.length > before;
     };
-    expect(cluster.calm(last)).toBe(true);
-    demandNoFault(cluster);
+    expect(cluster.stabilize(last)).toBe(true);
+    expectNoViolation(cluster);
     expect(checkLinearizability(register, cluster.observed).verdict).toBe("linearizable");
   });
 }

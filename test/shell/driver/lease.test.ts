@@ -6,10 +6,10 @@ import { Cluster } from "./cluster.ts";
 /** A cluster whose leader has just had a read confirmed by a round; nothing is on its way. */
 function confirmed(leaseReads: boolean) {
   const cluster = new Cluster({ servers: 3, seed: 1, kernel: { leaseReads } });
-  expect(cluster.calm(() => cluster.leader() !== undefined)).toBe(true);
+  expect(cluster.stabilize(() => cluster.leader() !== undefined)).toBe(true);
   const leader = cluster.leader() as NonNullable<ReturnType<typeof cluster.leader>>;
   cluster.ask(leader, "write");
-  expect(cluster.calm(() => cluster.outcomes.success === 1)).toBe(true);
+  expect(cluster.stabilize(() => cluster.outcomes.success === 1)).toBe(true);
   const quiet = (): void => {
     while (cluster.network.length > 0 || cluster.servers.some((it) => it.writing !== null)) {
       cluster.round();

@@ -1,4 +1,4 @@
-/** A change of members waits for answers that are newer than the request. */
+/** A membership change waits for answers that are newer than the request. */
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { Cluster } from "./cluster.ts";
@@ -6,12 +6,12 @@ import { Cluster } from "./cluster.ts";
 /** Three servers. The leader is asked to remove one follower just after `dying` died. */
 function removal(dying: "nobody" | "the removed" | "the other") {
   const cluster = new Cluster({ servers: 3, seed: 1 });
-  expect(cluster.calm(() => cluster.leader() !== undefined)).toBe(true);
+  expect(cluster.stabilize(() => cluster.leader() !== undefined)).toBe(true);
   const leader = cluster.leader() as NonNullable<ReturnType<typeof cluster.leader>>;
   cluster.ask(leader, "write");
-  expect(cluster.calm(() => cluster.outcomes.success === 1 && cluster.network.length === 0)).toBe(
-    true,
-  );
+  expect(
+    cluster.stabilize(() => cluster.outcomes.success === 1 && cluster.network.length === 0),
+  ).toBe(true);
   const [removed = "", other = ""] = cluster.servers
     .map(({ id }) => id)
     .filter((id) => id !== leader.id);

@@ -425,8 +425,8 @@ describe("startServer", () => {
   test("adds a server whose address it knows, and removes one", async () => {
     const network = new LocalNetwork();
     const none: Configuration = { voters: [], outgoingVoters: [], learners: [] };
-    const founder = await single(memoryStorage(alone), network);
-    closing.push(founder.stop);
+    const firstServer = await single(memoryStorage(alone), network);
+    closing.push(firstServer.stop);
     const newcomer = await startServer({
       id: "n2",
       peers: new Map([["n1", "here"]]),
@@ -435,26 +435,33 @@ describe("startServer", () => {
       transport: network.transport("n2"),
     });
     closing.push(newcomer.stop);
-    await until(() => founder.status().role === "leader");
-    await founder.propose("a");
-    expect(await failureOf(founder.changeMembers({ voters: ["n1"], learners: [] }))).toMatchObject({
+    await until(() => firstServer.status().role === "leader");
+    await firstServer.propose("a");
+    expect(
+      await failureOf(firstServer.changeMembers({ voters: ["n1"], learners: [] })),
+    ).toMatchObject({
       reason: "unchanged",
     });
-    await founder.changeMembers({ voters: ["n1"], learners: ["n2"] });
+    await firstServer.changeMembers({ voters: ["n1"], learners: ["n2"] });
     // It was not told where that one is: nothing arrives there.
-    await until(() => founder.status().peers.some(({ mode }) => mode === "probe"));
+    await until(() => firstServer.status().peers.some(({ mode }) => mode === "probe"));
     expect(newcomer.stale()).toEqual([]);
-    founder.setPeers(new Map([["n2", "here"]]));
+    firstServer.setPeers(new Map([["n2", "here"]]));
     await until(() => newcomer.stale().length === 1);
-    const learners = founder.status().peers.find(({ id }) => id === "n2");
-    await until(() => (founder.status().peers.find(({ id }) => id === "n2")?.matchIndex ?? 0) >= 3);
+    const learners = firstServer.status().peers.find(({ id }) => id === "n2");
+    await until(
+      () => (firstServer.status().peers.find(({ id }) => id === "n2")?.matchIndex ?? 0) >= 3,
+    );
     expect(learners).toBeDefined();
-    await founder.changeMembers({ voters: ["n1", "n2"], learners: [] });
-    expect(founder.status().configuration).toMatchObject({ voters: ["n1", "n2"], learners: [] });
-    expect(await founder.propose("b")).toBe(2);
-    await founder.changeMembers({ voters: ["n1"], learners: [] });
+    await firstServer.changeMembers({ voters: ["n1", "n2"], learners: [] });
+    expect(firstServer.status().configuration).toMatchObject({
+      voters: ["n1", "n2"],
+      learners: [],
+    });
+    expect(await firstServer.propose("b")).toBe(2);
+    await firstServer.changeMembers({ voters: ["n1"], learners: [] });
     await newcomer.crash();
-    expect(await founder.propose("c")).toBe(3);
+    expect(await firstServer.propose("c")).toBe(3);
   });
 
   test("says why where the storage fails", async () => {
@@ -506,13 +513,13 @@ describe("serverLayer", () => {
 test("a server layer transfers leadership before it closes", async () => {
   class List extends Context.Service<List, Server<readonly string[], number>>()("test/List") {}
   const network = new LocalNetwork();
-  const founding = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };
-  const peers = new Map(founding.voters.map((id) => [id, "here"]));
-  const scopes = founding.voters.map(() => Scope.makeUnsafe());
+  const bootstrap = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };
+  const peers = new Map(bootstrap.voters.map((id) => [id, "here"]));
+  const scopes = bootstrap.voters.map(() => Scope.makeUnsafe());
   const servers = await Promise.all(
-    founding.voters.map(async (id, at) => {
+    bootstrap.voters.map(async (id, at) => {
       const layer = serverLayer(List, { id, peers, stateMachine: list }).pipe(
-        Layer.provide(Layer.succeed(Storage, memoryStorage(founding))),
+        Layer.provide(Layer.succeed(Storage, memoryStorage(bootstrap))),
         Layer.provide(network.transport(id)),
       );
       const scope = scopes[at] as Scope.Closeable;

@@ -311,14 +311,14 @@ describe("names", () => {
 });
 
 test("a leader whose writes hang lets another lead, and takes part when they end", async () => {
-  const founding = { ...alone, voters: three };
+  const bootstrap = { ...alone, voters: three };
   const network = new LocalNetwork();
   const hung = new Map<string, Promise<void>>();
   const told: string[] = [];
   const note = (_: string, { event }: { event: string }): void => void told.push(event);
   const servers = await Promise.all(
     three.map((id) => {
-      const inner = memoryStorage(founding);
+      const inner = memoryStorage(bootstrap);
       const write: typeof inner.write = (it) =>
         Effect.andThen(
           Effect.promise(async () => hung.get(id)),
@@ -363,8 +363,8 @@ test("a server whose leader contradicts committed entries keeps them, and says s
     sendSnapshot: () => Effect.void,
     setPeers: () => {},
   });
-  const founding = { ...alone, voters: three };
-  const options = { directory: place, cluster: "c", server: "n1", founding };
+  const bootstrap = { ...alone, voters: three };
+  const options = { directory: place, cluster: "c", server: "n1", founding: bootstrap };
   const start = () =>
     startServer({
       ...{ id: "n1", peers: new Map(), stateMachine: counter, transport },

@@ -19,7 +19,7 @@ import {
 import { newFolder } from "../storage/directories.ts";
 import { owned, readyCluster, sum } from "./servers.ts";
 
-const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
 const alone = { id: "n1", stateMachine: sum, peers: new Map<string, string>() };
 
 async function allOf<A>(events: AsyncIterable<A>): Promise<readonly A[]> {
@@ -101,7 +101,7 @@ it("`return` ends a subscriber that waits, and bad options throw", async () => {
 
 it("a subscriber throws if the server stops by itself", async () => {
   const write = () => Effect.fail(new StorageError({ message: "no disk" }));
-  const storage = { ...memoryStorage(founding), write };
+  const storage = { ...memoryStorage(bootstrap), write };
   const transport = new LocalNetwork().transport("n1");
   const server = owned(await startServer({ ...alone, storage, transport }));
   await expect(allOf(server.subscribe())).rejects.toThrow(Stopped);
@@ -126,7 +126,7 @@ it("with Effect, a subscription is a stream", async () => {
     return yield* Effect.all([taken, proposed], { concurrency: 2 });
   });
   const services = Layer.merge(
-    Layer.succeed(Storage, memoryStorage(founding)),
+    Layer.succeed(Storage, memoryStorage(bootstrap)),
     new LocalNetwork().transport("n1"),
   );
   const [events] = await Effect.runPromise(Effect.provide(Effect.scoped(program), services));

@@ -14,7 +14,7 @@ it("all holds if the coordinator changes disks, and its credentials come late", 
   expect([verdict, violation?.property, unreached]).toEqual(["exhausted", undefined, []]);
 });
 
-it("two clusters are founded if a late message revives a promise", async () => {
+it("two clusters are bootstrapped if a late message revives a promise", async () => {
   const meet: Code["meet"] = (self, peer) => {
     const { superseded, ...stored } = self.stored;
     return rightCode.meet({ ...self, stored }, peer);

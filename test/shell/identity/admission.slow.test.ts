@@ -16,7 +16,7 @@ it.each(Object.entries(SCENARIOS))("all holds if %s", async (_, scenario) => {
 it.each(["n1", "n3"])(
   "the others get one id in every fair run, although %s is wiped",
   async (id) => {
-    const scenario = SCENARIOS["a founder changes disks during the bootstrap"];
+    const scenario = SCENARIOS["a bootstrap member changes disks during the bootstrap"];
     const mistakes = { [id]: ["wipe", "restart"] as const };
     const [protocol, bounds] = checkOf({ ...scenario, mistakes, restarts: 1, witnesses: {} });
     const holds = (all: Readonly<Record<string, Server>>): boolean => {
@@ -38,7 +38,7 @@ describe("a planted bug breaks a property", () => {
   const majority = "a majority runs on empty and foreign disks, and gets its own again";
   const bugs: readonly (readonly [string, keyof typeof SCENARIOS, string, Code["meet"]])[] = [
     [
-      "a founder accepts an id that it has not promised",
+      "a bootstrap member accepts an id that it has not promised",
       "the coordinator changes disks during the bootstrap",
       "one bootstrap at most gets a majority",
       (self, peer) => {
@@ -83,7 +83,7 @@ describe("a planted bug breaks a property", () => {
     [
       "a server joins under a name that is bound",
       majority,
-      "a founder writes to a log with one directory only",
+      "a bootstrap member writes to a log with one directory only",
       (self, { identity, ...peer }) => {
         const { seen, cluster, ...rest } = identity as NonNullable<typeof identity>;
         const { [self.id]: own, ...incarnations } = cluster?.incarnations ?? {};

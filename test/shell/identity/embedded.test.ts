@@ -21,7 +21,7 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-identity-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const machine = withSessions({ ...sum, afterRestore: continuedAbove }, { maxSessions: 2 });
-const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
 const start = async (cluster: string) => {
   const place = {
     id: "n1",
@@ -45,12 +45,12 @@ it("a restore closes all sessions, and the machine's own counter goes on above t
   const opened = machine.apply(machine.initial, openSession, 1).state;
   const data = new TextEncoder().encode(machine.snapshot(opened));
   const file = join(folder, "backup");
-  await saveBackup(file, "old", { lastIndex: 2, lastTerm: 1, configuration: founding }, data);
+  await saveBackup(file, "old", { lastIndex: 2, lastTerm: 1, configuration: bootstrap }, data);
   await restoreBackup(file, {
     directory: join(folder, "new"),
     cluster: "new",
     server: "n1",
-    founding,
+    founding: bootstrap,
   });
   const floor = Date.now() * 1000;
   const server = await start("new");
@@ -73,41 +73,47 @@ it("a restore closes all sessions, and the machine's own counter goes on above t
 it("a leader without an id takes that of a member, and binds only who is there", () => {
   let now = 0;
   const dataOf = (id: string) => ({ directory: `d-${id}`, run: `r-${id}`, found: 5, writes: 5 });
-  const gate = new AdmissionController(
+  const controller = new AdmissionController(
     {
       ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => dataOf("n2"),
       wallClock: () => now,
     },
-    { id: "n2", founders: [], founding: "", isAlone: false, isRecordHarmless: false },
+    { id: "n2", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
     null,
   );
-  gate.configured({ ...founding, voters: ["n1", "n2"] });
+  controller.configured({ ...bootstrap, voters: ["n1", "n2"] });
   const cluster = { id: "first", incarnations: { n1: "d-n1" }, isLogged: false };
-  gate.meet("n1", { data: dataOf("n1"), identity: { cluster, isMember: true } });
-  expect(gate.due(true)).toEqual({ id: "first", incarnations: { n1: "d-n1", n2: "d-n2" } });
+  controller.meet("n1", { data: dataOf("n1"), identity: { cluster, isMember: true } });
+  expect(controller.due(true)).toEqual({ id: "first", incarnations: { n1: "d-n1", n2: "d-n2" } });
   now = 5000;
-  expect(gate.due(true)).toBeNull();
+  expect(controller.due(true)).toBeNull();
 });
 
-it("a founder that is added to a running cluster does not campaign with its own members", () => {
+it("a bootstrap member added to a running cluster does not campaign with its own members", () => {
   const voters = ["n1", "n2", "n3"];
-  const gate = new AdmissionController(
+  const controller = new AdmissionController(
     {
       ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => ({ directory: "d2", run: "r2", found: 1, writes: 1 }),
       wallClock: () => 0,
     },
-    { id: "n2", founders: voters, founding: "three", isAlone: false, isRecordHarmless: false },
+    {
+      id: "n2",
+      bootstrapMembers: voters,
+      bootstrapHash: "three",
+      isAlone: false,
+      isRecordHarmless: false,
+    },
     null,
   );
   const cluster = { id: "first", incarnations: { n1: "d1" }, isLogged: false };
   const data = { directory: "d1", run: "r1", found: 5, writes: 5 };
-  gate.meet("n1", { data, identity: { cluster, isMember: true } });
-  const { state } = recover(kernelConfig("n2"), initialDurable({ ...founding, voters }));
-  expect([gate.isOpen, gate.mayCampaign(state)]).toEqual([true, false]);
+  controller.meet("n1", { data, identity: { cluster, isMember: true } });
+  const { state } = recover(kernelConfig("n2"), initialDurable({ ...bootstrap, voters }));
+  expect([controller.isOpen, controller.mayCampaign(state)]).toEqual([true, false]);
 });
 
 it("a counter that is ahead of the clock still jumps", () => {
@@ -130,7 +136,7 @@ it.each([
 ])("after %s, an earlier release is admitted or not", (_, facts, isRecordHarmless, isAdmitted) => {
   const { isLogged, ...origin } = facts;
   const self = started({
-    ...{ id: "n1", founders: [], founding: "", isAlone: false, isRecordHarmless },
+    ...{ id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless },
     data: { directory: "d1", run: "r1", found: 5, writes: 5 },
     stored: { peers: {}, cluster: { id: "c", incarnations: { n1: "d1" }, isLogged }, ...origin },
   });

@@ -1,8 +1,8 @@
 /**
- * The admission protocol as a `Protocol`: the real functions of `shell/identity/`, and operators who
- * wipe, copy, remount and mix up disks. Credentials may be late, lost and reordered.
+ * The admission protocol as a `Protocol`: the real functions of `shell/identity/`, and operators
+ * who wipe, copy, remount and mix up disks. Credentials may be late, lost and reordered.
  *
- * Raft is abstracted. A server that takes part may write, and the first identity record that is
+ * Raft is abstracted. A server that participates may write, and the first identity record that is
  * proposed for a name is committed. Fields that begin with `ghost` are for the properties alone.
  */
 import type { Protocol, Reaction } from "../../../model-checker/index.ts";
@@ -57,11 +57,13 @@ export type Mistake = "restart" | "wipe" | "wipe-and-join" | "foreign" | "copy" 
 export interface Scenario {
   /** The disks at the beginning. */
   readonly disks: Readonly<Record<string, Disk>>;
-  readonly founders: readonly string[];
+  readonly bootstrapMembers: readonly string[];
   /** What can happen to each server, and how often it can restart for that. */
   readonly mistakes: Readonly<Record<string, readonly Mistake[]>>;
   readonly restarts: number;
-  /** The writes of these servers are counted, up to three. Other counts stay, which saves states. */
+  /**
+   * The writes of these servers are counted, up to three. Other counts stay, which saves states.
+   */
   readonly counted?: readonly string[];
   /** The server that may commit an identity record. */
   readonly leader?: string;
@@ -71,10 +73,13 @@ export function emptyDisk(directory: string, joins = false): Disk {
   return { directory, writes: 1, stored: { peers: {} }, joins, ghostLog: null };
 }
 
-/** The disk of `id` in a running cluster, whose founders' directories are called `log/NAME`. */
-export function memberDisk(log: string, id: string, founders: readonly string[]): Disk {
-  const incarnations = Object.fromEntries(founders.map((name) => [name, `${log}/${name}`]));
-  const marks = founders
+/**
+ * The disk of `id` in a running cluster, whose bootstrap members' directories are called
+ * `log/NAME`.
+ */
+export function memberDisk(log: string, id: string, bootstrapMembers: readonly string[]): Disk {
+  const incarnations = Object.fromEntries(bootstrapMembers.map((name) => [name, `${log}/${name}`]));
+  const marks = bootstrapMembers
     .filter((peer) => peer !== id)
     .map((peer) => [peer, { directory: `${log}/${peer}`, run: "earlier", found: 1, writes: 2 }]);
   const cluster = { id: log, incarnations, isLogged: false };
@@ -87,7 +92,7 @@ const takesPart = ({ blank, excluded }: Admission): boolean => blank === null &&
 export type IdentityProtocol = Protocol<Server, Message, string, Fact, History>;
 
 export function identityProtocol(scenario: Scenario, code: Code = rightCode): IdentityProtocol {
-  const { disks, founders } = scenario;
+  const { disks, bootstrapMembers } = scenario;
   const names = Object.keys(disks);
   const isCounted = (id: string): boolean => scenario.counted?.includes(id) ?? false;
 
@@ -96,14 +101,14 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     const self = code.started({
       ...{ id, stored, isAlone: false, isRecordHarmless: false },
       data: { directory, run: `${id}#${runs}`, found: writes, writes },
-      founders: joins ? [] : founders,
-      founding: joins ? "" : founders.join(),
+      bootstrapMembers: joins ? [] : bootstrapMembers,
+      bootstrapHash: joins ? "" : bootstrapMembers.join(),
     });
     return { self, joins, ghostLog, runs, admitted: {} };
   };
   const messageOf = ({ self, ghostLog }: Server, to: string): Message => ({
     data: self.data,
-    identity: code.introduction(self, to, founders.includes(to) ? "voter" : "learner"),
+    identity: code.introduction(self, to, bootstrapMembers.includes(to) ? "voter" : "learner"),
     ghostLog,
   });
   const admits = (one: Server, other: Server): boolean =>
@@ -119,7 +124,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
       mistake === "remount"
         ? (spare as Disk)
         : mistake === "foreign"
-          ? memberDisk("foreign", id, founders)
+          ? memberDisk("foreign", id, bootstrapMembers)
           : emptyDisk(`empty/${id}#${runs}`, mistake === "wipe-and-join");
     return {
       ...boot(id, mounted, runs + 1),
@@ -133,7 +138,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   const receive = (server: Server, id: string, message: Message): Reaction<Server, Message> => {
     const { next: self, refusal } = code.meet(server.self, { id, ...message });
     const { directory, run, writes } = message.data;
-    // Raft's messages pass if both ends take part.
+    // Raft's messages pass if both ends participate.
     const passes = refusal === null && takesPart(self) && message.identity.founding === undefined;
     if (!passes) return { next: { ...server, self } };
     const before = server.ghostHeard[directory];
@@ -237,14 +242,17 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
         over: "history",
         holds: ({ writers }) =>
           Object.entries(writers).filter(
-            ([log, by]) => log.includes("#") && Object.keys(by).length * 2 > founders.length,
+            ([log, by]) =>
+              log.includes("#") && Object.keys(by).length * 2 > bootstrapMembers.length,
           ).length <= 1,
       },
-      "a founder writes to a log with one directory only": {
+      "a bootstrap member writes to a log with one directory only": {
         over: "history",
         holds: ({ writers }) =>
           Object.entries(writers).every(([log, by]) =>
-            founders.every((id) => (by[id] ?? []).every((it, _, all) => isFirst(log, id, it, all))),
+            bootstrapMembers.every((id) =>
+              (by[id] ?? []).every((it, _, all) => isFirst(log, id, it, all)),
+            ),
           ),
       },
       "nobody hears an old copy of what it has heard": {

@@ -11,11 +11,11 @@ import {
   type Server,
 } from "./model.ts";
 
-const founders = ["n1", "n2", "n3"];
+const bootstrapMembers = ["n1", "n2", "n3"];
 const each = (disk: (id: string) => Disk) =>
-  Object.fromEntries(founders.map((id) => [id, disk(id)]));
-const blank = { founders, disks: each((id) => emptyDisk(`first/${id}`)) };
-const running = { founders, disks: each((id) => memberDisk("real", id, founders)) };
+  Object.fromEntries(bootstrapMembers.map((id) => [id, disk(id)]));
+const blank = { bootstrapMembers, disks: each((id) => emptyDisk(`first/${id}`)) };
+const running = { bootstrapMembers, disks: each((id) => memberDisk("real", id, bootstrapMembers)) };
 
 const isExcluded = ({ self }: Server) => self.excluded !== null;
 const hasId = ({ self }: Server) => self.stored.cluster !== undefined;
@@ -33,11 +33,12 @@ export const SCENARIOS = {
     messages: 1,
     witnesses: {
       "a promise is superseded": (it) => it.self.stored.superseded !== undefined,
-      "the second disk founds the cluster": (it) => it.self.id === "n2" && it.ghostLog === "n1#1",
+      "the second disk bootstraps the cluster": (it) =>
+        it.self.id === "n2" && it.ghostLog === "n1#1",
       "the second disk is excluded": isExcluded,
     },
   },
-  "a founder changes disks during the bootstrap": {
+  "a bootstrap member changes disks during the bootstrap": {
     ...blank,
     mistakes: { n3: ["wipe", "wipe-and-join", "remount"] },
     restarts: 2,
@@ -69,7 +70,7 @@ export const SCENARIOS = {
     witnesses: { "the old copy is excluded": isExcluded },
   },
   "a newcomer meets empty and foreign disks": {
-    founders: ["n1", "n2"],
+    bootstrapMembers: ["n1", "n2"],
     disks: {
       n1: memberDisk("real", "n1", ["n1", "n2"]),
       n2: memberDisk("real", "n2", ["n1", "n2"]),
@@ -86,14 +87,17 @@ export const SCENARIOS = {
     },
   },
   "an upgraded cluster gets its id, and a disk is lost": {
-    founders,
+    bootstrapMembers,
     disks: each((id) => {
-      const marks = founders
+      const marks = bootstrapMembers
         .filter((it) => it !== id)
         .map((peer) => {
           return [peer, { directory: `real/${peer}`, run: "earlier", found: 1, writes: 1 }];
         });
-      return { ...memberDisk("real", id, founders), stored: { peers: Object.fromEntries(marks) } };
+      return {
+        ...memberDisk("real", id, bootstrapMembers),
+        stored: { peers: Object.fromEntries(marks) },
+      };
     }),
     leader: "n1",
     mistakes: { n3: ["wipe", "wipe-and-join", "foreign", "remount"] },
@@ -105,7 +109,7 @@ export const SCENARIOS = {
     },
   },
   "servers are restored from two backups": {
-    founders,
+    bootstrapMembers,
     disks: each((id) => {
       const backup = id === "n3" ? "tuesday" : "monday";
       return { ...emptyDisk(`restored/${id}`), stored: { peers: {}, backup }, ghostLog: backup };

@@ -141,9 +141,9 @@ describe("a journal in files", () => {
     const at = join(directory(), "file");
     writeFileSync(at, "");
     const exit = await withJournal({ directory: at }, () => {});
-    const said = Exit.isFailure(exit) && JSON.stringify(exit.cause);
-    expect(said).toContain(`the journal in ${at}: EEXIST`);
-    expect(said).toContain("; give a directory, and not a file");
+    const output = Exit.isFailure(exit) && JSON.stringify(exit.cause);
+    expect(output).toContain(`the journal in ${at}: EEXIST`);
+    expect(output).toContain("; give a directory, and not a file");
   });
 
   it("is of one server", async () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { Snapshot } from "../../../kernel/index.ts";
 import type { Storage } from "../../../shell/driver/services.ts";
 import {
-  conformanceFounding,
+  conformanceConfiguration,
   type StoragePlace,
   storageChecks,
 } from "../../../shell/storage/conformance.ts";
@@ -12,7 +12,7 @@ import { memoryStorage, openStorage } from "../../../shell/storage/index.ts";
 import { newOptions } from "./directories.ts";
 
 function inMemory(change: (storage: Storage["Service"]) => Storage["Service"]): StoragePlace {
-  return { open: Effect.succeed(change(memoryStorage(conformanceFounding))) };
+  return { open: Effect.succeed(change(memoryStorage(conformanceConfiguration))) };
 }
 
 describe("SQLite", () => {
@@ -23,9 +23,9 @@ describe("memory", () => {
   it.each(storageChecks(() => inMemory((it) => it)))("$name", ({ run }) => run());
 
   it("lets go of snapshots from before its log", async () => {
-    const storage = memoryStorage(conformanceFounding);
+    const storage = memoryStorage(conformanceConfiguration);
     const snapshots = [1, 2].map((lastIndex) => {
-      return { lastIndex, lastTerm: 1, configuration: conformanceFounding };
+      return { lastIndex, lastTerm: 1, configuration: conformanceConfiguration };
     });
     const bytes = [new Uint8Array(1)];
     for (const it of snapshots) await Effect.runPromise(storage.saveSnapshot(it, bytes));

@@ -14,7 +14,7 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { inspectStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { randomIntegers } from "../../../tables/random-numbers.ts";
@@ -39,7 +39,7 @@ async function momentsOf(
 ): Promise<readonly Moment[]> {
   const options = newOptions();
   const moments: Moment[] = [];
-  let durable = initialDurable(conformanceFounding);
+  let durable = initialDurable(conformanceConfiguration);
   await using(options, (storage) =>
     Effect.gen(function* () {
       for (let i = 0; i < count; i++) {
@@ -122,7 +122,7 @@ function momentsOfSaving(options: StorageOptions, snapshot: Snapshot): Promise<r
 it("a crash while a snapshot is stored leaves the earlier one", async () => {
   const options = newOptions();
   const at = (lastIndex: number): Snapshot => {
-    return { lastIndex, lastTerm: 1, configuration: conformanceFounding };
+    return { lastIndex, lastTerm: 1, configuration: conformanceConfiguration };
   };
   const earlier = new Uint8Array(Buffer.from("state"));
   const entry = (index: number): Entry => ({ index, term: 1, payload: { kind: "no-op" } });

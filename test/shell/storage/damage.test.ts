@@ -5,14 +5,14 @@ import { DatabaseSync } from "node:sqlite";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { FAST, newFolder, newOptions, using } from "./directories.ts";
 import { flipped, type Image, imageOf, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";
 const WAL = "log.sqlite-wal";
 const SNAPSHOT = "snapshots/0000000000000004-0000000000000001.snapshot";
-const at: Snapshot = { lastIndex: 4, lastTerm: 1, configuration: conformanceFounding };
+const at: Snapshot = { lastIndex: 4, lastTerm: 1, configuration: conformanceConfiguration };
 
 function commands(from: number, to: number, term: number): readonly Entry[] {
   return Array.from({ length: to - from + 1 }, (_, i) => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { onTestFinished } from "vitest";
 import type { Storage } from "../../../shell/driver/services.ts";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 
 /** Where fsync takes no time, if there is such a place: for tests that start very often. */
@@ -21,7 +21,7 @@ export function newFolder(within = tmpdir()): string {
 /** The options of server n1 of cluster c in a directory that does not exist yet. */
 export function newOptions(): StorageOptions {
   const directory = join(newFolder(), "n1");
-  return { directory, cluster: "c", server: "n1", founding: conformanceFounding };
+  return { directory, cluster: "c", server: "n1", founding: conformanceConfiguration };
 }
 
 /** Opens the storage, uses it, closes it. Rejects with what fails. */

@@ -41,12 +41,13 @@ it.runIf(existsSync("/proc/self"))("ends where a directory takes no others", asy
       stdio: ["ignore", "ignore", "pipe"],
     });
     onTestFinished(() => void child.kill("SIGKILL"));
-    let said = "";
+    let output = "";
     child.stderr.on("data", (chunk: Buffer) => {
-      said += chunk;
+      output += chunk;
     });
     await once(child, "close");
-    return said;
+    return output;
   });
-  for (const said of await Promise.all(ends)) expect(said).toMatch(/ENOENT: .*'\/proc\/quorate/);
+  for (const output of await Promise.all(ends))
+    expect(output).toMatch(/ENOENT: .*'\/proc\/quorate/);
 });

@@ -1,4 +1,6 @@
-/** A stopped server's directory is described as it is, with its faults; and backups found clusters. */
+/**
+ * A stopped server's directory is described as it is, with its faults; and backups found clusters.
+ */
 import { hash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +8,7 @@ import { DatabaseSync } from "node:sqlite";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import {
   diskUsage,
   inspectStorage,
@@ -27,7 +29,7 @@ const five: PersistEffect = {
   ...{ kind: "persist", currentTerm: 3, votedFor: "n2", snapshot: null },
   ...{ replaceFrom: 1, entries, ...end },
 };
-const snapshot: Snapshot = { lastIndex: 2, lastTerm: 2, configuration: conformanceFounding };
+const snapshot: Snapshot = { lastIndex: 2, lastTerm: 2, configuration: conformanceConfiguration };
 const bytes = new Uint8Array(Buffer.from('{"a":1}'));
 
 /** A stopped server with five entries, of which a snapshot holds two. */
@@ -138,7 +140,7 @@ describe("what is stored", () => {
 });
 
 describe("a backup", () => {
-  const founding = { voters: ["m1"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: ["m1"], outgoingVoters: [], learners: [] };
 
   async function backup(): Promise<string> {
     const file = join(newFolder(), "backup");
@@ -147,14 +149,14 @@ describe("a backup", () => {
   }
 
   function target(): StorageOptions {
-    return { directory: join(newFolder(), "m1"), cluster: "d", server: "m1", founding };
+    return { directory: join(newFolder(), "m1"), cluster: "d", server: "m1", founding: bootstrap };
   }
 
   it("bootstraps a cluster whose log begins at the snapshot", async () => {
     const [file, options] = [await backup(), target()];
     expect((await readBackup(file)).header).toMatchObject({ cluster: "c", snapshot, bytes: 7 });
     const restored = await restoreBackup(file, options);
-    expect(restored).toEqual({ ...snapshot, configuration: founding });
+    expect(restored).toEqual({ ...snapshot, configuration: bootstrap });
     const durable = { currentTerm: 2, votedFor: null, snapshot: restored, entries: [] };
     await using(options, (storage) =>
       Effect.gen(function* () {

@@ -2,10 +2,10 @@
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import type { Entry } from "../../../kernel/index.ts";
-import { conformanceFounding, memoryStorage } from "../../../shell/storage/index.ts";
+import { conformanceConfiguration, memoryStorage } from "../../../shell/storage/index.ts";
 
 it("a write looks at a constant number of stored entries, and changes no earlier load", () => {
-  const storage = memoryStorage(conformanceFounding);
+  const storage = memoryStorage(conformanceConfiguration);
   const before = Effect.runSync(storage.load);
   let looks = 0;
   for (let index = 1; index <= 1000; index++) {

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { append, compact, type Filled } from "./child.ts";
@@ -114,9 +114,9 @@ describe("a write that fails", () => {
   it("fails all that comes after it; a start then finds what is whole", async () => {
     const options = newOptions();
     // Files of at most 200 blocks of 512 bytes: the system refuses to write beyond.
-    const { said, ended } = await child("fill", options, "ulimit -f 200;");
+    const { said: output, ended } = await child("fill", options, "ulimit -f 200;");
     await ended;
-    const { written, errors } = said as Filled;
+    const { written, errors } = output as Filled;
     expect(written).toBeGreaterThan(3);
     expect(errors[0]).toMatch(/log\.sqlite: .*\(SQLite result \d+\); (free some|look at)/);
     expect(new Set(errors).size).toBe(1);
@@ -152,13 +152,13 @@ function surrogate() {
 }
 
 function compaction() {
-  const snapshot = { lastIndex: 1, lastTerm: 1, configuration: conformanceFounding };
+  const snapshot = { lastIndex: 1, lastTerm: 1, configuration: conformanceConfiguration };
   return compact(1, snapshot);
 }
 
 it("a snapshot that cannot be written fails all that comes after it", async () => {
   const options = newOptions();
-  const at = { lastIndex: 1, lastTerm: 1, configuration: conformanceFounding };
+  const at = { lastIndex: 1, lastTerm: 1, configuration: conformanceConfiguration };
   await using(options, (storage) =>
     Effect.gen(function* () {
       // Where the snapshot should be is a folder: the rename fails.

@@ -54,10 +54,10 @@ function serving<A, E>(
   return Effect.runPromise(Effect.scoped(Effect.provide(program, services)));
 }
 
-const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
+const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
 
 it("what was answered outlives the server, its compacted log, and its cluster", async () => {
-  const options = { ...newOptions(), founding };
+  const options = { ...newOptions(), founding: bootstrap };
   await serving(options, (server) =>
     Effect.gen(function* () {
       expect(yield* server.propose("a")).toBe(1);
@@ -80,7 +80,7 @@ it("what was answered outlives the server, its compacted log, and its cluster", 
   expect((await readBackup(file)).header.snapshot).toEqual(snapshot);
   const restored: StorageOptions = {
     ...{ directory: `${options.directory}-m1`, cluster: "d", server: "m1" },
-    founding: { ...founding, voters: ["m1"] },
+    founding: { ...bootstrap, voters: ["m1"] },
   };
   await restoreBackup(file, restored);
   await serving(restored, (server) =>

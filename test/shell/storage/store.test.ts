@@ -14,7 +14,7 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
-import { conformanceFounding } from "../../../shell/storage/conformance.ts";
+import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { inspectStorage } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
@@ -43,7 +43,7 @@ it("writes come back as the contract of `persist` says", async () => {
   let run = 0;
   const property = fc.asyncProperty(steps, async (all) => {
     const options = { ...newOptionsIn(join(folder, `${run++}`)) };
-    let expected = initialDurable(conformanceFounding);
+    let expected = initialDurable(conformanceConfiguration);
     let open = Store.open(options);
     try {
       expect(open.load()).toEqual(expected);
@@ -73,7 +73,7 @@ it("writes come back as the contract of `persist` says", async () => {
 });
 
 function newOptionsIn(directory: string) {
-  return { directory, cluster: "c", server: "n1", founding: conformanceFounding };
+  return { directory, cluster: "c", server: "n1", founding: conformanceConfiguration };
 }
 
 /** Appends entries `from` to `to` in one write. */
@@ -91,7 +91,7 @@ it("compacted entries are deleted incrementally, and their space is reused", asy
     return Number(row?.["count"]);
   };
   const size = (): number => statSync(join(options.directory, "log.sqlite")).size;
-  const at: Snapshot = { lastIndex: 3000, lastTerm: 1, configuration: conformanceFounding };
+  const at: Snapshot = { lastIndex: 3000, lastTerm: 1, configuration: conformanceConfiguration };
   await using(options, (storage) =>
     Effect.gen(function* () {
       yield* storage.write(appendAll(1, 3000));
@@ -114,7 +114,7 @@ it("compacted entries are deleted incrementally, and their space is reused", asy
 it("older snapshots go when the log begins at a newer, and half-written ones at a start", async () => {
   const options = newOptions();
   const at = (lastIndex: number): Snapshot => {
-    return { lastIndex, lastTerm: 1, configuration: conformanceFounding };
+    return { lastIndex, lastTerm: 1, configuration: conformanceConfiguration };
   };
   await using(options, (storage) =>
     Effect.gen(function* () {
@@ -132,7 +132,7 @@ it("older snapshots go when the log begins at a newer, and half-written ones at 
 
 it("a snapshot's file that is damaged is written anew when it is saved again", async () => {
   const options = newOptions();
-  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceFounding };
+  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   await saved(options, at);
   const [name] = snapshots(options.directory);
   writeFileSync(join(options.directory, "snapshots", name ?? ""), "quorate-snapshot");
@@ -148,7 +148,7 @@ it("a snapshot's file that is damaged is written anew when it is saved again", a
 
 it("a snapshot that fails or is interrupted leaves no file behind", async () => {
   const options = newOptions();
-  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceFounding };
+  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   await using(options, (storage) =>
     Effect.gen(function* () {
       const asked = yield* Deferred.make<void>();
@@ -180,7 +180,7 @@ it("a snapshot's file has the same header, whatever its length", async () => {
   const lengths = await Promise.all(
     [0, 9, 10, 100_000].map(async (length) => {
       const options = newOptions();
-      const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceFounding };
+      const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
       await using(options, (storage) => storage.saveSnapshot(at, [new Uint8Array(length)]));
       const found = (await inspectStorage(options.directory)).snapshots;
       expect(found.map(({ fault }) => fault)).toEqual([null]);
@@ -192,7 +192,7 @@ it("a snapshot's file has the same header, whatever its length", async () => {
 
 it("a snapshot of many pieces comes back, and one that is cut or changed anywhere does not", async () => {
   const options = newOptions();
-  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceFounding };
+  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   const large = Uint8Array.from({ length: 3_500_001 }, (_, i) => (i * 31) % 251);
   const pieces = [0, 1, 999_999, 1_048_576, 3_500_000].map((from, i, all) =>
     large.subarray(from, all[i + 1]),
@@ -215,7 +215,7 @@ it("a snapshot of many pieces comes back, and one that is cut or changed anywher
 
 it("a file whose header has no spaces, of an earlier version, is read", async () => {
   const options = newOptions();
-  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceFounding };
+  const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   await saved(options, at);
   const path = join(options.directory, "snapshots", snapshots(options.directory)[0] ?? "");
   const header = JSON.stringify({

@@ -73,10 +73,10 @@ describe("certificates of a transport that runs", () => {
     expect(n1.counters()["connects"]).toBe(1);
     expect(await shown(n2, b1)).toBe(fingerprint(b2));
     // Of the old authority nothing is heard any more.
-    const outcast = connect({ port: n2.port, ...a1, rejectUnauthorized: false });
-    outcast.on("error", () => {});
-    outcast.on("secureConnect", () => outcast.write(hello("n1", "n2")));
-    await closed(outcast);
+    const revoked = connect({ port: n2.port, ...a1, rejectUnauthorized: false });
+    revoked.on("error", () => {});
+    revoked.on("secureConnect", () => revoked.write(hello("n1", "n2")));
+    await closed(revoked);
     expect(n2.counters()["accepts"]).toBe(1);
     // Both sides of a connection that is made anew have the new ones.
     n1.transport.setPeers(new Map());

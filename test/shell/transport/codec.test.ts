@@ -35,9 +35,9 @@ const odd = fc.oneof(
 );
 
 /** Where a value may be changed: every field and item of it, however deep. */
-function places(value: unknown, path: readonly string[] = []): readonly (readonly string[])[] {
+function pathsIn(value: unknown, path: readonly string[] = []): readonly (readonly string[])[] {
   if (typeof value !== "object" || value === null) return [path];
-  return [path, ...Object.entries(value).flatMap(([key, it]) => places(it, [...path, key]))];
+  return [path, ...Object.entries(value).flatMap(([key, it]) => pathsIn(it, [...path, key]))];
 }
 
 /** The value with what is at `path` replaced, or deleted. */
@@ -83,7 +83,7 @@ describe("messages as bytes", () => {
     const one = fc.constantFrom<Message>(...oneOfEach, full);
     fc.assert(
       fc.property(one, fc.nat(), fc.option(odd, { nil: undefined }), (message, at, to) => {
-        const all = places(message);
+        const all = pathsIn(message);
         const other = changed(message, all[at % all.length] ?? [], to) ?? null;
         const result = arrived(encode(other));
         outcomes[typeof result === "string" ? "refused" : "taken"] += 1;
@@ -98,7 +98,7 @@ describe("messages as bytes", () => {
 
   it("a message with a field gone, or of another type, is refused", () => {
     for (const message of [...oneOfEach, full]) {
-      for (const path of places(message)) {
+      for (const path of pathsIn(message)) {
         const isItem = /^\d+$/.test(path.at(-1) ?? "");
         const others: readonly unknown[] = isItem ? [[], -1] : [undefined, [[]], -1];
         for (const other of others) {

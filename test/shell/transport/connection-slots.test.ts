@@ -9,30 +9,30 @@ function socketFrom(remoteAddress: string, remotePort: number): Socket {
 }
 
 test("a flood from one address evicts connections of that address only", () => {
-  const places = new ConnectionSlots(4, 1);
+  const slots = new ConnectionSlots(4, 1);
   const client = socketFrom("10.0.0.1", 1);
-  expect(places.enter(client)).toBe(null);
+  expect(slots.enter(client)).toBe(null);
   const flood = Array.from({ length: 100 }, (_, port) => socketFrom("10.0.0.2", port));
-  const evicted = flood.map((socket) => places.enter(socket)).filter((it) => it !== null);
+  const evicted = flood.map((socket) => slots.enter(socket)).filter((it) => it !== null);
   expect(evicted).toEqual(flood.slice(0, 97));
-  expect(places.size).toBe(4);
+  expect(slots.size).toBe(4);
   client.emit("close");
-  expect(places.size).toBe(3);
+  expect(slots.size).toBe(3);
 });
 
 test("the connection that was used least recently goes first", () => {
-  const places = new ConnectionSlots(2, 1);
+  const slots = new ConnectionSlots(2, 1);
   const [a, b, c] = [1, 2, 3].map((port) => socketFrom("10.0.0.1", port)) as [
     Socket,
     Socket,
     Socket,
   ];
-  places.enter(a);
-  places.enter(b);
-  places.used("10.0.0.1", 1);
-  expect(places.enter(c)).toBe(b);
-  places.leave(a);
-  expect(places.size).toBe(1);
+  slots.enter(a);
+  slots.enter(b);
+  slots.used("10.0.0.1", 1);
+  expect(slots.enter(c)).toBe(b);
+  slots.leave(a);
+  expect(slots.size).toBe(1);
 });
 
 test.each([

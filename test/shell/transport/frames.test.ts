@@ -36,8 +36,8 @@ function read(pieces: readonly Uint8Array[], maxBody = MAX_BODY) {
 }
 
 /** Bytes in pieces, cut at these places. */
-function cut(bytes: Buffer, places: readonly number[]): readonly Buffer[] {
-  const at = [...new Set(places.map((it) => it % (bytes.length + 1)))].sort((a, b) => a - b);
+function cut(bytes: Buffer, offsets: readonly number[]): readonly Buffer[] {
+  const at = [...new Set(offsets.map((it) => it % (bytes.length + 1)))].sort((a, b) => a - b);
   return [0, ...at].map((from, i) => bytes.subarray(from, at[i] ?? bytes.length));
 }
 
@@ -52,9 +52,9 @@ const cuts = fc.array(fc.nat(), { maxLength: 12 });
 describe("frames", () => {
   it("are the same however the stream is cut", () => {
     fc.assert(
-      fc.property(fc.array(anyFrame, { maxLength: 6 }), cuts, (frames, places) => {
+      fc.property(fc.array(anyFrame, { maxLength: 6 }), cuts, (frames, offsets) => {
         const expected = frames.map(([type, body]) => [type, Buffer.from(body).toString("latin1")]);
-        const result = read(cut(stream(frames), places));
+        const result = read(cut(stream(frames), offsets));
         expect(result).toEqual({ frames: expected, fault: null });
       }),
       { seed: SEED, numRuns: 500 },
@@ -64,10 +64,10 @@ describe("frames", () => {
   it("that come before something wrong are read; nothing is read after it", () => {
     const oversized = frame(FRAME.message, new Uint8Array(MAX_BODY + 1));
     fc.assert(
-      fc.property(fc.array(anyFrame, { maxLength: 4 }), cuts, (frames, places) => {
+      fc.property(fc.array(anyFrame, { maxLength: 4 }), cuts, (frames, offsets) => {
         const good = frame(FRAME.message);
         const bytes = Buffer.concat([stream(frames), oversized, good, good]);
-        const result = read(cut(bytes, places));
+        const result = read(cut(bytes, offsets));
         expect(result.fault).toBe("frame-size");
         expect(result.frames).toHaveLength(frames.length);
       }),
@@ -93,10 +93,10 @@ describe("random bytes", () => {
     const faults = new Set<string | null>();
     const bytes = fc.uint8Array({ maxLength: 60 });
     fc.assert(
-      fc.property(bytes, fc.boolean(), cuts, (noise, isBegun, places) => {
+      fc.property(bytes, fc.boolean(), cuts, (noise, isBegun, offsets) => {
         const all = Buffer.concat([isBegun ? PREAMBLE : Buffer.alloc(0), noise]);
         const whole = read([all]);
-        expect(read(cut(all, places))).toEqual(whole);
+        expect(read(cut(all, offsets))).toEqual(whole);
         faults.add(whole.fault);
       }),
       { seed: SEED, numRuns: 1_000 },

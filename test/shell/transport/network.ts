@@ -61,19 +61,19 @@ export async function closeAll(): Promise<void> {
 }
 
 /** What a test may do instead of what a node does with what it is brought. */
-export interface Behaviour {
+export interface NodeOverrides {
   readonly room?: (arrival: Received) => boolean;
   readonly store?: (arrived: Arrived) => Effect.Effect<void, TransportError>;
   readonly timeouts?: ElectionTimeouts;
 }
 
 /** No limit of time is to act, unless a test sets it: a busy machine may take any time. */
-const PATIENT = { handshakeMs: 3_600_000, stallMs: 3_600_000 };
+const LONG_TIMEOUTS = { handshakeMs: 3_600_000, stallMs: 3_600_000 };
 
 /** Starts a transport; `before` is called before it listens. */
 export async function open(
   options: TransportOptions,
-  behaviour: Behaviour = {},
+  behaviour: NodeOverrides = {},
   before: (node: Pick<Node, "certificates">) => void = () => {},
 ): Promise<Node> {
   const scope = Effect.runSync(Scope.make());
@@ -82,7 +82,7 @@ export async function open(
   const snapshots: Arrived[] = [];
   const { id } = options;
   const node = Effect.gen(function* () {
-    const limits = { ...PATIENT, ...options.limits };
+    const limits = { ...LONG_TIMEOUTS, ...options.limits };
     const context = yield* Layer.buildWithScope(tcpTransport({ ...options, limits }), scope);
     const transport = Context.get(context, Transport);
     const status = Context.get(context, TransportStatus);

@@ -10,7 +10,7 @@ import { closeAll, open, plain, until } from "./network.ts";
 const sockets: Socket[] = [];
 
 /** A server that welcomes who dials and then reads no more; gives its port. */
-async function sleeper(): Promise<{ readonly port: number; readonly close: () => void }> {
+async function stalledPeer(): Promise<{ readonly port: number; readonly close: () => void }> {
   const server = createServer((socket) => {
     sockets.push(socket);
     socket.on("error", () => {});
@@ -40,7 +40,7 @@ const LARGE: Message = {
 
 describe("a peer that reads nothing", () => {
   it("is sent no more than its queue holds; the rest is dropped and counted", async () => {
-    const { port, close } = await sleeper();
+    const { port, close } = await stalledPeer();
     const limits = { maxQueuedBytes: 1 << 20, stallMs: 60_000 };
     const node = await open(plain("n1", { limits }));
     node.transport.setPeers(new Map([["n2", `127.0.0.1:${port}`]]));
@@ -60,7 +60,7 @@ describe("a peer that reads nothing", () => {
   });
 
   it("is disconnected after a timeout, reported, and dialled again", async () => {
-    const { port, close } = await sleeper();
+    const { port, close } = await stalledPeer();
     const limits = { maxQueuedBytes: 1 << 25, stallMs: 300 };
     const node = await open(plain("n1", { limits }));
     node.transport.setPeers(new Map([["n2", `127.0.0.1:${port}`]]));
@@ -74,7 +74,7 @@ describe("a peer that reads nothing", () => {
   });
 
   it("a message longer than a frame may be is dropped at the sender", async () => {
-    const { port, close } = await sleeper();
+    const { port, close } = await stalledPeer();
     const node = await open(plain("n1", { limits: { maxFrameBytes: 1_000 } }));
     node.transport.setPeers(new Map([["n2", `127.0.0.1:${port}`]]));
     await until(() => node.counters()["outbound"] === 1);

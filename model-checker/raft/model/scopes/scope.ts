@@ -21,7 +21,7 @@ export interface Scope {
   /** So is progress in every fair run. */
   readonly fair?: boolean;
   /**
-   * The local transitions are few, so the bisimulation quotient pays at once. Elsewhere its
+   * The local transitions are few, so the bisimulation quotient saves time at once. Elsewhere its
    * computation takes longer than the full search.
    */
   readonly isReducible?: boolean;
@@ -51,7 +51,7 @@ export const shipped: Bounds = {
   crashes: 0,
 };
 
-/** Raft as in the paper. Nothing restrains a candidate, and the same cost buys wider bounds. */
+/** Raft as in the paper. Nothing restrains a candidate, and the same cost allows wider bounds. */
 export const basic: Bounds = {
   ...shipped,
   preVote: false,

@@ -110,7 +110,7 @@ const WEIGHTS: Readonly<Record<(typeof tacticNames)[number], number>> = {
   depose: 2,
 };
 
-/** Most changes of the members in one run. */
+/** Most membership changes in one run. */
 const CHANGES = 12;
 
 /** What part a server has after a change; mostly the same as before. */
@@ -118,7 +118,7 @@ const part = fc.constantFrom("same", "same", "same", "voter", "voter", "learner"
 type Part = "same" | "voter" | "learner" | "absent";
 
 /**
- * The changes of the members that `edits` make of the bootstrap configuration, one after another.
+ * The membership changes that `edits` make of the bootstrap configuration, one after another.
  * Every second is forced.
  */
 function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonly string[] {

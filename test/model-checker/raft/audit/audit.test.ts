@@ -179,7 +179,7 @@ describe("a clean audit", () => {
 });
 
 /** The violation in `files`, which must have one, at a line if so given. */
-async function faultOf(files: Files, name?: string, line?: number) {
+async function violationOf(files: Files, name?: string, line?: number) {
   const { verdict, fault } = await audited(files, false);
   expect(verdict).toBe("violated");
   if (name !== undefined) expect(fault?.place?.file.split("/").at(-1)).toBe(name);
@@ -226,13 +226,13 @@ describe("a journal that was tampered with", () => {
       fc.asyncProperty(anyLine, async ([name, at]) => {
         const index = middle(linesIn(name), at);
         const dropped = withLines(clean, name, (lines) => lines.toSpliced(index, 1));
-        expect((await faultOf(dropped, name, index + 1))?.rule).toBe("Hash Chain");
+        expect((await violationOf(dropped, name, index + 1))?.rule).toBe("Hash Chain");
         const again = withLines(clean, name, (all) => all.toSpliced(index, 0, all[index] ?? ""));
-        expect((await faultOf(again, name, index + 2))?.rule).toBe("Hash Chain");
+        expect((await violationOf(again, name, index + 2))?.rule).toBe("Hash Chain");
         const swapped = withLines(clean, name, (all) =>
           all.toSpliced(index, 2, all[index + 1] ?? "", all[index] ?? ""),
         );
-        expect((await faultOf(swapped, name, index + 1))?.rule).toBe("Hash Chain");
+        expect((await violationOf(swapped, name, index + 1))?.rule).toBe("Hash Chain");
       }),
       { ...runs, numRuns: 5 },
     );
@@ -243,7 +243,7 @@ describe("a journal that was tampered with", () => {
     const name = rich.find((it) => clean.get(it)?.includes(arrival)) ?? "";
     const found = linesIn(name).findIndex((line) => line.includes(arrival));
     const dropped = withLines(clean, name, (lines) => lines.toSpliced(found, 1));
-    const fault = await faultOf(rechained(dropped, name.slice(0, 2)));
+    const fault = await violationOf(rechained(dropped, name.slice(0, 2)));
     expect(fault?.place?.file).toContain(name.slice(0, 3));
     expect(["Reproducible Step", "Complete Journal", "Durable State"]).toContain(fault?.rule);
   });
@@ -254,10 +254,10 @@ describe("a journal that was tampered with", () => {
     const changed = withLines(clean, name, (lines) =>
       lines.with(at, (lines[at] ?? "").replace(/"command":"/, '"command":"un')),
     );
-    const fault = await faultOf(rechained(changed, name.slice(0, 2)), name, at + 1);
+    const fault = await violationOf(rechained(changed, name.slice(0, 2)), name, at + 1);
     expect(fault?.rule).toBe("Reproducible Step");
     expect(fault?.event).toContain('"command":"un');
-    const unchained = await faultOf(changed, name, at + 1);
+    const unchained = await violationOf(changed, name, at + 1);
     expect([unchained?.rule, unchained?.place?.step]).toEqual(["Hash Chain", fault?.place?.step]);
   });
 
@@ -275,7 +275,7 @@ describe("a journal that was tampered with", () => {
       lines.map((line) => line.replace('"durable":{"currentTerm":1', '"durable":{"currentTerm":0')),
     );
     expect(rolledBack.get(name)).not.toBe(workload.get(name));
-    const fault = await faultOf(rechained(rolledBack, "n1"), name, 1);
+    const fault = await violationOf(rechained(rolledBack, "n1"), name, 1);
     expect(fault?.rule).toBe("Durable State");
   });
 
@@ -283,7 +283,7 @@ describe("a journal that was tampered with", () => {
     const bug = (effects: readonly Effect[]): readonly Effect[] =>
       effects.filter(({ kind }) => kind !== "persist");
     const workload = await lived(elect("n1"));
-    const fault = await faultOf(await continued(workload, "n2", [{ kind: "campaign" }], bug));
+    const fault = await violationOf(await continued(workload, "n2", [{ kind: "campaign" }], bug));
     expect(fault?.rule).toBe("Reproducible Step");
     expect(fault?.place?.server).toBe("n2");
   });
@@ -293,7 +293,7 @@ describe("a journal that was tampered with", () => {
     const seconds = [...clean.keys()].filter((it) => it.endsWith("-0002.jsonl"));
     const name = seconds.find((it) => clean.has(following(it))) ?? "";
     const next = following(name);
-    const { rule } = (await faultOf(without(name), next, 1)) ?? {};
+    const { rule } = (await violationOf(without(name), next, 1)) ?? {};
     expect(rule).toBe("Complete Journal");
   });
 
@@ -301,7 +301,7 @@ describe("a journal that was tampered with", () => {
     const later = [...clean.keys()].find((it) => it.endsWith("-000002-0001.jsonl")) ?? "";
     const before = [...clean.keys()].filter((it) => it < later).at(-1) ?? "";
     const cut = withLines(clean, before, (lines) => lines.slice(0, -1));
-    expect((await faultOf(cut, later, 1))?.rule).toBe("Hash Chain");
+    expect((await violationOf(cut, later, 1))?.rule).toBe("Hash Chain");
   });
 
   it("lines that are missing at the very end are reported: a crash may have lost them", async () => {
@@ -345,8 +345,8 @@ describe("a journal that was tampered with", () => {
   it("a journal of another cluster", async () => {
     const other = await lived((c) => busyWorkload(c, 20), { cluster: "other" });
     const mixed = [...clean].filter(([name]) => !name.startsWith("n3-"));
-    const strange = [...other].filter(([name]) => name.startsWith("n3-"));
-    expect((await faultOf(new Map([...mixed, ...strange])))?.rule).toBe("One Cluster");
+    const foreign = [...other].filter(([name]) => name.startsWith("n3-"));
+    expect((await violationOf(new Map([...mixed, ...foreign])))?.rule).toBe("One Cluster");
   });
 
   describe("names a malformed field behind recomputed hashes", async () => {
@@ -383,7 +383,7 @@ describe("a journal that was tampered with", () => {
     ])("%s", async (what, line, edit) => {
       const at = line < 0 ? (workload.get(name) ?? "").split("\n").length - 2 : line - 1;
       const forged = withLines(workload, name, (all) => all.with(at, edit(all[at] ?? "")));
-      const fault = await faultOf(rechained(forged, "n1"), name, at + 1);
+      const fault = await violationOf(rechained(forged, "n1"), name, at + 1);
       expect(fault?.what).toContain(what);
     });
   });
@@ -391,8 +391,8 @@ describe("a journal that was tampered with", () => {
   it("nothing to audit is no violation", async () => {
     await expect(audited(new Map())).rejects.toThrow(AuditInputError);
     await expect(audit({ directories: ["/nowhere/at all"] })).rejects.toThrow("/nowhere/at all");
-    const strange = new Map([["%zz-000001-0001.jsonl", ""]]);
-    await expect(audited(strange)).rejects.toThrow("0001.jsonl: %zz is no percent-encoded name");
+    const foreign = new Map([["%zz-000001-0001.jsonl", ""]]);
+    await expect(audited(foreign)).rejects.toThrow("0001.jsonl: %zz is no percent-encoded name");
   });
 });
 
@@ -423,7 +423,7 @@ describe("journals that contradict one another, each of them sound", () => {
   it("two leaders of one term", async () => {
     const [a, b] = [await lived(elect("n1")), await lived(elect("n2"))];
     expect((await audited(a)).verdict).toBe("verified");
-    const fault = await faultOf(new Map([...parts(a, "n1"), ...parts(b, "n2")]));
+    const fault = await violationOf(new Map([...parts(a, "n1"), ...parts(b, "n2")]));
     expect(fault?.rule).toBe("Election Safety");
     expect(fault?.place?.server).toBe("n2");
   });
@@ -445,7 +445,7 @@ describe("journals that contradict one another, each of them sound", () => {
       lines.map((line) => line.replace(/("kind":"propose","command":".*?)"/, '$1-forged"')),
     );
     // It is read first, so the audit notices at n2.
-    const fault = await faultOf(await continued(forged, "n1", []), name);
+    const fault = await violationOf(await continued(forged, "n1", []), name);
     expect(fault?.rule).toBe("Log Matching");
     const [, one, others, ...more] = fault?.what.split("\n") ?? [];
     expect(one).toMatch(/^ {2}command .*-forged: n1 \(\S+:\d+\)$/);
@@ -462,7 +462,7 @@ describe("journals that contradict one another, each of them sound", () => {
     const alone = withLines(workload, "n3-000001-0001.jsonl", (lines) =>
       lines.map((line) => line.replace('"voters":["n1","n2","n3"]', '"voters":["n3"]')),
     );
-    const fault = await faultOf(rechained(alone, "n3"), "n3-000001-0001.jsonl", 1);
+    const fault = await violationOf(rechained(alone, "n3"), "n3-000001-0001.jsonl", 1);
     expect(fault?.rule).toBe("Snapshots Are Committed");
     expect(fault?.what).toContain("founded with voters n3 here, and with voters n1,n2,n3 at");
   });
@@ -482,7 +482,7 @@ describe("journals that contradict one another, each of them sound", () => {
     expect(alone.fault).toBeNull();
     expect(alone.notCovered.join("\n")).toContain("n3: it ran before its journal began");
     const both = new Map([...parts(workload, "n1"), ...rechained(stored(1), "n3")]);
-    expect((await faultOf(both, "n3-000001-0001.jsonl", 1))?.rule).toBe("Log Matching");
+    expect((await violationOf(both, "n3-000001-0001.jsonl", 1))?.rule).toBe("Log Matching");
   });
 
   it("a message that was never sent", async () => {
@@ -493,7 +493,7 @@ describe("journals that contradict one another, each of them sound", () => {
       message: { kind: "heartbeat-request", ...message, leaderCommit: 0, context: [] },
     };
     const forged = await continued(a, "n3", [event]);
-    const fault = await faultOf(forged);
+    const fault = await violationOf(forged);
     expect(fault?.rule).toBe("Messages Were Sent");
     expect(fault?.place).toMatchObject({ server: "n3" });
     expect(fault?.event).toContain('"term":7');

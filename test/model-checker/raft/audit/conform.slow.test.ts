@@ -196,10 +196,10 @@ describe("a window of the log", () => {
       }
     })();
     expect(failure).toBeInstanceOf(AuditFailure);
-    const { fault } = failure as AuditFailure;
-    expect(fault.rule).toBe(CONFORMANCE);
-    expect(fault.place).toBe(it.place);
-    expect(fault.what).toContain("Raft.tla");
+    const { violation } = failure as AuditFailure;
+    expect(violation.rule).toBe(CONFORMANCE);
+    expect(violation.place).toBe(it.place);
+    expect(violation.what).toContain("Raft.tla");
   });
 });
 

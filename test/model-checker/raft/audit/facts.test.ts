@@ -31,7 +31,7 @@ function brokenBy(act: () => void): string | null {
     act();
     return null;
   } catch (error) {
-    if (error instanceof AuditFailure) return error.fault.rule;
+    if (error instanceof AuditFailure) return error.violation.rule;
     throw error;
   }
 }

@@ -44,7 +44,7 @@ export function journaledCluster(
   };
 }
 
-function surveyed(files: ReturnType<typeof journalFiles>): Prescan {
+function prescanned(files: ReturnType<typeof journalFiles>): Prescan {
   const reading = prescan(files);
   let read = reading.next();
   while (read.done !== true) read = reading.next(false);
@@ -58,7 +58,7 @@ export async function transitionsOf(options: ClusterOptions, workload: (cluster:
     workload(cluster);
     seal();
     const files = journalFiles([directory]);
-    const { members, bootstrap, configs } = surveyed(files);
+    const { members, bootstrap, configs } = prescanned(files);
     const [config] = configs;
     if (config === undefined) throw new Error("no run");
     const seen: Transition[] = [];
@@ -71,7 +71,7 @@ export async function transitionsOf(options: ClusterOptions, workload: (cluster:
   });
 }
 
-/** What a cluster of three goes through: elections, crashes, snapshots, changes of members. */
+/** What a cluster of three goes through: elections, crashes, snapshots, membership changes. */
 export function busyWorkload(c: Cluster, rounds: number, crashes = 0.01): void {
   const answer = (): void => {};
   for (let round = 0; round < rounds; round++) {

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { KERNEL_REVISION } from "../../../../kernel/index.ts";
 import { previousRun } from "../../../../shell/journal/previous-run.ts";
 import { quorate } from "../../../cli/run.ts";
-import { SAVED } from "../../../text/saved.ts";
+import { ENCODINGS } from "../../../text/encodings.ts";
 import {
   busyWorkload,
   contentsOf,
@@ -49,7 +49,7 @@ function ofKernel(revision: number): Files {
   return ["n1", "n2", "n3"].reduce((files, server) => edited(files, server, edit), sound);
 }
 
-it.each(SAVED)("journals in %s are verified", async (_, save) => {
+it.each(ENCODINGS)("journals in %s are verified", async (_, save) => {
   expect((await audited(sound, save)).stdout).toMatch(/^Verified/);
 });
 
@@ -62,9 +62,9 @@ it.each([
   [KERNEL_REVISION - 1, 3, /^Incomplete.*wrote run 2.*Left out: replay/s],
   [KERNEL_REVISION, 1, /^Violated: Reproducible Step/],
   [KERNEL_REVISION + 1, 2, /Use the quorate that wrote the journal/],
-])("other effects of kernel revision %i end with exit code %i", async (revision, code, said) => {
+])("other effects of kernel revision %i end with exit code %i", async (revision, code, output) => {
   const ran = await audited(ofKernel(revision));
-  expect(ran.stdout + ran.stderr).toMatch(said);
+  expect(ran.stdout + ran.stderr).toMatch(output);
   expect(ran.code).toBe(code);
 });
 

@@ -76,7 +76,7 @@ function brokenBy(step: Transition): string | null {
     new StepCheck(conformances, members).stepped(step);
     return null;
   } catch (error) {
-    if (error instanceof AuditFailure) return error.fault.rule;
+    if (error instanceof AuditFailure) return error.violation.rule;
     throw error;
   }
 }

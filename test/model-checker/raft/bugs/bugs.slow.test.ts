@@ -4,7 +4,7 @@ import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
 import { smallBounds } from "../../../../model-checker/raft/bugs/small-bounds.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate.ts";
-import { optionsFor, shownBy } from "./shown.ts";
+import { optionsFor, propertyViolatedBy } from "./violated-property.ts";
 
 /** What a check of the real kernel may cost: a violation would show in far fewer states. */
 const MAX_STATES = 1_000_000;
@@ -13,13 +13,13 @@ const caught = bugs.filter(({ breaks }) => breaks !== null);
 
 describe("the check of a bug", () => {
   it.each(caught)("$name finds: $breaks", async (bug) => {
-    expect(await shownBy(bug)).toBe(bug.breaks);
+    expect(await propertyViolatedBy(bug)).toBe(bug.breaks);
   });
 
   it.each(bugs.filter(({ breaks }) => breaks === null))(
     "$name finds nothing yet; when it does, say what in `breaks`",
     async (bug) => {
-      expect(await shownBy(bug)).toBeNull();
+      expect(await propertyViolatedBy(bug)).toBeNull();
     },
   );
 

@@ -9,7 +9,7 @@ import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate
 import { realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import { always, FAIR_PROGRESS, PROGRESS, sometimes } from "../../../../spec/index.ts";
 import { sampled } from "../../../tools/seed.ts";
-import { shownBy } from "./shown.ts";
+import { propertyViolatedBy } from "./violated-property.ts";
 
 const SAMPLE = 12;
 const sources = kernelSources();
@@ -22,7 +22,7 @@ describe("a bug", () => {
   });
 
   it.each(sampled(bugs, SAMPLE))("$name is shown by a check", async (bug) => {
-    expect(await shownBy(bug)).toBe(bug.breaks);
+    expect(await propertyViolatedBy(bug)).toBe(bug.breaks);
   });
 });
 

@@ -40,7 +40,7 @@ function traceNamed(name: string): Trace {
 }
 
 /** The first of the safety properties that breaks, and the line of the trace that breaks it. */
-function harmIn({ bounds, actions }: Trace, kernel: Kernel): object | null {
+function safetyViolationIn({ bounds, actions }: Trace, kernel: Kernel): object | null {
   let world = initialWorld(bounds, kernel);
   for (const { text, line } of actions) {
     const action = parseAction(world, text);
@@ -61,15 +61,15 @@ describe.each(names)("the trace of %s", (name) => {
   it("ends in the harm that it names", async () => {
     const kernel = await kernelWith(bugNamed(name));
     const { property, actions } = trace;
-    expect(harmIn(trace, kernel)).toEqual({ property, line: actions.at(-1)?.line });
+    expect(safetyViolationIn(trace, kernel)).toEqual({ property, line: actions.at(-1)?.line });
   });
 
   it("does no harm to the real kernel", () => {
-    expect(harmIn(trace, realKernel)).toBeNull();
+    expect(safetyViolationIn(trace, realKernel)).toBeNull();
   });
 });
 
 it("joint consensus is safe without the rule of 2015, which single-server changes need", async () => {
   const kernel = await kernelWith(bugNamed("change-before-commit-in-term"));
-  expect(harmIn(traceNamed("single-server-change"), kernel)).toBeNull();
+  expect(safetyViolationIn(traceNamed("single-server-change"), kernel)).toBeNull();
 });

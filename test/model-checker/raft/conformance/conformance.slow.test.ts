@@ -1,4 +1,6 @@
-/** The kernel against `tla/Raft.tla`: what conforms, and that what does not is found and explained. */
+/**
+ * The kernel against `tla/Raft.tla`: what conforms, and that what does not is found and explained.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -227,9 +229,9 @@ describe("a transition that is no step of the specification", () => {
     expect(fault?.action).toBe(action);
     expect(fault?.falsePart).toMatch(part);
     expect(fault?.falsePart).toMatch(/\(tla\/Raft\.tla:\d+:\d+\)$/);
-    const [event = "", said] = fault === null ? [] : nonconformanceLines(fault);
+    const [event = "", output] = fault === null ? [] : nonconformanceLines(fault);
     expect(event).toMatch(/^n\d/);
-    expect(said).toContain(`no step of ${action}`);
+    expect(output).toContain(`no step of ${action}`);
     expect(conformance.figures).toMatchObject({ transitions: 1, conforming: 0 });
   });
 

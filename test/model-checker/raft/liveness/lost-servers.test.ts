@@ -1,7 +1,7 @@
 /**
- * Some servers are lost for good. Progress lets every server run again, so it cannot see a leader
- * that makes the cluster depend on a lost one. Here the others must do without: whatever a leader
- * accepts, it can commit.
+ * Some servers are lost permanently. Progress lets every server run again, so it cannot see a
+ * leader that makes the cluster depend on a lost one. Here the others must do without: whatever a
+ * leader accepts, it can commit.
  */
 import { describe, expect, it } from "vitest";
 import { configurationOf, lastIndex, type ServerId } from "../../../../kernel/index.ts";
@@ -51,7 +51,7 @@ const cases: Readonly<Record<string, Case>> = {
 const leaderOf = ({ processes }: World) =>
   processes.find((it) => it.kind === "up" && it.state.role.kind === "leader");
 
-/** Whether the leader has committed its whole log, and no change of the members is under way. */
+/** Whether the leader has committed its whole log, and no membership change is in progress. */
 function isDone(world: World): boolean {
   const leader = leaderOf(world);
   if (leader?.kind !== "up") return false;
@@ -61,15 +61,19 @@ function isDone(world: World): boolean {
 }
 
 /** Nobody is asked whether the servers that must agree have answered. */
-const careless = { name: "every-change-is-forced", find: "if (!force) {", replace: "if (false) {" };
+const alwaysForced = {
+  name: "every-change-is-forced",
+  find: "if (!force) {",
+  replace: "if (false) {",
+};
 
 /** States that have a leader, and among them those from which it can never be done. */
 function search({ bounds, lost }: Case, kernel: Kernel): { led: number; stuck: number } {
   const first = initialWorld(bounds, kernel);
-  const living = first.configs.map(({ id }) => id).filter((id) => !lost.includes(id));
+  const survivors = first.configs.map(({ id }) => id).filter((id) => !lost.includes(id));
   const isPossible = (action: Action): boolean =>
     !("server" in action && lost.includes(action.server));
-  const start: World = { ...first, network: { ...first.network, partition: [living] } };
+  const start: World = { ...first, network: { ...first.network, partition: [survivors] } };
   const numbers = new Map([[canonicalWorld(start), 0]]);
   const worlds = [start];
   const before: number[][] = [[]];
@@ -99,7 +103,7 @@ describe("whatever a leader accepts, it can commit without the servers that are 
     const right = search(it, realKernel);
     expect(right.led).toBeGreaterThan(1);
     expect(right.stuck).toBe(0);
-    const broken = search(it, await kernelWith(careless));
+    const broken = search(it, await kernelWith(alwaysForced));
     expect(broken.stuck).toBeGreaterThan(0);
   });
 });

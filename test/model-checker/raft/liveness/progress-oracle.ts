@@ -29,7 +29,7 @@ import {
 } from "../../../../spec/index.ts";
 
 /** Actions that need a fault or a client; the new command is proposed separately. */
-const FAULTS_AND_WISHES: readonly Action["kind"][] = [
+const FAULTS_AND_REQUESTS: readonly Action["kind"][] = [
   "drop",
   "duplicate",
   "crash",
@@ -55,16 +55,16 @@ function keyOf({ processes, network }: World): string {
 }
 
 /** What becomes of messages in flight when faults stop. */
-type Fate = "is lost" | "arrives";
+type InFlightPolicy = "is lost" | "arrives";
 
 /** `world` when its faults stop: everybody is up. */
-function healed(world: World, fate: Fate): World {
+function healed(world: World, policy: InFlightPolicy): World {
   const bounds = {
     ...recoveryBounds(world.bounds),
     messages: Number.POSITIVE_INFINITY,
     proposals: Number.POSITIVE_INFINITY,
   };
-  const network = fate === "arrives" ? world.network : emptyNetwork(bounds.network);
+  const network = policy === "arrives" ? world.network : emptyNetwork(bounds.network);
   let after: World = { ...world, bounds, network };
   for (const { id, kind } of world.processes) {
     if (kind !== "down") continue;
@@ -110,7 +110,7 @@ function holds(world: World, demanded: readonly Goal[]): boolean {
 /** Everything that can happen without faults while messages and disks are faster than timers. */
 function waysOn(world: World): readonly World[] {
   const actions = enabledActions(world).flatMap((action): readonly Action[] => {
-    return FAULTS_AND_WISHES.includes(action.kind) ? [] : [action];
+    return FAULTS_AND_REQUESTS.includes(action.kind) ? [] : [action];
   });
   const isBusy = ({ kind }: Action): boolean => kind === "deliver" || kind === "flush";
   const busy = actions.filter(isBusy);
@@ -129,8 +129,8 @@ function timersOf(world: World, action: Action): readonly Action[] {
     return isDue ? [{ ...action, command: NEW_COMMAND }] : [];
   }
   const leader = leaderIn(world);
-  const isContest = action.kind === "timeout" || action.kind === "minimum-timeout";
-  if (!isContest || leader === undefined || action.server === leader.id) return [action];
+  const isElectionTimer = action.kind === "timeout" || action.kind === "minimum-timeout";
+  if (!isElectionTimer || leader === undefined || action.server === leader.id) return [action];
   return isMemberFor(leader, action.server) ? [] : [action];
 }
 
@@ -172,9 +172,9 @@ function stuckAmong(starts: ReadonlyMap<string, World>): ReadonlySet<string> {
 }
 
 /** Decides Progress for all states within `bounds`, whatever else is violated. */
-export function decidePlainly(
+export function decideByReference(
   bounds: Bounds,
-  fate: Fate = "is lost",
+  policy: InFlightPolicy = "is lost",
   kernel = realKernel,
 ): OracleAnswer {
   const model = clusterModel(bounds, false, initialWorld(bounds, kernel));
@@ -182,14 +182,14 @@ export function decidePlainly(
   explore({
     ...model,
     violation: ({ world }) => {
-      const start = healed(world, fate);
+      const start = healed(world, policy);
       starts.set(keyOf(start), start);
       return null;
     },
   });
   const stuck = stuckAmong(starts);
   const isStuck = ({ world }: { readonly world: World }): boolean => {
-    return stuck.has(keyOf(healed(world, fate)));
+    return stuck.has(keyOf(healed(world, policy)));
   };
   const { violation } = explore({
     ...model,

@@ -14,8 +14,8 @@ import { initialWorld, perform, type World } from "../../../../model-checker/raf
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { goals, PROGRESS } from "../../../../spec/index.ts";
-import { opinionsOnProgress } from "../../engine/opinions.ts";
-import { decidePlainly } from "./progress-oracle.ts";
+import { progressVerdictsOn } from "../../engine/verdicts.ts";
+import { decideByReference } from "./progress-oracle.ts";
 
 const least: Bounds = {
   ...defaultBounds,
@@ -52,7 +52,7 @@ describe("the engine agrees with the oracle", () => {
   for (const [name, change] of Object.entries(scopes)) {
     test(name, async () => {
       const bounds = { ...least, ...change };
-      const { demanded, atRest, length } = decidePlainly(bounds);
+      const { demanded, atRest, length } = decideByReference(bounds);
       expect(length).toBeNull();
       for (const exact of [false, true]) {
         const all = await check({ bounds, symmetry: false, exact, progress: true });
@@ -83,8 +83,8 @@ describe("where what is in flight arrives, instead of being lost", () => {
   for (const name of ["everything on", "loss and duplicates", "asynchronous storage, a crash"]) {
     test(name, () => {
       const bounds = { ...least, ...scopes[name] };
-      const { demanded, length } = decidePlainly(bounds, "arrives");
-      expect(demanded).toBeGreaterThan(decidePlainly(bounds).demanded);
+      const { demanded, length } = decideByReference(bounds, "arrives");
+      expect(demanded).toBeGreaterThan(decideByReference(bounds).demanded);
       expect(length).toBeNull();
     });
   }
@@ -98,9 +98,9 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
   ];
   test.each(bugs)("%s, %s: engine and oracle agree", async (name, _when, change, steps) => {
     const kernel = await kernelWith(bugNamed(name));
-    const opinions = await opinionsOnProgress(kernel, { ...least, ...change });
-    expect(opinions.length).toBe(5);
-    for (const { route, property, length, isReplayed } of opinions) {
+    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change });
+    expect(verdicts.length).toBe(5);
+    for (const { route, property, length, isReplayed } of verdicts) {
       expect({ property, length, isReplayed }, route).toEqual({
         property: PROGRESS,
         length: steps,
@@ -123,9 +123,9 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
   ];
   test.each(beyond)("%s, with %s: all modes of the engine agree", async (name, _, change) => {
     const kernel = await kernelWith(bugNamed(name));
-    const opinions = await opinionsOnProgress(kernel, { ...least, ...change }, false);
-    expect(opinions.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
-    expect(new Set(opinions.map(({ length }) => length)).size).toBe(1);
+    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
+    expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
+    expect(new Set(verdicts.map(({ length }) => length)).size).toBe(1);
   });
 });
 
@@ -152,8 +152,8 @@ describe("a bug that stops one thing for ever is found", () => {
   ];
   test.each(bugs)("$name", async (bug) => {
     const kernel = await kernelWith(bug);
-    const opinions = await opinionsOnProgress(kernel, { ...least, ...bug.within }, false);
-    expect(opinions.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
+    const verdicts = await progressVerdictsOn(kernel, { ...least, ...bug.within }, false);
+    expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
   });
 });
 

@@ -9,7 +9,7 @@ import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
 
 /** A kernel that takes any answer to a request for votes as a vote for it. */
-const gullible: Kernel = {
+const buggy: Kernel = {
   ...realKernel,
   step: (config, state, event) => {
     const isRefusal =
@@ -41,7 +41,7 @@ describe("shrinking a counterexample", () => {
   };
 
   it("keeps its violation, and the steps that lead there", () => {
-    const short = shrink(long, gullible);
+    const short = shrink(long, buggy);
     expect(short).toEqual({
       bounds,
       property,
@@ -53,13 +53,13 @@ describe("shrinking a counterexample", () => {
       ],
     });
     for (const trace of [long, short]) {
-      expect(replay(traceOf(trace), gullible)).toMatchObject({ ok: true });
+      expect(replay(traceOf(trace), buggy)).toMatchObject({ ok: true });
     }
   });
 
   it("allows the messages that are left in flight", () => {
     const narrow = { ...long, bounds: { ...bounds, messages: 4 } };
-    expect(shrink(narrow, gullible).bounds.messages).toBe(5);
+    expect(shrink(narrow, buggy).bounds.messages).toBe(5);
   });
 });
 

@@ -1,5 +1,5 @@
 /**
- * `node test/tools/standstill.ts COMMAND...` (Linux): runs a command whose processes stand still now
+ * `node test/tools/random-pauses.ts COMMAND...` (Linux): runs a command whose processes pause now
  * and then, one by one or all at once, as they do on a busy machine. A test that fails so, and not
  * otherwise, takes a time for an event. Its exit code is that of the command.
  */
@@ -8,10 +8,10 @@ import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 
-/** The longest standstill, and the longest time between two, in milliseconds. */
+/** The longest pause, and the longest time between two, in milliseconds. */
 const [STANDS_MS, RUNS_MS] = [4_000, 1_000];
 
-/** The processes that came from `root`, itself left out, but for those that stand still already. */
+/** The processes that came from `root`, itself left out, but for those that pause already. */
 function runningBelow(root: number): readonly number[] {
   const parents = new Map<number, number>();
   const still = new Set<number>();

@@ -19,7 +19,7 @@ export async function cleanUp(): Promise<void> {
 }
 
 /** Does this in `cleanUp`. */
-export function later(cleanup: () => Promise<void> | void): void {
+export function onCleanUp(cleanup: () => Promise<void> | void): void {
   cleanups.push(cleanup);
 }
 
@@ -31,7 +31,7 @@ export function newFolder(): string {
 }
 
 /** Free ports for a server. */
-export async function place(): Promise<Address> {
+export async function freeAddress(): Promise<Address> {
   const port = await freePort();
   return { peer: `127.0.0.1:${port + 1000}`, client: `http://127.0.0.1:${port}` };
 }
@@ -87,7 +87,7 @@ const tokens = [
 
 /** Three servers with the tokens `admin` and `read`. They are patient on a busy machine. */
 export async function cluster(): Promise<readonly Service[]> {
-  const members = { n1: await place(), n2: await place(), n3: await place() };
+  const members = { n1: await freeAddress(), n2: await freeAddress(), n3: await freeAddress() };
   const timing = { electionTimeout: 1500 };
   return await Promise.all(
     Object.entries(members).map(([id, { client }]) => {

@@ -22,7 +22,10 @@ const STRIDE = 10;
 const LONGEST = "unasked";
 
 /** The steps, some of them with other events. */
-export function unasked(steps: readonly ServerStep[], bounds: Bounds): readonly ServerStep[] {
+export function withOutOfScopeEvents(
+  steps: readonly ServerStep[],
+  bounds: Bounds,
+): readonly ServerStep[] {
   const names = serverNames(bounds);
   return steps.flatMap((step, at) => {
     const { before } = step;

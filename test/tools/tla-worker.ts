@@ -8,7 +8,7 @@ import { type GraphDigest, graphOf } from "../../tla-checker/exploration/graph.t
 import { loadFile } from "../../tla-checker/load.ts";
 
 /** The figures of a model, and its graph. */
-export interface Apart {
+export interface WorkerResult {
   readonly generated: number;
   readonly distinct: number;
   readonly depth: number;
@@ -17,7 +17,7 @@ export interface Apart {
 }
 
 /** Explores a model. */
-export function exploreApart(module: string, config: string): Promise<Apart> {
+export function exploreInWorker(module: string, config: string): Promise<WorkerResult> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL(import.meta.url), { workerData: { module, config } });
     worker.once("message", resolve);
@@ -25,7 +25,7 @@ export function exploreApart(module: string, config: string): Promise<Apart> {
   });
 }
 
-async function work({ module, config }: { module: string; config: string }): Promise<Apart> {
+async function work({ module, config }: { module: string; config: string }): Promise<WorkerResult> {
   const model = await loadFile(module, config);
   const { generated, distinct, depth, violation } = await explore(model);
   const graph = await graphOf(model);

@@ -1,7 +1,7 @@
 /** The ways in which editors save a text, by name. */
 const utf16 = (text: string) => Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le");
 
-export const SAVED: readonly (readonly [string, (text: string) => Buffer])[] = [
+export const ENCODINGS: readonly (readonly [string, (text: string) => Buffer])[] = [
   ["UTF-8 with a byte order mark", (text) => Buffer.from(`\uFEFF${text}`)],
   ["CRLF", (text) => Buffer.from(text.replaceAll("\n", "\r\n"))],
   ["CR", (text) => Buffer.from(text.replaceAll("\n", "\r"))],

@@ -12,7 +12,7 @@ export async function optionsFor(bug: Bug): Promise<CheckOptions> {
 }
 
 /** The property that is violated, or the one that the bug names if it is not reached, or null. */
-export async function shownBy(bug: Bug): Promise<string | null> {
+export async function propertyViolatedBy(bug: Bug): Promise<string | null> {
   const result = await check(await optionsFor(bug));
   const missed = result.unreached.find((name) => name === bug.breaks);
   return result.trace?.property ?? missed ?? null;

@@ -11,10 +11,10 @@ import { parseAction } from "../../../model-checker/raft/trace/schedule.ts";
 import { type Counterexample, traceOf } from "../../../model-checker/raft/trace/trace.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
 import { always, PROGRESS } from "../../../spec/index.ts";
-import { decidePlainly } from "../raft/liveness/progress-oracle.ts";
+import { decideByReference } from "../raft/liveness/progress-oracle.ts";
 
 /** A violation as one of them sees it. */
-export interface Opinion {
+export interface Verdicts {
   readonly route: string;
   readonly property: string | null;
   /** Actions to the violation. */
@@ -39,13 +39,13 @@ function isReplayed(kernel: Kernel, { bounds, schedule, property }: Counterexamp
 }
 
 /** The first violation that the engine finds, in each of its modes. */
-async function engineOpinions(
+async function engineVerdicts(
   kernel: Kernel,
   bounds: Bounds,
   progress: false | "only",
   isRight: (trace: Counterexample) => boolean,
-): Promise<readonly Opinion[]> {
-  const result: Opinion[] = [];
+): Promise<readonly Verdicts[]> {
+  const result: Verdicts[] = [];
   // Asynchronous storage has too many local transitions to precompute.
   const reduce = bounds.storage === "asynchronous" ? true : ("at once" as const);
   const switches = [false, true].flatMap((symmetry) =>
@@ -66,30 +66,30 @@ async function engineOpinions(
   return result;
 }
 
-/** On safety: two opinions of the oracle, then eight of the engine. */
-export async function opinionsOn(kernel: Kernel, bounds: Bounds): Promise<readonly Opinion[]> {
-  const oracle = [false, true].map((symmetry): Opinion => {
+/** On safety: two verdicts of the oracle, then eight of the engine. */
+export async function verdictsOn(kernel: Kernel, bounds: Bounds): Promise<readonly Verdicts[]> {
+  const oracle = [false, true].map((symmetry): Verdicts => {
     const { violation } = explore(clusterModel(bounds, symmetry, initialWorld(bounds, kernel)));
     const property = violation?.property ?? null;
     const length = violation?.steps.length ?? null;
     return { route: `oracle, symmetry ${symmetry}`, property, length, isReplayed: true };
   });
   const isRight = (trace: Counterexample): boolean => isReplayed(kernel, trace);
-  return [...oracle, ...(await engineOpinions(kernel, bounds, false, isRight))];
+  return [...oracle, ...(await engineVerdicts(kernel, bounds, false, isRight))];
 }
 
 /** On Progress: one of the oracle, if it is asked, then four of the engine. */
-export async function opinionsOnProgress(
+export async function progressVerdictsOn(
   kernel: Kernel,
   bounds: Bounds,
   isOracleAsked = true,
-): Promise<readonly Opinion[]> {
-  const oracle: Opinion[] = [];
+): Promise<readonly Verdicts[]> {
+  const oracle: Verdicts[] = [];
   if (isOracleAsked) {
-    const { length } = decidePlainly(bounds, "is lost", kernel);
+    const { length } = decideByReference(bounds, "is lost", kernel);
     const property = length === null ? null : PROGRESS;
     oracle.push({ route: "oracle", property, length, isReplayed: true });
   }
   const isRight = (trace: Counterexample): boolean => replay(traceOf(trace), kernel).ok;
-  return [...oracle, ...(await engineOpinions(kernel, bounds, "only", isRight))];
+  return [...oracle, ...(await engineVerdicts(kernel, bounds, "only", isRight))];
 }
