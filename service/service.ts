@@ -119,60 +119,16 @@ export interface ServiceCertificates {
  * Runs a server until the scope closes. A leader first transfers leadership. Fails if the storage
  * cannot be trusted, or if the server cannot listen. Throws RangeError for bad options.
  */
-// biome-ignore lint/complexity/noExcessiveLinesPerFunction: it wires all parts of a server together
 export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,
 ): Effect.fn.Return<Service, StorageError | TransportError | ApiError | JournalError, Scope.Scope> {
-  const { id, cluster, members, journalDir } = options;
+  const { id, cluster, members } = options;
   const writes = new Durations();
   const events = new RecentEvents();
   const logger = events.before(options.logger ?? processLogger);
-  const context = yield* Layer.build(
-    Layer.mergeAll(
-      journalDir === null
-        ? Layer.empty
-        : fileJournal({ directory: journalDir, cluster, server: id }),
-      Layer.effect(
-        Storage,
-        Effect.map(
-          openStorage({
-            directory: options.dataDir,
-            cluster,
-            server: id,
-            founding: bootstrapConfigurationOf(options),
-          }),
-          (storage) => timedStorage(storage, writes),
-        ),
-      ),
-      tcpTransport({
-        id,
-        cluster,
-        listen: options.peerListen,
-        tls: options.peerTls,
-        ...(options.insecure === null ? {} : { insecure: options.insecure }),
-      }),
-    ),
-  );
+  const context = yield* Layer.build(layerOf(options, writes));
   const run = Effect.gen(function* () {
-    const transport = yield* Transport;
-    let known: ReadonlyMap<ServerId, Address> | null = null;
-    const updatePeers = ({ addresses }: ClusterState<KeyValueState>): void => {
-      if (addresses === known) return;
-      known = addresses;
-      transport.setPeers(peerAddressesOf(id, members, addresses));
-    };
-    const server: ServiceServer = yield* makeServer({
-      id,
-      stateMachine: serviceMachine(),
-      peers: peersOf(members),
-      kernel: { leaseReads: options.leaseReads },
-      ...(options.timing === undefined ? {} : { timing: options.timing }),
-      ignoresUnknownCommands: true,
-      onApplied: updatePeers,
-      logger,
-    });
-    // The snapshot at which it starts may have addresses already.
-    updatePeers(yield* server.stale);
+    const server = yield* startReplica(options, logger);
     const { counters } = yield* TransportStatus;
     const registry = memberOf(yield* Storage, "peerRegistry");
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
@@ -209,6 +165,58 @@ export const runService = Effect.fnUntraced(function* (
     return { server, api, failed: server.failed, replaceCertificates, replaceTokens };
   });
   return yield* Effect.provide(run, context);
+});
+
+/** The journal, the storage and the transport. */
+function layerOf(options: ServiceOptions, writes: Durations) {
+  const { id, cluster, journalDir } = options;
+  return Layer.mergeAll(
+    journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id }),
+    Layer.effect(
+      Storage,
+      Effect.map(
+        openStorage({
+          directory: options.dataDir,
+          cluster,
+          server: id,
+          founding: bootstrapConfigurationOf(options),
+        }),
+        (storage) => timedStorage(storage, writes),
+      ),
+    ),
+    tcpTransport({
+      id,
+      cluster,
+      listen: options.peerListen,
+      tls: options.peerTls,
+      ...(options.insecure === null ? {} : { insecure: options.insecure }),
+    }),
+  );
+}
+
+/** Starts the Raft server, whose transport follows the replicated address book. */
+const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {
+  const { id, members } = options;
+  const transport = yield* Transport;
+  let known: ReadonlyMap<ServerId, Address> | null = null;
+  const updatePeers = ({ addresses }: ClusterState<KeyValueState>): void => {
+    if (addresses === known) return;
+    known = addresses;
+    transport.setPeers(peerAddressesOf(id, members, addresses));
+  };
+  const server: ServiceServer = yield* makeServer({
+    id,
+    stateMachine: serviceMachine(),
+    peers: peersOf(members),
+    kernel: { leaseReads: options.leaseReads },
+    ...(options.timing === undefined ? {} : { timing: options.timing }),
+    ignoresUnknownCommands: true,
+    onApplied: updatePeers,
+    logger,
+  });
+  // The snapshot at which it starts may have addresses already.
+  updatePeers(yield* server.stale);
+  return server;
 });
 
 function replacing(

@@ -4,13 +4,9 @@
  */
 
 import { randomBytes } from "node:crypto";
-import * as Cause from "effect/Cause";
 import * as Clock from "effect/Clock";
 import * as Context from "effect/Context";
-import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import * as Fiber from "effect/Fiber";
 import * as Option from "effect/Option";
 import * as Queue from "effect/Queue";
 import * as Random from "effect/Random";
@@ -20,36 +16,36 @@ import {
   kernelConfig,
   type ServerId,
   type Snapshot,
-  transferOf,
 } from "../../kernel/index.ts";
 import { validateMachine } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { Digester } from "../divergence/digester.ts";
 import type { Reporting } from "../divergence/verifier.ts";
-import { setUpAdmission } from "../identity/admission-setup.ts";
+import type { AdmissionController } from "../identity/admission-controller.ts";
+import { type AdmissionOptions, setUpAdmission } from "../identity/admission-setup.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import type { OnLeader } from "./announcements.ts";
 import { memberOf, withAliases } from "./deprecated-members.ts";
 import { Driver } from "./driver.ts";
 import { messageOf } from "./error-message.ts";
-import type { Host, Input } from "./host.ts";
+import type { Input } from "./host.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "./log.ts";
-import { nextTurn } from "./next-turn.ts";
 import { receiverOf } from "./receiver.ts";
 import { type Restored, restored } from "./replica.ts";
-import { type Server, Stopped } from "./server.ts";
+import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
+import { hostOf } from "./runtime-host.ts";
+import type { Server } from "./server.ts";
 import { serverOf } from "./server-handle.ts";
 import {
   Journal,
-  JournalError,
   type Owner,
+  type Receiver,
   Storage,
   StorageError,
   Transport,
   type TransportError,
 } from "./services.ts";
-import { SnapshotEncoder } from "./snapshot-chunks.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import { Subscriptions } from "./subscriptions.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "./timers.ts";
@@ -115,7 +111,6 @@ function monotonicMs(clock: Clock.Clock): number {
  * Starts a server, which runs until the scope closes or its storage fails. Fails if the storage
  * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
  */
-// biome-ignore lint/complexity/noExcessiveLinesPerFunction: its closures share a server's state
 export const makeServer = Effect.fnUntraced(function* <S, R>(
   options: ServerOptions<S, R>,
 ): Effect.fn.Return<
@@ -124,6 +119,62 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   Storage | Transport | Scope.Scope
 > {
   const timing = timingOf(options.timing);
+  assertValid(options, timing);
+  const storage = yield* Storage;
+  const transport = yield* Transport;
+  checkOwners(options.id, { storage: storage.owner, transport: transport.owner });
+  const journal = Option.getOrNull(Context.getOption(yield* Effect.context<never>(), Journal));
+  const clock = yield* Clock.Clock;
+  const random = yield* Random.Random;
+  const runtime = yield* makeRuntime<S, R>(() => driver);
+  const { inbox, offer, stop } = runtime;
+  const log = logFunctionOf(options.id, options.logger);
+  const peerRegistry = memberOf(storage, "peerRegistry");
+  const wallClock = (): number => clock.currentTimeMillisUnsafe();
+  const { durable, snapshotState, identity } = yield* load(
+    storage,
+    options.stateMachine,
+    peerRegistry && {
+      ...{ id: options.id, peerRegistry, log, wallClock },
+      isChecked: transport.introduces === true,
+      isRecordHarmless: options.ignoresUnknownCommands === true,
+      exclude: (why) => void offer({ kind: "excluded", why }),
+      fail: (error) => runtime.run(stop(`the storage failed: ${messageOf(error)}`)),
+    },
+  );
+  const admission = identity?.controller;
+  const reporting = reportingOf(options, transport, offer, log, () => driver.hasStopped);
+  const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
+  const subscriptions = new Subscriptions<S, R>(applied);
+  const driver: Driver<S, R> = new Driver(
+    {
+      ...settingsOf(options, timing, admission !== undefined),
+      ...(peerRegistry && { peerRegistry }),
+      ...(admission && { admission }),
+      ...(reporting && { reporting }),
+      subscriptions,
+    },
+    hostOf(runtime, storage, transport, admission, log),
+    journal,
+    {
+      ...{ durable, restored: snapshotState, now: monotonicMs(clock), wallClock },
+      run: `${options.id}-${randomBytes(9).toString("base64url")}`,
+      random: () => random.nextDoubleUnsafe(),
+    },
+  );
+  // The storage closes only when everything that uses it has ended.
+  yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), runtime.ended));
+  // Finalizers run in reverse order, so subscribers see an end and no failure.
+  yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
+  const { reported, ...receiver } = receiverOf(storage, driver, admission, options, inbox);
+  const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
+  yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
+  startFibers(runtime, clock, timing, admission);
+  const server = serverOf(options.id, driver, timing, inbox, runtime.failed, subscriptions);
+  return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
+});
+
+function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
   const timingError = validateTiming(timing);
   if (timingError !== null) throw new RangeError(timingError);
   const machineError = validateMachine(options.stateMachine);
@@ -132,193 +183,71 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   if (digest !== false && typeof digest !== "function") {
     throw new TypeError("digest: expected a function that gives the text of a state, or false");
   }
-  const storage = yield* Storage;
-  const transport = yield* Transport;
-  checkOwners(options.id, { storage: storage.owner, transport: transport.owner });
-  const journal = Option.getOrNull(Context.getOption(yield* Effect.context<never>(), Journal));
-  const clock = yield* Clock.Clock;
-  const random = yield* Random.Random;
-  const scope = yield* Scope.fork(yield* Effect.scope);
-  const services = yield* Effect.context<never>();
-  const run = Effect.runForkWith(services);
-  const fork = <A, E>(effect: Effect.Effect<A, E>): void => {
-    Fiber.runIn(run(effect), scope);
-  };
-  const inbox = yield* Queue.unbounded<Input<S, R>>();
-  const failed = yield* Deferred.make<Stopped>();
-  const machine = options.stateMachine;
+}
 
+/** Recovers the durable state. No closure that outlives this keeps the snapshot's bytes alive. */
+const load = Effect.fnUntraced(function* <S, R>(
+  storage: typeof Storage.Service,
+  machine: StateMachine<S, R>,
+  admission: Omit<AdmissionOptions, "durable" | "data"> | undefined,
+) {
   const durable = yield* storage.load;
   const hasSnapshot = durable.snapshot.lastIndex > 0;
-  let data = hasSnapshot ? yield* storage.readSnapshot(durable.snapshot) : null;
+  const data = hasSnapshot ? yield* storage.readSnapshot(durable.snapshot) : null;
   const snapshotState = data && (yield* restoreDurable(machine, durable.snapshot, data));
-  let closing: Fiber.Fiber<void> | null = null;
-  const stop = (reason: string): Effect.Effect<void> =>
-    Effect.sync(() => {
-      driver.stop(reason);
-      Deferred.doneUnsafe(failed, Exit.succeed(new Stopped({ message: reason })));
-      // Another fiber closes the scope, because this one may end with it.
-      run(Effect.map(Queue.clear(inbox), (inputs) => driver.refuseAll(inputs)));
-      closing ??= run(Scope.close(scope, Exit.void));
-    });
-  const offer = (input: Input<S, R>): boolean => Queue.offerUnsafe(inbox, input);
-  /** Gives `input` to the driver when the storage has done `work`. A failure stops the server. */
-  const whenStored = (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>): void =>
-    fork(
-      work.pipe(
-        Effect.andThen(Effect.sync(() => offer(input()))),
-        Effect.catch(({ message }) => stop(`the storage failed: ${message}`)),
-        Effect.catchCause((cause) => stop(failureIn(cause))),
-      ),
-    );
-  const log = logFunctionOf(options.id, options.logger);
-  const peerRegistry = memberOf(storage, "peerRegistry");
   const identity = yield* Effect.try({
-    try: () =>
-      peerRegistry &&
-      setUpAdmission({
-        ...{ id: options.id, peerRegistry, durable, data, log },
-        isChecked: transport.introduces === true,
-        isRecordHarmless: options.ignoresUnknownCommands === true,
-        wallClock: () => clock.currentTimeMillisUnsafe(),
-        exclude: (why) => void offer({ kind: "excluded", why }),
-        fail: (error) => void run(stop(`the storage failed: ${messageOf(error)}`)),
-      }),
+    try: () => admission && setUpAdmission({ ...admission, durable, data }),
     catch: (error) => new StorageError({ message: messageOf(error) }),
   });
-  // The closures below would keep the bytes alive.
-  data = null;
-  const admission = identity?.controller;
-  const reporting = reportingOf(options, transport, offer, log, () => driver.hasStopped);
-  const host: Host = {
-    log,
-    quarantine: (why) =>
-      void run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
-    send: (message) => {
-      if (admission?.isOpen !== false) transport.send(message);
-    },
-    // After the sends of this turn: followers should write to their disks meanwhile (thesis
-    // §10.2.1).
-    write: (write) =>
-      whenStored(Effect.andThen(nextTurn, storage.write(write)), () => ({ kind: "written" })),
-    saveSnapshot: (snapshot, parts) => {
-      const made = new SnapshotEncoder(parts);
-      // If the machine gives no snapshot, the log stays and nothing is lost.
-      const saved = storage
-        .saveSnapshot(snapshot, made.chunks())
-        .pipe(
-          Effect.catchCause((cause) =>
-            made.failure === null ? Effect.failCause(cause) : Effect.void,
-          ),
-        );
-      whenStored(saved, () => {
-        const { failure, bytes } = made;
-        if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
-        return { kind: "snapshot-impossible", failure };
-      });
-    },
-    sendSnapshot: (message) =>
-      fork(
-        storage.readSnapshot(message.snapshot).pipe(
-          // An older snapshot may be deleted by now. The one that the log begins at must be good.
-          Effect.tapError((error) =>
-            driver.status.snapshotIndex === message.snapshot.lastIndex
-              ? stop(`the storage failed: ${error.message}`)
-              : Effect.void,
-          ),
-          Effect.flatMap((data) => transport.sendSnapshot(message, data)),
-          Effect.tap(() =>
-            Effect.sync(() => {
-              const { to, snapshot } = message;
-              const text = `sent ${to} a snapshot up to entry ${snapshot.lastIndex}`;
-              log("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
-            }),
-          ),
-          Effect.match({
-            onSuccess: () => "snapshot-sent" as const,
-            onFailure: () => "snapshot-failed" as const,
-          }),
-          Effect.map((kind) => offer({ kind: "event", event: { kind, ...transferOf(message) } })),
-        ),
-      ),
-  };
-  const subscriptions = new Subscriptions<S, R>(
-    snapshotState ?? { index: 0, state: machine.initial },
-  );
+  return { durable, snapshotState, identity };
+});
+
+/** The driver's settings, with defaults. */
+function settingsOf<S, R>(options: ServerOptions<S, R>, timing: Timing, hasAdmission: boolean) {
   const config = withTiming(
     kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
     timing,
   );
   const { maxCommandChars } = config;
-  const driver: Driver<S, R> = new Driver(
-    {
-      // The user's limit is for commands. An identity record must always fit.
-      config:
-        admission && maxCommandChars > 0
-          ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
-          : config,
-      maxCommandChars,
-      machine,
-      timing,
-      snapshots: { ...snapshotDefaults, ...options.snapshots },
-      maxRequests: options.maxRequests ?? 10_000,
-      ...(peerRegistry && { peerRegistry }),
-      ...(admission && { admission }),
-      ...(reporting && { reporting }),
-      subscriptions,
-      onApplied: options.onApplied ?? (() => {}),
-      ...(options.onLeader && { onLeader: options.onLeader }),
-    },
-    host,
-    journal,
-    {
-      durable,
-      restored: snapshotState,
-      run: `${options.id}-${randomBytes(9).toString("base64url")}`,
-      now: monotonicMs(clock),
-      wallClock: () => clock.currentTimeMillisUnsafe(),
-      random: () => random.nextDoubleUnsafe(),
-    },
-  );
-  // The storage closes only when everything that uses it has ended.
-  const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
-  yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), ended));
-  // Finalizers run in reverse order, so subscribers see an end and no failure.
-  yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
-  transport.setPeers(options.peers);
-  const own = timing.electionTimeout;
-  const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
-  const maxArrivals = options.maxArrivals ?? 10_000;
-  const { reported, ...receiver } = receiverOf(
-    storage,
-    driver,
-    admission,
-    machine,
-    inbox,
-    maxArrivals,
-  );
-  const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }) };
-  yield* Scope.provide(transport.start(withAliases({ ...members, timeouts, log })), scope);
+  return {
+    // The user's limit is for commands. An identity record must always fit.
+    config:
+      hasAdmission && maxCommandChars > 0
+        ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
+        : config,
+    maxCommandChars,
+    machine: options.stateMachine,
+    timing,
+    snapshots: { ...snapshotDefaults, ...options.snapshots },
+    maxRequests: options.maxRequests ?? 10_000,
+    onApplied: options.onApplied ?? (() => {}),
+    ...(options.onLeader && { onLeader: options.onLeader }),
+  };
+}
+
+function startTransport<S, R>(
+  transport: typeof Transport.Service,
+  { peers, kernel }: ServerOptions<S, R>,
+  { electionTimeout: own }: Timing,
+  receiver: Receiver,
+): Effect.Effect<void, TransportError, Scope.Scope> {
+  transport.setPeers(peers);
+  const timeouts = { own, least: kernel?.leaseReads === true ? own : 0 };
+  return transport.start(withAliases({ ...receiver, timeouts }));
+}
+
+function startFibers<S, R>(
+  { driver, inbox, offer, fork, stop }: Runtime<S, R>,
+  clock: Clock.Clock,
+  { heartbeatInterval }: Timing,
+  admission: AdmissionController | undefined,
+): void {
   if (admission !== undefined) {
     const tick = Effect.sync(() => admission.tick());
-    fork(
-      Effect.forever(
-        Effect.delay(tick, Math.min(timing.heartbeatInterval, CREDENTIALS_INTERVAL_MS)),
-      ),
-    );
+    fork(Effect.forever(Effect.delay(tick, Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS))));
   }
-  fork(work(driver, inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
-  fork(runTimers(driver, clock, offer));
-  const server = serverOf(options.id, driver, timing, inbox, failed, subscriptions);
-  return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
-});
-
-/** Why a server stops. Only unexpected errors get a stack trace. */
-function failureIn(cause: Cause.Cause<unknown>): string {
-  const error = Cause.squash(cause);
-  if (error instanceof JournalError) return `the journal failed: ${error.message}`;
-  if (error instanceof StorageError) return `the storage failed: ${error.message}`;
-  return `the server failed: ${Cause.pretty(cause)}`;
+  fork(work(driver(), inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
+  fork(runTimers(driver(), clock, offer));
 }
 
 /** Throws RangeError if a service belongs to another server, or two belong to two clusters. */

@@ -14,10 +14,10 @@ export function receiverOf<S, R>(
   storage: typeof Storage.Service,
   driver: Driver<S, R>,
   admission: AdmissionController | undefined,
-  machine: StateMachine<S, R>,
+  options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
   inbox: Queue.Queue<Input<S, R>>,
-  maxArrivals: number,
 ): Required<Pick<Receiver, "receive" | "reported" | "receiveSnapshot">> {
+  const [machine, maxArrivals] = [options.stateMachine, options.maxArrivals ?? 10_000];
   const isBlank = (): boolean => admission?.isOpen === false;
   const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
   return {

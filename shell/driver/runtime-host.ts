@@ -1,0 +1,71 @@
+/** The driver's `Host` on a `Storage` and a `Transport`. Each I/O operation runs in a fiber. */
+import * as Effect from "effect/Effect";
+import { transferOf } from "../../kernel/index.ts";
+import type { AdmissionController } from "../identity/admission-controller.ts";
+import { memberOf } from "./deprecated-members.ts";
+import type { Host } from "./host.ts";
+import type { LogFunction } from "./log.ts";
+import { nextTurn } from "./next-turn.ts";
+import type { Runtime } from "./runtime.ts";
+import type { Storage, Transport } from "./services.ts";
+import { SnapshotEncoder } from "./snapshot-chunks.ts";
+
+export function hostOf<S, R>(
+  { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
+  storage: typeof Storage.Service,
+  transport: typeof Transport.Service,
+  admission: AdmissionController | undefined,
+  log: LogFunction,
+): Host {
+  return {
+    log,
+    quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
+    send: (message) => {
+      if (admission?.isOpen !== false) transport.send(message);
+    },
+    // After the sends of this turn: followers should write to their disks meanwhile (thesis
+    // §10.2.1).
+    write: (write) =>
+      whenStored(Effect.andThen(nextTurn, storage.write(write)), () => ({ kind: "written" })),
+    saveSnapshot: (snapshot, parts) => {
+      const made = new SnapshotEncoder(parts);
+      // If the machine gives no snapshot, the log stays and nothing is lost.
+      const saved = storage
+        .saveSnapshot(snapshot, made.chunks())
+        .pipe(
+          Effect.catchCause((cause) =>
+            made.failure === null ? Effect.failCause(cause) : Effect.void,
+          ),
+        );
+      whenStored(saved, () => {
+        const { failure, bytes } = made;
+        if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
+        return { kind: "snapshot-impossible", failure };
+      });
+    },
+    sendSnapshot: (message) =>
+      fork(
+        storage.readSnapshot(message.snapshot).pipe(
+          // An older snapshot may be deleted by now. The one that the log begins at must be good.
+          Effect.tapError((error) =>
+            driver().status.snapshotIndex === message.snapshot.lastIndex
+              ? stop(`the storage failed: ${error.message}`)
+              : Effect.void,
+          ),
+          Effect.flatMap((data) => transport.sendSnapshot(message, data)),
+          Effect.tap(() =>
+            Effect.sync(() => {
+              const { to, snapshot } = message;
+              const text = `sent ${to} a snapshot up to entry ${snapshot.lastIndex}`;
+              log("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
+            }),
+          ),
+          Effect.match({
+            onSuccess: () => "snapshot-sent" as const,
+            onFailure: () => "snapshot-failed" as const,
+          }),
+          Effect.map((kind) => offer({ kind: "event", event: { kind, ...transferOf(message) } })),
+        ),
+      ),
+  };
+}

@@ -1,0 +1,71 @@
+/** The fibers of one server, the queue of its driver's inputs, and its shutdown. */
+import * as Cause from "effect/Cause";
+import * as Deferred from "effect/Deferred";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import * as Fiber from "effect/Fiber";
+import * as Queue from "effect/Queue";
+import * as Scope from "effect/Scope";
+import type { Driver } from "./driver.ts";
+import type { Input } from "./host.ts";
+import { Stopped } from "./server.ts";
+import { JournalError, StorageError } from "./services.ts";
+
+export interface Runtime<S, R> {
+  /** The driver is constructed later, because its host needs the runtime. */
+  readonly driver: () => Driver<S, R>;
+  /** Closes when the server stops. */
+  readonly scope: Scope.Scope;
+  readonly inbox: Queue.Queue<Input<S, R>>;
+  readonly failed: Deferred.Deferred<Stopped>;
+  readonly offer: (input: Input<S, R>) => boolean;
+  /** Starts a fiber that ends with the scope. */
+  readonly fork: <A, E>(effect: Effect.Effect<A, E>) => void;
+  /** Starts a fiber that may outlive the scope. */
+  readonly run: (effect: Effect.Effect<void>) => void;
+  /** Gives `input` to the driver when the storage has done `work`. A failure stops the server. */
+  readonly whenStored: (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>) => void;
+  readonly stop: (reason: string) => Effect.Effect<void>;
+  /** After `stop`, waits until the scope has closed. */
+  readonly ended: Effect.Effect<void>;
+}
+
+export const makeRuntime = Effect.fnUntraced(function* <S, R>(
+  driver: () => Driver<S, R>,
+): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
+  const scope = yield* Scope.fork(yield* Effect.scope);
+  const run = Effect.runForkWith(yield* Effect.context<never>());
+  const fork = <A, E>(effect: Effect.Effect<A, E>): void => {
+    Fiber.runIn(run(effect), scope);
+  };
+  const inbox = yield* Queue.unbounded<Input<S, R>>();
+  const failed = yield* Deferred.make<Stopped>();
+  let closing: Fiber.Fiber<void> | null = null;
+  const stop = (reason: string): Effect.Effect<void> =>
+    Effect.sync(() => {
+      driver().stop(reason);
+      Deferred.doneUnsafe(failed, Exit.succeed(new Stopped({ message: reason })));
+      // Another fiber closes the scope, because this one may end with it.
+      run(Effect.map(Queue.clear(inbox), (inputs) => driver().refuseAll(inputs)));
+      closing ??= run(Scope.close(scope, Exit.void));
+    });
+  const offer = (input: Input<S, R>): boolean => Queue.offerUnsafe(inbox, input);
+  const whenStored = (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>): void =>
+    fork(
+      work.pipe(
+        Effect.andThen(Effect.sync(() => offer(input()))),
+        Effect.catch(({ message }) => stop(`the storage failed: ${message}`)),
+        Effect.catchCause((cause) => stop(failureIn(cause))),
+      ),
+    );
+  const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
+  return { driver, scope, inbox, failed, offer, fork, run, whenStored, stop, ended };
+});
+
+/** Why a server stops. Only unexpected errors get a stack trace. */
+export function failureIn(cause: Cause.Cause<unknown>): string {
+  const error = Cause.squash(cause);
+  if (error instanceof JournalError) return `the journal failed: ${error.message}`;
+  if (error instanceof StorageError) return `the storage failed: ${error.message}`;
+  return `the server failed: ${Cause.pretty(cause)}`;
+}
