@@ -12,7 +12,7 @@ interface Envelope {
   readonly term: Term;
 }
 
-/** What the refusal of a vote says beside that. */
+/** The additional fields of a response that refuses a vote. */
 interface Refusal {
   /**
    * The receiver is no member any more since this index. An older server refuses a message with

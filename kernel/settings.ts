@@ -17,7 +17,7 @@ const DEFAULTS: Omit<KernelConfig, "id"> = {
   leaseReads: false,
 };
 
-/** What a setting must be, and the test of it. */
+/** The description of a setting's valid values, and its predicate. */
 type Range = readonly [what: string, holds: (value: unknown) => boolean];
 
 const SWITCH: Range = ["true or false", (value) => typeof value === "boolean"];

@@ -12,7 +12,7 @@ export interface Finding {
   /** The name of the property. */
   readonly rule: string;
   readonly what: string;
-  /** What there is to compare, such as the states of two servers. */
+  /** The values to compare, such as the states of two servers. */
   readonly details: readonly string[];
 }
 

@@ -19,7 +19,7 @@ export interface Operation {
   readonly client: string;
   /** Null for a read. */
   readonly command: string | null;
-  /** What is in the log for it. */
+  /** The log entry of this operation. */
   readonly entry: string | null;
   readonly invoked: number;
   /** The response to a command, or the snapshot of the state that was read. */

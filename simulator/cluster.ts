@@ -52,7 +52,7 @@ export interface Server<S, R> {
   runs: number;
   /** Its clock showed `local` at the time `since`, and runs `rate` times as fast as time. */
   clock: { readonly since: number; readonly local: number; readonly rate: number };
-  /** What it starts with next time, in place of the cluster's settings. */
+  /** The settings for its next start, in place of the cluster's. */
   settings?: Pick<ClusterOptions<S, R>, "kernel" | "timing"> | undefined;
   /** While its machine is suspended: since when, and the inputs that wait. */
   suspended?: { readonly since: number; readonly inputs: Input<S, R>[] } | undefined;

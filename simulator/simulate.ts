@@ -31,7 +31,7 @@ export interface SimulateOptions<S, R>
   readonly runs?: number;
 }
 
-/** What was simulated, when all went well. */
+/** The summary of a simulation that found no violation. */
 export interface Simulation {
   readonly seed: number;
   readonly runs: number;

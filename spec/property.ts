@@ -20,7 +20,7 @@ import type {
 import type { withSessions } from "../state-machine/index.ts";
 import { type Fail, type Reason, reasonOf, silent } from "./violation-message.ts";
 
-/** What a host knows of its server without asking the kernel: see `host.ts`. */
+/** A host's own record of its server, independent of the kernel's state: see `host.ts`. */
 export interface HostRecord {
   /** The timers that run, and for which the server waits; in the order of `neededTimers`. */
   readonly timers: readonly Timer[];
@@ -57,7 +57,7 @@ export type RunningServer = ServerView & { readonly state: State };
 /** One call of the kernel. */
 export interface KernelStep {
   readonly config: KernelConfig;
-  /** What the host knew before it. */
+  /** The host's record before the step. */
   readonly host: HostRecord;
   readonly before: State;
   readonly event: Event;

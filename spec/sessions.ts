@@ -17,7 +17,7 @@ import { invariant } from "./property.ts";
 export interface ExactlyOnceOptions {
   /** Most sessions open at a time; 2 unless given. */
   readonly maxSessions?: number;
-  /** What wraps a machine in sessions: the project's own unless given. */
+  /** The session layer under test. Default: `withSessions`. */
   readonly wrap?: typeof withSessions;
 }
 
@@ -110,7 +110,7 @@ function effectViolation(
   return `answered with ${response.response}, and with ${earlier} before`;
 }
 
-/** What differs on a server that starts from the snapshot after `cut` commands. */
+/** The violation, if any, on a server that restores the snapshot taken after `cut` commands. */
 function restoreViolation(
   machine: Recording,
   taken: State,

@@ -53,7 +53,7 @@ function listOf(names: readonly string[]): string {
 
 type Piece = { readonly text: string } & Partial<Omit<Witness, "sentence">>;
 
-/** What `SERVER` stands for, then what `OTHER` does: mostly one server each. */
+/** The servers that replace `SERVER` and `OTHER` in a message: usually one each. */
 export type Subjects = readonly (readonly ServerId[])[];
 
 /** The step of an action, and its server unless the sentence names it; empty if not in `run`. */

@@ -108,7 +108,7 @@ describe("commands", () => {
     help = await allHelp();
   });
 
-  /** What the `sh` blocks of a page call that does not exist. */
+  /** The commands in the `sh` blocks of a page that do not exist. */
   function unknownIn(page: string): readonly string[] {
     return commandsOf(page).flatMap(({ script, subcommand, flags }) => {
       if (script !== null && !known.includes(script)) return [`npm run ${script}`];

@@ -45,7 +45,7 @@ type Message =
 
 type Step<S> = Reaction<Server<S>, Message> & { readonly sent: readonly Sending<Message>[] };
 
-/** What fills a gap. The state machine never sees it. */
+/** The no-op command that fills a gap in the log. The state machine never sees it. */
 const NO_OP = "no-op";
 const SERVERS = ["n1", "n2", "n3"];
 const MAJORITY = 2;

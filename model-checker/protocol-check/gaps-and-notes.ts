@@ -9,7 +9,7 @@ import type { ProtocolSearch } from "./protocol-search.ts";
 
 /** Sentences without a full stop. */
 export interface GapsAndNotes {
-  /** Something was to be checked and was not: it is no proof. */
+  /** Parts that were to be checked and were not: with any, the result is no proof. */
   readonly gaps: readonly string[];
   /** What the bounds and the protocol excluded. */
   readonly notes: readonly string[];
@@ -87,7 +87,7 @@ export function refusalNotes({ stepCounts, ruledOut }: CheckedProtocol): readonl
   ];
 }
 
-/** What a search with infinitely many states can say. */
+/** The note for a search whose state space is infinite. */
 function noteOnGrowth({ packet: { from, to, message }, isCovered }: UnboundedGrowth): string {
   const what = `Copies of ${textOf(message)} from ${from} to ${to} pile up without end`;
   return isCovered

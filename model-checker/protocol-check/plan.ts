@@ -20,7 +20,7 @@ export interface PlanOptions {
   readonly overApproximates?: boolean;
 }
 
-/** What to search for `protocol`. */
+/** The search plan for `protocol`. */
 export function planOf(
   protocol: AnyProtocol,
   bounds: ProtocolBounds,

@@ -24,7 +24,7 @@ export interface Named {
 
 const { String: Text, Finite, Unknown } = Schema;
 
-/** What a follower asks for. Times are in milliseconds from now. */
+/** A request that a follower forwards. Times are in milliseconds from now. */
 const Forwarded = Schema.Struct({
   name: Text,
   params: Schema.Record(Text, Text),

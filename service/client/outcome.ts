@@ -1,4 +1,4 @@
-/** What a call can end with, and what each attempt means for it. */
+/** The outcomes of a call, and how the result of each attempt contributes to them. */
 import * as Schema from "effect/Schema";
 
 /**

@@ -25,7 +25,9 @@ export interface AdmissionSetup {
 
 /** Throws `StorageError` if the identity cannot be stored. */
 export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
-  const { id, peerRegistry, durable, data, isRecordHarmless } = options;
+  // Only `host` is retained: the log and the snapshot may be large.
+  const { durable, data, ...host } = options;
+  const { id, peerRegistry, isRecordHarmless } = host;
   const { identity } = peerRegistry;
   // A user's registry may be an instance of a class.
   const own = peerRegistry.own.bind(peerRegistry);
@@ -41,7 +43,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     durable.entries.every(({ payload }) => payload.kind !== "configuration");
   const isRestored = data !== null && !hasWritten(own()) && identity !== undefined;
   const controller = new AdmissionController(
-    { ...options, own, isRemoved, store: identity ?? volatileStore() },
+    { ...host, own, isRemoved, store: identity ?? volatileStore() },
     { id, bootstrapMembers, bootstrapHash, isAlone, isRecordHarmless },
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
@@ -49,7 +51,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     try {
       return controller.meet(peer, presented, hasWelcomed);
     } catch (error) {
-      options.fail(error);
+      host.fail(error);
       return { reason: `${id} cannot store its identity`, isFinal: false };
     }
   };
@@ -67,7 +69,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
         null,
     },
     welcomed: (peer) => void meet(peer, {}, true),
-    onExcluded: options.exclude,
+    onExcluded: host.exclude,
   };
   if (identity === undefined) return { controller, receiver: earlier };
   return {

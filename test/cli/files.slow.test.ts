@@ -1,4 +1,4 @@
-/** The commands on files as people have them: saved by any editor, too deep, long, or old. */
+/** The commands on awkward files: other encodings and line endings, deep nesting, large or old. */
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { ENCODINGS } from "../text/encodings.ts";
@@ -34,7 +34,7 @@ it.each([
   expect((await check(moduleWith(flat), CONFIG)).code).toBe(1);
 });
 
-it("a history in Latin-1 is refused by place", async () => {
+it("a history in Latin-1 is refused with its position", async () => {
   writeFileSync(file("latin"), '\n{:value "ö"}', "latin1");
   const ran = await quorate(["linearizability", file("latin"), "--model=register"]);
   expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining("line 2, column 10") });

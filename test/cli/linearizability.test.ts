@@ -134,7 +134,7 @@ describe("linearizability", () => {
     expect(code).toBe(130);
   });
 
-  it("reads standard input, and tells the format by itself", () => {
+  it("reads standard input, and detects the format", () => {
     const input = [
       "INFO  jepsen.util - 0\t:invoke\t:write\t1",
       "INFO  jepsen.util - 0\t:ok\t:write\t1",

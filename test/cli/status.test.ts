@@ -32,7 +32,7 @@ async function play(
   return urls;
 }
 
-/** What `id` answers: the leader and the voters that it knows, and whose addresses. */
+/** The status response of `id`: its leader, its voters, and the addresses that it knows. */
 function saying(
   id: string,
   leader: string | null,

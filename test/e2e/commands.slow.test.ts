@@ -1,4 +1,4 @@
-/** The subcommands that ask a cluster, against a real one. */
+/** The client subcommands, against a real cluster. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { quorate } from "../cli/run.ts";
@@ -27,7 +27,7 @@ async function ask(...args: readonly string[]): Promise<readonly [number | null,
 }
 
 describe("a cluster from the command line", () => {
-  it("keeps keys, and tells what is absent, deleted and not as expected", async () => {
+  it("keeps keys, and reports what is absent, deleted and not as expected", async () => {
     expect(await ask("put", "a", "1")).toEqual([0, "revision 1\n"]);
     expect(await ask("get", "a")).toEqual([0, "1\n"]);
     expect(await ask("get", "nothing")).toEqual([1, "quorate get: the key is absent\n"]);

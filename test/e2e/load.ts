@@ -6,7 +6,7 @@ type Reply =
   | { readonly status: number; readonly body: Readonly<Record<string, unknown>> }
   | { readonly status: null; readonly isSure: boolean };
 
-/** What a client takes for an answer to what it never sent. */
+/** The placeholder reply for a request that was never sent. */
 const DONE: Reply = { status: 200, body: {} };
 
 /** One request, with a token where servers ask for one. Never rejects. */

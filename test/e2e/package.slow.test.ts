@@ -1,4 +1,4 @@
-/** What `npm install quorate` brings into an empty project: built and packed from these sources. */
+/** Builds and packs the package, and installs it into an empty project. */
 import { execFileSync } from "node:child_process";
 import {
   cpSync,

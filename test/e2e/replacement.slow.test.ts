@@ -54,7 +54,7 @@ async function replace(
 }
 
 describe("a cluster under load", () => {
-  it("goes on while each of its servers is replaced by another", async () => {
+  it("continues while each of its servers is replaced by another", async () => {
     const port = await freePort();
     const servers = new RealCluster(3, port);
     cluster = servers;

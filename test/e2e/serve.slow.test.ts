@@ -1,4 +1,4 @@
-/** One `quorate serve` with real certificates: what it is told by files, flags and signals. */
+/** One `quorate serve` with real certificates: configuration files, flags and signals. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";

@@ -155,7 +155,7 @@ describe("a run saved as a file", () => {
     expect(replay(trace, kernelWith("vote-twice"))).toMatchObject({ ok: true });
   });
 
-  it("replays after a change of members, with the digests of all states", () => {
+  it("replays after a membership change, with the digests of all states", () => {
     const story = initialRun("membership-commits-twice", null);
     const trace = parseTrace(traceTextOf(story, story.frames.length - 1));
     if ("fault" in trace) throw new Error(trace.fault);

@@ -1,4 +1,4 @@
-/** The page carries each bug as the difference of two texts. */
+/** The page stores each seeded bug as a diff against the kernel's bundle. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { spliced, spliceOf } from "../../explorer/model/splice.ts";

@@ -14,7 +14,7 @@ import {
   termsOf,
 } from "./build.ts";
 
-/** What a row of the table asks. Each is a fact of the message against the receiver's state. */
+/** The conditions of a row of the decision table. Each compares the message with the receiver. */
 interface Facts {
   /** The message's term is earlier than the receiver's. */
   readonly isStale: boolean;

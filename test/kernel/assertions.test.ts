@@ -1,7 +1,4 @@
-/**
- * What functions of the kernel assume of the state. Each assumption is asserted, and a kernel that
- * calls the function in another state stops.
- */
+/** The preconditions of kernel functions: each is asserted, so a call in another state throws. */
 import { describe, expect, it } from "vitest";
 import { kernelConfig } from "../../kernel/index.ts";
 import { kernelWith } from "../../model-checker/raft/bugs/load.ts";

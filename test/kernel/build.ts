@@ -72,7 +72,7 @@ interface Situation extends Partial<Omit<State, "log" | "configurations">> {
   /** The terms of the log's entries, or the entries themselves. */
   readonly log?: readonly (Term | Entry)[];
   readonly bootstrap?: Configuration;
-  /** What the log follows, if not the bootstrap configuration. */
+  /** The snapshot before the log. Default: the bootstrap configuration. */
   readonly snapshot?: Snapshot;
 }
 
@@ -106,7 +106,7 @@ export function propose(text: string): Event {
   return { kind: "propose", command: text };
 }
 
-/** All that `state` asked to be durable now is. */
+/** The event that reports all writes of `state` as durable. */
 export function allPersisted(state: State): Event {
   const { currentTerm, log } = state;
   return { kind: "persisted", currentTerm, lastIndex: lastIndex(log), lastTerm: lastTerm(log) };

@@ -333,7 +333,7 @@ describe("an operator asks for an election", () => {
     expect(happens(silent, campaign).state.role.kind).toBe("pre-candidate");
   });
 
-  it("learners, strangers and servers that wait to join reject a request for an election", () => {
+  it("learners, non-members and servers that wait to join reject a request for an election", () => {
     const others = ["n2", "n3"];
     for (const bootstrap of [
       cluster(0, { voters: others, learners: ["n1"] }),

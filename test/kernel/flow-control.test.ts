@@ -1,4 +1,4 @@
-/** What a leader takes of its clients, and how much it has in flight to a peer (§10.2). */
+/** Flow control: limits on a leader's proposals, and on the entries in flight to a peer (§10.2). */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -151,7 +151,7 @@ describe("what would exceed maxUncommittedChars is refused as overloaded", () =>
 });
 
 describe("the number of messages in flight", () => {
-  it("an acknowledgement frees the places of all messages up to it, once", () => {
+  it("an acknowledgement frees the window slots of all messages up to it, once", () => {
     const options: Options = { maxInFlight: 2 };
     const full = after(open, ["a", "b", "c", "d"].map(propose), options);
     expect(peerOf(full, "n2").inFlight.map((it) => it.lastIndex)).toEqual([2, 3]);

@@ -143,7 +143,7 @@ describe("a leader steps down if an election timeout elapses without a successfu
     expect(result.state).toMatchObject({ currentTerm: 1, votedFor: "n1" });
   });
 
-  it("each election timeout of a leader checks its quorum anew", () => {
+  it("each election timeout of a leader checks its quorum again", () => {
     const once = happens(after(five, answersOf("n2", "n3")), electionTimeout).state;
     expect(leaderRoleOf(once).peers.every(({ silentFor }) => silentFor > 0)).toBe(true);
     expect(happens(once, electionTimeout).state.role.kind).toBe("follower");

@@ -1,4 +1,4 @@
-/** A lease rests on promises, and on no setting of a follower. Thesis §6.4.1. */
+/** A lease relies on the followers' promises not to vote, not on their settings. Thesis §6.4.1. */
 import { describe, expect, it } from "vitest";
 import { type KernelConfig, leaseRequestOf, validateMessage } from "../../kernel/index.ts";
 import {

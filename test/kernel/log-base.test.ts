@@ -1,4 +1,4 @@
-/** A log that begins after what a snapshot stands for answers as the whole log would. */
+/** A compacted log answers queries as the whole log would. */
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

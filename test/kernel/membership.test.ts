@@ -1,4 +1,4 @@
-/** Changes of the members, rule by rule. Thesis chapter 4. */
+/** Membership changes, rule by rule. Thesis chapter 4. */
 import { describe, expect, it } from "vitest";
 import {
   type Configuration,
@@ -34,14 +34,12 @@ import {
   server,
 } from "./build.ts";
 
-/**
- * What an operator asks for. Whether the leader may refuse it for lack of answers is told below.
- */
+/** A forced membership change. The liveness guard of unforced changes is tested below. */
 function change(voters: readonly string[], learners: readonly string[] = []): Event {
   return { kind: "propose-configuration", voters, learners, force: true };
 }
 
-/** The same, unless servers that must agree are silent or lag. */
+/** A membership change that the leader refuses if the servers it needs are silent or lag. */
 function unforcedChange(voters: readonly string[], learners: readonly string[] = []): Event {
   return { kind: "propose-configuration", voters, learners };
 }
@@ -60,7 +58,7 @@ function reasonOf({ effects }: Result): RejectReason | undefined {
   return effect?.kind === "reject" ? effect.reason : undefined;
 }
 
-/** What the log's last configuration entries are, first to last. */
+/** The configuration entries of the log, in order. */
 function configurationsOf(state: State): readonly Configuration[] {
   return state.configurations.slice(1).map(({ configuration }) => configuration);
 }
@@ -351,7 +349,7 @@ describe("a leader that is removed (§4.2.2)", () => {
     expect(result.state).toMatchObject({ role: { kind: "follower" }, currentTerm: 1 });
   });
 
-  it("a leader that hands over to a voter already goes on with that", () => {
+  it("a leader that hands over to a voter already continues with that", () => {
     const asked = after(removed, [{ kind: "transfer-leadership", to: "n2" }]);
     const done = receive(asked, message("append-entries-accepted", { from: "n3", matchIndex: 3 }));
     expect(leaderRoleOf(done.state).transferTo).toBe("n2");

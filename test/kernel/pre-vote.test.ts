@@ -79,7 +79,7 @@ describe("a candidate only increments its term if it first learns from a majorit
     expect(state).toMatchObject({ currentTerm: 1, votedFor: "n1", role: { kind: "candidate" } });
   });
 
-  it("a pre-candidate that times out asks again about the same term, and counts anew", () => {
+  it("a pre-candidate that times out asks again about the same term, and counts again", () => {
     const five = happens(server({ bootstrap: cluster(5) }), electionTimeout).state;
     const one = receive(five, message("pre-vote-response")).state;
     expect(happens(one, electionTimeout).state).toEqual(five);

@@ -130,7 +130,7 @@ describe("against the definition, by enumerating subsets", () => {
   });
 });
 
-describe("who takes part", () => {
+describe("who participates", () => {
   const it5 = { voters: ["n1", "n2"], outgoingVoters: ["n2", "n3"], learners: ["n4"] };
   it.each([
     ["n1", true, true],

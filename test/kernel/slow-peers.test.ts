@@ -1,4 +1,4 @@
-/** What a leader does about peers that are far, slow or dead, while clients write and read. */
+/** A leader with distant, slow or dead peers, while clients write and read. */
 import { describe, expect, it } from "vitest";
 import { type Effect, type Event, lastIndex, transferOf } from "../../kernel/index.ts";
 import { electionTimeout, heartbeatTimeout, names, propose } from "./build.ts";

@@ -280,7 +280,7 @@ describe("the leader sends a snapshot when it has discarded the next entry to se
   });
 });
 
-describe("a transfer ends when the peer holds what the snapshot stands for, however it came by it", () => {
+describe("a transfer ends when the peer holds the entries of the snapshot, however it came by it", () => {
   it.each([3, 4, 5])("a transfer ends when the peer has acknowledged up to %i", (matchIndex) => {
     const { state } = receive(sending, accepted(matchIndex));
     expect(peerOf(state, "n3")).toMatchObject({ mode: "replicate", matchIndex, nextIndex: 6 });
@@ -368,7 +368,7 @@ function install(it: Snapshot, fields: Partial<InstallSnapshotRequest> = {}): Me
   return message("install-snapshot-request", { term: 3, snapshot: it, ...fields });
 }
 
-describe("a follower that lacks what the snapshot stands for takes it in place of its log (§5.1)", () => {
+describe("a follower that lacks the entries of the snapshot takes it in place of its log (§5.1)", () => {
   const both = joint(["n1", "n2", "n3"], ["n1", "n4"]);
   const result = receive(follower([1, 1, 2], 1), install(snapshot(5, 3, both)));
   const { state } = result;

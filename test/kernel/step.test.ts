@@ -131,7 +131,7 @@ const REJECTIONS: Readonly<Record<RejectReason, readonly [State, Event]>> = {
   "leader-lost": [waiting, arrival(message("heartbeat-request", { from: "n2", term: 4 }))],
   repeated: [waiting, { kind: "read", read: "r1" }],
 };
-/** Those in which the answer to something else is what changes the state. */
+/** Reasons for rejections that a later event causes, together with a change of state. */
 const LATE: readonly string[] = ["timed-out", "leader-lost"];
 
 describe("ignored and rejected inputs say why", () => {

@@ -120,12 +120,12 @@ describe("slice gives the elements from the first position up to, not including,
   );
 });
 
-/** Appends `count` values, or cuts to `share` of the length, on the version numbered `base`. */
+/** Appends `count` values, or cuts to `fraction` of the length, on the version numbered `base`. */
 const change = fc.record({
   cuts: fc.boolean(),
   base: fc.nat(),
   count: fc.oneof(fc.nat(5), fc.nat(80), fc.constantFrom(31, 32, 33, 1024)),
-  share: fc.double({ min: 0, max: 1, noNaN: true }),
+  fraction: fc.double({ min: 0, max: 1, noNaN: true }),
 });
 
 it("slice outside the bounds throws", () => {
@@ -140,14 +140,14 @@ describe("a vector behaves like an array", () => {
         const versions: { vector: Vector<number>; array: readonly number[] }[] = [
           { vector: emptyVector(), array: [] },
         ];
-        for (const [salt, { cuts, base, count, share }] of changes.entries()) {
+        for (const [step, { cuts, base, count, fraction }] of changes.entries()) {
           const from = versions[base % versions.length] as (typeof versions)[number];
           if (cuts) {
-            const length = Math.floor(share * from.array.length);
+            const length = Math.floor(fraction * from.array.length);
             const array = from.array.slice(0, length);
             versions.push({ vector: truncate(from.vector, length), array });
           } else {
-            const added = Array.from({ length: count }, (_, value) => salt * 10_000 + value);
+            const added = Array.from({ length: count }, (_, value) => step * 10_000 + value);
             const vector = added.reduce<Vector<number>>(append, from.vector);
             versions.push({ vector, array: [...from.array, ...added] });
           }
@@ -182,7 +182,7 @@ describe("a vector behaves like an array", () => {
 });
 
 /** The vector of the positions `start` ... `length - 1`, begun there and only appended to. */
-function begunAt(start: number, values: readonly number[]): Vector<number> {
+function startingAt(start: number, values: readonly number[]): Vector<number> {
   return values.reduce<Vector<number>>(append, emptyVector(start));
 }
 
@@ -193,7 +193,7 @@ describe("dropping a prefix: the shape is a function of start and length alone",
     "a vector from %i to %i is the same, however it was made",
     (start = 0, length = 0) => {
       const values = Array.from({ length: length - start }, (_, offset) => start + offset);
-      const begun = begunAt(start, values);
+      const begun = startingAt(start, values);
       const kept = truncate(appended(LONGEST), length);
       expect(isDeepStrictEqual(dropBefore(kept, start), begun)).toBe(true);
       const dropped = dropBefore(appended(LONGEST), start);
@@ -203,7 +203,7 @@ describe("dropping a prefix: the shape is a function of start and length alone",
   );
 
   it("after any changes with dropped prefixes, every version of a vector equals its array", () => {
-    fc.assert(fc.property(fc.array(route, { maxLength: 25 }), followRoute));
+    fc.assert(fc.property(fc.array(operation, { maxLength: 25 }), checkOperations));
   });
 
   it("a vector equals its array around position 2^31 and at the last safe integer", () => {
@@ -216,25 +216,25 @@ describe("dropping a prefix: the shape is a function of start and length alone",
       Number.MAX_SAFE_INTEGER - 99,
     ]) {
       const values = Array.from({ length: 80 }, (_, offset) => offset);
-      const vector = begunAt(start - 37, values);
+      const vector = startingAt(start - 37, values);
       expect(slice(vector, start - 37, start + 43)).toEqual(values);
       expect(at(vector, start)).toBe(37);
       const cut = truncate(dropBefore(vector, start), start + 1);
-      expect(cut).toEqual(begunAt(start, [37]));
-      expect(isDeepStrictEqual(append(cut, 38), begunAt(start, [37, 38]))).toBe(true);
+      expect(cut).toEqual(startingAt(start, [37]));
+      expect(isDeepStrictEqual(append(cut, 38), startingAt(start, [37, 38]))).toBe(true);
     }
   });
 });
 
-/** One change of the version numbered `base`: where to, as a share of what it holds. */
-const route = fc.record({
+/** One change of the version numbered `base`: where to, as a fraction of its length. */
+const operation = fc.record({
   kind: fc.constantFrom("append", "take", "drop"),
   base: fc.nat(),
   count: fc.oneof(fc.nat(5), fc.nat(80), fc.constantFrom(31, 32, 33, 1024)),
-  share: fc.oneof(fc.double({ min: 0, max: 1, noNaN: true }), fc.constantFrom(0, 1)),
+  fraction: fc.oneof(fc.double({ min: 0, max: 1, noNaN: true }), fc.constantFrom(0, 1)),
 });
 
-type Route = typeof route extends fc.Arbitrary<infer T> ? T : never;
+type Operation = typeof operation extends fc.Arbitrary<infer T> ? T : never;
 
 /** A vector beside what it must hold, `array`, from position `start` on. */
 interface Version {
@@ -243,8 +243,8 @@ interface Version {
   readonly array: readonly number[];
 }
 
-function changed({ vector, start, array }: Version, change: Route, salt: number): Version {
-  const offset = Math.floor(change.share * array.length);
+function changed({ vector, start, array }: Version, change: Operation, step: number): Version {
+  const offset = Math.floor(change.fraction * array.length);
   if (change.kind === "take") {
     return { vector: truncate(vector, start + offset), start, array: array.slice(0, offset) };
   }
@@ -252,18 +252,18 @@ function changed({ vector, start, array }: Version, change: Route, salt: number)
     const from = start + offset;
     return { vector: dropBefore(vector, from), start: from, array: array.slice(offset) };
   }
-  const added = Array.from({ length: change.count }, (_, value) => salt * 10_000 + value);
+  const added = Array.from({ length: change.count }, (_, value) => step * 10_000 + value);
   return { vector: added.reduce(append<number>, vector), start, array: [...array, ...added] };
 }
 
-function followRoute(changes: readonly Route[]): void {
+function checkOperations(changes: readonly Operation[]): void {
   const versions: Version[] = [{ vector: emptyVector(), start: 0, array: [] }];
-  for (const [salt, change] of changes.entries()) {
-    versions.push(changed(versions[change.base % versions.length] as Version, change, salt));
+  for (const [step, change] of changes.entries()) {
+    versions.push(changed(versions[change.base % versions.length] as Version, change, step));
   }
   for (const { vector, start, array } of versions) {
     expect([vector.start, vector.length]).toEqual([start, start + array.length]);
     expect(isDeepStrictEqual(slice(vector, start, vector.length), array)).toBe(true);
-    expect(isDeepStrictEqual(vector, begunAt(start, array))).toBe(true);
+    expect(isDeepStrictEqual(vector, startingAt(start, array))).toBe(true);
   }
 }

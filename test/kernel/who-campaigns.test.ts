@@ -1,4 +1,4 @@
-/** Who campaigns while the members change (§4.2.1, §4.2.2). */
+/** Which servers may campaign during a membership change (§4.2.1, §4.2.2). */
 import { describe, expect, it } from "vitest";
 import { mayCampaign, noConfiguration } from "../../kernel/index.ts";
 import {

@@ -1,4 +1,4 @@
-/** The check says what the definition says, for every model; and it knows its limits. */
+/** The checker agrees with the brute-force oracle for every model, and respects its limits. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizability, type Data, type History } from "../../linearizability/index.ts";

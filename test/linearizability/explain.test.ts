@@ -1,4 +1,4 @@
-/** The failing part is the smallest: each claim about it is held against the definition. */
+/** The failing part of a history is minimal: each claim about it is checked by the oracle. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {

@@ -1,4 +1,4 @@
-/** The formats: what they say, and that garbage is an error with its line, never an exception. */
+/** The history formats. Invalid input gives an error with its line, never an exception. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {

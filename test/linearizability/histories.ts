@@ -1,4 +1,4 @@
-/** Random histories: of objects that do what they should, and of anything at all. */
+/** Random histories: linearizable ones, and arbitrary ones. */
 import fc from "fast-check";
 import {
   type CasRegisterInput,
@@ -94,7 +94,7 @@ const coins: Sample<string, CoinInput> = {
   outputs: fc.constantFrom("heads", "tails"),
 };
 
-/** What a test does with a sample, whatever its types are. */
+/** A callback that is generic in the types of a sample. */
 export type ForAnySample = <State, Input>(sample: Sample<State, Input>) => void;
 
 /** Every sample by the name of its model. */
@@ -193,7 +193,7 @@ function carriedOut<State, Input>(
   });
 }
 
-/** What an object in `state` is likely to answer. */
+/** The likely outputs of an object in `state`. */
 function valuesOf(state: unknown): readonly Data[] {
   if (Array.isArray(state)) return state.slice(0, 1);
   if (typeof state === "object" && state !== null && "value" in state) return [state.value as Data];

@@ -1,4 +1,4 @@
-/** Limits answer "unknown", and a bad object takes nobody's turn. */
+/** A limit gives the verdict "unknown", and a hard partition does not starve the others. */
 import { describe, expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -64,7 +64,7 @@ describe("limits", () => {
   });
 });
 
-describe("turns", () => {
+describe("time slices", () => {
   it("a violation is found although another object is never decided", () => {
     const history = [...hard("a", 20), ...obviouslyWrong("b")];
     const result = checkLinearizability(queue, history, { maxSteps: 2_000_000 });
@@ -78,7 +78,7 @@ describe("turns", () => {
     expect(result).toMatchObject({ verdict: "unknown", reason: "memory", decided: 1 });
   });
 
-  it("progress is told between slices", () => {
+  it("progress is reported between slices", () => {
     const slices = linearizabilityInSlices(queue, obviouslyWrong("b"));
     const told = [...slices];
     expect(told[0]).toMatchObject({ partitions: 1, decided: 0, isExplaining: false });
@@ -86,7 +86,7 @@ describe("turns", () => {
   });
 });
 
-describe("what is demanded of a history", () => {
+describe("what is required of a history", () => {
   const input: QueueInput = { kind: "dequeue" };
 
   it("nothing where there is nothing", () => {

@@ -1,9 +1,9 @@
-/** Long histories of one register: clients without pause, and writes whose outcome nobody heard. */
+/** Long histories of one register, with busy clients and indeterminate writes. */
 
 import { lehmer } from "../../bench/measure.ts";
 import type { Data, History, RegisterInput } from "../../linearizability/index.ts";
 
-/** What makes a history. */
+/** The parameters of a generated history. */
 export interface Load {
   readonly operations: number;
   readonly clients: number;
@@ -14,7 +14,7 @@ export interface Load {
   readonly seed?: number;
 }
 
-/** What clients see of a register that does every operation at a moment in its interval. */
+/** A linearizable history of a register: each operation takes effect within its interval. */
 export function longHistory(load: Load): History<RegisterInput, Data> {
   const pick = lehmer(load.seed);
   const free = Array<number>(load.clients).fill(0);

@@ -1,4 +1,4 @@
-/** The definition of linearizability, word by word: some order of the operations does it all. */
+/** The brute-force oracle: tries every order of the operations against the sequential model. */
 import { type History, type Model, type Operation, unknown } from "../../linearizability/index.ts";
 
 /**

@@ -1,4 +1,4 @@
-/** A history gets its true verdict in every form that people have, or is refused. */
+/** A history gets the correct verdict in every common file format, or is refused. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import {

@@ -57,7 +57,7 @@ function compactedLearner(): Receipt {
   return { config, state, message: { kind: "timeout-now-request", from: "n2", to: "n1", term: 2 } };
 }
 
-/** What speaks of entries that this server never had. */
+/** Messages that refer to entries beyond this server's log. */
 function beyondTheLog({ log, role }: State): readonly Body[] {
   const next = lastIndex(log) + 1;
   if (role.kind !== "leader") {
@@ -106,14 +106,14 @@ function* impossible({ state, message }: Receipt): Generator<Event> {
   }
 }
 
-/** What counts of a state. A leader may note that the sender is alive. */
+/** The part of a state that must not change. A leader may note that the sender is alive. */
 function relevantState({ role, ...rest }: State): string {
   if (role.kind !== "leader") return JSON.stringify({ role, ...rest });
   const peers = role.peers.map((peer) => ({ ...peer, silentFor: 0 }));
   return JSON.stringify({ ...rest, role: { ...role, peers } });
 }
 
-/** What is wrong with how `kernel` takes impossible input in the place of `receipts`, or null. */
+/** Replaces `receipts` with impossible messages. Returns the first error of `kernel`, or null. */
 export function checkImpossible(kernel: Kernel, receipts: readonly Receipt[]): string | null {
   for (const receipt of [...receipts, compactedLearner()]) {
     const before = relevantState(receipt.state);

@@ -1,6 +1,6 @@
 /**
- * Logs of many lengths, cut, extended and compacted at every place where their vector begins
- * another leaf or another level. A search would need too many steps to get there.
+ * Logs of many lengths, truncated, extended and compacted at every leaf and level boundary of their
+ * persistent vector. A search would need too many steps to get there.
  */
 import {
   appendEntries,
@@ -37,7 +37,7 @@ function entriesAfter(index: LogIndex, count: number, term: number): readonly En
   return Array.from({ length: count }, (_, i) => ({ index: index + i + 1, term, payload }));
 }
 
-/** What a server has stored whose log goes from `base` to `end`. */
+/** The durable state of a server whose log goes from `base` to `end`. */
 function stored(base: LogIndex, end: LogIndex): Durable {
   const bootstrap = { ...initialDurable(members), currentTerm: 1 };
   const snapshot = { lastIndex: base, lastTerm: 1, configuration: members };
@@ -59,7 +59,7 @@ function replacing(index: LogIndex, count: number): Event {
   };
 }
 
-/** What is wrong with the long logs of `kernel`, or null. */
+/** The first error of `kernel` on long logs, or null. */
 export function checkLongLogs(kernel: Kernel): string | null {
   const ends = EDGES.flatMap((edge) => [edge - 1, edge, edge + 1]).filter((end) => end >= 0);
   const after = (state: State, event: Event): State | null => {

@@ -17,7 +17,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const NO_TEXT: readonly unknown[] = [undefined, null, 7, []];
 
-/** What no field may hold, by the type that it should have. Undefined: the field is missing. */
+/** Invalid values for a field, by its type. Undefined: the field is missing. */
 const WRONG: Readonly<Record<string, readonly unknown[]>> = {
   number: [undefined, null, "1", -1, 0.5, 2 ** 53, Number.NaN],
   string: NO_TEXT,
@@ -125,7 +125,7 @@ const requests: readonly unknown[] = [
   { kind: "propose-configuration", voters: ["n1"], learners: [], force: "yes" },
 ];
 
-/** What is wrong with how `kernel` takes malformed input in the place of these, or null. */
+/** Replaces `receipts` with malformed messages. Returns the first error of `kernel`, or null. */
 export function checkMalformed(kernel: Kernel, receipts: readonly Receipt[]): string | null {
   for (const { config, state, message } of receipts) {
     /** Whether the server only says that the input is malformed. */

@@ -6,8 +6,9 @@ import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.t
 import { type MutantResult, type TestOptions, testAll } from "./run.ts";
 
 /**
- * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets the
- * same sample. A changed kernel gets another, so the threshold leaves three standard deviations.
+ * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets
+ * the same sample. A changed kernel gets another, so the threshold leaves three standard
+ * deviations.
  */
 const SAMPLE = { size: 60, seed: 1, threshold: 30 };
 const sources = kernelSources();
@@ -64,13 +65,13 @@ describe("the trials of mutants", () => {
     verdicts.set(it.mutation, it.answer);
   });
 
-  it("notice a quorum that is too small, and nothing in a mutant that is equivalent", async () => {
+  it("detect a quorum that is too small, and nothing in a mutant that is equivalent", async () => {
     await tested;
     expect(verdicts.get(wrongMajority)?.killedBy).not.toBeNull();
     expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
   });
 
-  it("notice at least half of the mutants drawn at random", async () => {
+  it("detect at least half of the mutants drawn at random", async () => {
     await tested;
     const survivors = drawn.filter((it) => !verdicts.get(it)?.killedBy);
     const diffs = survivors.map((it) => diffOf(sources, it)).join("\n");

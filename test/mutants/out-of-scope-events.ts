@@ -1,7 +1,4 @@
-/**
- * What clients, operators, hosts and late messages may bring at any time, although the scope of a
- * search leaves it out.
- */
+/** Events from clients, operators, hosts and late messages that a scope's bounds exclude. */
 import {
   baseIndex,
   lastIndex,
@@ -50,7 +47,7 @@ function arrival(message: Message): ServerEvent {
   return { kind: "message", message };
 }
 
-/** What clients and operators ask for. */
+/** Requests of clients and operators. */
 function requests(names: readonly ServerId[], { log, commitIndex }: State): readonly ServerEvent[] {
   const [first = "", ...rest] = names;
   const changes = [
@@ -70,7 +67,7 @@ function requests(names: readonly ServerId[], { log, commitIndex }: State): read
   ];
 }
 
-/** What hosts say. None stops a timer, so each may run out when nobody waits for it any more. */
+/** Host events. No host stops a timer, so a stale one may expire at any time. */
 function reports(names: readonly ServerId[], { role, currentTerm }: State): readonly ServerEvent[] {
   const peers = role.kind === "leader" ? role.peers : [];
   const transfers = peers.flatMap(({ id: peer, nextIndex }) => [
@@ -112,7 +109,7 @@ function messages(from: ServerId, to: ServerId, state: State): readonly Message[
   ];
 }
 
-/** What heartbeats of other rounds may have carried: nearly the same as this one. */
+/** Read contexts of other heartbeat rounds that differ only slightly from this one. */
 function contextsLike(context: readonly ReadName[]): readonly (readonly ReadName[])[] {
   const [first, ...rest] = context;
   if (first === undefined) return [];

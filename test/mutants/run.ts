@@ -84,7 +84,7 @@ class TestThread {
     this.#worker = null;
   }
 
-  /** What to do every second: give up with a verdict once that is due. */
+  /** The watchdog, called every second: it aborts a mutant that exceeds a limit. */
   #watch(cancellation: AbortController): () => void {
     const { maxSilence = MAX_SILENCE, maxCalls = MAX_CALLS } = this.#options;
     let [known, silence] = [0, 0];

@@ -1,7 +1,6 @@
 /**
- * Situations: every step that a server of the right kernel takes within a scope. A mutant is asked
- * what it does in each. A server must do right in all of them: it may be restarted with the mutant
- * in any state that the right kernel left.
+ * Every step that a server of the unmutated kernel takes within a scope, replayed on a mutant. The
+ * mutant must be correct in all of them: a server may restart with it in any such state.
  */
 import { hash } from "node:crypto";
 import { Script } from "node:vm";
@@ -45,10 +44,7 @@ const askMutant = new Script("askMutant()");
 /** Says that a kernel is in a loop without an end. */
 export class NonTermination extends Error {}
 
-/**
- * What `ask` returns.
- * @throws Endless where it does not return.
- */
+/** The result of `ask`. @throws NonTermination if it does not return. */
 function limited<T>(ask: () => T): T {
   Object.assign(globalThis, { askMutant: ask });
   try {
@@ -224,7 +220,7 @@ export class Situations {
     }
   }
 
-  /** What is wrong with what `kernel` does instead of `step`, or null. */
+  /** The violation, if any, when `kernel` takes `step`. */
   async violationIn(kernel: Kernel, step: ServerStep): Promise<string | null> {
     const { process, steps, serverSteps, broken } = runStep(kernel, step, this.#bounds);
     if (broken !== null) return KERNEL_INVARIANTS;

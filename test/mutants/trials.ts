@@ -21,7 +21,7 @@ import { Calls, NonTermination, Situations, specificationOf } from "./situations
 
 /** States that a scope visits at most: most mutants fail early. */
 const MAX_STATES = 6000;
-/** The same for a quick look. */
+/** The state limit of a quick run. */
 const FEW_STATES = 1500;
 /** Schedules in one trial, and their seed. */
 const SCHEDULES = { runs: 100, seed: 1, servers: [3, 5], shrinkSeconds: 0 };
@@ -31,7 +31,7 @@ const NOBODY = { voters: [], outgoingVoters: [], learners: [] };
 /** Scopes for a quick look. */
 const FEW = 12;
 
-/** What became of a mutant. */
+/** Whether a mutant was killed, and by which check. */
 export interface Verdict {
   /** The trial that finds a fault, and the fault; null if none does. */
   readonly killedBy: { readonly trial: string; readonly fault: string } | null;
@@ -75,7 +75,7 @@ export class MutantTester {
     const scopes = await Promise.all(this.#scopes.map((scope) => scope()));
     return oneOfEachShape(scopes.flatMap(({ situations }) => situations.receipts()));
   });
-  /** What the schedules ask of the kernel. */
+  /** The kernel calls that the random schedules make. */
   readonly #scheduled = once(() => {
     const calls = new Calls(this.#right);
     attack({ ...SCHEDULES, kernel: calls.recorder([]) });

@@ -5,10 +5,10 @@ import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.t
 import { type Mutation, withMutation } from "./mutations.ts";
 import { MutantTester, type Verdict } from "./trials.ts";
 
-/** What the thread answers: null if the text is no program. */
+/** The worker's response: null if the mutant does not compile. */
 export type Answer = Verdict | null;
 
-/** What the thread is given. */
+/** The worker's input. */
 export interface WorkerData {
   readonly isThorough: boolean;
   /** How often a kernel was called, mutant or not. It shows others that the thread goes on. */

@@ -1,4 +1,4 @@
-/** A cluster of real servers on hosts and disks of their own, and what a nemesis needs of it. */
+/** A cluster of real servers, each with its own host and disk, for the nemesis. */
 import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -13,15 +13,15 @@ import { Disk } from "./disk.ts";
 
 const HOSTS: readonly string[] = ["h1", "h2", "h3", "h4", "h5"];
 const BOOTSTRAP_MEMBERS = 3;
-/** What has not happened after so long never will, however busy the machine is. */
-const PATIENCE_MS = 900_000;
+/** The deadline of every wait: long enough for the busiest machine. */
+const DEADLINE_MS = 900_000;
 
 /** A violated guarantee of the cluster. */
 export class Violation extends Error {
   override readonly name = "Broken";
 }
 
-/** What `/v1/status` says, as far as it is needed. */
+/** The fields of `/v1/status` that the nemesis reads. */
 export interface Status {
   readonly id: string;
   readonly role: string;
@@ -40,7 +40,7 @@ export class Server {
   host: string;
   process: ServerProcess | null = null;
   /** It cannot answer, so nobody should ask it. */
-  isAway = false;
+  isUnresponsive = false;
 
   constructor(id: string, host: string, disk: Disk, isBootstrapMember: boolean) {
     this.id = id;
@@ -58,13 +58,13 @@ export class Server {
   }
 }
 
-/** What an operator gets wrong when starting a server. */
+/** An operator's mistake in starting a server. */
 export interface OperatorError {
   readonly dataDir?: string;
   readonly joins?: boolean;
 }
 
-/** How it went with a server that was started on doubtful data. */
+/** The outcome of starting a server on data that may be corrupt. */
 export type StartOutcome =
   | { readonly kind: "well" }
   /** It ended by itself, or does not participate. */
@@ -169,7 +169,7 @@ export class Cluster {
       ...this.network.prefix(host),
       ...serve(flags, this.#program),
     ]);
-    server.isAway = false;
+    server.isUnresponsive = false;
     return await this.soon(`${id} starts`, server.process.begun);
   }
 
@@ -198,8 +198,8 @@ export class Cluster {
     const timer = setTimeout(() => {
       const words = this.servers.map(({ id, process: it }) => `${id}: ${it?.said.slice(-3)}`);
       words.push(...this.refusals.slice(-3));
-      reject(new Violation(`${what}: not in ${PATIENCE_MS / 1000} s\n${words.join("\n")}`));
-    }, PATIENCE_MS);
+      reject(new Violation(`${what}: not in ${DEADLINE_MS / 1000} s\n${words.join("\n")}`));
+    }, DEADLINE_MS);
     try {
       return await Promise.race([promise, late]);
     } finally {
@@ -233,7 +233,7 @@ export class Cluster {
   /** The server that leads and says so. */
   async leader(not?: Server): Promise<Server> {
     return await this.until("a server leads", async () => {
-      const asked = this.servers.filter((server) => !server.isAway && server !== not);
+      const asked = this.servers.filter((server) => !server.isUnresponsive && server !== not);
       const all = await Promise.all(asked.map((server) => this.status(server)));
       const leaders = all.filter((status) => status?.role === "leader");
       const latest = leaders.toSorted((a, b) => (b?.term ?? 0) - (a?.term ?? 0))[0];
@@ -262,7 +262,7 @@ export class Cluster {
     await this.works();
   }
 
-  /** What becomes of a server that was started on data of which nobody knows whether it is good. */
+  /** Starts a server on data that may be corrupt, and waits for the outcome. */
   async startOutcome(
     server: Server,
     isJournaled: boolean,

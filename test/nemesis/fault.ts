@@ -27,7 +27,7 @@ export class Prng {
 
 /** A fault that was injected. */
 export interface Injected {
-  /** What was done, and to whom. */
+  /** A description of the fault and its target. */
   readonly what: string;
   /** Undoes it. Throws `Broken` if a server did not do what it must. */
   readonly heal: () => Promise<void>;
@@ -37,6 +37,6 @@ export interface Injected {
 export interface Fault {
   readonly name: string;
   /** Whether clients must be served while it lasts, because a majority is left. */
-  readonly isServed: boolean;
+  readonly staysAvailable: boolean;
   readonly inject: (cluster: Cluster, random: Prng) => Promise<Injected>;
 }

@@ -1,4 +1,4 @@
-/** Servers survive a short attack of every kind, and a bug that is put in does not. */
+/** Servers survive a short run of every kind of fault, and a seeded bug does not. */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";

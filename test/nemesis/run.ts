@@ -71,7 +71,7 @@ async function injectAndHeal(cluster: Cluster, fault: Fault, random: Prng): Prom
   say(fault.name);
   const { what, heal } = await fault.inject(cluster, random);
   say(`    ${what}`);
-  if (fault.isServed) await cluster.works();
+  if (fault.staysAvailable) await cluster.works();
   else await wait(500 + random.below(3_000));
   await heal();
   await cluster.isWell();

@@ -1,4 +1,4 @@
-/** What an operator does when servers have moved, lag behind, or are lost permanently. */
+/** Disaster recovery: servers that have moved, lag behind, or are lost permanently. */
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
@@ -91,7 +91,7 @@ test("a server that moves while another one is down is found again", async () =>
   await client.put("a", "2");
 }, 60_000);
 
-test("a server with --join goes on with its data, and bootstraps no cluster if that is lost", async () => {
+test("a server with --join continues with its data, and bootstraps no cluster if that is lost", async () => {
   const [n1, dataDir] = [await freeAddress(), newFolder()];
   const told: string[] = [];
   const tell = (text: string): void => void told.push(text);

@@ -1,4 +1,4 @@
-/** Writes that reach a server that does not lead. */
+/** A follower forwards writes to its leader. */
 import { createServer, request as httpRequest } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as Deferred from "effect/Deferred";

@@ -27,7 +27,7 @@ async function isConnected({ api }: Service): Promise<boolean> {
   return /^quorate_transport_outbound 2$/m.test(metrics);
 }
 
-test("a server that lost its disk, or has an old copy, takes no part and says why", async () => {
+test("a server that lost its disk, or has an old copy, does not participate and says why", async () => {
   const members = { n1: await freeAddress(), n2: await freeAddress(), n3: await freeAddress() };
   const folder = newFolder();
   const start = (id: string) => runStoppable(id, members, { dataDir: join(folder, id) });

@@ -41,7 +41,7 @@ export async function run(...given: Parameters<typeof runStoppable>): Promise<Se
   return (await runStoppable(...given)).service;
 }
 
-/** The same. It can also be stopped earlier. */
+/** Like `run`, but the server can be stopped before the test ends. */
 export async function runStoppable(
   id: string,
   members: Readonly<Record<string, Address>>,

@@ -1,4 +1,4 @@
-/** Servers that join a cluster, of which they were not told everything. */
+/** Servers that join a cluster with an incomplete list of its members. */
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { Unknown } from "../../service/client/index.ts";
@@ -70,7 +70,7 @@ it("a leader that joined by a snapshot knows who was removed, and forgets where 
   }
 });
 
-/** What /health says once it is not well. */
+/** Waits until /health fails, and returns its message. */
 async function healthErrorOf({ api }: Service): Promise<string> {
   for (;;) {
     const health = await fetch(`${api.url}/health`);

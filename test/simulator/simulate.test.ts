@@ -1,4 +1,4 @@
-/** What `simulate` finds in state machines, and how it says so. */
+/** The violations that `simulate` finds in state machines, and its reports. */
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import * as fc from "fast-check";
@@ -133,13 +133,13 @@ describe("a simulation", () => {
     expect(counts["commands"]).toBeGreaterThan(0);
   });
 
-  it("notices an invariant that asks a clock", () => {
+  it("detects an invariant that asks a clock", () => {
     const invariant = (count: number) => count < Date.now();
     const { message } = failureOf(counter, { seed: 1, commands: ["up"], invariant });
     expect(message).toContain("in the initial state: it uses Date.now() at simulate.test.ts:");
   });
 
-  it("notices an invariant that changes the state", () => {
+  it("detects an invariant that changes the state", () => {
     const invariant = (buckets: Buckets) => {
       Object.assign(buckets, { eve: { tokens: 1, at: 1 } });
       return true;

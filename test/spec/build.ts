@@ -1,4 +1,4 @@
-/** What properties look at, made by hand: also what a correct kernel never does. */
+/** Builders for the inputs of properties, including steps that no correct kernel takes. */
 import {
   type Event,
   initialDurable,
@@ -21,7 +21,7 @@ import {
 } from "../../spec/index.ts";
 import { arrival, cluster } from "../kernel/build.ts";
 
-/** What the host of a server knows that reached `state` by correct steps. */
+/** The host record of a server that reached `state` by correct steps. */
 function hostOf(config: KernelConfig, state: State): HostRecord {
   const peers = state.role.kind === "leader" ? state.role.peers : [];
   const heard = peers.filter(({ silentFor }) => silentFor === 0).map(({ id }) => id);
@@ -78,7 +78,7 @@ export function viewOf(state: State | null, durable = {}, options = {}): ServerV
   return { id: "n1", config, state, host, durable: { ...initialDurable(cluster(3)), ...durable } };
 }
 
-/** What each violation says of itself, a line each, below the name of its property. */
+/** The message of each violation, one a line, below the name of its property. */
 export function reasonsOf(
   properties: readonly Always[],
   violations: readonly (readonly [name: string, view: KernelStep | ServerView])[],

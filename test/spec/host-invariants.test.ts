@@ -1,4 +1,4 @@
-/** What a host knows of its server, and what must hold of the server beside it. */
+/** The host record, and the invariants that relate it to the server's state. */
 import { describe, expect, it } from "vitest";
 import type { Event, Message, State, Timer } from "../../kernel/index.ts";
 import { hostInvariants } from "../../spec/host-invariants.ts";

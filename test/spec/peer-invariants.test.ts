@@ -1,4 +1,4 @@
-/** What is demanded of a leader's notes on its peers holds of the kernel, and can fail. */
+/** The invariants on a leader's peer progress hold for the kernel, and can be violated. */
 import { expect, it } from "vitest";
 import type { Effect, Peer, State } from "../../kernel/index.ts";
 import type { KernelStep } from "../../spec/index.ts";

@@ -1,4 +1,4 @@
-/** Each goal of Progress holds of a cluster at work, and fails by itself. */
+/** Each goal of Progress holds for a quiescent cluster, and can fail independently. */
 import { describe, expect, it } from "vitest";
 import type { Entry, ServerId, State } from "../../kernel/index.ts";
 import { goals, NEW_COMMAND, quiescence, type RunningServer } from "../../spec/index.ts";

@@ -1,4 +1,4 @@
-/** What is demanded of reads holds of what the kernel does, and can fail. */
+/** The invariants on reads hold for the kernel, and can be violated. */
 import { describe, expect, it } from "vitest";
 import type { Effect, Event, State } from "../../kernel/index.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";

@@ -132,7 +132,7 @@ describe("Durability: an acknowledged entry survives any minority of crashes", (
 });
 
 describe("the same entry", () => {
-  it("is told by term and payload, of every kind", () => {
+  it("is reported by term and payload, of every kind", () => {
     const of = [noOp(1, 1), command(1, 1), configurationEntry(1, 1, cluster(3))];
     for (const a of of) for (const b of of) expect(sameEntry(a, b)).toBe(a === b);
     expect(sameEntry(noOp(1, 1), noOp(1, 2))).toBe(false);

@@ -1,4 +1,4 @@
-/** What is demanded of snapshots, limits and answers holds of the kernel, and can fail. */
+/** The invariants on snapshots, limits and responses hold for the kernel, and can be violated. */
 import { describe, expect, it } from "vitest";
 import type { Effect, Event, Message, Snapshot, State } from "../../kernel/index.ts";
 import { flowInvariants } from "../../spec/flow-invariants.ts";

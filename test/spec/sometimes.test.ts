@@ -1,4 +1,4 @@
-/** No "sometimes" property is reached by nothing; that each can be reached, schedules show. */
+/** No `sometimes` property holds trivially; schedules show that each is reachable. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseTrace, replay, type Trace } from "../../model-checker/index.ts";

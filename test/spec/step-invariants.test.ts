@@ -50,7 +50,7 @@ const events: readonly Event[] = [
   { kind: "lease-timeout" },
 ];
 
-/** What the kernel does in these states with messages of several terms, and with its timers. */
+/** Real kernel steps in these states, for messages of several terms and for timeouts. */
 const good: readonly KernelStep[] = states.flatMap((state) =>
   [{}, { preVote: false, checkQuorum: false }].flatMap((options) => [
     ...events.map((event) => stepOf(state, event, options)),

@@ -1,4 +1,4 @@
-/** What is demanded of transfers and refused requests holds of the kernel, and can fail. */
+/** The invariants on transfers and rejected requests hold for the kernel, and can be violated. */
 import { describe, expect, it } from "vitest";
 import type { Effect, Event } from "../../kernel/index.ts";
 import type { KernelStep } from "../../spec/index.ts";

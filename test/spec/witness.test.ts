@@ -88,7 +88,7 @@ const reasons: Readonly<Record<string, Reason | null>> = {
 };
 
 describe("a violation", () => {
-  it("is told in a sentence with its steps", () => {
+  it("is reported in a sentence with its steps", () => {
     const lines = Object.entries(reasons).map(([name, reason]) => {
       return `${name}: ${reason && witnessOf(reason, [["n2"], ["n3"]], run).sentence}`;
     });
@@ -118,7 +118,7 @@ describe("a violation", () => {
     });
   });
 
-  it("is told without steps where there is no run", () => {
+  it("is reported without steps where there is no run", () => {
     const reason = electionSafety.why(historyOf([], { leaders: [["n1", "n2"]] })) ?? [];
     expect(witnessOf(reason, [])).toEqual({
       sentence: "n1 was elected leader of term 1, and so was n2.",

@@ -60,7 +60,7 @@ function clocked(): typeof list {
   };
 }
 
-/** The same, and it shows in the state only. */
+/** A machine whose dependence on the clock shows only in its state. */
 function clockedState(): typeof list {
   let ticks = 0;
   return { ...list, apply: (state) => ({ state: [...state, `${ticks++}`], response: 0 }) };

@@ -1,4 +1,4 @@
-/** Random sequences of commands of sessions: few clients and numbers, so that they meet. */
+/** Random session commands, with few clients and sequence numbers so that they collide. */
 import fc from "fast-check";
 import { openSession, sessionCommand } from "../../state-machine/index.ts";
 

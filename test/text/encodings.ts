@@ -1,4 +1,4 @@
-/** The ways in which editors save a text, by name. */
+/** The encodings and line endings in which editors save a text, by name. */
 const utf16 = (text: string) => Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le");
 
 export const ENCODINGS: readonly (readonly [string, (text: string) => Buffer])[] = [

@@ -1,4 +1,4 @@
-/** A text is read as its editor saved it, or refused by place. */
+/** Text is decoded in its encoding, or refused with the position of the error. */
 import { truncateSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";

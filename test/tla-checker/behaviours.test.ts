@@ -1,5 +1,5 @@
 /**
- * Behaviours that break a temporal property, or lead to what has no value. Each row has TLC's
+ * Behaviours that violate a temporal property, or reach an evaluation error. Each row has TLC's
  * verdict, and the number of states that TLC prints.
  */
 import { describe, expect, it } from "vitest";
@@ -25,7 +25,7 @@ const TWO_WAYS = [
 ];
 const SPEC = "SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE";
 
-/** What one state or one step shows, and what only the way to a state shows. */
+/** Properties violated by a state, by a step, or only by a path. */
 const BROKEN: readonly (readonly [property: string, states: number])[] = [
   ["x = 0 => [](x < 2)", 3],
   ["TRUE => [](x < 2)", 1],

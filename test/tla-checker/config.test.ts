@@ -110,7 +110,7 @@ describe("comments are ignored", () => {
   });
 });
 
-describe("an error is shown with its place and what was expected", () => {
+describe("an error is shown with its position and what was expected", () => {
   it.each([
     [
       "INVARIENT A",

@@ -1,4 +1,4 @@
-/** The corners of TLA+: every module of `test/tla-checker/modules/` is to us what it is to TLC. */
+/** Corner cases of TLA+: every module of `test/tla-checker/modules/` gets TLC's result. */
 import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/exploration/explore.ts";
 import { graphOf } from "../../tla-checker/exploration/graph.ts";
@@ -7,7 +7,7 @@ import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { cornerCases, pathsOf, readGraphs, type TlaCase } from "../tools/tla-cases.ts";
 import { exploreInWorker } from "../tools/tla-worker.ts";
 
-/** What these come to shows the order of strings. */
+/** Models whose results depend on the order of strings. */
 const ORDERED = ["Choose.cfg", "StringNames.cfg", "StringOrder.cfg"];
 
 const all = cornerCases();

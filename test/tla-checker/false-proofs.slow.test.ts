@@ -8,7 +8,7 @@ afterAll(() => solver.close());
 
 const tla = String.raw;
 
-/** What differs from a module in which x stays 0. */
+/** Overrides of a base module in which x stays 0. */
 interface Parts {
   /** As a configuration has them. */
   readonly constants?: string;

@@ -1,4 +1,4 @@
-/** A graph is known by what it is, not by how it is written. */
+/** The digest of a state graph does not depend on its notation. */
 import { describe, expect, it } from "vitest";
 import { graphOfDot } from "../../tla-checker/exploration/graph.ts";
 

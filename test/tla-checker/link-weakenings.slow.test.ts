@@ -1,4 +1,4 @@
-/** Bugs that are planted in Raft.tla break its link to RaftCore.tla. */
+/** Seeded bugs in Raft.tla break its refinement of RaftCore.tla. */
 import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/index.ts";
 import { BROKEN_LINK, loadLink, WEAKENINGS } from "./link.ts";

@@ -1,4 +1,4 @@
-/** The link to RaftCore.tla with more planted bugs, and with more walks from a new seed. */
+/** The refinement of RaftCore.tla with more seeded bugs, and with more walks from a new seed. */
 import { describe, expect, it } from "vitest";
 import { explore, simulate } from "../../tla-checker/index.ts";
 import { SEED } from "../tools/seed.ts";

@@ -1,4 +1,6 @@
-/** The instances that link Raft.tla to RaftCore.tla, and bugs that must break the link. */
+/**
+ * The instances in which Raft.tla refines RaftCore.tla, and bugs that must break the refinement.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadFile, type TlaModel } from "../../tla-checker/index.ts";

@@ -381,7 +381,7 @@ describe("a module is a list of units", () => {
   });
 });
 
-describe("places count from 1, up to the last character", () => {
+describe("positions count from 1, up to the last character", () => {
   const placeOf = ({ at }: Expression) => `${at.line}:${at.column}-${at.endLine}:${at.endColumn}`;
 
   it("of a bulleted list, from its first bullet", () => {

@@ -118,7 +118,7 @@ ${formulas.map((text, i) => `F${i} == ${text}`).join("\n")}
 `;
 }
 
-/** What the evaluator says; null where a formula has no value, as beyond the end of a sequence. */
+/** The evaluator's results; null where a formula is undefined, as beyond the end of a sequence. */
 function evaluated(text: string, count: number): readonly (boolean | null)[] {
   const module = parser.parseModule("Agree.tla", text, "Agree");
   const names = Array.from({ length: count }, (_, i) => `F${i}`);

@@ -1,4 +1,4 @@
-/** What should happen in the instances of the specification does: its denial is violated. */
+/** Reachability in the specification's instances: the negation of each witness is violated. */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

@@ -8,7 +8,9 @@ import type { CheckedModule } from "../../tla-checker/semantics/symbols.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
 import { loadParser, type TlaParser } from "../../tla-checker/syntax/parser.ts";
 
-/** What it is about, the lines of the module from its second, and the message from its line on. */
+/**
+ * The title, the module's lines after its header, and the expected error from its line number on.
+ */
 type Row = readonly [what: string, lines: readonly string[], message?: string];
 
 const FAULTY: readonly Row[] = [

@@ -98,7 +98,7 @@ function build(plain: Plain): Value {
   }
 }
 
-/** The same value by detours: unions, updates, appends, lazy functions, other orders. */
+/** An equal value, built differently: by unions, updates, appends, lazy functions, other orders. */
 function rebuild(plain: Plain): Value {
   switch (plain.kind) {
     case "set": {
@@ -135,7 +135,7 @@ function rebuild(plain: Plain): Value {
   }
 }
 
-/** What tells two plain values apart: sets without order and repetition. */
+/** The canonical text of a plain value: sets are sorted and deduplicated. */
 function canonical(plain: Plain): string {
   switch (plain.kind) {
     case "integer":

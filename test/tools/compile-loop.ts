@@ -12,7 +12,7 @@ const COMPILER = "node_modules/assemblyscript/bin/asc.js";
 const SOURCES = ["index", "columns"].map((it) => `model-checker/engine/assembly/${it}.ts`);
 const OPTIONS = ["-O3", "--runtime", "stub"];
 
-/** What that file should hold. */
+/** The expected contents of that file. */
 export function compileLoop(): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));
   try {

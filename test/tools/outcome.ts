@@ -1,4 +1,4 @@
-/** What the steps of a test run come to, and steps that are commands. */
+/** The outcome of each step of a test run, and steps that run a command. */
 import { spawn } from "node:child_process";
 import { delimiter, join } from "node:path";
 
@@ -13,7 +13,7 @@ export interface Outcome {
   readonly again: readonly string[];
 }
 
-/** What a finished command left. */
+/** The exit status and output of a command. */
 export interface Finished {
   /** 0 where it went well. A command that could not start, or died of a signal, is not 0. */
   readonly code: number;

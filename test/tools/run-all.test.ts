@@ -1,4 +1,4 @@
-/** What a test run counts as passed and as failed: above all, that nothing fails in silence. */
+/** How a test run counts passes and failures. No failure may go unreported. */
 import { globSync, readFileSync } from "node:fs";
 import { join, matchesGlob } from "node:path";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Runs test files by Vitest, and says what came of them. */
+/** Runs test files with Vitest, and reports the results. */
 import { stripVTControlCharacters } from "node:util";
 import { createVitest, type TestCase, type TestModule } from "vitest/node";
 import type { Outcome } from "./outcome.ts";
@@ -11,7 +11,7 @@ export interface Failure {
   readonly why: string;
 }
 
-/** What a test file left. */
+/** The results of one test file. */
 export interface FileReport {
   /** From the root of the repository. */
   readonly file: string;
@@ -22,7 +22,7 @@ export interface FileReport {
   readonly isBroken: boolean;
 }
 
-/** What a run of test files came to. */
+/** The results of a run of test files. */
 export interface TestRun {
   readonly outcome: Outcome;
   readonly files: readonly FileReport[];

@@ -148,7 +148,7 @@ function show({ world }: Run, what: string): readonly string[] {
   return [`${line}, log ${log}`, ...(stored === log ? [] : [`  stored ${stored}`])];
 }
 
-/** What scripts can ask of a server. What only a running one has is `none` on one that is down. */
+/** The fields that scripts can assert. Volatile fields are `none` while a server is down. */
 function fieldsOf(world: World, server: string): Readonly<Record<string, string>> {
   const process = world.processes[positionOf(world, server)];
   if (process === undefined) throw new Error(`there is no server ${server}`);

@@ -1,4 +1,4 @@
-/** What `npm test` draws: a sample of what is too much for every run, by a seed that it prints. */
+/** Seeded sampling of cases that are too many for every `npm test`. The seed is printed. */
 import { randomNumbers } from "../../tables/random-numbers.ts";
 
 /** The seed of this run. `QUORATE_SEED` sets it; `npm test` draws one. */

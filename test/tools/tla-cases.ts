@@ -16,7 +16,7 @@ export const FOLDERS = {
 /** Graphs with more steps than this are not compared edge by edge. */
 const MAX_STEPS = 60_000;
 
-/** What TLC answers. */
+/** TLC's result. */
 export interface Expected {
   readonly verdict:
     | "ok"

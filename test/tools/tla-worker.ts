@@ -1,6 +1,6 @@
 /**
- * A TLA+ model in a thread of its own. Strings are ordered by where a process first meets them, so
- * what CHOOSE takes of them is TLC's only where no other model was read before.
+ * Checks a TLA+ model in a fresh worker. Strings are ordered by first occurrence in a process, so
+ * CHOOSE agrees with TLC only if no other model was loaded before.
  */
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { explore } from "../../tla-checker/exploration/explore.ts";

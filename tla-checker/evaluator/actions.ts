@@ -29,13 +29,13 @@ import {
   type Probe,
   withLocation,
 } from "./context.ts";
-import type { Act, Evaluate, Machine } from "./machine.ts";
+import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
 import { clearingCaches, compileLet, inline } from "./substitution.ts";
 
 /** The continuation of an action. */
-type Continue = Act;
+type Continue = CompiledAction;
 
-export function compileAsAction(e: Expression, c: Context, then: Continue): Act {
+export function compileAsAction(e: Expression, c: Context, then: Continue): CompiledAction {
   if (c.probe !== undefined) return compileProbed(e, c, c.probe, then);
   const act = compileForm(e, c, then);
   if (!c.traced) return act;
@@ -49,7 +49,7 @@ export function compileAsAction(e: Expression, c: Context, then: Continue): Act 
 }
 
 /** As `compileAsAction`, noting `e` where no way to satisfy it was found. */
-function compileProbed(e: Expression, c: Context, probe: Probe, then: Continue): Act {
+function compileProbed(e: Expression, c: Context, probe: Probe, then: Continue): CompiledAction {
   let isSatisfied = false;
   const act = compileForm(e, c, (frame) => {
     isSatisfied = true;
@@ -67,7 +67,7 @@ function compileProbed(e: Expression, c: Context, probe: Probe, then: Continue):
   };
 }
 
-function compileForm(e: Expression, c: Context, then: Continue): Act {
+function compileForm(e: Expression, c: Context, then: Continue): CompiledAction {
   switch (e.kind) {
     case "and":
       return e.operands.reduceRight<Continue>(
@@ -110,13 +110,18 @@ function compileForm(e: Expression, c: Context, then: Continue): Act {
 }
 
 /** A condition: go on if it is true. */
-function compileTest(e: Expression, c: Context, then: Continue): Act {
+function compileTest(e: Expression, c: Context, then: Continue): CompiledAction {
   const test = compile(e, c);
   return (frame) => truth(test(frame), "a conjunct of an action") && then(frame);
 }
 
 /** Branching only where something is still to be assigned: `e` is what branches. */
-function unlessAssigned(e: Expression, c: Context, then: Continue, act: Act): Act {
+function unlessAssigned(
+  e: Expression,
+  c: Context,
+  then: Continue,
+  act: CompiledAction,
+): CompiledAction {
   const { machine } = c;
   const test = compileTest(e, c, then);
   return (frame) => (machine.unassigned === 0 ? test(frame) : act(frame));
@@ -127,19 +132,19 @@ function branch(
   e: Expression,
   c: Context,
   then: Continue,
-): Act {
+): CompiledAction {
   const acts = alternatives.map((each) => compileAction(each, c, then));
   const { machine } = c;
   return unlessAssigned(e, c, then, (frame) => {
     if (machine.order !== null) return machine.order.disjuncts(acts).some((act) => act(frame));
     for (let i = 0; i < acts.length; i++) {
-      if ((acts[i] as Act)(frame)) return true;
+      if ((acts[i] as CompiledAction)(frame)) return true;
     }
     return false;
   });
 }
 
-function compileExists(e: Quantifier, c: Context, then: Continue): Act {
+function compileExists(e: Quantifier, c: Context, then: Continue): CompiledAction {
   const { inside, all } = generators(e.bounds, c);
   const body = compileAction(e.body, inside, then);
   const [only] = all as [Generator];
@@ -149,7 +154,7 @@ function compileExists(e: Quantifier, c: Context, then: Continue): Act {
       assign(all[level] as Generator, value, frame);
       return level + 1 === all.length ? body(frame) : descend(sets, level + 1, frame);
     });
-  const general: Act = (frame) =>
+  const general: CompiledAction = (frame) =>
     descend(
       all.map(({ set }) => asSet(set(frame), "\\E")),
       0,
@@ -166,7 +171,7 @@ function anyElement({ order }: Machine, set: SetValue, visit: (value: Value) => 
 }
 
 /** `\A`: the conjunction of its body for every element, each free to assign. */
-function compileForall(e: Quantifier, c: Context, then: Continue): Act {
+function compileForall(e: Quantifier, c: Context, then: Continue): CompiledAction {
   const { inside, all } = generators(e.bounds, c);
   const todo = c.routine.allocate();
   const goOn: Continue = (frame) => {
@@ -201,7 +206,11 @@ function combinations(sets: readonly (readonly Value[])[]): List | null {
   return ordered.reduce<List | null>((rest, values) => ({ values, rest }), null);
 }
 
-function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context, then: Continue): Act {
+function compileCase(
+  e: Extract<Expression, { kind: "case" }>,
+  c: Context,
+  then: Continue,
+): CompiledAction {
   const guards = compileAll(
     e.arms.map(({ guard }) => guard),
     c,
@@ -211,13 +220,14 @@ function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context, then:
   const other = e.other === null ? compileTest(e, c, then) : compileAction(e.other, c, then);
   return (frame) => {
     for (let i = 0; i < guards.length; i++) {
-      if (truth((guards[i] as Evaluate)(frame), "a guard of CASE")) return (acts[i] as Act)(frame);
+      if (truth((guards[i] as Evaluate)(frame), "a guard of CASE"))
+        return (acts[i] as CompiledAction)(frame);
     }
     return other(frame);
   };
 }
 
-function compileApplied(e: Apply, c: Context, then: Continue): Act {
+function compileApplied(e: Apply, c: Context, then: Continue): CompiledAction {
   const meaning = resolve(e, c.scope, c.primed);
   if (meaning !== undefined) {
     const inPlace = inlineAction(meaning, e, c, then);
@@ -242,7 +252,12 @@ function compileApplied(e: Apply, c: Context, then: Continue): Act {
 }
 
 /** An operator that stands for an action; null where it only has a value. */
-function inlineAction(meaning: Meaning, e: Apply, c: Context, then: Continue): Act | null {
+function inlineAction(
+  meaning: Meaning,
+  e: Apply,
+  c: Context,
+  then: Continue,
+): CompiledAction | null {
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
   switch (meaning.kind) {
     case "lazy":
@@ -301,7 +316,7 @@ function forced(value: Value): Value {
   return value instanceof LazyFunction ? value.finite() : value;
 }
 
-function assignOne(variable: number, value: Evaluate, c: Context, then: Continue): Act {
+function assignOne(variable: number, value: Evaluate, c: Context, then: Continue): CompiledAction {
   const { machine, initial } = c;
   return (frame) => {
     const made = value(frame);
@@ -321,9 +336,9 @@ function assignAny(
   variable: number,
   c: Context,
   then: Continue,
-  test: Act,
+  test: CompiledAction,
   setOf: (frame: Frame) => SetValue,
-): Act {
+): CompiledAction {
   const { machine, initial } = c;
   return (frame) => {
     const values = target(machine, initial);
@@ -341,7 +356,7 @@ function assignAny(
 }
 
 /** `UNCHANGED e`: assigns every variable that `e` is made of. */
-function compileUnchanged(e: Expression, c: Context, then: Continue): Act {
+function compileUnchanged(e: Expression, c: Context, then: Continue): CompiledAction {
   const variables = variablesOf(e, c.scope);
   if (variables !== null) return keepAll([...new Set(variables)], c, then);
   if (e.kind === "tuple") {
@@ -360,7 +375,7 @@ function compileUnchanged(e: Expression, c: Context, then: Continue): Act {
   return compileTest({ kind: "unchanged", operand: e, at: e.at }, c, then);
 }
 
-function keepAll(variables: readonly number[], c: Context, then: Continue): Act {
+function keepAll(variables: readonly number[], c: Context, then: Continue): CompiledAction {
   const { machine } = c;
   // The slow path, for variables that are already assigned.
   const oneByOne = variables.reduceRight<Continue>(

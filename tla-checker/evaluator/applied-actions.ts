@@ -23,7 +23,7 @@ import {
   frameAt,
   outward,
 } from "./context.ts";
-import type { Act, Evaluate } from "./machine.ts";
+import type { CompiledAction, Evaluate } from "./machine.ts";
 
 type Constructor = Extract<Expression, { kind: "function" }>;
 
@@ -31,8 +31,8 @@ type Constructor = Extract<Expression, { kind: "function" }>;
 export function compileIndexed(
   e: Extract<Expression, { kind: "index" }>,
   c: Context,
-  then: Act,
-): Act | null {
+  then: CompiledAction,
+): CompiledAction | null {
   const found = constructorOf(e.function, c.scope, c);
   if (found === null) return null;
   const body = "routine" in found ? found : openFunction(found.constructor, found.scope, c);
@@ -89,8 +89,8 @@ export function compileRecursiveAction(
   given: readonly Argument[],
   c: Context,
   at: Span,
-  then: Act,
-): Act {
+  then: CompiledAction,
+): CompiledAction {
   checkArity(definition.name, definition.parameters.length, given.length, at);
   const body = c.opened?.get(definition) ?? openOperator(definition, c);
   const closures = given.map((argument, i) =>
@@ -125,14 +125,19 @@ function opening(c: Context, key: object, body: ActionBody): Pick<Context, "open
   return { opened: new Map([...(c.opened ?? []), [key, body]]) };
 }
 
-function compileBody(e: Expression, c: Context, { after, routine }: ActionBody): Act {
+function compileBody(e: Expression, c: Context, { after, routine }: ActionBody): CompiledAction {
   return compileAction(e, c, (frame) => {
     const home = frameAt(frame, outward(c.routine, routine));
     return (home[after] as () => boolean)();
   });
 }
 
-function call(body: ActionBody, given: readonly Evaluate[], c: Context, then: Act): Act {
+function call(
+  body: ActionBody,
+  given: readonly Evaluate[],
+  c: Context,
+  then: CompiledAction,
+): CompiledAction {
   const { routine, after, enter } = body;
   // A frame of the routine around the body's own.
   const hops = c.routine.depth - routine.depth + 1;
@@ -140,6 +145,6 @@ function call(body: ActionBody, given: readonly Evaluate[], c: Context, then: Ac
     const inner = routine.frame(frameAt(frame, hops));
     enter(inner, given, frame);
     inner[after] = () => then(frame);
-    return (body.act as Act)(inner);
+    return (body.act as CompiledAction)(inner);
   };
 }

@@ -21,7 +21,7 @@ import {
   type Value,
 } from "../values/index.ts";
 import { bind, type Context, compile, inScope, refuse } from "./context.ts";
-import type { Act, Evaluate } from "./machine.ts";
+import type { CompiledAction, Evaluate } from "./machine.ts";
 
 /** A set to iterate over, and the slots that receive its elements. */
 export interface Generator {
@@ -63,7 +63,11 @@ export function assign({ slots, isTuple }: Generator, value: Value, frame: Frame
 }
 
 /** Whether `visit` returns true for some element of the generator's set, in order. */
-export function compileAny(generator: Generator, what: string, visit: Act): Act {
+export function compileAny(
+  generator: Generator,
+  what: string,
+  visit: CompiledAction,
+): CompiledAction {
   const slot = generator.slots[0] as number;
   return (frame) => {
     const set = asSet(generator.set(frame), what);

@@ -9,14 +9,14 @@ import type { Argument } from "../scopes/resolve.ts";
 import type { Meaning, Scope } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
-import type { Act, Evaluate, Machine } from "./machine.ts";
+import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
 
 /** The two ways to compile an expression; `newContext` supplies them. */
 export interface Compiler {
   /** As a value. */
   readonly value: (e: Expression, c: Context) => Evaluate;
   /** As an action, which makes states and goes on with `then` in each. */
-  readonly action: (e: Expression, c: Context, then: Act) => Act;
+  readonly action: (e: Expression, c: Context, then: CompiledAction) => CompiledAction;
 }
 
 export interface Context {
@@ -46,14 +46,14 @@ export interface ActionBody {
   readonly after: number;
   /** Fills the slots of a new frame: `from` is the frame that the arguments are evaluated in. */
   readonly enter: (inner: Frame, given: readonly Evaluate[], from: Frame) => void;
-  act: Act | null;
+  act: CompiledAction | null;
 }
 
 export function compile(e: Expression, c: Context): Evaluate {
   return c.compiler.value(e, c);
 }
 
-export function compileAction(e: Expression, c: Context, then: Act): Act {
+export function compileAction(e: Expression, c: Context, then: CompiledAction): CompiledAction {
   return c.compiler.action(e, c, then);
 }
 
@@ -76,7 +76,7 @@ export class Probe {
   /** Parts found true on the way that is being tried. */
   passed = 0;
   private most = -1;
-  /** What was false then; null while nothing was. */
+  /** The subformula that was false; null if there was none. */
   failed: Expression | null = null;
 
   note(e: Expression): void {

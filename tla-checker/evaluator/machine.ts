@@ -8,7 +8,7 @@ import type { Value } from "../values/index.ts";
 /** A compiled expression. */
 export type Evaluate = (frame: Frame) => Value;
 /** A compiled action: calls its continuation for every way to satisfy it; true stops. */
-export type Act = (frame: Frame) => boolean;
+export type CompiledAction = (frame: Frame) => boolean;
 
 /** The values of all variables, in the order in which they are declared. */
 export type TlaState = readonly Value[];

@@ -11,7 +11,7 @@ import type { Quantifier } from "../syntax/tree.ts";
 import { asSet, isExplicit, type SetValue, truth } from "../values/index.ts";
 import { assign, compileAny, type Generator, generators } from "./binders.ts";
 import { type Context, compile, inScope } from "./context.ts";
-import type { Act, Evaluate } from "./machine.ts";
+import type { CompiledAction, Evaluate } from "./machine.ts";
 
 type Counted = Generator & { readonly usage: Usage };
 
@@ -19,7 +19,7 @@ export function compileQuantifier(e: Quantifier, c: Context): Evaluate {
   const { inside, all } = generators(e.bounds, c);
   const wanted = e.kind === "exists";
   const what = `the body of ${wanted ? "\\E" : "\\A"}`;
-  const decides = (context: Context): Act => {
+  const decides = (context: Context): CompiledAction => {
     const body = compile(e.body, context);
     return (frame) => truth(body(frame), what) === wanted;
   };
@@ -47,7 +47,7 @@ function countingReads(e: Quantifier, all: readonly Counted[], c: Context): Cont
 /**
  * Whether `visit` returns true for some combination; the combinations in order, the last fastest.
  */
-function backjumping(all: readonly Counted[], visit: Act): Act {
+function backjumping(all: readonly Counted[], visit: CompiledAction): CompiledAction {
   const descend = (sets: readonly SetValue[], level: number, frame: Frame): boolean => {
     if (level === all.length) return visit(frame);
     const generator = all[level] as Counted;

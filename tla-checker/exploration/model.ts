@@ -4,7 +4,12 @@
  */
 
 import { compileAction } from "../evaluator/context.ts";
-import { type Act, type BranchOrder, Machine, type TlaState } from "../evaluator/machine.ts";
+import {
+  type BranchOrder,
+  type CompiledAction,
+  Machine,
+  type TlaState,
+} from "../evaluator/machine.ts";
 import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { link } from "../scopes/link.ts";
@@ -342,7 +347,7 @@ class ModelBuilder {
     });
   }
 
-  private run(act: Act, frame: Frame, explain: () => void): boolean {
+  private run(act: CompiledAction, frame: Frame, explain: () => void): boolean {
     try {
       return act(frame);
     } catch (error) {
@@ -366,9 +371,12 @@ class ModelBuilder {
 
   private initialStates(goals: readonly Goal[]): TlaModel["initialStates"] {
     const { machine } = this;
-    const compileAll = (traced: boolean, then: Act): { act: Act; frame: Frame } => {
+    const compileAll = (
+      traced: boolean,
+      then: CompiledAction,
+    ): { act: CompiledAction; frame: Frame } => {
       const c = this.goals.context(this.scope, { traced, initial: true });
-      const act = goals.reduceRight<Act>(
+      const act = goals.reduceRight<CompiledAction>(
         (rest, { expression, scope }) => compileAction(expression, { ...c, scope }, rest),
         then,
       );

@@ -6,7 +6,7 @@
 
 import { assign, type Generator, generators } from "../evaluator/binders.ts";
 import { type Context, compile } from "../evaluator/context.ts";
-import type { Act, Machine } from "../evaluator/machine.ts";
+import type { CompiledAction, Machine } from "../evaluator/machine.ts";
 import { clearingCaches, compileLet, inline } from "../evaluator/substitution.ts";
 import { ACTION, dependence, dependenceOfDefinition, STATE } from "../scopes/dependence.ts";
 import { type Apply, resolve, variableOf } from "../scopes/resolve.ts";
@@ -15,7 +15,7 @@ import { asSet, EnumeratedFunction, truth, type Value } from "../values/index.ts
 import { type ReadSet, readsOf } from "./read-set.ts";
 
 /** Whether `e` is true in the current state, given that it was in `machine.before`. */
-export function compileRecheck(e: Expression, c: Context): Act {
+export function compileRecheck(e: Expression, c: Context): CompiledAction {
   const recheck = recheckParts(e, c);
   const reads = readsOf(e, c);
   if (reads === null) return recheck;
@@ -23,7 +23,7 @@ export function compileRecheck(e: Expression, c: Context): Act {
   return (frame) => isSame(frame) || recheck(frame);
 }
 
-function recheckParts(e: Expression, c: Context): Act {
+function recheckParts(e: Expression, c: Context): CompiledAction {
   switch (e.kind) {
     case "and":
       return e.operands
@@ -40,13 +40,13 @@ function recheckParts(e: Expression, c: Context): Act {
   }
 }
 
-function evaluateAgain(e: Expression, c: Context): Act {
+function evaluateAgain(e: Expression, c: Context): CompiledAction {
   const evaluate = compile(e, c);
   return (frame) => truth(evaluate(frame), "a part of an invariant");
 }
 
 /** Inlines an operator that reads the state. */
-function recheckApplied(e: Apply, c: Context): Act | null {
+function recheckApplied(e: Apply, c: Context): CompiledAction | null {
   const meaning = resolve(e, c.scope);
   if (meaning?.kind !== "definition" || meaning.definition.isRecursive) return null;
   const { parameters, body, scope } = meaning.definition;
@@ -58,12 +58,12 @@ function recheckApplied(e: Apply, c: Context): Act | null {
 }
 
 /** `\A` over sets that are the same in all states, or over a variable; else null. */
-function recheckForall(e: Quantifier, c: Context): Act | null {
+function recheckForall(e: Quantifier, c: Context): CompiledAction | null {
   const isFixed = ({ set }: { readonly set: Expression }): boolean =>
     (dependence(set, c.scope) & (STATE | ACTION)) === 0;
   if (e.bounds.every(isFixed)) {
     const { inside, all } = generators(e.bounds, c);
-    return all.reduceRight<Act>(
+    return all.reduceRight<CompiledAction>(
       (rest, generator) => forEach(generator, rest),
       compileRecheck(e.body, inside),
     );
@@ -74,7 +74,7 @@ function recheckForall(e: Quantifier, c: Context): Act | null {
   return forEachOfVariable(e, variable, c);
 }
 
-function forEach(generator: Generator, body: Act): Act {
+function forEach(generator: Generator, body: CompiledAction): CompiledAction {
   return (frame) => {
     const elements = asSet(generator.set(frame), "\\A").elements();
     for (let i = 0; i < elements.length; i++) {
@@ -86,7 +86,7 @@ function forEach(generator: Generator, body: Act): Act {
 }
 
 /** The body already held for the elements of the previous state. */
-function forEachOfVariable(e: Quantifier, variable: number, c: Context): Act {
+function forEachOfVariable(e: Quantifier, variable: number, c: Context): CompiledAction {
   const { machine } = c;
   const { inside, all } = generators(e.bounds, c);
   const generator = all[0] as Generator;
@@ -109,7 +109,7 @@ function forEachOfVariable(e: Quantifier, variable: number, c: Context): Act {
 }
 
 /** Whether both states agree on the read set, by `===` in constant time. */
-function sameReads({ variables, parts }: ReadSet, machine: Machine): Act {
+function sameReads({ variables, parts }: ReadSet, machine: Machine): CompiledAction {
   return (frame) => {
     const { current, before } = machine;
     for (let i = 0; i < variables.length; i++) {

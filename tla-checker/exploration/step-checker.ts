@@ -6,7 +6,7 @@
 
 import { newContext } from "../evaluator/compiler.ts";
 import { bind, type Context, compileAction, Probe } from "../evaluator/context.ts";
-import { type Act, Machine } from "../evaluator/machine.ts";
+import { type CompiledAction, Machine } from "../evaluator/machine.ts";
 import type { Frame } from "../scopes/frames.ts";
 import type { Linked } from "../scopes/link.ts";
 import { type Expression, TlaError } from "../syntax/tree.ts";
@@ -16,7 +16,7 @@ import { EvaluationError, type Value } from "../values/index.ts";
 export type PartialState = readonly (Value | undefined)[];
 
 interface Compiled {
-  readonly act: Act;
+  readonly act: CompiledAction;
   readonly frame: Frame;
   readonly slots: readonly number[];
 }

@@ -71,7 +71,7 @@ export interface SymbolicSequence {
   readonly element: Shape | null;
   readonly length: Sum;
   readonly at: (index: Sum) => Symbolic;
-  /** What an element was appended to, if one was. */
+  /** The sequence that an element was appended to, if any. */
   readonly before?: SymbolicSequence;
 }
 

@@ -210,7 +210,7 @@ export class Linker {
 /** The module name of what a LET defines: no configuration reaches it. */
 export const LET = "LET";
 
-/** What an INSTANCE substitutes for the constants and variables of a module. */
+/** The substitutions of an INSTANCE for the constants and variables of a module. */
 class Given {
   private readonly module: string;
   private readonly substitutions: ReadonlyMap<string, Substitution>;
@@ -251,7 +251,7 @@ function nameStatement(
   scope.define(name, { kind: "definition", definition }, "defined");
 }
 
-/** What TLC evaluates by code of its own, or null for what the text says. */
+/** The built-in override that TLC uses for a definition, or null. */
 function replacedByTlc(unit: DefiningUnit, module: string): Meaning | null {
   const parameters = unit.kind === "operator" ? unit.parameters.length : 0;
   const operator = replacementOf(module, unit.name, parameters);

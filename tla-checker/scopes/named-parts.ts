@@ -146,7 +146,7 @@ function operand<T>(operands: readonly T[], step: string): T | undefined {
   return operands[Number(step) - 1];
 }
 
-/** What binds names: `!(e)` puts e in their place, and a number names one of the sets. */
+/** The binder in `e`: `!(e)` substitutes for its names, and a number selects one of its sets. */
 function binderOf(e: Expression): {
   readonly names: readonly string[];
   readonly sets: readonly Expression[];

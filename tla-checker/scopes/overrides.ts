@@ -22,7 +22,7 @@ export class Overrides {
   private readonly definitions = new Map<string, Replaced>();
   private readonly pending: { scope: Scope | null }[] = [];
 
-  /** What is read from `config`; @throws TlaError for a replacement of what does not exist. */
+  /** Reads the overrides of `config`. @throws TlaError for an override of an unknown name. */
   constructor(root: string, find: FindModule, config: ModelConfig) {
     const modules = { find, root };
     // A value for an undeclared constant has no effect.

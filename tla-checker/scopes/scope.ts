@@ -87,7 +87,7 @@ export class Scope {
   /** The scope of a module that is instantiated, not extended. */
   isInstance = false;
   private readonly names = new Map<string, Meaning>();
-  /** What an INSTANCE sees of a name where that is not its meaning inside the module. */
+  /** The meaning of a name for an INSTANCE, if it differs from that inside the module. */
   private readonly copies = new Map<string, Meaning>();
   private readonly marks = new Map<string, Mark>();
   private readonly modules = new Map<string, InnerModule>();

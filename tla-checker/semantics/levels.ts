@@ -119,7 +119,7 @@ export function applyDeclared(symbol: Declared, operands: readonly Operand[]): L
   return combine([{ level: CONSTANT, parameters: new Set([symbol]) }, ...operands]);
 }
 
-/** What an INSTANCE puts in the place of a module's declarations. */
+/** The substitutions of an INSTANCE for a module's declarations. */
 export interface Instantiation {
   /** The parameters of the instance, which come before those of each operator. */
   readonly prefix: readonly Declared[];

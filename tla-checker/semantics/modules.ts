@@ -251,7 +251,7 @@ class ModuleChecker {
     scope.add({ kind: "instance", name, at, local, parameters: prefix, member }, at);
   }
 
-  /** What takes the place of the module's declarations: what WITH says, or the same name. */
+  /** The substitutions for the module's declarations: from WITH, or else by the same name. */
   private readSubstitutions(
     unit: Of<"instance">,
     module: CheckedModule,

@@ -88,7 +88,7 @@ export class SymbolScope {
   readonly parent: SymbolScope | null;
   private readonly symbols = new Map<string, Named>();
   private readonly modules = new Map<string, CheckedModule>();
-  /** What is defined further down, for messages. */
+  /** Names that are defined later in the module, for error messages. */
   private readonly upcoming: ReadonlyMap<string, Span>;
 
   constructor(parent: SymbolScope | null, upcoming: ReadonlyMap<string, Span> = new Map()) {

@@ -114,7 +114,7 @@ const REPLACED: Readonly<Record<string, readonly StandardOperator[]>> = {
   BagsExt: [operator("FoldBag", [2, 0, 0], foldBag)],
 };
 
-/** What takes the place of a definition with so many parameters, or undefined. */
+/** The built-in override of a definition with this arity, or undefined. */
 export function replacementOf(
   module: string,
   name: string,

@@ -17,7 +17,7 @@ export interface SourceText {
 }
 
 const MODULE_START = /-{4,}[ \t]*MODULE\b[ \t]*(\w*)/g;
-/** What decides where a module's text goes on: `/\` is here because `/\*` holds no comment. */
+/** The tokens that delimit comments and modules. `/\` is here because `/\*` starts no comment. */
 const SIGNIFICANT_TOKEN = /"(?:[^"\\\n]|\\.)*"|\/\\|\\\*[^\n]*|\(\*|-{4,}[ \t]*MODULE\b|={4,}/g;
 const COMMENT_MARK = /\(\*|\*\)/g;
 
@@ -43,7 +43,7 @@ export function plainText(file: string, saved: string, firstLine = 1): SourceTex
   return { file, text, lineStarts: lineStartsOf(text), firstLine };
 }
 
-/** What the grammar takes for a symbol: names of sets, and reserved words that name a field. */
+/** Names that the grammar parses as symbols: number sets, and reserved words used as fields. */
 const NAMES = /\b(?:Nat|Int|Real)\b|(?<=\[\s*)[A-Z]\w*(?=\s*(?:\|->|:(?![:=>])))/g;
 
 /**

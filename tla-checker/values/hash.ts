@@ -31,7 +31,7 @@ export const integerLow = (value: number): number =>
 export const integerHigh = (value: number): number =>
   value >= 0 && value < SMALL ? smallHigh[value]! : mixHigh(value ^ 0x5bd1e995);
 
-/** What a pair of argument and value adds to the lane of a function. */
+/** The contribution of an argument-value pair to one 32-bit lane of a function's hash. */
 export const pairLow = (key: number, value: number): number =>
   mixLow(Math.imul(key, 0x9e3779b1) + value);
 export const pairHigh = (key: number, value: number): number =>

@@ -1,4 +1,4 @@
-/** What kind a value is, and the errors where another kind is needed. */
+/** The kinds of values, and type errors. */
 import { RecordValue, Tuple } from "./finite-functions.ts";
 import {
   EvaluationError,

@@ -169,13 +169,13 @@ export function modelValue(name: string): ModelValue {
   return value;
 }
 
-/** What a set knows about functions on it; see `functionOver`. */
+/** The representation of functions that have this set as domain; see `functionOver`. */
 export type FunctionShape = "tuple" | "function" | readonly TlaString[];
 
 export abstract class SetValue extends ObjectValue {
-  /** What a function with this domain is; null until asked. */
+  /** The cached representation of functions with this domain. */
   shape: FunctionShape | null = null;
-  /** What `elements` gives; null until asked. */
+  /** The cached result of `elements`. */
   items: readonly Value[] | null = null;
 
   /** Strict as TLC: an EvaluationError where `value` is of a kind that the set cannot hold. */
@@ -355,9 +355,9 @@ export function hashHigh(value: Value): number {
   return value.high;
 }
 
-/** What an element adds to the first lane of a set. */
+/** An element's contribution to the low 32 bits of a set's hash. */
 export const mixedElementLow = (value: Value): number => mixLow(hashLow(value) + 0x27d4eb2f);
-/** What an element adds to the second lane of a set. */
+/** An element's contribution to the high 32 bits of a set's hash. */
 export const mixedElementHigh = (value: Value): number => mixHigh(hashHigh(value) + 0x165667b1);
 
 /** TLC's notation, as in its error traces. */

@@ -65,7 +65,7 @@ export function windowOf({ event, before, after, effects, sent }: Transition): L
 export class View {
   readonly window: LogIndex;
   readonly #id: string;
-  /** What a log that begins after the window follows; null where the window hides nothing. */
+  /** The snapshot before a log that begins after the window; null if the window hides nothing. */
   readonly #begin: Snapshot | null;
 
   /** `state` is any state of the server that the view is for; `window` 0 hides nothing. */

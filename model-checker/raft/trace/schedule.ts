@@ -26,7 +26,7 @@ function isSameKindAndLink(a: Message, b: Message): boolean {
   return a.from === b.from && a.to === b.to && a.kind === b.kind;
 }
 
-/** The line for `action`, which must be about to happen to `world`. */
+/** The line for `action`, which must be enabled in the global state `world`. */
 export function formatAction(world: World, action: Action): string {
   switch (action.kind) {
     case "deliver":

@@ -49,7 +49,7 @@ export interface TraceAction {
   readonly line: number;
   /** The action, in the schedule syntax. */
   readonly text: string;
-  /** The digest of the world after it, where it was recorded. */
+  /** The digest of the global state after it, where it was recorded. */
   readonly digest: string | null;
 }
 
@@ -138,7 +138,7 @@ function parseSwitch(text: string): boolean | null {
   return text === "true" ? true : text === "false" ? false : null;
 }
 
-/** The digest of a world, as traces record it: equal for worlds that behave alike. */
+/** The digest of a global state, as traces record it: equal for equivalent states. */
 export function digestOfWorld(world: World): string {
   return digestOf(canonicalWorld(world));
 }
@@ -301,8 +301,8 @@ function parseProperty(
   const name = words.join(" ");
   if (word !== "property" || name === "") {
     const found = line === undefined ? "the end" : `"${line.text}"`;
-    const problem = `expected "property NAME" or "property none", found ${found}`;
-    return { line: line?.number ?? expectedAt, fault: problem };
+    const message = `expected "property NAME" or "property none", found ${found}`;
+    return { line: line?.number ?? expectedAt, fault: message };
   }
   if (name === "none") return null;
   const known = [
@@ -313,8 +313,8 @@ function parseProperty(
     FAIR_PROGRESS,
   ];
   if (known.includes(name)) return name;
-  const problem = `there is no property "${name}"; there are none, ${known.join(", ")}`;
-  return { line: line?.number ?? expectedAt, fault: problem };
+  const message = `there is no property "${name}"; there are none, ${known.join(", ")}`;
+  return { line: line?.number ?? expectedAt, fault: message };
 }
 
 function withBound(bounds: Bounds, line: Line): Bounds | TraceSyntaxError {

@@ -1,4 +1,4 @@
-/** `quorate check --all` begins every scope, and says how each went. */
+/** `quorate check --all` starts every scope, and reports the verdict of each. */
 import { describe, expect, it } from "vitest";
 import { scopes } from "../../../model-checker/raft/model/scopes.ts";
 import { moduleOf, quorate } from "../run.ts";

@@ -79,7 +79,7 @@ describe("the verdict on all", () => {
     expect(process.exitCode).toBe(code);
   });
 
-  it("tells how to see a violation, and is one line with --quiet", async () => {
+  it("reports how to see a violation, and is one line with --quiet", async () => {
     expect(await runAll([violated])).toMatch(
       /\nTo see the counterexample: npx quorate check scope-1\n$/,
     );

@@ -29,7 +29,7 @@ test("the same search gets its blocks back, and the file goes when all is done",
   expect(existsSync(path)).toBe(false);
 });
 
-test("a search that stops before it goes on keeps its file", () => {
+test("a search that stops before it continues keeps its file", () => {
   const path = kept("early.search");
   const hint = new CheckpointFile(path, about).finish({ verdict: "limit", stoppedBy: "memory" });
   expect(hint).toContain("run this command with a higher limit");

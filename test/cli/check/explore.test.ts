@@ -1,4 +1,4 @@
-/** `quorate explore`: what it refuses, and which address it gives a run. */
+/** `quorate explore`: its usage errors, and the URL that it gives a run. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseAddress } from "../../../explorer/model/address.ts";

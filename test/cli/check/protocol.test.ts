@@ -1,4 +1,4 @@
-/** `quorate check FILE.ts`, for files that are wrong and for programs that read its answer. */
+/** `quorate check FILE.ts`: invalid files, and the JSON output. */
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { file, quorate } from "../run.ts";

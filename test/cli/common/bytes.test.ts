@@ -1,4 +1,4 @@
-/** Sizes as people read them. */
+/** Human-readable byte sizes. */
 import { expect, it } from "vitest";
 import { bytesText } from "../../../cli/common/bytes.ts";
 

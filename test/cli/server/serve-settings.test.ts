@@ -1,4 +1,4 @@
-/** What `quorate serve` is told, from three places, and what is said where it is wrong. */
+/** The settings of `quorate serve` from flags, environment and file, and their error messages. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -78,7 +78,7 @@ describe("settings of a server", () => {
     expect(() => readServe(odd, {}, null)).toThrow("--log-format: xml: expected text or json");
   });
 
-  it("that restore a backup are those of a bootstrap member", () => {
+  it("thin an idle clusterore a backup are those of a bootstrap member", () => {
     const place = { id: "n2", "data-dir": "d", members: MEMBERS };
     expect(readIdentity(place, {})).toMatchObject({ id: "n2", dataDir: "d" });
     expect(() => readIdentity({ ...place, id: "n9" }, {})).toThrow("members: n9 is not among them");

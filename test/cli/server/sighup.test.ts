@@ -1,4 +1,4 @@
-/** SIGHUP before, while and after there is something to be done at it. */
+/** SIGHUP before, during and after the time when a reload handler is installed. */
 import { expect, it } from "vitest";
 import { onHangUp } from "../../../cli/server/sighup.ts";
 

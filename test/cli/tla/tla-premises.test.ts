@@ -1,4 +1,6 @@
-/** Models that TLC passes though they show less than they seem to, each beside its healthy twin. */
+/**
+ * Models that TLC passes though they show less than they seem to, each beside a corrected variant.
+ */
 import { expect, it } from "vitest";
 import { file, quorate } from "../run.ts";
 

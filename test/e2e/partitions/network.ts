@@ -17,7 +17,7 @@ export interface Network {
   readonly members: string;
   /** Where clients reach each server, in order. */
   readonly urls: readonly string[];
-  /** What a server's command line begins with, so that it runs where it should. */
+  /** The command prefix that runs a server on its host. */
   readonly prefix: (id: string) => readonly string[];
   /** The flags of one server that are about where it listens and how peers speak. */
   readonly flags: (id: string, directory: string) => Promise<readonly string[]>;

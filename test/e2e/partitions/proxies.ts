@@ -14,7 +14,7 @@ import { IDS, type Link, type Network } from "./network.ts";
 const SLOW_MS = 40;
 const readHello = decoderOf(HelloSchema);
 
-/** What goes one way in one connection, and the link it goes over. */
+/** One direction of a connection, and its link. */
 class Stream {
   readonly #to: Socket;
   readonly #link: () => Link;

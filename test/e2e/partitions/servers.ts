@@ -1,4 +1,4 @@
-/** The servers of a network that breaks. */
+/** Starts and stops the servers of a partition test. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tokenHash } from "../../../service/api/auth.ts";

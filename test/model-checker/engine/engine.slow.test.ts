@@ -207,7 +207,7 @@ describe("what is reported", () => {
     expect(result.unreached).toContain("leader elected");
   });
 
-  test("what the bounds cannot allow is not demanded", async () => {
+  test("what the bounds cannot allow is not required", async () => {
     const result = await check({ bounds: { ...least, ...plain, terms: 1 } });
     const names = result.properties.map(({ name }) => name);
     expect(names).toContain("leader elected");

@@ -1,4 +1,4 @@
-/** ABD's tags grow for ever if any reply may arrive at any time, though they do in no run. */
+/** ABD's tags grow without bound on a monotonic network, though they do in no real run. */
 import { expect, test } from "vitest";
 import { checkProtocol, type Protocol, toAll } from "../../../model-checker/index.ts";
 

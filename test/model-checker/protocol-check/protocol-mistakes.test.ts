@@ -1,4 +1,4 @@
-/** What a user can do wrong in a protocol: each must be named, and none may be "verified". */
+/** Mistakes in a user's protocol: each must be reported, and none may end as "verified". */
 import { describe, expect, it } from "vitest";
 import {
   checkProtocol,

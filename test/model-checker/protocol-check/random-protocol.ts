@@ -10,7 +10,7 @@ import type {
 
 interface Process {
   readonly mode: number;
-  /** Who was heard last. */
+  /** The sender of the last message received. */
   readonly heard: string | null;
 }
 type Message = "ask" | "answer" | "tell";

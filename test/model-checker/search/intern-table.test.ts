@@ -1,4 +1,4 @@
-/** Keys and images that follow from those of another value, against the renamed values themselves. */
+/** Incrementally computed keys and permuted images, against those of the renamed values. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { namePermutations, renamed } from "../../../model-checker/protocol/symmetry.ts";

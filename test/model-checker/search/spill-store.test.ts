@@ -1,4 +1,4 @@
-/** What `quorate check --spill` keeps on a disk. */
+/** The spill store of `quorate check --spill`. */
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import fc from "fast-check";

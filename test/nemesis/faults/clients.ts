@@ -5,7 +5,7 @@ import type { Fault } from "../fault.ts";
 
 const HEAD = "PUT /v1/kv/a HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\n";
 
-/** What a hostile client sends to the port of clients, and never reads the answer. */
+/** Requests that a misbehaving client sends without reading the response. */
 const REQUESTS: readonly (readonly [what: string, text: string])[] = [
   [
     "questions whose answers are not read",
@@ -52,7 +52,7 @@ function flood(cluster: Cluster, text: string, count: number): () => void {
 
 export const clientFaults: readonly Fault[] = REQUESTS.map(([what, text]) => ({
   name: `hostile clients send ${what}`,
-  isServed: true,
+  staysAvailable: true,
   inject: async (cluster, random) => {
     const count = 20 + random.below(text.length > 1e5 ? 40 : 300);
     const end = flood(cluster, text, count);

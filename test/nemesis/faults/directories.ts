@@ -87,7 +87,7 @@ async function meetsAgain(cluster: Cluster, server: Server): Promise<void> {
 export const directoryFaults: readonly Fault[] = [
   {
     name: "a data directory is damaged",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       await server.process?.end(random.oneOf(["SIGKILL", "SIGTERM"]));
@@ -103,7 +103,7 @@ export const directoryFaults: readonly Fault[] = [
   },
   {
     name: "a data directory is lost",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       await server.kill();
@@ -117,7 +117,7 @@ export const directoryFaults: readonly Fault[] = [
   },
   {
     name: "a data directory is an old copy",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const old = join(server.disk.directory, "old");
@@ -130,7 +130,7 @@ export const directoryFaults: readonly Fault[] = [
   },
   {
     name: "a data directory is a disk snapshot from the present run",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const old = join(server.disk.directory, "old");
@@ -145,7 +145,7 @@ export const directoryFaults: readonly Fault[] = [
   },
   {
     name: "a server gets the data directory of another",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const other = random.oneOf(cluster.servers.filter((it) => it !== server));

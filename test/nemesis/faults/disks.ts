@@ -27,7 +27,7 @@ async function losesPower({ disk, process: it }: Server): Promise<void> {
 export const diskFaults: readonly Fault[] = [
   {
     name: "a disk is full",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       server.disk.fill();
@@ -41,7 +41,7 @@ export const diskFaults: readonly Fault[] = [
   },
   {
     name: "a disk fails at every read and write",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       server.disk.cutPower();
@@ -55,21 +55,21 @@ export const diskFaults: readonly Fault[] = [
   },
   {
     name: "a disk hangs",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
-      server.isAway = true;
+      server.isUnresponsive = true;
       server.disk.freeze();
       const heal = async (): Promise<void> => {
         server.disk.thaw();
-        server.isAway = false;
+        server.isUnresponsive = false;
       };
       return { what: server.id, heal };
     },
   },
   {
     name: "power failure of a server",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       await losesPower(server);
@@ -82,7 +82,7 @@ export const diskFaults: readonly Fault[] = [
   },
   {
     name: "power failure of all servers",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster) => {
       await Promise.all(cluster.servers.map(losesPower));
       const heal = async (): Promise<void> => {

@@ -4,7 +4,7 @@ import type { Fault } from "../fault.ts";
 export const memberFaults: readonly Fault[] = [
   {
     name: "a server is replaced by a new one",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const old = await random.server(cluster);
       const { id } = await cluster.replace(old);
@@ -13,7 +13,7 @@ export const memberFaults: readonly Fault[] = [
   },
   {
     name: "a server is added step by step, and another removed",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const old = await random.server(cluster);
       const next = await cluster.joining();
@@ -33,7 +33,7 @@ export const memberFaults: readonly Fault[] = [
   },
   {
     name: "a server moves to another address",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const host = random.oneOf(cluster.spareHosts);
@@ -52,7 +52,7 @@ export const memberFaults: readonly Fault[] = [
   },
   {
     name: "all servers come back at other addresses",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster, random) => {
       await Promise.all(cluster.servers.map((server) => server.kill()));
       // Some of them where another was.
@@ -71,7 +71,7 @@ export const memberFaults: readonly Fault[] = [
   },
   {
     name: "repeated leadership transfer",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const times = 2 + random.below(6);
       let done = 0;

@@ -25,7 +25,7 @@ function broken(cluster: Cluster, what: string, pairs: readonly Pair[], link: Li
 function cutOff(name: string, link: Link, isCut: (pair: Pair, server: Server) => boolean): Fault {
   return {
     name,
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const pairs = pairsOf(cluster).filter((pair) => isCut(pair, server));
@@ -49,7 +49,7 @@ export const networkFaults: readonly Fault[] = [
   ),
   {
     name: "asymmetric partition: random links drop packets",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster, random) => {
       const pairs = pairsOf(cluster).filter(() => random.below(2) === 0);
       return broken(cluster, pairs.map((pair) => pair.join("->")).join(" "), pairs, "silent");
@@ -57,17 +57,17 @@ export const networkFaults: readonly Fault[] = [
   },
   {
     name: "partition: every server is isolated",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster) => broken(cluster, "all links", pairsOf(cluster), "silent"),
   },
   {
     name: "low bandwidth and packet loss on all links",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster) => broken(cluster, "all links", pairsOf(cluster), "slow"),
   },
   {
     name: "flapping links",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster, random) => {
       const pairs = pairsOf(cluster);
       const links: readonly Link[] = ["silent", "down", "slow", "open", "open"];

@@ -44,7 +44,7 @@ async function restoreUnderClients(cluster: Cluster): Promise<string> {
 export const operatorFaults: readonly Fault[] = [
   {
     name: "a server starts before its disk is mounted",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       await server.kill();
@@ -59,7 +59,7 @@ export const operatorFaults: readonly Fault[] = [
   },
   {
     name: "all servers start before their disks are mounted",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster) => {
       await cluster.killAll();
       for (const server of cluster.servers) {
@@ -73,7 +73,7 @@ export const operatorFaults: readonly Fault[] = [
   },
   {
     name: "a server gets the disk of another cluster with the same names",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const foreign = (it: Server) => ({ dataDir: beside(it, "foreign"), joins: false });
@@ -99,7 +99,7 @@ export const operatorFaults: readonly Fault[] = [
   },
   {
     name: "the cluster is grown by editing --members",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster) => {
       const added = cluster.spareHosts.map(() => cluster.falseBootstrapMember());
       const fates = await Promise.all(added.map((it) => cluster.startOutcome(it, false)));
@@ -116,7 +116,7 @@ export const operatorFaults: readonly Fault[] = [
   },
   {
     name: "the cluster is restored from a backup, and its clients go on",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster) => ({ what: await restoreUnderClients(cluster), heal: async () => {} }),
   },
 ];

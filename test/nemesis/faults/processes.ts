@@ -6,7 +6,7 @@ const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(don
 export const processFaults: readonly Fault[] = [
   {
     name: "kill -9 of a server",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       await server.kill();
@@ -15,7 +15,7 @@ export const processFaults: readonly Fault[] = [
   },
   {
     name: "kill -9 of a server, again and again while it starts",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       for (let times = 1 + random.below(4); times > 0; times--) {
@@ -35,7 +35,7 @@ export const processFaults: readonly Fault[] = [
   },
   {
     name: "kill -9 of all servers",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster) => {
       await Promise.all(cluster.servers.map((server) => server.kill()));
       return { what: "all", heal: () => cluster.startAll() };
@@ -43,27 +43,27 @@ export const processFaults: readonly Fault[] = [
   },
   {
     name: "a server is paused (SIGSTOP)",
-    isServed: true,
+    staysAvailable: true,
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
-      server.isAway = true;
+      server.isUnresponsive = true;
       server.process?.child.kill("SIGSTOP");
       const heal = async (): Promise<void> => {
         server.process?.child.kill("SIGCONT");
-        server.isAway = false;
+        server.isUnresponsive = false;
       };
       return { what: server.id, heal };
     },
   },
   {
     name: "servers are paused by turns",
-    isServed: false,
+    staysAvailable: false,
     inject: async (cluster, random) => {
       for (let turns = 4 + random.below(6); turns > 0; turns--) {
-        const still = cluster.servers.filter(() => random.below(2) === 0);
-        for (const { process: it } of still) it?.child.kill("SIGSTOP");
+        const paused = cluster.servers.filter(() => random.below(2) === 0);
+        for (const { process: it } of paused) it?.child.kill("SIGSTOP");
         await wait(random.below(1_500));
-        for (const { process: it } of still) it?.child.kill("SIGCONT");
+        for (const { process: it } of paused) it?.child.kill("SIGCONT");
         await wait(random.below(500));
       }
       return { what: "any", heal: async () => {} };

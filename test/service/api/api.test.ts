@@ -267,7 +267,7 @@ describe("a server of its own", () => {
     expect(page).not.toMatch(/(src|href)="(https?:)?\/\//);
   });
 
-  it("tells how much disk space it uses, if it knows", async () => {
+  it("reports how much disk space it uses, if it knows", async () => {
     const disk = () => ({ log: 5000, snapshots: 70 });
     const hosted = await host(own.server, { disk });
     expect((await ask(hosted, "GET /v1/status", "/v1/status")).body).toMatchObject({

@@ -33,7 +33,7 @@ it("the OpenAPI document says for every operation how it can fail", () => {
   expect(Object.keys(get.responses).sort()).toEqual(["200", ...statuses].sort());
 });
 
-/** What an answer must be: `...` stands for anything. */
+/** The matcher for a documented response: `...` matches anything. */
 function expected(answer: unknown): unknown {
   if (answer === "...") return expect.anything();
   if (Array.isArray(answer)) return answer.map(expected);

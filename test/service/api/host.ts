@@ -92,7 +92,7 @@ export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
 }
 
 export interface Refusals {
-  /** What the next membership changes come to, before they are committed. */
+  /** The errors with which the next membership changes fail. */
   readonly change?: RequestError[];
   /** Whether addresses are refused from the given command on. */
   readonly addressesFrom?: number;

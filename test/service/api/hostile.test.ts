@@ -28,7 +28,7 @@ async function dial({ api }: Hosted, text: string | Buffer, reads = false): Prom
   return socket;
 }
 
-/** All that comes until the server closes the connection. */
+/** Reads until the server closes the connection. */
 async function whole(socket: Socket): Promise<string> {
   let text = "";
   socket.on("data", (piece) => {

@@ -1,4 +1,4 @@
-/** Changes of members, over a server that commits whatever it is told. */
+/** The membership routes, over a stub server that commits every change. */
 import { afterEach, expect, it } from "vitest";
 import { NotLeader, Refused, type RequestError } from "../../../shell/driver/server.ts";
 import { committing, type Hosted, host, type Refusals } from "./host.ts";

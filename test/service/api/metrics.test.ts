@@ -24,7 +24,7 @@ function scrape(change: Partial<Parameters<typeof metricsText>[0]> = {}) {
 }
 
 describe("metrics", () => {
-  it("tell of a server that has just begun", () => {
+  it("report a server that has just begun", () => {
     const { values, families } = scrape();
     expect(values("quorate_role")).toContainEqual(["follower", 1]);
     expect(values("quorate_role")).toContainEqual(["leader", 0]);
@@ -40,12 +40,12 @@ describe("metrics", () => {
     expect(text).toMatch(/^# HELP quorate_ignored_stale_term_total .* reason: stale term$/m);
   });
 
-  it("tell when the first certificate expires", () => {
+  it("report when the first certificate expires", () => {
     const { values } = scrape({ expiry: 1_800_000_000_000 });
     expect(values("quorate_certificate_expiry_timestamp_seconds")).toEqual([["", 1_800_000_000]]);
   });
 
-  it("tell of a leader's peers, its disk and its writes, by whatever names", () => {
+  it("report a leader's peers, its disk and its writes, by whatever names", () => {
     const writes = new Durations();
     for (const seconds of [0.00005, 0.0001, 0.3, 60]) writes.add(seconds);
     const peers = [

@@ -1,4 +1,4 @@
-/** The client against servers that do as they are told, and against a real one. */
+/** The client against scripted servers, and against a real one. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as Effect from "effect/Effect";
@@ -142,7 +142,7 @@ describe("outcomes", () => {
     expect((end as Error).message).toBe(`not done within 10 s: ${B}: no answer yet`);
   });
 
-  it("a change of members tells the server how long there is, and nothing else does", async () => {
+  it("a membership change tells the server how long there is, and nothing else does", async () => {
     const { client, sent } = scripted((_, at) => (at === 0 ? problem("overloaded") : ok({})));
     await outcome(client.members.promote("n1"));
     await outcome(client.get("a"));
@@ -187,7 +187,7 @@ describe("outcomes", () => {
     expect(await outcome(client.get("a"))).toMatchObject({ _tag: "Failed", code: "deadline" });
   });
 
-  it("a change of members is sent once", async () => {
+  it("a membership change is sent once", async () => {
     const { client, sent } = scripted(() => broken);
     expect(await outcome(client.members.remove("n1"))).toMatchObject({ _tag: "Unknown" });
     expect(sent).toHaveLength(1);
@@ -267,7 +267,7 @@ describe("which server is asked", () => {
     expect(sent.map(({ url }) => url === leader)).toEqual([true, true, false]);
   });
 
-  it("spares a detour by a server that forwards, if it was told of the leader", async () => {
+  it("avoids a forwarding server, if it was told of the leader", async () => {
     for (const [leader, next] of [
       [A, A],
       // It may not reach another one, and needs not.

@@ -33,7 +33,7 @@ function padded<C extends { readonly value: string }>(command: C, length: number
   return { ...command, value: command.value + "x".repeat(length) };
 }
 
-/** What the machine should do, on a map that is changed in place. */
+/** The reference model of the machine, on a mutable map. */
 class Model {
   readonly items = new Map<string, { value: string; revision: number }>();
   revision = 0;

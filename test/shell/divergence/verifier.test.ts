@@ -193,7 +193,7 @@ describe("a command that throws", () => {
 });
 
 describe("digests", () => {
-  it("find a replica that ignores a command, at rest", () => {
+  it("find a replica that ignores a command, in an idle cluster", () => {
     const it = replicas(newer, ignoring, newer);
     it.commit("add", "tenfold");
     it.pass(600);

@@ -124,7 +124,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
     this.#unanswered.set(id, (this.#unanswered.get(id) ?? 0) + by);
   }
 
-  /** What clients saw, without what definitely did not happen. */
+  /** The client history, without operations that definitely failed. */
   get observed(): readonly Operation<RegisterInput, Data>[] {
     return this.history.filter((_, at) => !this.#forget.has(at));
   }
@@ -155,7 +155,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
     return isDone();
   }
 
-  /** All that is on its way arrives, and all that is being stored is. */
+  /** Delivers all messages in flight, and completes all pending writes. */
   round(): void {
     const arriving = this.network;
     this.network = [];

@@ -6,7 +6,7 @@ import { Cluster, type ClusterOptions } from "./cluster.ts";
 
 type Move = readonly [kind: number, index: number];
 
-/** What may happen, and how often. */
+/** The random actions, with their weights. */
 const MOVES: readonly [weight: number, name: string, run: (c: Cluster, i: number) => void][] = [
   [30, "deliver", (c, i) => take(c, i, (flight) => c.deliver(flight))],
   [2, "drop", (c, i) => take(c, i, (flight) => c.lose(flight))],
@@ -172,7 +172,7 @@ describe("drivers under schedules", () => {
     expect(String(found.errorInstance)).toContain("linearizable");
   });
 
-  it("a host that does not wait for its writes is noticed", () => {
+  it("a host that does not wait for its writes is detected", () => {
     const property = propertyOf({ servers: 3, impatient: true }, () => {});
     const { errorInstance } = fc.check(property, { numRuns: 20, seed: 7 });
     expect(String(errorInstance)).toContain("before its write is durable");

@@ -1,4 +1,4 @@
-/** What reaches the log of a server, and what does not. */
+/** A server's log events, and their throttling. */
 import { expect, it } from "vitest";
 import { lineLogger } from "../../../cli/server/log.ts";
 import { Announcements } from "../../../shell/driver/announcements.ts";

@@ -36,7 +36,7 @@ it.each(["nobody", "the removed"] as const)("a change is made if %s has just die
   expect(answers).toEqual(["done"]);
 });
 
-it("a change that needs a server that has just died is refused, and the cluster goes on", () => {
+it("a change that needs a server that has just died is refused, and the cluster continues", () => {
   const { cluster, leader, other, answers } = removal("the other");
   for (; answers.length === 0; cluster.pass(5)) cluster.round();
   expect(answers).toMatchObject([{ reason: "silent", detail: other }]);

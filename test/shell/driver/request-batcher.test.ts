@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { readyCluster } from "../embed/servers.ts";
 
-it("proposals of one turn take a few steps, and each gets its own response", async () => {
+it("proposals of one event-loop turn take a few steps, and each gets its own response", async () => {
   const leader = await (await readyCluster(["n1"])).leader();
   const before = leader.counters()["kernel_steps"]!;
   const totals = await Promise.all(Array.from({ length: 200 }, () => leader.propose("1")));

@@ -1,7 +1,4 @@
-/**
- * Requests whose answer hangs on what happens meanwhile: one real driver, n1 of three, and the
- * others as the test has them.
- */
+/** Requests that race with other events: one real driver, n1 of three, and scripted peers. */
 import * as Effect from "effect/Effect";
 import type * as Exit from "effect/Exit";
 import * as Result from "effect/Result";

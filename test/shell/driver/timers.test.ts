@@ -1,4 +1,6 @@
-/** Timers keep a promise to a leader, and a lease ends by either clock. */
+/**
+ * Timers honour a follower's lease promise, and a lease ends by the monotonic or the wall clock.
+ */
 import { expect, it } from "vitest";
 import { defaultTiming, Timers, timingOf } from "../../../shell/driver/timers.ts";
 

@@ -84,7 +84,7 @@ const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
   );
 
 describe("startServer", () => {
-  test("proposes, reads and compacts, and goes on where it stopped", async () => {
+  test("proposes, reads and compacts, and continues where it stopped", async () => {
     const storage = memoryStorage(alone);
     const first = await single(storage);
     await until(() => first.status().role === "leader");
@@ -223,7 +223,7 @@ describe("startServer", () => {
     );
   });
 
-  test("goes on while a snapshot is made, which is of the state when it began", async () => {
+  test("continues while a snapshot is made, which is of the state when it began", async () => {
     const madeAfter: number[] = [];
     let answered = 0;
     const stateMachine: typeof list = {
@@ -538,7 +538,7 @@ test("a server layer transfers leadership before it closes", async () => {
 });
 
 describe("LocalCluster", () => {
-  test("goes on without its leader, which catches up by a snapshot when it is back", async () => {
+  test("continues without its leader, which catches up by a snapshot when it is back", async () => {
     const cluster = await clusterOf(three);
     expect(await cluster.propose("a")).toBe(1);
     const { id } = await cluster.leader();

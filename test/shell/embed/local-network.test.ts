@@ -133,7 +133,7 @@ describe("LocalNetwork", () => {
     );
   });
 
-  test("tells that a server is gone, unless it is cut off", async () => {
+  test("reports that a server is gone, unless it is cut off", async () => {
     const { n1, n2 } = await pair();
     await n2.stop();
     expect(n1.arrived).toEqual([{ kind: "peer-unreachable", peer: "n2" }]);

@@ -98,7 +98,7 @@ async function single(stateMachine = counter, more: object = {}, storage = memor
 }
 
 describe("a caller", () => {
-  test("that passes no text, or no names, is refused, and the server goes on", async () => {
+  test("that passes no text, or no names, is refused, and the server continues", async () => {
     const server = await single();
     const wrong = [undefined, null, 5, { by: 1 }, ["a"], Symbol("a"), 5n] as unknown[];
     for (const value of wrong) {
@@ -126,7 +126,7 @@ describe("a caller", () => {
     expect(await server.propose("a")).toBe(1);
   });
 
-  test("whose onApplied throws is warned, and the server goes on", async () => {
+  test("whose onApplied throws is warned, and the server continues", async () => {
     const warnings: string[] = [];
     const onApplied = (): never => {
       throw new Error("no room");
@@ -310,7 +310,7 @@ describe("names", () => {
   });
 });
 
-test("a leader whose writes hang lets another lead, and takes part when they end", async () => {
+test("a leader whose writes hang lets another lead, and participates when they end", async () => {
   const bootstrap = { ...alone, voters: three };
   const network = new LocalNetwork();
   const hung = new Map<string, Promise<void>>();

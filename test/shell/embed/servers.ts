@@ -23,7 +23,7 @@ export async function readyCluster(ids: readonly string[]): Promise<LocalCluster
   return cluster;
 }
 
-/** The same server, which crashes after the test. */
+/** Registers a server to be crashed after the test. */
 export function owned<A extends Pick<PromiseServer<never, never>, "crash">>(server: A): A {
   onTestFinished(() => server.crash());
   return server;

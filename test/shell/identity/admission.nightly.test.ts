@@ -1,4 +1,4 @@
-/** The bootstrap with credentials that overtake each other, which takes millions of states. */
+/** The bootstrap with reordered credentials, which takes millions of states. */
 import { expect, it } from "vitest";
 import { checkProtocol } from "../../../model-checker/index.ts";
 import { type Code, rightCode } from "./model.ts";

@@ -33,7 +33,7 @@ it.each(["n1", "n3"])(
   },
 );
 
-describe("a planted bug breaks a property", () => {
+describe("a seeded bug breaks a property", () => {
   const { meet } = rightCode;
   const majority = "a majority runs on empty and foreign disks, and gets its own again";
   const bugs: readonly (readonly [string, keyof typeof SCENARIOS, string, Code["meet"]])[] = [

@@ -41,7 +41,7 @@ const start = async (cluster: string) => {
   return server;
 };
 
-it("a restore closes all sessions, and the machine's own counter goes on above the old", async () => {
+it("a restore closes all sessions, and the machine's own counter continues above the old", async () => {
   const opened = machine.apply(machine.initial, openSession, 1).state;
   const data = new TextEncoder().encode(machine.snapshot(opened));
   const file = join(folder, "backup");

@@ -58,7 +58,7 @@ export interface Scenario {
   /** The disks at the beginning. */
   readonly disks: Readonly<Record<string, Disk>>;
   readonly bootstrapMembers: readonly string[];
-  /** What can happen to each server, and how often it can restart for that. */
+  /** The operator mistakes that can hit each server, and its number of restarts. */
   readonly mistakes: Readonly<Record<string, readonly Mistake[]>>;
   readonly restarts: number;
   /**

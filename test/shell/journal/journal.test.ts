@@ -79,7 +79,7 @@ describe("a journal in files", () => {
     expect(linesOf(file)[2]).toContain('{"seal":{"steps":1}');
   });
 
-  it("goes on in another file, and a later run goes on from the one before", async () => {
+  it("continues in another file, and a later run continues from the one before", async () => {
     const at = directory();
     const life = (journal: Service, take: (event: Event) => State): void => {
       for (let i = 0; i < 5; i++) {
@@ -100,7 +100,7 @@ describe("a journal in files", () => {
     expect(report.servers).toMatchObject([{ runs: 2, steps: 10, isSealed: true }]);
   });
 
-  it("goes on after a run that a crash left without a whole line", async () => {
+  it("continues after a run that a crash left without a whole line", async () => {
     const at = directory();
     await withJournal({ directory: at }, (_, take) => void take(campaign));
     writeFileSync(join(at, fileName("a/b", 2, 1)), '{"format":"quorate-jour');
@@ -162,7 +162,7 @@ describe("the writer and the auditor mean the same", () => {
     expect(NO_HASH).toBe(read.NO_HASH);
   });
 
-  it("as the page says: its program comes to the same digests", async () => {
+  it("as the page says: its program computes the same digests", async () => {
     const at = directory();
     await withJournal({ directory: at }, (_, take) => {
       for (const event of [campaign, { kind: "peer-unreachable", peer: "x" } as const]) take(event);

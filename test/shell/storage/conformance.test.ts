@@ -1,4 +1,4 @@
-/** The storages do what a storage must, and the checks find those that do not. */
+/** The storages pass the conformance suite, and the suite fails faulty storages. */
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Snapshot } from "../../../kernel/index.ts";

@@ -72,7 +72,7 @@ function cutsOf(from: number, to: number): readonly number[] {
     .filter((cut) => cut >= from && cut <= to);
 }
 
-/** What a disk can leave of SQLite's log: cut, with an end that overtook, with a sector lost. */
+/** Torn states of SQLite's WAL: truncated, written out of order, or with a lost sector. */
 function* tornLogs({ before, after }: Moment): Generator<Buffer> {
   const [old, whole] = [walOf(before), walOf(after)];
   let [from, to] = [0, whole.length];

@@ -26,7 +26,7 @@ function put(entries: readonly Entry[], lastIndex: number, lastTerm: number): Pe
   return { kind: "persist", ...hard, replaceFrom, entries, lastIndex, lastTerm };
 }
 
-/** What the last write leaves durable. */
+/** The durable state after the last write. */
 const durable: Durable = {
   ...{ currentTerm: 9, votedFor: null, snapshot: at },
   entries: [...commands(5, 7, 1), ...commands(8, 12, 2)],
@@ -75,9 +75,9 @@ function bytesOf(image: Image, name: string): Buffer {
   return bytes;
 }
 
-/** Positions in a file, some apart, so that every region is met. */
-function positions(length: number, apart: number): readonly number[] {
-  return Array.from({ length: Math.ceil(length / apart) }, (_, i) => i * apart);
+/** Offsets in a file, `stride` bytes apart. */
+function positions(length: number, stride: number): readonly number[] {
+  return Array.from({ length: Math.ceil(length / stride) }, (_, i) => i * stride);
 }
 
 describe("a flipped bit is detected, or changes nothing", () => {
@@ -85,20 +85,20 @@ describe("a flipped bit is detected, or changes nothing", () => {
     ["closed", DB, 67],
     ["crashed", WAL, 293],
     ["closed", "mark", 31],
-  ] as const)("server %s, file %s", async (which, name, apart) => {
+  ] as const)("server %s, file %s", async (which, name, stride) => {
     const image = (await imagesOf())[which];
     const start = starter();
     expect(start(image)).toEqual(durable);
     const bytes = bytesOf(image, name);
-    const refused = positions(bytes.length, apart).filter((position) => {
+    const refused = positions(bytes.length, stride).filter((position) => {
       const found = start({ ...image, [name]: flipped(bytes, position, position % 8) });
       return isRefused(found, `${name}, byte ${position}, bit ${position % 8}`);
     });
-    // Where nothing is stored a bit may turn; the mark has two counts, and one is enough.
+    // Where nothing is stored a bit may flip; the high-water mark is stored twice, and one is enough.
     if (name !== "mark") expect(refused.length).toBeGreaterThan(3);
   });
 
-  it("in the snapshot's file it is always noticed", async () => {
+  it("in the snapshot's file it is always detected", async () => {
     const { closed } = await imagesOf();
     const options = { ...newOptions(), directory: join(newFolder(FAST), "damaged") };
     expect(startOn(closed, options)).toEqual(durable);
@@ -126,7 +126,7 @@ describe("a flipped bit is detected, or changes nothing", () => {
   });
 });
 
-describe("what was lost is noticed", () => {
+describe("lost data is detected", () => {
   it.each([
     ["closed", DB],
     ["crashed", WAL],
@@ -141,9 +141,9 @@ describe("what was lost is noticed", () => {
     expect(refused.length).toBeGreaterThan(1);
   });
 
-  it("a page as it was before, among the newer", async () => {
+  it("a stale page among newer ones", async () => {
     const [{ closed, old: older }, start] = [await imagesOf(), starter()];
-    // The older files as one database: a start and stop of their own brings SQLite's log into it.
+    // The older files as one database: a start and stop of their own brings SQLite's WAL into it.
     const options = { ...newOptions(), directory: join(newFolder(), "older") };
     startOn(older, options);
     const [old, fresh] = [bytesOf(imageOf(options.directory), DB), bytesOf(closed, DB)];
@@ -158,7 +158,7 @@ describe("what was lost is noticed", () => {
     expect(refused).toBeGreaterThan(1);
   });
 
-  it("SQLite's log, by the high-water mark", async () => {
+  it("SQLite's WAL, by the high-water mark", async () => {
     const { crashed, old } = await imagesOf();
     const start = starter();
     const lost = { ...crashed, [WAL]: bytesOf(old, WAL) };
@@ -184,7 +184,7 @@ describe("what was lost is noticed", () => {
     );
   });
 
-  it("all that was in the database", async () => {
+  it("the whole database", async () => {
     const { closed } = await imagesOf();
     expect(starter()({ ...closed, [DB]: Buffer.alloc(0) })).toMatch(/empty, but was not always/);
   });
@@ -216,7 +216,7 @@ describe("a replaced record", () => {
     expect(starter()({ ...closed, [DB]: changed })).toMatch(message);
   });
 
-  it("an entry as it was before it was replaced, though whole", async () => {
+  it("an entry as it was before it was replaced, with a valid checksum", async () => {
     const { old, closed } = await imagesOf();
     const options = { ...newOptions(), directory: join(newFolder(), "older") };
     startOn(old, options);
@@ -237,7 +237,7 @@ describe("a replaced record", () => {
     expect(starter()({ ...closed, [DB]: changed })).toMatch(/the database is damaged: /);
   });
 
-  it("an entry of another log, though whole, does not fit", async () => {
+  it("an entry of another log, with a valid checksum, does not fit", async () => {
     const [mine, other] = [(await imagesOf()).closed, newOptions()];
     await using(other, (storage) => storage.write(put(commands(1, 9, 1), 9, 1)));
     const path = join(newFolder(), DB);

@@ -1,4 +1,4 @@
-/** Directories that are made, and those that cannot be. */
+/** The creation of data directories, and its errors. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";

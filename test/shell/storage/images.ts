@@ -17,7 +17,7 @@ export function imageOf(directory: string): Image {
   );
 }
 
-/** What a server finds that starts on `image`: what is durable, or why it refuses. */
+/** Starts a storage on `image`. Returns the recovered state, or the error message. */
 export function startOn(image: Image, options: StorageOptions): Durable | string {
   rmSync(options.directory, { recursive: true, force: true });
   for (const [name, bytes] of Object.entries(image)) {

@@ -1,5 +1,5 @@
 /**
- * A stopped server's directory is described as it is, with its faults; and backups found clusters.
+ * `inspect` describes a stopped server's directory and its errors; a backup bootstraps a cluster.
  */
 import { hash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -63,7 +63,7 @@ function change(options: StorageOptions, sql: string): void {
 }
 
 describe("inspectStorage", () => {
-  it("tells what a stopped server has, and changes nothing that is durable", async () => {
+  it("reports what a stopped server has, and changes nothing that is durable", async () => {
     const options = await stopped();
     const { directory } = options;
     const before = contentOf(directory);
@@ -79,7 +79,7 @@ describe("inspectStorage", () => {
     expect(durable.entries).toEqual(entries.slice(2));
   });
 
-  it("tells what a crashed server has, whose writes are in SQLite's log", async () => {
+  it("reports what a crashed server has, whose writes are in SQLite's WAL", async () => {
     const options = newOptions();
     const copy = join(newFolder(), "copy");
     await using(options, (storage) =>

@@ -1,4 +1,4 @@
-/** What a server remembers of the data of its peers. */
+/** The peer registry: the identities of the peers' data directories. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

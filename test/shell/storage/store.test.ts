@@ -1,4 +1,4 @@
-/** Any sequence of writes, snapshots and restarts leaves what the model says; and no waste. */
+/** Model-based test of writes, snapshots and restarts; obsolete files are deleted. */
 import fs, { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
@@ -130,7 +130,7 @@ it("older snapshots go when the log begins at a newer, and half-written ones at 
   expect(snapshots(options.directory)).toHaveLength(2);
 });
 
-it("a snapshot's file that is damaged is written anew when it is saved again", async () => {
+it("a snapshot's file that is damaged is rewritten when it is saved again", async () => {
   const options = newOptions();
   const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   await saved(options, at);

@@ -1,4 +1,4 @@
-/** Certificates replaced while servers run: for connections to come, or not at all. */
+/** Certificate rotation: it applies to new connections, and a failed one changes nothing. */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";

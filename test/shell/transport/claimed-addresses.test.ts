@@ -1,4 +1,4 @@
-/** A peer is also looked for where it says that it is, and never in the name of another. */
+/** A peer's advertised address is also dialled, and it cannot advertise one for another server. */
 import { createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../../shell/transport/index.ts";

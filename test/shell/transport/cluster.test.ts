@@ -1,4 +1,4 @@
-/** Servers over real connections: they elect, commit, survive a loss and bring each other up. */
+/** Servers over TCP: they elect, commit, survive the loss of one, and catch up. */
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -128,7 +128,7 @@ describe("a cluster over TCP", () => {
     await until(() => [...members.values()].every((it) => applied(it).includes("x")));
   });
 
-  it("goes on without a server, and brings it up by a snapshot when it is back", async () => {
+  it("continues without a server, and catches it up by a snapshot when it is back", async () => {
     await startAll(async (id) => plain(id));
     await commit("first");
     const lost = [...members.values()].find((it) => it !== leader()) as Member;

@@ -53,7 +53,7 @@ function changed(value: unknown, path: readonly string[], to: unknown): unknown 
   return fields;
 }
 
-/** What a server n1 makes of bytes from n2. */
+/** Decodes bytes from n2 as server n1 does. */
 function arrived(bytes: Uint8Array): Message | string {
   return new MessageFilter(settingsOf(plain("n1"))).admit(decode(bytes), "n2");
 }

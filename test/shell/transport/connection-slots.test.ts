@@ -1,4 +1,4 @@
-/** Who loses a connection if there are too many. */
+/** Eviction of connections when all slots are taken. */
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
 import { expect, test } from "vitest";

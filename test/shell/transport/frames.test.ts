@@ -14,7 +14,7 @@ const MAX_BODY = 40;
 
 type Frame = readonly [type: number, body: string];
 
-/** What a reader makes of pieces, and the fault that ended it. */
+/** The frames that a reader decodes from `pieces`, and the error that ended it. */
 function read(pieces: readonly Uint8Array[], maxBody = MAX_BODY) {
   const frames: Frame[] = [];
   let fault: string | null = null;

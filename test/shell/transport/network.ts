@@ -1,4 +1,4 @@
-/** Transports of one test process, and what arrives at them, to be awaited. */
+/** Transports in one test process, with awaitable records of the messages that they receive. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import * as Context from "effect/Context";
@@ -60,7 +60,7 @@ export async function closeAll(): Promise<void> {
   await Promise.all(opened.splice(0).map((node) => node.close()));
 }
 
-/** What a test may do instead of what a node does with what it is brought. */
+/** Replacements for a node's handlers. */
 export interface NodeOverrides {
   readonly room?: (arrival: Received) => boolean;
   readonly store?: (arrived: Arrived) => Effect.Effect<void, TransportError>;
@@ -152,7 +152,7 @@ export function termsOf(node: Node): readonly number[] {
   return node.received.flatMap((it) => (it.kind === "message" ? [it.message.term] : []));
 }
 
-/** What a well-behaved dialler says first. */
+/** The hello of a correct dialling peer. */
 export function hello(from: ServerId, to: ServerId, change: Record<string, unknown> = {}): Buffer {
   const body = { cluster: CLUSTER, from, to, purpose: "messages", ...change };
   return Buffer.concat([PREAMBLE, frame(FRAME.hello, encode(body))]);

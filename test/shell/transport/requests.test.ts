@@ -1,4 +1,4 @@
-/** Requests between servers: what an answer means, and what it means if none comes. */
+/** Requests between servers: responses, and the outcome if none arrives. */
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";

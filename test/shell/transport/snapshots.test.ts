@@ -107,7 +107,7 @@ describe("a snapshot", () => {
     expect(b.counters()["snapshots_received"]).toBe(1);
   });
 
-  it("goes on where it was cut off, however often", async () => {
+  it("continues where it was cut off, however often", async () => {
     const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
     const size = 4_000_000;
     const way = await cutting(b.port, [1_000_000, 1_000_000, 300_000, 1_000_000]);
@@ -198,7 +198,7 @@ describe("a sender that does not keep to the protocol", () => {
     return answer().toString();
   }
 
-  it("is told when all is well: so the rest is refused for what it is", async () => {
+  it("is accepted when valid, as a control for the refusals", async () => {
     const node = await open(plain("n2"));
     await saying(node, header(), chunk(data.subarray(0, 400)), chunk(data.subarray(400)));
     expect(node.snapshots).toHaveLength(1);
@@ -239,7 +239,7 @@ describe("a sender that does not keep to the protocol", () => {
     expect(node.counters()["refused_snapshot_size"]).toBe(1);
   });
 
-  it("that does not go on in time has to begin anew", async () => {
+  it("that does not continue in time has to restart", async () => {
     const node = await open(plain("n2", { limits: { stallMs: 50 } }));
     const begin = async (): Promise<string> => {
       const { socket, answer } = await raw(node);

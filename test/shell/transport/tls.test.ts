@@ -192,7 +192,7 @@ describe("options that make no sense are refused by name", () => {
     ["no certificate", () => ({ tls: { ...pem("n1"), cert: "none" } }), "tls.cert: "],
     ["a limit of nothing", () => ({ limits: { maxFrameBytes: 0 } }), "limits.maxFrameBytes: 0"],
     ["a port beyond ports", () => ({ listen: { host: "::1", port: 7e4 } }), "listen.port: 70000"],
-  ])("%s", async (_name, change, fault) => {
-    await expect(open({ ...secured("n1"), ...change() })).rejects.toThrow(fault);
+  ])("%s", async (_name, change, message) => {
+    await expect(open({ ...secured("n1"), ...change() })).rejects.toThrow(message);
   });
 });

@@ -1,4 +1,4 @@
-/** What a failed attack leaves behind: a file, and one command that runs it again. */
+/** The report of a failed adversarial run: a trace file, and the command that replays it. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";

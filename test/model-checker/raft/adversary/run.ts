@@ -26,7 +26,7 @@ import { type Kernel, realKernel } from "../../../../model-checker/raft/model/ke
 import type { Action } from "../../../../model-checker/raft/model/world.ts";
 import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
 
-/** What to attack, and how hard. */
+/** The kernel under test, and the size of the adversarial run. */
 export interface AttackOptions {
   /** The real kernel unless given. */
   readonly kernel?: Kernel;
@@ -50,7 +50,7 @@ export interface Violation {
   readonly bounds: Bounds;
 }
 
-/** What an attack found. */
+/** The result of an adversarial run. */
 export interface Attack {
   readonly violation: Violation | null;
   /** Runs and steps until the violation was found, or in all. */
@@ -113,7 +113,7 @@ const WEIGHTS: Readonly<Record<(typeof tacticNames)[number], number>> = {
 /** Most membership changes in one run. */
 const CHANGES = 12;
 
-/** What part a server has after a change; mostly the same as before. */
+/** A server's role after a membership change; usually unchanged. */
 const part = fc.constantFrom("same", "same", "same", "voter", "voter", "learner", "absent");
 type Part = "same" | "voter" | "learner" | "absent";
 

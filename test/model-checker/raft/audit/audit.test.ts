@@ -1,4 +1,4 @@
-/** Audits of what real drivers did, and of what was made of their journals by others. */
+/** Audits of real drivers' journals, intact and tampered with. */
 import fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Effect, type Event, recover, step } from "../../../../kernel/index.ts";
@@ -50,7 +50,7 @@ function audited(files: Files, conformance = true): Promise<AuditReport> {
 const clean = await lived((c) => busyWorkload(c, 250));
 
 describe("an audit that is told to stop", () => {
-  /** What it comes to, where each look at the clock finds that a time slice has passed. */
+  /** The report of an audit in which every clock reading ends a time slice. */
   function stopped(after: number): Promise<AuditReport> {
     let now = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => {
@@ -131,7 +131,7 @@ describe("a clean audit", () => {
     expect(servers.some(({ files, runs }) => files > runs)).toBe(true);
   });
 
-  it("comes to the same if several threads share the steps", async () => {
+  it("gives the same result if several threads share the steps", async () => {
     const parts = await inDirectory(async (directory) => {
       write(directory, clean);
       const options = { directories: [directory] };

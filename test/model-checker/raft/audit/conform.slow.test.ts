@@ -1,4 +1,6 @@
-/** Steps are compared with the specification on the part that they can touch: that hides no violation. */
+/**
+ * Conformance is checked on the part of the state that a step can touch: this hides no violation.
+ */
 import { describe, expect, it } from "vitest";
 import {
   type Entry,
@@ -28,7 +30,7 @@ const { seen, load, members, key } = await transitionsOf({ servers: 3, seed: 3 }
   busyWorkload(cluster, 90),
 );
 
-/** What a check of a step looks at: the whole server, or the part that the step can touch. */
+/** The view for checking a step: the whole server, or only the part that the step can change. */
 function looked(
   step: Transition,
   isCompleteLine: boolean,
@@ -59,7 +61,7 @@ const withState = (host: Host, change: Partial<State>): Host => ({
   state: { ...host.state, ...change },
 });
 
-/** What bugs would make of a step: null where this one shows nothing. */
+/** Mutations of a step that imitate bugs; null if the bug would not affect this step. */
 const BUGS: Readonly<Record<string, (it: Transition) => Transition | null>> = {
   "sends nothing": (it) =>
     it.sent.some(({ kind }) => kind.endsWith("response") || kind.endsWith("accepted"))

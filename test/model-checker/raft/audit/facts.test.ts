@@ -1,4 +1,4 @@
-/** What servers did together: each rule is shown to be broken by the least that breaks it. */
+/** Cross-server rules of the audit, each with a minimal violation. */
 import { describe, expect, it } from "vitest";
 import {
   appendEntries,

@@ -71,7 +71,7 @@ export async function transitionsOf(options: ClusterOptions, workload: (cluster:
   });
 }
 
-/** What a cluster of three goes through: elections, crashes, snapshots, membership changes. */
+/** A workload for three servers: elections, crashes, snapshots, membership changes. */
 export function busyWorkload(c: Cluster, rounds: number, crashes = 0.01): void {
   const answer = (): void => {};
   for (let round = 0; round < rounds; round++) {
@@ -117,7 +117,7 @@ export function withLines(files: Files, name: string, edit: (lines: string[]) =>
   return new Map(files).set(name, lines.map((line) => `${line}\n`).join(""));
 }
 
-/** What a forger does who knows the format: all hashes anew, from this server's first line on. */
+/** Recomputes the hash chain of `server` from its first line, as a forger would. */
 export function rechained(files: Files, server: string): Files {
   let hash = "0".repeat(32);
   let result = files;

@@ -5,10 +5,7 @@ import type { Transition } from "../../../../model-checker/raft/audit/replay.ts"
 type Path = readonly string[];
 type Fields = Readonly<Record<string, unknown>>;
 
-/**
- * What no bug changes by itself: how a log is built, and the text of a write, which a replay turns
- * into what will be on the disk.
- */
+/** Keys that are not mutated: the internal structure of a log, and the encoding of a write. */
 const STRUCTURE = new Set(["start", "length", "shift", "baseTerm", "index", "kind", "effect"]);
 
 const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null;

@@ -1,4 +1,4 @@
-/** Journals as a schedule: in it, each server does what its journal says. */
+/** Trace reconstruction: replaying the schedule reproduces each server's journal. */
 import { expect, it } from "vitest";
 import { audit } from "../../../../model-checker/raft/audit/audit.ts";
 import { reconstructTrace } from "../../../../model-checker/raft/audit/reconstruct-trace.ts";
@@ -9,7 +9,7 @@ import { busyWorkload, inDirectory, journaledCluster } from "./journals.ts";
 
 const everything: AuditViolation = { rule: "All Of It", what: "", place: null, event: null };
 
-it.each([6, 7, 8])("each server comes to what its journal says, seed %i", (seed) =>
+it.each([6, 7, 8])("each server reaches the state in its journal, seed %i", (seed) =>
   inDirectory(async (directory) => {
     const { cluster, seal } = journaledCluster(directory, { servers: 3, seed });
     busyWorkload(cluster, 250, 0.02);

@@ -1,8 +1,8 @@
 /**
  * Journals that quorate wrote before its first release, in format version 1, stored as files:
  * `cluster` has three servers and one that joins, with crashes; `ignored` makes a kernel ignore
- * every kind of input that a correct cluster can give it. Where the kernel does something else since,
- * the digest of that step is renewed.
+ * every kind of input that a correct cluster can give it. Where the kernel does something else
+ * since, the digest of that step is renewed.
  */
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -39,7 +39,7 @@ it("a journal of format version 1 with a forged command is not verified", async 
   });
 });
 
-it("a server whose first run is of format version 1 goes on in the current version", async () => {
+it("a server whose first run is of format version 1 continues in the current version", async () => {
   await inDirectory(async (directory) => {
     write(directory, contentsOf(stored("ignored")));
     const server = "n4";

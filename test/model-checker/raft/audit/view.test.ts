@@ -1,4 +1,4 @@
-/** A check of the part that a step can touch still knows what the step says of the rest. */
+/** The windowed view of a server still detects a step that changes state outside the window. */
 import { describe, expect, it } from "vitest";
 import type { Effect } from "../../../../kernel/index.ts";
 import { StepCheck } from "../../../../model-checker/raft/audit/conform.ts";

@@ -1,4 +1,6 @@
-/** The checks notice every known bug but those that are marked, and nothing in the real kernel. */
+/**
+ * The checks catch every seeded bug that is not marked as an exception, and pass the real kernel.
+ */
 import { describe, expect, it } from "vitest";
 import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
 import { smallBounds } from "../../../../model-checker/raft/bugs/small-bounds.ts";
@@ -6,7 +8,7 @@ import { check } from "../../../../model-checker/raft/check/check.ts";
 import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate.ts";
 import { optionsFor, propertyViolatedBy } from "./violated-property.ts";
 
-/** What a check of the real kernel may cost: a violation would show in far fewer states. */
+/** The state limit for the real kernel: a violation would show in far fewer states. */
 const MAX_STATES = 1_000_000;
 
 const caught = bugs.filter(({ breaks }) => breaks !== null);

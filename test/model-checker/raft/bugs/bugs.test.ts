@@ -1,4 +1,4 @@
-/** Every bug fits the kernel as it is; a few of them are shown by a check. */
+/** Every seeded bug applies to the current kernel; a few are model-checked. */
 import { stripTypeScriptTypes } from "node:module";
 import { describe, expect, it } from "vitest";
 import { bugNamed, bugs } from "../../../../model-checker/raft/bugs/index.ts";

@@ -1,4 +1,4 @@
-/** What a check says of a bug, in the scope that the bug names. */
+/** Model-checks a seeded bug in the scope that the bug names. */
 import type { Bug } from "../../../../model-checker/raft/bugs/bug.ts";
 import { scopeOf } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";

@@ -1,4 +1,4 @@
-/** What a program that calls `check` gets. */
+/** The library function `check`. */
 import { describe, expect, it } from "vitest";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import type { CheckRequest } from "../../../../model-checker/raft/check/result.ts";

@@ -1,4 +1,4 @@
-/** Inputs on which a search could pass without having checked them, each beside its healthy twin. */
+/** Inputs on which a check could pass vacuously, each beside a valid variant. */
 import { describe, expect, test } from "vitest";
 import type { Event } from "../../../../kernel/index.ts";
 import {

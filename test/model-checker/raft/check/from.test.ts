@@ -1,4 +1,4 @@
-/** Explorations that start where a schedule ends. */
+/** Searches that start after a prefix. */
 import { describe, expect, test } from "vitest";
 import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
@@ -214,7 +214,7 @@ describe("an invalid schedule is refused at its line", () => {
 });
 
 describe("what is reported", () => {
-  test("what is reached is listed, and nothing is demanded", async () => {
+  test("what is reached is listed, and nothing is required", async () => {
     const result = await check({ bounds: least, from: prefixOf(ELECTION) });
     const sometimes = result.properties.filter(({ kind }) => kind === "sometimes");
     expect(sometimes).toContainEqual({
@@ -226,7 +226,7 @@ describe("what is reported", () => {
     expect(result.prefix).toBe(3);
   });
 
-  /** What a kernel in which a server votes twice answers to an exploration from `lines`. */
+  /** Model-checks a kernel that votes twice, from the prefix `lines`. */
   async function checkBug(bounds: Bounds, lines: readonly string[]): Promise<CheckResult> {
     const kernel = await kernelWith(bugNamed("vote-twice"));
     return check({ bounds, kernel, from: prefixOf(lines) });

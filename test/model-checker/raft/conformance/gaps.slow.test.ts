@@ -1,4 +1,6 @@
-/** What the specification permits and the kernel never does is known, by class, and explained. */
+/**
+ * Every step that the specification permits and the kernel never takes is in a documented class.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";

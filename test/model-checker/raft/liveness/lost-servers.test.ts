@@ -1,7 +1,6 @@
 /**
- * Some servers are lost permanently. Progress lets every server run again, so it cannot see a
- * leader that makes the cluster depend on a lost one. Here the others must do without: whatever a
- * leader accepts, it can commit.
+ * Permanent server loss. The progress check restarts every server, so it misses a leader that makes
+ * the cluster depend on a lost one. Here the survivors must commit whatever a leader accepts.
  */
 import { describe, expect, it } from "vitest";
 import { configurationOf, lastIndex, type ServerId } from "../../../../kernel/index.ts";

@@ -1,7 +1,6 @@
 /**
- * The oracle for Progress: every state that a search meets, every continuation from all of
- * them, every order of messages, and then backward from the goals until nothing is added. Worlds
- * are whole and known by their text.
+ * The oracle for Progress (AG EF): builds the whole graph of fault-free continuations, then
+ * computes backward reachability from the goals. States are stored whole, as text.
  */
 import { configurationOf, isMember } from "../../../../kernel/index.ts";
 import { recoveryBounds } from "../../../../model-checker/raft/liveness/recovery-protocol.ts";
@@ -41,7 +40,7 @@ const FAULTS_AND_REQUESTS: readonly Action["kind"][] = [
   "campaign",
 ];
 
-/** What the oracle found, in the terms of the engine's figures. */
+/** The oracle's result, in the same form as the engine's statistics. */
 export interface OracleAnswer {
   /** States when faults stop, and those with nothing left to do. */
   readonly demanded: number;
@@ -54,7 +53,7 @@ function keyOf({ processes, network }: World): string {
   return encode([processes, network.messages.map(encode).sort()]);
 }
 
-/** What becomes of messages in flight when faults stop. */
+/** The treatment of messages that are in flight when faults stop. */
 type InFlightPolicy = "is lost" | "arrives";
 
 /** `world` when its faults stop: everybody is up. */

@@ -1,4 +1,6 @@
-/** What clocks rule out, and that leases rest on it: with them reads are linearizable. */
+/**
+ * The clock assumption: the runs that it excludes, and that lease reads are linearizable under it.
+ */
 import { describe, expect, it, test } from "vitest";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
@@ -22,7 +24,7 @@ const lease: Bounds = {
   reads: 2,
   leaseReads: true,
 };
-/** What the README shows. */
+/** The bounds of the README's example. */
 const small: Bounds = { ...lease, messages: 2 };
 
 /** The world after these lines, and what was said of the first that was refused. */
@@ -91,7 +93,7 @@ describe("while a lease timer runs, no election timer that was started later fir
     expect(run({ ...bounds, clocks: "free" }, lines).refused).toBeNull();
   });
 
-  it("a new timer binds anew who hears of it", () => {
+  it("a new timer binds again who hears of it", () => {
     const again = [...leased, "lease-timeout n1", "read n1 r2"];
     expect(run(bounds, [...again, "minimum-timeout n2"]).refused).toBeNull();
     const heardAgain = [...again, "deliver n1 n2 heartbeat", "minimum-timeout n2"];

@@ -1,7 +1,6 @@
 /**
- * The world has no time; here it has. Servers whose clocks run at different rates set their timers
- * as the kernel asks, and messages take as long as they like. Whatever happens then must be
- * possible in the world: what it rules out, real clocks rule out too.
+ * The untimed model over-approximates real clocks. Here servers have timers on drifting clocks, and
+ * messages have arbitrary delays. Every such run must be a run of the untimed model.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-/** The rules of the cluster world: network, storage, budgets, and the schedule syntax. */
+/** The rules of the cluster model: network, storage, budgets, and the schedule syntax. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";

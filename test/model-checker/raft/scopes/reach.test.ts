@@ -1,4 +1,4 @@
-/** How a check tells its reach: witnesses, the end-to-end selection, and cut-off steps. */
+/** How a check reports its coverage: witnesses, the end-to-end selection, and cut-off steps. */
 import { describe, expect, test } from "vitest";
 import {
   type Bounds,

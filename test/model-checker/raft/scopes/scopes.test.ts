@@ -1,4 +1,4 @@
-/** What the scopes declare, taken together. The matrix tests show that they keep their word. */
+/** The declarations of all scopes. The matrix tests check them against real runs. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Bounds, meets, scopeNamed, scopes } from "../../../../model-checker/index.ts";
@@ -31,7 +31,7 @@ test("the README counts them", () => {
   expect(readme).toContain(`${inReach.length} of our ${harmful.length} seeded`);
 });
 
-test("every situation is demanded by a scope that CI runs", () => {
+test("every situation is required by a scope that CI runs", () => {
   const demanded = quick.flatMap(({ bounds, prefix, witnesses = [] }) => [
     ...witnesses,
     ...namesOf(sometimes.filter(({ needs }) => prefix === undefined && meets(bounds, needs))),

@@ -21,7 +21,7 @@ export interface GapClass {
 interface Batch {
   readonly prev: number;
   readonly size: number;
-  /** What the leader knows of the peer, in each of the kernel's states. */
+  /** The leader's progress for the peer, in each of the kernel states. */
   readonly peers: readonly Pick<Peer, "matchIndex" | "nextIndex">[];
   /** How many entries would fit. */
   readonly fitting: number;
@@ -53,7 +53,7 @@ const ofBatch =
     return batch !== null && fits(batch, gap);
   };
 
-/** What never arrives there, and would be ignored if it did. */
+/** Matches a message that never arrives in this state, and would be ignored if it did. */
 const refusedAs =
   (reason: IgnoreReason, ...kinds: readonly Message["kind"][]) =>
   ({ arrived, isDelivered, ignored }: Gap): boolean =>

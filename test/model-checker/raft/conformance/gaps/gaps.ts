@@ -1,7 +1,7 @@
 /**
  * The reverse of conformance: what the specification lets a server do in a state that the kernel
- * reaches, and the kernel never does there. States that the specification cannot tell apart are
- * one here. The kernel gets every event in every state, whatever the bounds leave of them.
+ * reaches, and the kernel never does there. States are grouped by the refinement mapping. The
+ * kernel gets every event in every state, even those that the bounds exclude.
  */
 import type { IgnoreReason, Message } from "../../../../../kernel/index.ts";
 import {
@@ -28,20 +28,20 @@ import {
 import { keyOf, type LocalSpecification, type LocalStep } from "./local-specification.ts";
 import type { Reached } from "./reached.ts";
 
-/** Something that the specification permits and the kernel never does. */
+/** A step that the specification permits and the kernel never takes. */
 export interface Gap {
   readonly bounds: Bounds;
   /** The action of the specification. */
   readonly action: string;
-  /** The kernel's states, one to the specification. */
+  /** The kernel states that map to this state of the specification. */
   readonly processes: readonly Process[];
   /** The message that arrives; null where the server acts by itself. */
   readonly arrived: Message | null;
-  /** Why the kernel ignores that message, once a state that does. */
+  /** The reasons for which the kernel ignores that message, one for each state that does. */
   readonly ignored: readonly IgnoreReason[];
   /** Whether it does arrive in that state. */
   readonly isDelivered: boolean;
-  /** What the step sends. */
+  /** The messages that the step sends. */
   readonly sent: readonly Value[];
   /** Whether the kernel sends the same in another state, but for the commit index. */
   readonly isSentElsewhere: boolean;
@@ -49,7 +49,7 @@ export interface Gap {
   readonly text: string;
 }
 
-/** Lets an event happen; a write completes as an event of its own. */
+/** Applies an event to a server; the completion of a write is a separate event. */
 export type Stepper = (process: Process, event: ServerEvent, bounds: Bounds) => ServerOutcome;
 
 /** The kernel. */
@@ -68,7 +68,7 @@ export function gapsOf(
   return new Comparison(reached, specification, step).gaps();
 }
 
-/** What is one to the specification: the kernel's states. */
+/** The kernel states that the refinement mapping sends to one state of the specification. */
 interface Group {
   readonly values: readonly Value[];
   readonly processes: Process[];
@@ -82,7 +82,7 @@ class Comparison {
   private readonly specification: LocalSpecification;
   private readonly step: Stepper;
   private readonly groups = new Map<string, Group>();
-  /** What the kernel sends of what is permitted at any time: in which state, and at all. */
+  /** Optional messages that the kernel does send: by state and message, and by content alone. */
   private readonly sends = new Set<string>();
   private readonly contents = new Set<string>();
   /** Which message arrives in which state. */
@@ -119,14 +119,15 @@ class Comparison {
     try {
       return this.specification.steps(state, arrived);
     } catch (error) {
-      // What cannot arrive there need not have a meaning there.
-      const isMeant = arrived === null || this.deliveries.has(this.deliveryKey(values, arrived));
-      if (isMeant || !(error instanceof TlaError)) throw error;
+      // The specification may be undefined for a message that cannot arrive in this state.
+      const isDeliverable =
+        arrived === null || this.deliveries.has(this.deliveryKey(values, arrived));
+      if (isDeliverable || !(error instanceof TlaError)) throw error;
       return [];
     }
   }
 
-  /** What the process may do by itself, were the bounds wider. */
+  /** The local events that the process would have under wider bounds. */
   private eventsOf(process: Process): readonly ServerEvent[] {
     const unbounded = { terms: Number.POSITIVE_INFINITY, crashes: 1, heartbeats: true };
     const possible = possibleEvents(realKernel, process, { ...this.bounds, ...unbounded }, null);
@@ -175,7 +176,7 @@ class Comparison {
     return keyOf(...values, this.specification.valueOf(message));
   }
 
-  /** A step of the kernel but for what it may send at any time. */
+  /** The key of a kernel step, without the messages that it may send at any time. */
   private outcomeKey({ process, sent }: ServerOutcome): string {
     const prescribed = sent.filter((message) => !isPermittedSend(message));
     const messages = prescribed.map((message) => this.specification.valueOf(message));

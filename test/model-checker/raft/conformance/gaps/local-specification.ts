@@ -1,4 +1,4 @@
-/** What `tla/Raft.tla` lets one server do while all others are down. */
+/** The steps of one server in `tla/Raft.tla`, while all others are down. */
 import { fileURLToPath } from "node:url";
 import { initialDurable, type Message, noConfiguration } from "../../../../../kernel/index.ts";
 import {

@@ -1,4 +1,4 @@
-/** What one server can be, and can be sent, within some bounds. */
+/** The reachable local states of one server, and the messages to it, within bounds. */
 import type { Message, ServerId } from "../../../../../kernel/index.ts";
 import { check } from "../../../../../model-checker/raft/check/check.ts";
 import type { Conformance } from "../../../../../model-checker/raft/conformance/contract.ts";
@@ -16,7 +16,7 @@ export interface Reached {
   readonly bounds: Bounds;
   /** Its states, those between an event and the completion of its write among them. */
   readonly processes: readonly Process[];
-  /** All that is addressed to it, in whatever state. */
+  /** All messages addressed to it, in any state. */
   readonly messages: readonly Message[];
   /** Which message it gets in which state. */
   readonly deliveries: readonly (readonly [Process, Message])[];
