@@ -49,8 +49,8 @@ class Naturals extends InfiniteSet {
     return typeof value === "number" ? value >= 0 : this.refuse(value);
   }
 
-  protected override compareInfinite(other: SetValue): number {
-    return other === INT ? -1 : super.compareInfinite(other);
+  protected override compareEndless(other: SetValue): number {
+    return other === INT ? -1 : super.compareEndless(other);
   }
 
   override show(): string {
@@ -63,8 +63,8 @@ class Integers extends InfiniteSet {
     return typeof value === "number" || this.refuse(value);
   }
 
-  protected override compareInfinite(other: SetValue): number {
-    return other === NAT ? 1 : super.compareInfinite(other);
+  protected override compareEndless(other: SetValue): number {
+    return other === NAT ? 1 : super.compareEndless(other);
   }
 
   override show(): string {
@@ -106,10 +106,10 @@ class Sequences extends InfiniteSet {
     return sequence.elements.every((element) => this.range.has(element));
   }
 
-  protected override compareInfinite(other: SetValue): number {
+  protected override compareEndless(other: SetValue): number {
     return other instanceof Sequences
       ? compare(this.range, other.range)
-      : super.compareInfinite(other);
+      : super.compareEndless(other);
   }
 
   override permute(permutation: Permutation): SetValue {

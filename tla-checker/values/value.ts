@@ -236,7 +236,7 @@ export abstract class SetValue extends ObjectValue {
     }
     if (this === other) return true;
     if (!other.enumerable || !this.enumerable) {
-      return this.compareInfinite(other) === 0;
+      return this.compareEndless(other) === 0;
     }
     return this.size === other.size && sameValues(this.elements(), other.elements());
   }
@@ -249,13 +249,13 @@ export abstract class SetValue extends ObjectValue {
       );
     }
     if (this === other) return 0;
-    if (!other.enumerable || !this.enumerable) return this.compareInfinite(other);
+    if (!other.enumerable || !this.enumerable) return this.compareEndless(other);
     const bySize = this.size - other.size;
     return bySize !== 0 ? bySize : compareValues(this.elements(), other.elements());
   }
 
   /** The order of two sets of which one is not enumerable; most are not comparable. */
-  protected compareInfinite(other: SetValue): number {
+  protected compareEndless(other: SetValue): number {
     throw new EvaluationError(
       `Attempted to compare the set ${this.show()} with the value:\n${other.show()}`,
     );
