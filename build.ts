@@ -6,6 +6,7 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync 
 import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
+import { BUILT_FROM, bundledHashes } from "./cli/verify/subject.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -38,8 +39,8 @@ function bundleCommand(): Promise<readonly string[]> {
     target: "node22",
     minifyWhitespace: true,
     minifySyntax: true,
-    // The page is prebuilt. z3-solver takes 35 MB, so it is an optional peer dependency.
-    external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver"],
+    // The page is prebuilt. z3-solver (35 MB) and fast-check are optional peer dependencies.
+    external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver", "fast-check"],
     metafile: true,
     logLevel: "warning",
   }).then(({ metafile }) => {
@@ -95,6 +96,7 @@ const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
 const names = [...(await bundleCommand()), ...parsers];
+writeFileSync(BUILT_FROM, JSON.stringify(bundledHashes()));
 const licences = names.map((name) => {
   const [file] = globSync(`node_modules/${name}/LICENSE*`);
   return `${name}\n\n${readFileSync(file ?? `node_modules/${name}/LICENSE`, "utf8")}`;

@@ -40,6 +40,13 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
     1: 'a property is violated, a "sometimes" property is unreached, or a certificate is rejected',
     3: `${LIMIT}, or --unbounded is inconclusive`,
   },
+  verify: {
+    ...INTERRUPTED,
+    0: "Verified: every part of the plan passed; with --shard: every part of the shard",
+    1: "a part failed",
+    2: "bad usage or input, or shards that --merge refuses",
+    3: "a part crashed, or was skipped, stopped or inconclusive; or --bug was not caught",
+  },
   replay: {
     0: "the trace replays exactly and violates nothing",
     1: "the trace replays exactly and shows its violation",

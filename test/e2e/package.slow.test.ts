@@ -93,7 +93,7 @@ describe("the package", () => {
     const sizes = files
       .filter((file) => file.isFile())
       .map((file) => readFileSync(join(file.parentPath, file.name)).length);
-    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_000_000);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(8_500_000);
   });
 
   it("runs the command, with the specification, seeded bugs and the TLA+ checker", () => {
@@ -112,6 +112,15 @@ describe("the package", () => {
     writeFileSync(join(project, "One.tla"), module.join("\n"));
     writeFileSync(join(project, "One.cfg"), "INIT Init\nNEXT Next");
     expect(run(project, command, "tla", "check", "One.tla")).toContain("all 1 reachable states");
+  });
+
+  it("verifies, and skips the parts whose optional packages are missing", () => {
+    const command = join(project, "node_modules/.bin/quorate");
+    const ids = ["proof/RaftCore", "specification/MCRaftSingle", "canaries/figure-8", "schedules"];
+    const args = ["verify", "--full", ...ids.flatMap((id) => ["--only", id])];
+    expect(() => run(project, command, ...args)).toThrow(
+      /Incomplete: .* 2 passed.*npm install z3-solver.*npm install fast-check/s,
+    );
   });
 
   it.each(["module", "commonjs"])("checks a protocol in a project of type %s", (type) => {

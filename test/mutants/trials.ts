@@ -8,12 +8,12 @@
  * away with all of them has to run.
  */
 import type { Durable } from "../../kernel/index.ts";
+import { attack } from "../../model-checker/raft/adversary/attack.ts";
 import { smallBounds } from "../../model-checker/raft/bugs/small-bounds.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { KERNEL_INVARIANTS } from "../../model-checker/raft/model/evaluate.ts";
 import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
-import { attack } from "../model-checker/raft/adversary/run.ts";
 import { checkImpossible } from "./impossible.ts";
 import { checkLongLogs } from "./long-logs.ts";
 import { checkMalformed, oneOfEachShape } from "./malformed.ts";

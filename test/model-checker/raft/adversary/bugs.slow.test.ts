@@ -1,8 +1,8 @@
 /** Random schedules find bugs of every kind. What they cannot find, exhaustive checks do. */
 import { expect, it } from "vitest";
+import { attack } from "../../../../model-checker/raft/adversary/attack.ts";
 import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
-import { attack } from "./run.ts";
 
 const RUNS = 20_000;
 

@@ -1,20 +1,12 @@
 /** The report of a failed adversarial run: a trace file, and the command that replays it. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { traceText, type Violation } from "../../../../model-checker/raft/adversary/attack.ts";
 import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
-import { formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
-import type { Violation } from "./run.ts";
+import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 
 const FOLDER = ".tmp";
-
-/** The text of a violation as a trace file; liveness is no property of a state. */
-export function traceText(violation: Violation): string {
-  const { property, detail } = violation;
-  const trace = traceOf(violation);
-  const about = detail === "" ? "" : `# ${property}: ${detail}\n`;
-  return formatTrace(property === LIVENESS ? { ...trace, property: null } : trace) + about;
-}
 
 /** Saves the schedule of `violation` and says how to run it again. */
 export function report(violation: Violation, name: string): string {

@@ -1,8 +1,8 @@
 /** Many adversarial schedules of real kernels, 3, 5 and 7 voters, far beyond the exhaustive bounds. */
 import { describe, expect, it } from "vitest";
+import { attack } from "../../../../model-checker/raft/adversary/attack.ts";
 import { sometimes } from "../../../../spec/index.ts";
 import { report } from "./report.ts";
-import { attack } from "./run.ts";
 
 const RUNS = 600;
 /** One seed for all: whether everything is reached must not be a matter of luck. */

@@ -3,9 +3,9 @@
  * them more.
  */
 import { expect, it } from "vitest";
+import { attack } from "../../../../model-checker/raft/adversary/attack.ts";
 import { SEED } from "../../../tools/seed.ts";
 import { report } from "./report.ts";
-import { attack } from "./run.ts";
 
 const RUNS = Number(process.env["QUORATE_RUNS"] ?? 50);
 

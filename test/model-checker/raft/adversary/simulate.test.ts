@@ -7,6 +7,7 @@ import {
   simulate,
   tacticNames,
 } from "../../../../model-checker/raft/adversary/adversary.ts";
+import { traceText } from "../../../../model-checker/raft/adversary/attack.ts";
 import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
 import { scheduleOf, violationAfter } from "../../../../model-checker/raft/adversary/simulate.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
@@ -15,7 +16,6 @@ import { initialWorld, perform } from "../../../../model-checker/raft/model/worl
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { parseTrace } from "../../../../model-checker/raft/trace/trace.ts";
 import { type Always, invariant } from "../../../../spec/index.ts";
-import { traceText } from "./report.ts";
 
 const UNBOUNDED = Number.POSITIVE_INFINITY;
 const wide: Bounds = {

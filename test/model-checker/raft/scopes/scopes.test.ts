@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { type Bounds, meets, scopeNamed, scopes } from "../../../../model-checker/index.ts";
 import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
 import { situations, sometimes } from "../../../../spec/index.ts";
-import { publishedRows, settingsOf } from "./matrix.ts";
+import { publishedRows, settingsOf } from "../../../tools/evidence.ts";
 
 const quick = scopes.filter(({ isLong }) => !isLong);
 const namesOf = (items: readonly { name: string }[]) => items.map(({ name }) => name);

@@ -1,30 +1,17 @@
 /**
  * Adversarial schedules: fast-check draws flat data, the adversary of the model checker turns it
- * into a run of real kernels far beyond the exhaustive bounds, and every step is evaluated. Used
- * by the test beside this file, and by whoever wants to attack another kernel.
+ * into a run of real kernels far beyond the exhaustive bounds, and every step is evaluated.
+ * fast-check is an optional peer dependency, so no package entry imports this file.
  */
 import fc from "fast-check";
-import {
-  CHOICE_RANGE,
-  type Plan,
-  simulate,
-  tacticNames,
-} from "../../../../model-checker/raft/adversary/adversary.ts";
-import { checkLiveness, LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
-import {
-  act,
-  type Simulation,
-  scheduleOf,
-  startSimulation,
-} from "../../../../model-checker/raft/adversary/simulate.ts";
-import {
-  type Bounds,
-  bootstrapConfiguration,
-  serverNames,
-} from "../../../../model-checker/raft/model/bounds.ts";
-import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
-import type { Action } from "../../../../model-checker/raft/model/world.ts";
-import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
+import { minimised } from "../../search/delta-debugging.ts";
+import { type Bounds, bootstrapConfiguration, serverNames } from "../model/bounds.ts";
+import { type Kernel, realKernel } from "../model/kernel.ts";
+import type { Action } from "../model/world.ts";
+import { formatTrace, traceOf } from "../trace/trace.ts";
+import { CHOICE_RANGE, type Plan, simulate, tacticNames } from "./adversary.ts";
+import { checkLiveness, LIVENESS } from "./liveness.ts";
+import { act, type Simulation, scheduleOf, startSimulation } from "./simulate.ts";
 
 /** The kernel under test, and the size of the adversarial run. */
 export interface AttackOptions {
@@ -225,7 +212,7 @@ export function attack(options: AttackOptions): Attack {
     return false;
   };
   const property = fc.property(planArbitrary(options), passes);
-  // By batches, so that time limits new runs only: a failure that was found in time is still shrunk.
+  // By batches, so that time limits new runs only: a failure found in time is still shrunk.
   const { seconds: limit = UNBOUNDED } = options;
   for (let batch = 0; failure === null && runs < options.runs && elapsed() < limit; batch++) {
     const numRuns = Math.min(BATCH, options.runs - runs);
@@ -263,4 +250,12 @@ function shortened({ plan, run }: Failure, kernel: Kernel, seconds: number): Vio
     schedule: scheduleOf(bounds, actions, kernel),
     bounds,
   };
+}
+
+/** The text of a violation as a trace file; liveness is no property of a state. */
+export function traceText(violation: Violation & { readonly bug?: string }): string {
+  const { property, detail } = violation;
+  const trace = traceOf(violation);
+  const about = detail === "" ? "" : `# ${property}: ${detail}\n`;
+  return formatTrace(property === LIVENESS ? { ...trace, property: null } : trace) + about;
 }

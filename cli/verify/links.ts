@@ -1,0 +1,99 @@
+/** The chain of evidence: what each link shows, how far, and what it rests on. */
+
+export interface Link {
+  readonly title: string;
+  readonly shows: string;
+  readonly limits: string;
+  readonly assumptions: readonly string[];
+  /** Whether `--bug` changes what its parts check. */
+  readonly hasBug: boolean;
+  /** The page that explains it, from the folder of the package. */
+  readonly page: string;
+}
+
+const TLA_CHECKER = "Our TLA+ checker evaluates the modules as TLC would.";
+const FINGERPRINTS = "No two states share a 64-bit fingerprint.";
+const MODEL = "The model of a cluster and the properties of spec/ say what is meant.";
+const SYMMETRY = "The kernel and the properties treat interchangeable servers alike.";
+
+export const LINKS = {
+  proof: {
+    title: "Proof",
+    shows: "An inductive invariant implies the safety of RaftCore.tla, with membership changes.",
+    limits: "Any number of servers, terms and entries. No reads, leases or liveness.",
+    assumptions: [],
+    hasBug: false,
+    page: "docs/proof.md",
+  },
+  refinement: {
+    title: "Refinement of the core",
+    shows: "Raft.tla refines the proved core.",
+    limits: "Bounded instances with witnesses, and random walks. Not proved.",
+    assumptions: [TLA_CHECKER, FINGERPRINTS],
+    hasBug: false,
+    page: "tla/README.md#refinement-of-the-core",
+  },
+  specification: {
+    title: "Specification",
+    shows:
+      "Raft.tla keeps its invariants, and some instances check that it refines one growing log.",
+    limits: "Small clusters. The counts of states must equal those recorded from TLC.",
+    assumptions: [TLA_CHECKER, FINGERPRINTS],
+    hasBug: false,
+    page: "tla/README.md",
+  },
+  scopes: {
+    title: "Model checking and conformance",
+    shows: "No property fails in a cluster of real kernels, and Raft.tla permits every step.",
+    limits: "Every state within the bounds of a scope. Conformance only where a claim names it.",
+    assumptions: [MODEL, SYMMETRY, FINGERPRINTS],
+    hasBug: true,
+    page: "docs/evidence.md#what-each-scope-reaches-and-catches",
+  },
+  canaries: {
+    title: "Canaries",
+    shows: "The bounds of a scope are wide enough to catch seeded bugs by their harm to clients.",
+    limits: "Known bugs, around which the scopes were designed.",
+    assumptions: [],
+    hasBug: false,
+    page: "docs/seeded-bugs.md",
+  },
+  unbounded: {
+    title: "Abstract interpretation",
+    shows:
+      "Safety for any number of messages, with a certificate that a separate verifier accepts.",
+    limits: "Servers, terms, logs and requests stay bounded. No liveness.",
+    assumptions: [MODEL, SYMMETRY],
+    hasBug: true,
+    page: "docs/unbounded.md",
+  },
+  "second-count": {
+    title: "Second count",
+    shows: "An independent search counts as many states as the engine, and finds no violation.",
+    limits: "Without conformance. It shares the model and the properties with the engine.",
+    assumptions: [MODEL, SYMMETRY],
+    hasBug: true,
+    page: "docs/verify.md#the-second-count",
+  },
+  schedules: {
+    title: "Random schedules",
+    shows: "The properties hold with 3, 5 and 7 voters, which recover once faults stop.",
+    limits: "Samples: they find bugs and prove nothing. No conformance, no proposals in batches.",
+    assumptions: [MODEL],
+    hasBug: true,
+    page: "model-checker/README.md",
+  },
+} as const satisfies Readonly<Record<string, Link>>;
+
+export type LinkName = keyof typeof LINKS;
+
+/** What no plan shows. */
+export const NOT_COVERED: readonly string[] = [
+  "Anything beyond the bounds of a claim. Only the core is proved for clusters of any size.",
+  "Liveness, but for possible progress where a claim names it, and recovery in random schedules.",
+  "The host: disk, network, timers and the service. The checks assume that it keeps the order of " +
+    "the kernel's effects. Simulation, fault injection and mutation testing are separate commands.",
+  "Byzantine servers, forged messages, and disks that lose or corrupt fsynced data.",
+  "Lease reads under unbounded clock drift.",
+  "Bugs in the tools: the checkers, the SMT solver, the compilers and Node.",
+];

@@ -1,0 +1,35 @@
+/**
+ * The parts of the quick plan, with about the CPU seconds that each takes. It has every link of the
+ * chain, and a small scope on each feature of the kernel.
+ */
+export const QUICK_PLAN: Readonly<Record<string, number>> = {
+  "proof/RaftCore": 85,
+  "proof/MCRaftCoreRun": 5,
+  "proof/MCRaftNear": 5,
+  "refinement/RaftImplementsCoreFigure8": 30,
+  "refinement/RaftWalksMembership": 30,
+  "specification/MCRaftTiny": 15,
+  "scope/default": 45,
+  "canaries/default": 25,
+  "scope/figure-8": 20,
+  "canaries/figure-8": 10,
+  "scope/durability-votes": 10,
+  "canaries/durability-votes": 5,
+  "scope/transfer-late": 10,
+  "canaries/transfer-late": 5,
+  "scope/sessions-expiry": 20,
+  "canaries/sessions-expiry": 15,
+  "scope/snapshot-late": 20,
+  "canaries/snapshot-late": 5,
+  "scope/reads-resent": 15,
+  "canaries/reads-resent": 5,
+  "scope/lease-higher-term": 30,
+  "canaries/lease-higher-term": 5,
+  "scope/membership-replace": 25,
+  "canaries/membership-replace": 10,
+  "unbounded/default": 50,
+  "second-count/default": 50,
+  "schedules/3-voters-50-runs": 10,
+  "schedules/5-voters-50-runs": 10,
+  "schedules/7-voters-50-runs": 15,
+};

@@ -1,0 +1,169 @@
+/** Runs a plan, a shard of it, or a merge: progress, the files, the report and the exit code. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir, totalmem } from "node:os";
+import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { makeDirectory } from "../../shell/storage/files.ts";
+import { EXIT, UsageError } from "../common/exit-codes.ts";
+import { onInterruption } from "../common/interrupt.ts";
+import { duration } from "../common/progress.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
+import { canRewrite, rewrite } from "../common/terminal.ts";
+import { assertWritable, writeUserFile } from "../common/user-files.ts";
+import { reportPage } from "./html-report.ts";
+import type { Part } from "./part.ts";
+import { costOf, type Plan, partsOfShard, type Shard } from "./plan.ts";
+import { EXIT_CODES, type Report, reportOf, tallyOf, worstOf } from "./report.ts";
+import { type RunOptions, runParts } from "./run-parts.ts";
+import { currentEnvironment, type Run, readShards, SHARD_FORMAT, shardText } from "./shards.ts";
+import { currentSubject } from "./subject.ts";
+import { partLine, reportLines } from "./text-report.ts";
+
+export const DEFAULT_FOLDER = "quorate-report";
+const REPORT_FILES = ["report.json", "report.html"];
+/** The memory that the largest part of a plan needs. */
+const BYTES_PER_JOB = { quick: 2 * 2 ** 30, full: 6 * 2 ** 30 };
+
+export interface Settings extends OutputSettings {
+  readonly out: string | undefined;
+  readonly jobs: number | undefined;
+  readonly maxSeconds: number | undefined;
+}
+
+/** Removes the files of an earlier run, which would pass for those of one that fails. */
+function prepared(folder: string, names: readonly string[]): readonly string[] {
+  const files = names.map((name) => join(folder, name));
+  try {
+    makeDirectory(folder);
+    for (const file of files) rmSync(file, { force: true });
+  } catch (error) {
+    throw new UsageError(`cannot write to ${folder}: ${(error as Error).message}`);
+  }
+  for (const file of files) assertWritable(file);
+  return files;
+}
+
+/** A line on standard error for each part that ends. A terminal also shows those that run. */
+function progressOf(total: number, quiet: boolean): Pick<RunOptions, "onStart" | "onFinish"> {
+  const running = new Set<string>();
+  const isRewritten = !quiet && canRewrite();
+  const started = performance.now();
+  let done = 0;
+  const showRunning = (): void => {
+    if (isRewritten) rewrite(running.size === 0 ? "" : `running ${[...running].join(", ")}`);
+  };
+  return {
+    onStart({ id }) {
+      running.add(id);
+      showRunning();
+    },
+    onFinish({ id, result }) {
+      running.delete(id);
+      if (isRewritten) rewrite("");
+      const elapsed = duration((performance.now() - started) / 1000);
+      if (!quiet) process.stderr.write(`... ${++done}/${total}  ${elapsed}  ${id}: ${result}\n`);
+      showRunning();
+    },
+  };
+}
+
+/** Runs the parts of `shard`. `signalCode` is the exit code of a signal that cut them short. */
+async function runOf(
+  plan: Plan,
+  shard: Shard,
+  folder: string,
+  { jobs, maxSeconds, quiet }: Settings,
+): Promise<{ readonly run: Run; readonly signalCode: number | null }> {
+  const subject = currentSubject();
+  const parts = partsOfShard(plan, shard);
+  const fit = Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_JOB[plan.plan]));
+  // A bug can make a state space infinite.
+  const usualLimit = (part: Part): number =>
+    plan.bug === null ? Number.POSITIVE_INFINITY : 120 + 5 * costOf(part);
+  const started = new Date();
+  const { signal, exitCode, dispose } = onInterruption();
+  if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
+  const finished = await runParts(parts, {
+    jobs: jobs ?? Math.max(1, fit),
+    folder,
+    maxSecondsOf: (part) => maxSeconds ?? usualLimit(part),
+    signal,
+    ...progressOf(parts.length, quiet),
+  }).finally(dispose);
+  if (!isDeepStrictEqual(currentSubject(), subject)) {
+    throw new UsageError("the files of the package changed while they were checked: run it again");
+  }
+  const run: Run = {
+    format: SHARD_FORMAT,
+    ...subject,
+    plan: plan.plan,
+    bug: plan.bug?.name ?? null,
+    only: plan.only,
+    ...shard,
+    started: started.toISOString().replace(/\.\d+/, ""),
+    seconds: (Date.now() - started.getTime()) / 1000,
+    environment: currentEnvironment(),
+    parts: finished,
+  };
+  return { run, signalCode: exitCode() };
+}
+
+function publish(report: Report, files: readonly string[], settings: Settings): void {
+  const [json, page] = files;
+  if (json !== undefined) writeUserFile(json, `${JSON.stringify(report, null, 2)}\n`);
+  if (page !== undefined) writeUserFile(page, reportPage(report));
+  const saved = page === undefined ? "To save a report, add --out DIR." : `Saved ${page}, ${json}`;
+  process.exitCode = EXIT_CODES[report.verdict];
+  printReport(settings, {
+    data: () => report,
+    verdict: report.summary,
+    lines: (paint) => [...reportLines(report, paint), saved],
+  });
+}
+
+/** A selection saves nothing unless asked to: it would replace the report that it repeats. */
+export async function runPlan(plan: Plan, settings: Settings): Promise<void> {
+  const out = settings.out ?? (plan.only.length === 0 ? DEFAULT_FOLDER : null);
+  const files = out === null ? [] : prepared(out, REPORT_FILES);
+  const folder = out ?? mkdtempSync(join(tmpdir(), "quorate-verify-"));
+  try {
+    const { run, signalCode } = await runOf(plan, { index: 1, count: 1 }, folder, settings);
+    publish(reportOf(plan, { version: run.version, hashes: run.hashes }, [run]), files, settings);
+    if (signalCode !== null) process.exitCode = signalCode;
+  } finally {
+    if (out === null) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+export async function runShard(plan: Plan, shard: Shard, settings: Settings): Promise<void> {
+  const { index, count } = shard;
+  const { out = DEFAULT_FOLDER } = settings;
+  const [file] = prepared(out, [`shard-${index}-of-${count}.json`]) as [string];
+  const { run, signalCode } = await runOf(plan, shard, out, settings);
+  const text = shardText(run);
+  writeUserFile(file, text);
+  const problems = run.parts.filter(({ result }) => result !== "passed");
+  const code = worstOf(problems) === "failed" ? EXIT.violated : EXIT.limit;
+  process.exitCode = signalCode ?? (problems.length === 0 ? EXIT.ok : code);
+  const verdict = `Shard ${index}/${count}: ${tallyOf(run.parts) || "no parts"}`;
+  printReport(settings, {
+    data: () => JSON.parse(text),
+    verdict,
+    lines: () => [
+      verdict,
+      ...problems.map((part) => `  ${partLine(part)}`),
+      `Saved ${file}. Only --merge of all shards gives a verdict.`,
+    ],
+  });
+}
+
+export function runMerge(shardFiles: readonly [string, ...string[]], settings: Settings): void {
+  const { out = DEFAULT_FOLDER } = settings;
+  const reports = REPORT_FILES.map((name) => resolve(out, name));
+  const report = shardFiles.find((file) => reports.includes(resolve(file)));
+  if (report !== undefined) throw new UsageError(`${report} is the report, and not a shard`);
+  const files = prepared(out, REPORT_FILES);
+  const subject = currentSubject();
+  const { plan, runs } = readShards(shardFiles, subject);
+  publish(reportOf(plan, subject, runs), files, settings);
+}

@@ -1,0 +1,47 @@
+/** The part that takes random schedules of clusters too large to search. */
+import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import { counted } from "../../text/format.ts";
+import { grouped } from "../common/progress.ts";
+import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
+
+const SEED = 20140522;
+const TACTICS = 150;
+/** Runs that never get this far test little. */
+const WITNESSES = ["leader elected", "command committed", "conflicting suffix truncated"];
+
+export function schedulesPart(voters: number, runs: number, bug: Bug | null): Part {
+  const claim: Claim = {
+    id: `schedules/${voters}-voters-${runs}-runs`,
+    link: "schedules",
+    claim:
+      `No property fails in random schedules of ${voters} voters, ` +
+      "and the cluster recovers once faults stop.",
+    bounds: [
+      `${counted(runs, "run")} of at most ${TACTICS} actions or tactics, from seed ${SEED}`,
+      `${voters} voters at first, perhaps a learner and a server that joins`,
+      "unlimited terms, logs and messages; each run draws its faults and settings",
+    ],
+    assumptions: [],
+    details: [],
+  };
+  return { ...computed(claim, bug, () => sample(voters, runs, bug)), needs: "fast-check" };
+}
+
+async function sample(voters: number, runs: number, bug: Bug | null): Promise<Outcome> {
+  const { attack, traceText } = await import("../../model-checker/raft/adversary/attack.ts");
+  const { kernelFor } = await import("../check/seeded-bugs.ts");
+  const kernel = await kernelFor(bug?.name);
+  const found = attack({ kernel, runs, seed: SEED, servers: [voters], tactics: TACTICS });
+  const { violation, steps, reached } = found;
+  const figures = { runs: found.runs, steps };
+  if (violation !== null) {
+    const length = counted(violation.schedule.length, "action");
+    const output = traceText(bug === null ? violation : { ...violation, bug: bug.name });
+    return outcome("failed", `Violated: ${violation.property}, by ${length}.`, { figures, output });
+  }
+  const more = { findings: { Reached: [...reached].sort() }, figures };
+  const clean = `No violation in ${counted(found.runs, "run")} of ${grouped(steps)} steps in all`;
+  const missed = WITNESSES.filter((name) => !reached.has(name));
+  if (missed.length === 0) return outcome("passed", `${clean}.`, more);
+  return outcome("failed", `${clean}, but this never happened: ${missed.join(", ")}.`, more);
+}

@@ -1,0 +1,37 @@
+/** The report for a terminal: a line for each link, and for each part that did not pass. */
+import { counted } from "../../text/format.ts";
+import { paintVerdict } from "../common/report.ts";
+import { tableLines } from "../common/table.ts";
+import type { Paint } from "../common/terminal.ts";
+import { EXIT_CODES, type Report, tallyOf } from "./report.ts";
+import type { Finished } from "./run-parts.ts";
+
+export function partLine({ id, result, summary }: Finished): string {
+  return `${result.padEnd(7)}  ${id}: ${summary}`;
+}
+
+export function reportLines(report: Report, paint: Paint): readonly string[] {
+  const { bug, links, parts, leftOut, summary, verdict } = report;
+  const rows = links.map(({ name, title }) => {
+    const more = leftOut.filter(({ link }) => link === name).length;
+    const tally = tallyOf(parts.filter(({ link }) => link === name));
+    return [title, tally, more === 0 ? "" : `${more} more with --full`];
+  });
+  // A selection is there to see its parts.
+  const ran = parts.filter(({ shard }) => shard !== null);
+  const shown = ran.filter(({ result }) => result !== "passed" || ran.length < parts.length);
+  const partLines = shown.flatMap((part) => [
+    `  ${partLine(part)}`,
+    ...(part.result === "crashed" && part.output !== null ? [part.output.trimEnd()] : []),
+  ]);
+  return [
+    ...(bug === null ? [] : [`The kernel has the bug ${bug.name}: ${bug.about}.`, ""]),
+    paintVerdict(summary, EXIT_CODES[verdict], paint),
+    "",
+    ...tableLines(rows, { words: 3, isIndented: true }),
+    ...(shown.length === 0 ? [] : ["", ...partLines]),
+    ...(leftOut.length === 0
+      ? []
+      : ["", `This plan leaves out ${counted(leftOut.length, "part")}, which --full runs.`]),
+  ];
+}

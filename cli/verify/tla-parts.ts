@@ -1,0 +1,178 @@
+/** The parts about the TLA+ modules. Each is a run of `quorate tla`. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { counted } from "../../text/format.ts";
+import { grouped, statesText } from "../common/progress.ts";
+import { type Claim, commandOf, type Outcome, outcome, type Part, resultOf } from "./part.ts";
+import { ROOT } from "./subject.ts";
+
+const WALKS = { seed: 1, walks: 20, depth: 600 };
+
+const read = (file: string): string => readFileSync(join(ROOT, "tla", file), "utf8");
+
+/** The arguments as a process gets them, wherever it runs. */
+function located(args: readonly string[]): readonly string[] {
+  const paths = args.map((word) => (word.startsWith("tla/") ? join(ROOT, word) : word));
+  return [...paths, "--json", "--quiet"];
+}
+
+/** What `tla prove --json` prints. */
+interface Proved {
+  readonly verdict: string;
+  readonly solver: string;
+  readonly count: number;
+  readonly invariants: readonly string[];
+  readonly conditions: readonly { verdict: string; action: string; goal: string }[];
+  readonly premises: readonly { verdict: string; name: string }[];
+  readonly assumptions: readonly string[];
+  readonly counterexample: object | null;
+}
+
+function proofPart(): Part {
+  const args = ["tla", "prove", "tla/RaftCore.tla"];
+  return {
+    id: "proof/RaftCore",
+    link: "proof",
+    claim:
+      "RaftCore.tla has an inductive invariant that implies Election Safety, Log Matching, " +
+      "Leader Completeness and State Machine Safety.",
+    bounds: ["none: any number of servers, terms, entries and membership changes"],
+    assumptions: ["The ASSUMEs of RaftCore.tla hold, and the translation and Z3 are right."],
+    details: [commandOf(args)],
+    needs: "z3-solver",
+    async run({ quorate }) {
+      const { code, data } = await quorate<Proved>(located(args));
+      const { count, conditions, premises, solver, counterexample } = data;
+      const open = conditions.filter(({ verdict }) => verdict !== "proved");
+      const proved = conditions.length - open.length;
+      const isProved = data.verdict === "proved" && count > 0 && proved === count;
+      const summary = `${solver} proved ${proved} of ${counted(count, "verification condition")}.`;
+      return outcome(resultOf(code, isProved), summary, {
+        findings: {
+          "Rests on": data.assumptions,
+          "Not proved": open.map(({ action, goal, verdict }) => `${action}: ${goal} (${verdict})`),
+          "Vacuity checks": premises.map(({ name, verdict }) => `${name} (${verdict})`),
+        },
+        output: counterexample && JSON.stringify(counterexample, null, 2),
+        figures: { conditions: count, proved },
+      });
+    },
+  };
+}
+
+/** What `tla check --json` prints. With `--simulate` it has `walks` and `steps`. */
+interface Checked {
+  readonly verdict: string;
+  readonly stoppedBy: string | null;
+  readonly distinct: number;
+  readonly walks?: number;
+  readonly steps: number;
+  readonly gaps?: readonly string[];
+  readonly leftOut: readonly string[];
+  readonly witnesses: readonly { name: string; reached: boolean }[];
+  readonly properties: readonly { name: string; result: string }[];
+  readonly violation: { kind: string; name: string } | null;
+  readonly trace: readonly { action: string | null }[] | null;
+}
+
+interface Instance extends Pick<Claim, "link" | "claim"> {
+  readonly module: string;
+  /** The name of the configuration, without `.cfg`. */
+  readonly config: string;
+  readonly isSimulated?: boolean;
+  /** The distinct states that TLC counted. */
+  readonly expected?: number;
+}
+
+function instancePart(instance: Instance): Part {
+  const { link, claim, module, config, isSimulated } = instance;
+  const walks = Object.entries(WALKS).flatMap(([flag, value]) => [`--${flag}`, `${value}`]);
+  const args = [
+    ...["tla", "check", `tla/${module}.tla`, "--config", `tla/${config}.cfg`],
+    ...(isSimulated ? ["--simulate", ...walks] : []),
+  ];
+  const sample = `${WALKS.walks} walks of at most ${WALKS.depth} states, from seed ${WALKS.seed}`;
+  return {
+    id: `${link}/${config}`,
+    link,
+    claim,
+    bounds: [...(isSimulated ? [sample] : []), ...boundsOf(read(`${config}.cfg`))],
+    assumptions: [],
+    details: [commandOf(args)],
+    async run({ quorate }) {
+      const { code, data } = await quorate<Checked>(located(args));
+      const problem = problemOf(data, instance);
+      const isFinished = data.verdict === (isSimulated ? "simulated" : "exhausted");
+      const where = isSimulated
+        ? `${counted(data.walks ?? 0, "random walk")} of ${grouped(data.steps)} steps in all`
+        : `all ${statesText(data.distinct)}`;
+      const tlc = instance.expected === undefined ? "" : ", as many as TLC counted";
+      const summary = problem ?? `No violation in ${where}${tlc}.`;
+      return outcome(resultOf(code, isFinished && problem === null), summary, detailsOf(data));
+    },
+  };
+}
+
+function problemOf(data: Checked, { expected }: Instance): string | null {
+  const { violation, stoppedBy, gaps = [], leftOut, distinct } = data;
+  if (violation?.kind === "witness") return `Not reached: witness ${violation.name}.`;
+  if (violation !== null) return `Violated: ${violation.kind} ${violation.name}.`;
+  if (stoppedBy !== null) return `Stopped at a limit (${stoppedBy}).`;
+  if (gaps.length + leftOut.length > 0) return `Not checked: ${[...gaps, ...leftOut].join("; ")}.`;
+  if (expected === undefined || distinct === expected) return null;
+  return `Counted ${statesText(distinct)}, but TLC counted ${grouped(expected)}.`;
+}
+
+function detailsOf(data: Checked): Partial<Outcome> {
+  const { properties, witnesses, trace, distinct, walks, steps } = data;
+  return {
+    findings: {
+      Properties: properties.map(({ name }) => name),
+      Reached: witnesses.filter(({ reached }) => reached).map(({ name }) => name),
+    },
+    output: trace?.map(({ action }) => action ?? "Init").join("\n") || null,
+    figures: walks === undefined ? { states: distinct } : { walks, steps },
+  };
+}
+
+/** The sections of a configuration that say which behaviours are searched, one a line. */
+function boundsOf(config: string): readonly string[] {
+  const sections = config.replace(/\\\*.*\n/g, "").split(/\n(?=\S)/);
+  return sections
+    .filter((section) => !/^(INVARIANT|PROPERT|_POSSIBLE|CHECK_DEADLOCK)/.test(section))
+    .map((section) => section.trim().replace(/\n\s*/, " ").replace(/\n\s*/g, "; "));
+}
+
+/** The first comment of a configuration, without its remarks on how to run it. */
+function aboutOf(config: string): string {
+  const [comment = ""] = /^(?:\\\* .*\n)+/.exec(read(`${config}.cfg`)) ?? [];
+  const [about = ""] = comment.split(/^\\\* (?:TLC|Too large)/m);
+  return about.replace(/\\\* /g, "").replace(/\n/g, " ").trim();
+}
+
+function configsOf(module: string): readonly string[] {
+  const files = readdirSync(join(ROOT, "tla")).filter((name) => name.startsWith(module));
+  return files.flatMap((name) => /^(.*)\.cfg$/.exec(name)?.[1] ?? []).sort();
+}
+
+/** The proof, the instances that test it, the refinement, and the instances of `Raft.tla`. */
+export function tlaParts(): readonly Part[] {
+  const counts: readonly { config: string; distinct: number }[] = JSON.parse(read("counts.json"));
+  const ofProof = Object.entries({
+    MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
+    MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
+    MCRaftNear: "The configurations of Raft.tla meet the assumptions of the proof.",
+  }).map(([config, claim]): Instance => ({ link: "proof", claim, module: config, config }));
+  const ofRefinement = ["RaftImplementsCore", "RaftWalks"].flatMap((module) =>
+    configsOf(module).map((config): Instance => {
+      const claim = `Raft.tla refines the core in this instance. ${aboutOf(config)}`;
+      return { link: "refinement", claim, module, config, isSimulated: module === "RaftWalks" };
+    }),
+  );
+  const ofSpecification = counts.map(({ config: file, distinct: expected }): Instance => {
+    const config = file.replace(/\.cfg$/, "");
+    const claim = `Raft.tla keeps the properties of this instance. ${aboutOf(config)}`;
+    return { link: "specification", claim, module: "MCRaft", config, expected };
+  });
+  return [proofPart(), ...[...ofProof, ...ofRefinement, ...ofSpecification].map(instancePart)];
+}

@@ -1,0 +1,81 @@
+/** `quorate verify` as real processes, on selections of its parts. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { expect, it } from "vitest";
+import type { Report } from "../../../cli/verify/report.ts";
+import { hasChromium, launchChromium } from "../../tools/chromium.ts";
+import { file, moduleOf, quorate, quorateProcess } from "../run.ts";
+
+const only = (...ids: readonly string[]) => ids.flatMap((id) => ["--only", id]);
+const reportIn = (out: string): Report =>
+  JSON.parse(readFileSync(join(out, "report.json"), "utf8"));
+const ranIn = (out: string) => reportIn(out).parts.filter(({ shard }) => shard !== null);
+
+it("merges the shards of two processes, and a selection is not verified", async () => {
+  const out = file("shards");
+  const plan = ["--full", ...only("specification/MCRaftSingle", "unbounded/four-voters")];
+  for (const shard of ["1/2", "2/2"]) {
+    const ran = await quorateProcess([
+      "verify",
+      ...plan,
+      "--shard",
+      shard,
+      "--out",
+      out,
+      "--quiet",
+    ]);
+    expect(ran).toEqual({ code: 0, stdout: `Shard ${shard}: 1 passed\n`, stderr: "" });
+  }
+  const shards = [1, 2].map((index) => join(out, `shard-${index}-of-2.json`));
+  const { code, stdout } = await quorate(["verify", "--merge", ...shards, "--out", out]);
+  expect([code, stdout]).toEqual([3, expect.stringMatching(/^Incomplete: .* skipped, 2 passed/)]);
+  expect(ranIn(out)).toMatchObject([
+    { shard: 1, result: "passed", figures: { states: 255 } },
+    { shard: 2, result: "passed", summary: expect.stringContaining("The verifier accepts") },
+  ]);
+  expect(existsSync(join(out, "certificate-four-voters.json"))).toBe(true);
+});
+
+it("fails with a seeded bug, with counterexamples that replay, on a page that fits a phone", async () => {
+  const out = file("bug");
+  const parts = only("seeded-bug", "schedules/3-voters-50-runs");
+  const ran = await quorateProcess(["verify", "--bug", "vote-twice", ...parts, "--out", out]);
+  expect([ran.code, ran.stdout]).toEqual([1, expect.stringMatching(/Failed: .* 2 failed/)]);
+  for (const { output } of ranIn(out)) {
+    expect((await quorate(["replay", file("bug.trace", output!), "--quiet"])).code).toBe(1);
+  }
+  if (!hasChromium) return;
+  const browser = await launchChromium();
+  try {
+    const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
+    const requests: string[] = [];
+    page.on("request", (request) => requests.push(request.url()));
+    await page.goto(pathToFileURL(join(out, "report.html")).href);
+    await page.evaluate('for (const it of document.querySelectorAll("details")) it.open = true');
+    expect(await page.textContent("h1")).toMatch(/^Failed/);
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
+    expect(requests).toHaveLength(1);
+  } finally {
+    await browser.close();
+  }
+});
+
+/** Runs `code` in the process of a part, in place of its work. */
+const inPart = (code: string) => ({
+  preload: moduleOf(`if (process.argv.includes("--compute")) { ${code} }`),
+});
+const FOR_EVER = "await new Promise(() => setInterval(() => {}, 1000))";
+
+it.each([
+  ["is killed", 'process.kill(process.pid, "SIGKILL")', [], "crashed", 3],
+  ["exits with 0 and no outcome", "process.exit(0)", [], "crashed", 3],
+  ["prints other JSON", 'console.log("{}"); process.exit(0)', [], "crashed", 3],
+  ["takes too long", FOR_EVER, ["--max-seconds", "0.1"], "stopped", 3],
+  ["is interrupted", `process.kill(process.ppid, "SIGINT"); ${FOR_EVER}`, [], "stopped", 130],
+])("a part that %s has not passed", async (name, code, flags, result, exitCode) => {
+  const out = file(name);
+  const args = ["verify", ...only("scope/default"), "--out", out, ...flags];
+  expect((await quorateProcess(args, inPart(code))).code).toBe(exitCode);
+  expect([reportIn(out).verdict, ranIn(out)]).toMatchObject(["incomplete", [{ result }]]);
+});

@@ -1,0 +1,98 @@
+/**
+ * The tables of `docs/evidence.md`, from the JSON of `quorate verify`. To renew them:
+ * `node test/tools/evidence.ts quorate-report/report.json`.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import type { Report, ReportedPart } from "../../cli/verify/report.ts";
+import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
+import { scopeBounds } from "../../cli/verify/scope-parts.ts";
+import { bundledHashes } from "../../cli/verify/subject.ts";
+import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
+import { shipped } from "../../model-checker/raft/model/scopes/scope.ts";
+
+export const PAGE = new URL("../../docs/evidence.md", import.meta.url);
+
+const line = (cells: readonly (string | number)[]) => `| ${cells.join(" | ")} |`;
+const table = (head: readonly string[], rows: readonly string[]) =>
+  `\n${[line(head), line(head.map(() => "---")), ...rows].join("\n")}\n\n`;
+const between = (name: string) =>
+  new RegExp(`(?<=<!-- ${name} -->\\n)[\\s\\S]*(?=<!-- end of ${name} -->)`);
+
+/** The rows of the matrix, by the names of their scopes. */
+export function publishedRows(page = readFileSync(PAGE, "utf8")) {
+  const [matrix = ""] = between("matrix").exec(page) ?? [];
+  return new Map([...matrix.matchAll(/^\| `([\w-]+)`.*$/gm)].map(([row, name]) => [name, row]));
+}
+
+/** How the kernel's settings in `bounds` differ from its defaults. */
+export function settingsOf({ preVote, checkQuorum, window, batch }: Bounds) {
+  const off = preVote ? "no CheckQuorum" : checkQuorum ? "no PreVote" : "basic";
+  const differences = [
+    !(preVote && checkQuorum) && off,
+    window !== shipped.window && `window ${window}`,
+    batch !== shipped.batch && `batch ${batch}`,
+  ];
+  return differences.filter(Boolean).join(", ") || "shipped";
+}
+
+/** Null unless the report has the scope and its canaries, and both passed in today's bounds. */
+export function matrixRow({ parts }: Report, scope: Scope) {
+  const { name, bounds, prefix, isLong } = scope;
+  const isCurrent = (it: ReportedPart) => isDeepStrictEqual(it.bounds, scopeBounds(scope));
+  const [search, canaries] = [`scope/${name}`, `canaries/${name}`].map((id) =>
+    parts.find((it) => it.id === id && it.result === "passed" && isCurrent(it)),
+  );
+  if (search === undefined || canaries === undefined) return null;
+  const columns: readonly string[] = Object.values(COMMON_SITUATIONS);
+  const reached = search.findings["Reached"] ?? [];
+  const caught = (canaries.findings["Caught"] ?? []).map((text) => {
+    const [bug, property = ""] = text.split(": ");
+    return `\`${bug}\` ${property.replace(/[^A-Z]/g, "")}`;
+  });
+  const sizes = [serverNames(bounds).length, bounds.terms, bounds.log, bounds.messages];
+  return line([
+    `\`${name}\`${isLong ? " (large)" : ""}`,
+    sizes.join("/") + (prefix ? ", prefix" : ""),
+    settingsOf(bounds),
+    ...columns.map((it) => (reached.includes(it) ? "✓" : "")),
+    reached.filter((it) => !columns.includes(it)).join("; "),
+    caught.join(", "),
+  ]);
+}
+
+function chainRows({ links, parts, leftOut }: Report) {
+  const all = [...parts, ...leftOut];
+  return links.map(({ name, title, page, shows, limits }) => {
+    const own = all.filter(({ link }) => link === name);
+    const quick = own.filter(({ command }) => !command.includes(" --full"));
+    const path = page.startsWith("docs/") ? page.slice("docs/".length) : `../${page}`;
+    return line([`[${title}](${path})`, shows, limits, quick.length, own.length]);
+  });
+}
+
+/** `page` with what `report` shows. A scope that it did not pass keeps its row. */
+export function renewed(page: string, report: Report) {
+  const isOurs = Object.entries(bundledHashes()).every(([it, hash]) => report.hashes[it] === hash);
+  if (!isOurs || report.bug !== null) throw new Error("the report is about another kernel");
+  const old = publishedRows(page);
+  const rows = scopes.flatMap((it) => matrixRow(report, it) ?? old.get(it.name) ?? []);
+  const head = ["Scope", "Bounds", "Settings", ...Object.keys(COMMON_SITUATIONS)];
+  const chain = ["Link", "What is shown", "How far", "Parts, quick", "Parts, full"];
+  return page
+    .replace(between("matrix"), () => table([...head, "Other witnesses", "Canaries caught"], rows))
+    .replace(between("chain"), () => table(chain, chainRows(report)));
+}
+
+export function publish(report: Report) {
+  writeFileSync(PAGE, renewed(readFileSync(PAGE, "utf8"), report));
+}
+
+if (import.meta.main) {
+  const report: Report = JSON.parse(readFileSync(process.argv[2] as string, "utf8"));
+  publish(report);
+  const names = scopes.filter((it) => matrixRow(report, it) !== null).map(({ name }) => name);
+  console.log(
+    `Renewed the chain, and ${names.length} of ${scopes.length} rows: ${names.join(", ")}`,
+  );
+}
