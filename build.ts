@@ -26,6 +26,7 @@ function bundleCommand(): Promise<readonly string[]> {
     // Each worker thread is an entry point, beside the code that starts it.
     entryPoints: {
       main: "cli/main.ts",
+      "adapter-thread": "model-checker/raft/adapter/adapter-thread.ts",
       "audit-worker": "cli/audit/audit-worker.ts",
       "check-worker": "cli/check/check-worker.ts",
       "protocol-worker": "cli/check/protocol-worker.ts",

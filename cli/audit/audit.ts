@@ -20,6 +20,7 @@ const parameters = {
     "Journals, or a directory of them for each server",
     "DIR",
   ).pipe(Argument.variadic({ min: 1 })),
+  views: switchFlag("views", "The arguments are files of views that another Raft system recorded"),
   history: textFlag("history", "FILE", "A client history, as `quorate linearizability` reads it"),
   model: optional(
     Flag.Literals("model", [...namedModels.keys()]),
@@ -42,8 +43,12 @@ Together the servers must be safe: one leader and one vote a term, Log Matching,
 lost, no message that nobody sent. Names the first step that violates one of these. Servers write
 journals with --journal.`;
 
-export const command = Command.make("audit", parameters, (input) =>
-  work((canColor) => runAudit({ ...input, canColor })),
+export const command = Command.make("audit", parameters, ({ views, ...input }) =>
+  work(async (canColor) =>
+    views
+      ? (await import("./run-view-audit.ts")).runViewAudit(input, canColor)
+      : runAudit({ ...input, canColor }),
+  ),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

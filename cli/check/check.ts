@@ -36,6 +36,7 @@ import {
 import { work } from "../common/handler.ts";
 import { assertWritable, readUserFile } from "../common/user-files.ts";
 import { Worker } from "../common/workers.ts";
+import { adapterFlags, usesAdapter } from "./adapter-flags.ts";
 import { CheckpointFile, searchParameters } from "./checkpoint-file.ts";
 import { PROTOCOL_FLAGS, protocolSettings, searchOptions } from "./protocol-flags.ts";
 import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
@@ -92,6 +93,7 @@ const parameters = {
   ),
   canaries: switchFlag("canaries", "Check that each canary (seeded bug) of the scope is caught"),
   ...unboundedFlags,
+  adapter: adapterFlags,
   bounds: boundFlags,
   all: switchFlag("all", "Check every scope but the large ones, several at once"),
   from: textFlag(
@@ -144,7 +146,7 @@ const parameters = {
 
 type Given = Command.Command.Config.Infer<typeof parameters>;
 /** The input of a check of Raft. */
-type Input = Omit<Given, "scope"> & { readonly scope: Option.Option<Scope> };
+type Input = Omit<Given, "scope" | "adapter"> & { readonly scope: Option.Option<Scope> };
 
 /**
  * The options of the scope `named`, overridden by flags.
@@ -299,7 +301,11 @@ function assertSpillable(folder: string): void {
   }
 }
 
-async function run({ scope, ...given }: Given, canColor: boolean): Promise<void> {
+async function run({ scope, adapter, ...given }: Given, canColor: boolean): Promise<void> {
+  if (usesAdapter(adapter)) {
+    const { runAdapterCheck } = await import("./run-adapter-check.ts");
+    return runAdapterCheck(adapter, { ...given, scope }, canColor);
+  }
   if (given.spill !== undefined) assertSpillable(given.spill);
   const named = Option.getOrNull(scope);
   const mode = unboundedMode(given);
@@ -339,6 +345,10 @@ export const command = Command.make("check", parameters, (input) =>
     {
       command: "quorate check two-phase-commit.ts --crashes 1",
       description: "A protocol of your own",
+    },
+    {
+      command: "quorate check --adapter 'python3 adapter.py' --random",
+      description: "Another Raft library",
     },
     {
       command: "quorate check --from start.trace --crashes 1",

@@ -1,6 +1,6 @@
 /** `quorate explore [RUN]`: serves the explorer, at a given run or with a user's protocol. */
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { gunzipSync } from "node:zlib";
@@ -9,6 +9,7 @@ import * as Command from "effect/cli/Command";
 import * as Option from "effect/Option";
 import { linkTo } from "../../explorer/model/link.ts";
 import { OWN } from "../../explorer/protocols/own.ts";
+import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
 import { UsageError } from "../common/exit-codes.ts";
@@ -18,6 +19,9 @@ import { printLines } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { loadProtocol } from "./protocol-file.ts";
 import type { ServedModules } from "./served-modules.ts";
+
+/** A protocol that the page loads from this server, and the run that it opens with. */
+type Modules = Pick<ServedModules, "url" | "textAt"> & { readonly address?: string };
 
 interface Input {
   readonly run: Option.Option<string>;
@@ -62,7 +66,7 @@ function portOf(text = "0"): number {
 async function answerTo(
   path: string,
   page: string,
-  modules: ServedModules | null,
+  modules: Modules | null,
 ): Promise<Answer | null> {
   if (path === "/") return { type: "text/html", text: page };
   const text = (await modules?.textAt(path)) ?? null;
@@ -75,7 +79,7 @@ interface Answer {
 }
 
 /** Serves the page to this machine alone. */
-async function serve(page: string, port: number, modules: ServedModules | null): Promise<Server> {
+async function serve(page: string, port: number, modules: Modules | null): Promise<Server> {
   const server = createServer(async ({ url = "/" }, response) => {
     try {
       const answer = await answerTo(url, page, modules);
@@ -109,9 +113,15 @@ function openBrowser(address: string): void {
     .unref();
 }
 
-/** The user's protocol, if `run` names a program. */
-async function modulesOf(run: string | undefined): Promise<ServedModules | null> {
-  if (run === undefined || !/\.[mc]?[jt]s$/.test(run)) return null;
+/** The user's protocol, if `run` names a program or an adapter's trace. */
+async function modulesOf(run: string | undefined): Promise<Modules | null> {
+  if (run === undefined) return null;
+  if (!/\.[mc]?[jt]s$/.test(run)) {
+    // A pipe can be read only once.
+    const text = statSync(run, { throwIfNoEntry: false })?.isFile() ? readUserFile(run) : "";
+    if (!isAdapterTrace(text)) return null;
+    return (await import("./explore-adapter-trace.ts")).adapterTraceModule(text, run);
+  }
   // Only this needs esbuild.
   const { ServedModules } = await import("./served-modules.ts");
   await loadProtocol(run);
@@ -122,10 +132,12 @@ async function explore({ run: given, noOpen, port, out }: Input): Promise<void> 
   const wanted = portOf(port);
   const run = Option.getOrUndefined(given);
   const modules = await modulesOf(run);
-  const link = run === undefined ? "" : `#${modules === null ? linkFor(run) : OWN}`;
+  const link =
+    run === undefined ? "" : `#${modules === null ? linkFor(run) : (modules.address ?? OWN)}`;
   const page = await pageText();
   if (out !== undefined) {
-    if (modules !== null) throw new UsageError("--out writes no page for a protocol of your own");
+    const what = modules?.address === undefined ? "a protocol of your own" : "an adapter's trace";
+    if (modules !== null) throw new UsageError(`--out writes no page for ${what}`);
     writeUserFile(out, page);
     return printLines([`${out}: open it in a browser`]);
   }

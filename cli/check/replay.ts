@@ -1,6 +1,7 @@
 /** `quorate replay FILE`: replays a trace, and shows its chart or the first mismatch. */
 
 import * as Command from "effect/cli/Command";
+import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { customScope } from "../../model-checker/raft/model/scopes/custom.ts";
 import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
@@ -27,6 +28,7 @@ import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
 import { type Paint, paint, printLines, screen } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
+import { connectionFlags } from "./adapter-flags.ts";
 import { conformanceOf, exploreLine } from "./run-check.ts";
 import { kernelFor } from "./seeded-bugs.ts";
 
@@ -40,11 +42,11 @@ interface Input {
   readonly quiet: boolean;
   readonly verbose: boolean;
   readonly svg?: string | undefined;
+  readonly adapter: Command.Command.Config.Infer<typeof connectionFlags>;
 }
 
 /** A bare list of actions runs on the cluster of `check --from`. */
-function readTrace(file: string): Trace {
-  const text = readUserFile(file);
+function readTrace(file: string, text: string): Trace {
   const orThrow = <T extends object>(found: T | TraceSyntaxError): T => {
     if ("fault" in found) throw new UsageError(`${file}:${found.line}: ${found.fault}`);
     return found;
@@ -108,8 +110,13 @@ function mismatchText(file: string, trace: Trace, { line, why, possible }: NotRe
   return `${file}:${line}: does not replay: ${why}${choices}${hint}`;
 }
 
-async function run({ file, json, quiet, verbose, svg }: Input, canColor: boolean): Promise<void> {
-  const trace = readTrace(file);
+async function run(input: Input, canColor: boolean): Promise<void> {
+  const { file, json, quiet, verbose, svg, adapter } = input;
+  const text = readUserFile(file);
+  if (isAdapterTrace(text) || Object.values(adapter).some((it) => it !== undefined)) {
+    return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input, canColor);
+  }
+  const trace = readTrace(file, text);
   const outcome = replay(
     trace,
     await kernelFor(trace.bug, trace.properties),
@@ -142,6 +149,7 @@ export const command = Command.make(
     ...outputFlags,
     svg: textFlag("svg", "FILE", "Draw what happens as a picture"),
     verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),
+    adapter: connectionFlags,
   },
   (input) => work((canColor) => run(input, canColor)),
 ).pipe(

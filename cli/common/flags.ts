@@ -163,3 +163,10 @@ export function switchFlag(name: string, about: string): Flag.Flag<boolean> {
 export function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
+
+/** The flags of those `values` that were given. */
+export function givenFlags(values: object): readonly string[] {
+  const isGiven = (value: unknown): boolean =>
+    Option.isOption(value) ? Option.isSome(value) : value !== undefined && value !== false;
+  return Object.entries(values).flatMap(([name, value]) => (isGiven(value) ? [flagOf(name)] : []));
+}

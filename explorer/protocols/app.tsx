@@ -116,7 +116,7 @@ export function ProtocolApp() {
             <p>{entry.about}</p>
             <p>{howItWorks(name)}</p>
           </section>
-          <Check />
+          {!entry.isRecording && <Check />}
         </aside>
         <aside class="checks">
           <Properties />

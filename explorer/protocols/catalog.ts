@@ -19,6 +19,8 @@ export interface ProtocolEntry {
   readonly about: string;
   readonly protocol: AnyProtocol;
   readonly bounds: ProtocolBounds;
+  /** One recorded run of another library: there is nothing to search. */
+  readonly isRecording?: boolean;
 }
 
 /** Examples under one heading, by their names in URL fragments. */
@@ -130,10 +132,9 @@ export function howItWorks(name: string): string | undefined {
 
 /** Adds the protocol in a file that the command serves at `url`. */
 export async function loadOwn(url: string): Promise<void> {
-  const { protocol, bounds = {} } = await import(url);
+  const { protocol, bounds = {}, recording } = await import(url);
   const title = url.slice(url.lastIndexOf("/") + 1);
-  all.set(
-    OWN,
-    entry(title, "Your protocol. What can go wrong?", protocol, normalizeBounds(bounds)),
-  );
+  const about = recording ?? "Your protocol. What can go wrong?";
+  const own = entry(title, about, protocol, normalizeBounds(bounds));
+  all.set(OWN, { ...own, isRecording: recording !== undefined });
 }

@@ -1,0 +1,35 @@
+/** The flags that drive another Raft library through an adapter. */
+import type * as Command from "effect/cli/Command";
+import { UsageError } from "../common/exit-codes.ts";
+import { countFlag, givenFlags, limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+
+export const connectionFlags = {
+  adapter: textFlag(
+    "adapter",
+    "COMMAND",
+    "Run another Raft library, through this shell command (docs/adapters.md)",
+  ),
+  adapterTimeout: limitFlag(
+    "adapter-timeout",
+    "SECONDS",
+    "How long the adapter may take for one reply (default: 30)",
+  ),
+};
+
+export const adapterFlags = {
+  ...connectionFlags,
+  random: switchFlag("random", "With --adapter: random schedules that shrink, not every state"),
+  runs: limitFlag("runs", "N", "With --random: how many schedules (default: 200)"),
+  steps: countFlag("steps", "With --random: the length of each (default: 200)"),
+  seed: textFlag("seed", "N", "With --random: the seed (default: 1)"),
+};
+
+export type AdapterFlags = Command.Command.Config.Infer<typeof adapterFlags>;
+
+/** @throws UsageError if a flag needs `--adapter`, which is not given. */
+export function usesAdapter(flags: AdapterFlags): flags is AdapterFlags & { adapter: string } {
+  if (flags.adapter !== undefined) return true;
+  const [stray] = givenFlags(flags);
+  if (stray === undefined) return false;
+  throw new UsageError(`${stray} needs --adapter COMMAND`);
+}

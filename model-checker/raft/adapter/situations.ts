@@ -1,0 +1,113 @@
+/** The kinds of steps that a report names: warnings and witnesses. */
+import type { AdapterBounds } from "./bounds.ts";
+import { firstLostIndex, lastIndexOf, ledTerm, snapshotIndexOf, termAt } from "./views.ts";
+import type { View } from "./wire.ts";
+
+/** A step of one server. */
+export interface ViewStep {
+  readonly before: View;
+  readonly after: View;
+  /** The kind of the event, or `dropped` for a message on a broken link. */
+  readonly cause: string;
+  readonly hasRestarted: boolean;
+  /** For a message: the term of its sender when it left. */
+  readonly senderTerm: number | null;
+  readonly answersRead: boolean;
+}
+
+type Predicate = (step: ViewStep) => boolean;
+
+const commitsAsLeader: Predicate = ({ before, after }) =>
+  after.role === "leader" && after.commit > before.commit;
+const isElected: Predicate = ({ before, after }) =>
+  after.role === "leader" && ledTerm(before) !== after.term;
+const appliesCommand: Predicate = ({ before, after }) =>
+  after.applied.length > before.applied.length;
+const compacts: Predicate = ({ before, after }) => snapshotIndexOf(after) > snapshotIndexOf(before);
+
+export const COMMITS_OLD_TERM = "a leader commits an entry of an older term by counting";
+
+/** Steps that the Raft paper forbids. They precede a violation, but a safe library may differ. */
+export const WARNINGS: Readonly<Record<string, Predicate>> = {
+  "a term decreases": ({ before, after }) => after.term < before.term,
+  "a vote changes within a term": ({ before, after }) =>
+    after.term === before.term && before.vote !== null && after.vote !== before.vote,
+  "a commit index decreases without a restart": ({ before, after, hasRestarted }) =>
+    after.commit < before.commit && !hasRestarted,
+  "a commit index is beyond the log": ({ after }) => after.commit > lastIndexOf(after),
+  [COMMITS_OLD_TERM]: (step) =>
+    commitsAsLeader(step) && (termAt(step.after, step.after.commit) ?? Infinity) < step.after.term,
+  "a message of an older term elects a leader or commits an entry": (step) =>
+    (step.senderTerm ?? Infinity) < step.before.term && (isElected(step) || commitsAsLeader(step)),
+};
+
+interface Witness {
+  readonly isIn: Predicate;
+  /** Whether the bounds are meant to allow it. */
+  readonly applies: (bounds: AdapterBounds) => boolean;
+  /** Whether a check that misses it is incomplete. The others depend on the library's design. */
+  readonly isRequired: boolean;
+}
+
+const required = (applies: Witness["applies"], isIn: Predicate): Witness => {
+  return { applies, isIn, isRequired: true };
+};
+const optional = (applies: Witness["applies"], isIn: Predicate): Witness => {
+  return { applies, isIn, isRequired: false };
+};
+
+export const WITNESSES: Readonly<Record<string, Witness>> = {
+  "a leader is elected": required(() => true, isElected),
+  "a leader steps down": required(
+    ({ terms, servers }) => terms > 1 && servers > 1,
+    ({ before, after }) => before.role === "leader" && after.term > before.term,
+  ),
+  "a command is applied": required(({ proposals }) => proposals > 0, appliesCommand),
+  "a follower applies a command": optional(
+    ({ proposals, servers }) => proposals > 0 && servers > 1,
+    (step) => step.after.role === "follower" && appliesCommand(step),
+  ),
+  "an entry is overwritten": optional(
+    ({ terms, servers }) => terms > 1 && servers > 1,
+    ({ before, after, hasRestarted }) =>
+      !hasRestarted && firstLostIndex(before, after) !== undefined,
+  ),
+  "a server restarts": required(
+    ({ crashes }) => crashes > 0,
+    ({ hasRestarted }) => hasRestarted,
+  ),
+  "a server crashes at a write": optional(
+    ({ crashes }) => crashes > 0,
+    ({ hasRestarted, cause }) => hasRestarted && cause !== "crash",
+  ),
+  "a broken link drops a message": required(
+    ({ network, disconnections }) => network === "fifo" && disconnections > 0,
+    ({ cause }) => cause === "dropped",
+  ),
+  "a server asks for pre-votes": required(
+    ({ preVote, servers }) => preVote && servers > 1,
+    ({ after }) => after.role === "pre-candidate",
+  ),
+  "a log is compacted": required(({ snapshots }) => snapshots > 0, compacts),
+  "a follower installs a snapshot": optional(
+    ({ snapshots }) => snapshots > 0,
+    (step) => compacts(step) && snapshotIndexOf(step.after) > lastIndexOf(step.before),
+  ),
+  "a read is answered": required(
+    ({ reads }) => reads > 0,
+    ({ answersRead }) => answersRead,
+  ),
+  "a membership change is committed": required(
+    ({ changes }) => changes.length > 0,
+    ({ before, after }) =>
+      after.role === "leader" && `${before.voters?.toSorted()}` !== `${after.voters?.toSorted()}`,
+  ),
+};
+
+export function warningsIn(step: ViewStep): readonly string[] {
+  return Object.keys(WARNINGS).filter((name) => WARNINGS[name]?.(step));
+}
+
+export function witnessesIn(step: ViewStep): readonly string[] {
+  return Object.keys(WITNESSES).filter((name) => WITNESSES[name]?.isIn(step));
+}

@@ -1,0 +1,84 @@
+import { readFileSync } from "node:fs";
+import { beforeAll, describe, expect, it } from "vitest";
+import { adapterTraceModule } from "../../../cli/check/explore-adapter-trace.ts";
+import { loadOwn } from "../../../explorer/protocols/catalog.ts";
+import { parseProtocolAddress } from "../../../explorer/protocols/run.ts";
+import { type CommandResult, file, moduleOf, quorate } from "../run.ts";
+import { KERNEL, kernelWithBug } from "./adapter-commands.ts";
+
+const PLAIN = `echo '{"protocol":1,"name":"plain","network":"unordered","supports":[]}'; cat`;
+
+describe("a counterexample of quorate check --adapter", () => {
+  const trace = file("adapter.trace");
+  const buggy = kernelWithBug("missing-entry-matches");
+  let ran: CommandResult;
+  beforeAll(async () => {
+    ran = await quorate(["check", "--adapter", buggy, "--trace", trace]);
+  });
+
+  it("is printed with its bounds, its steps and an explanation", () => {
+    expect(ran.stdout).toMatch(/^Violated: Durability, by 5 steps\.\n/);
+    expect(ran.stdout).toContain("3 servers, 2 terms");
+    expect(ran.stdout).toMatch(/1\. n\d times out +-> candidate, term 1, vote n\d; sends request/);
+    expect(ran.stdout).toContain("which is no majority.");
+    expect(ran.code).toBe(1);
+  });
+
+  it("replays on the library, and from the record alone", async () => {
+    const live = await quorate(["replay", trace, "--adapter", buggy, "--json"]);
+    const violation = { property: "Durability" };
+    expect(JSON.parse(live.stdout)).toMatchObject({ isLive: true, violation });
+    const recorded = await quorate(["replay", trace]);
+    expect(recorded.stdout).toMatch(/^Violated: Durability, by 5 steps, as recorded from/);
+    expect([live.code, recorded.code]).toEqual([1, 1]);
+  });
+
+  it("does not replay once the bug is fixed", async () => {
+    const { code, stderr } = await quorate(["replay", trace, "--adapter", KERNEL]);
+    expect(stderr).toMatch(/adapter\.trace:\d: does not replay: ".*" gave\n.*\nand now gives/);
+    expect(code).toBe(2);
+  });
+
+  it("does not replay without one of its steps", async () => {
+    const text = readFileSync(trace, "utf8").split("\n").toSpliced(1, 1).join("\n");
+    const { code, stderr } = await quorate(["replay", file("cut.trace", text)]);
+    expect(stderr).toMatch(/cut\.trace:2: does not replay: ".*" cannot happen/);
+    expect(code).toBe(2);
+  });
+
+  it("opens in the explorer, whose last step shows the violation", async () => {
+    const { url, address, textAt } = await adapterTraceModule(readFileSync(trace, "utf8"), trace);
+    await loadOwn(moduleOf((await textAt(url)) ?? ""));
+    const frames = parseProtocolAddress(address)?.run.frames ?? [];
+    expect(frames.map(({ visit }) => visit.violated)).toEqual([
+      ...Array(5).fill(null),
+      "Durability",
+    ]);
+    expect(JSON.stringify(frames.at(-1)?.visit.state.processes)).toContain('"commit":"1"');
+  });
+});
+
+describe("quorate check --adapter", () => {
+  it("says that its verdict rests on the digest", async () => {
+    const bounds = ["--servers", "2", "--terms", "1", "--proposals", "0"];
+    const { code, stdout } = await quorate(["check", "--adapter", KERNEL, ...bounds]);
+    expect(stdout).toMatch(/^Verified: every property holds in all .* if the digest is complete/);
+    expect(stdout).toMatch(/[1-9]\d*\s+validation\s+walks/);
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    [["--adapter", "exit 1"], "adapter error, so there is no verdict on the library: it exited"],
+    [["--random"], "--random needs --adapter COMMAND"],
+    [["--adapter", PLAIN, "--seed", "1"], "--seed: only with --random"],
+    [["--adapter", PLAIN, "--random", "--terms", "3"], "--terms: only for the exhaustive check"],
+    [["--adapter", PLAIN, "--transfers", "1", "--fair"], "--transfers, --fair: not supported"],
+    [["smoke", "--adapter", PLAIN], "a scope or a file: not supported"],
+    [["--adapter", PLAIN, "--reads", "1"], '--reads needs an adapter that supports "read"'],
+    [["--adapter", PLAIN], 'needs an adapter that supports "digest"'],
+  ])("refuses %j", async (words, message) => {
+    const { code, stdout, stderr } = await quorate(["check", ...words]);
+    expect(stderr).toContain(message);
+    expect([code, stdout]).toEqual([2, ""]);
+  });
+});

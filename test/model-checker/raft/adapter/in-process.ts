@@ -1,0 +1,62 @@
+/** The kernel's example adapter without a process of its own, and checks through it. */
+import { adapterOf, greeting } from "../../../../examples/adapters/kernel.ts";
+import {
+  type AdapterBounds,
+  boundsFor,
+  setupOf,
+} from "../../../../model-checker/raft/adapter/bounds.ts";
+import { checkExhaustively } from "../../../../model-checker/raft/adapter/check-exhaustively.ts";
+import { checkRandomly } from "../../../../model-checker/raft/adapter/check-randomly.ts";
+import type { AdapterResult } from "../../../../model-checker/raft/adapter/result.ts";
+import type {
+  Adapter,
+  Greeting,
+  Outcome,
+  Reply,
+  Request,
+} from "../../../../model-checker/raft/adapter/wire.ts";
+import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
+import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
+
+export function kernelAdapter(kernel: Kernel = realKernel): Adapter {
+  const answer = adapterOf(kernel);
+  return {
+    greeting: greeting as Greeting,
+    ask(request) {
+      const { id: _, ...reply } = answer({ id: 0, ...request } as never) as Reply & { id: 0 };
+      return reply;
+    },
+  };
+}
+
+/** Without the kernel's assertions, so that only an end-to-end property can catch the bug. */
+export async function adapterWithBug(name: string): Promise<Adapter> {
+  return kernelAdapter((await kernelWith(bugNamed(name))).withoutAssertions);
+}
+
+/** The correct kernel behind an adapter that changes its replies. */
+export function changed(change: (outcome: Outcome, request: Request) => Reply): Adapter {
+  const { greeting, ask } = kernelAdapter();
+  return { greeting, ask: (request) => change(ask(request) as Outcome, request) };
+}
+
+export function exhaust(
+  adapter: Adapter,
+  given: Partial<AdapterBounds>,
+  { isStrict = false, symmetry = true } = {},
+): Promise<AdapterResult> {
+  const bounds = boundsFor(adapter.greeting, given, false);
+  const setup = setupOf(bounds, adapter.greeting, isStrict);
+  return checkExhaustively(adapter, setup, bounds, { symmetry });
+}
+
+export function sample(
+  adapter: Adapter,
+  given: Partial<AdapterBounds> = {},
+  { runs = 200, seed = 1, isStrict = false } = {},
+): Promise<AdapterResult> {
+  const bounds = boundsFor(adapter.greeting, given, true);
+  const setup = setupOf(bounds, adapter.greeting, isStrict);
+  return checkRandomly(adapter, setup, bounds, { runs, seed, steps: 200 });
+}
