@@ -26,6 +26,8 @@ import type { HostRecord, KernelStep } from "./property.ts";
 
 export const allTimers: readonly Timer[] = ["election", "minimum-election", "heartbeat", "lease"];
 
+const TIMER_OF_EVENT = new Map(allTimers.map((timer) => [`${timer}-timeout`, timer]));
+
 /** The last entry of a state machine that was given a snapshot without bytes. */
 const UNUSABLE = -1;
 
@@ -62,11 +64,11 @@ export function neededTimers(config: KernelConfig, state: State): readonly Timer
 
 /** The timer that ran out with `event`, or null. */
 export function timerOf({ kind }: { readonly kind: string }): Timer | null {
-  return allTimers.find((timer) => kind === `${timer}-timeout`) ?? null;
+  return TIMER_OF_EVENT.get(kind) ?? null;
 }
 
 export function startedTimers(effects: readonly Effect[]): readonly Timer[] {
-  return effects.flatMap((effect) => (effect.kind === "reset-timer" ? [effect.timer] : []));
+  return effects.filter((effect) => effect.kind === "reset-timer").map(({ timer }) => timer);
 }
 
 /** The record of a host whose server starts in `state`. */
@@ -125,9 +127,9 @@ export function reportOf<E extends { readonly kind: string }>(event: E) {
 /** The open transfers after a step: those that it began, and those from before but one reported. */
 function openTransfers({ host, event, effects }: KernelStep): readonly SnapshotTransfer[] {
   const report = reportOf(event);
-  const begun = effects.flatMap((effect) =>
-    effect.kind === "send-snapshot" ? [transferOf(effect.message)] : [],
-  );
+  const begun = effects
+    .filter((effect) => effect.kind === "send-snapshot")
+    .map(({ message }) => transferOf(message));
   const rest = host.transfers.filter((it) => report === null || !isAmong([report], it));
   return [...rest, ...begun];
 }

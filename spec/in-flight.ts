@@ -6,12 +6,15 @@
 import type { ServerId, State } from "../kernel/index.ts";
 import { charsOf } from "./logs.ts";
 import type { HostRecord, InFlightAppend, KernelStep } from "./property.ts";
-import { received, sends } from "./steps.ts";
+import { received } from "./steps.ts";
 
 /** The leader's own list. */
 function listed({ role }: State): readonly InFlightAppend[] {
-  if (role.kind !== "leader") return [];
-  return role.peers.flatMap(({ id, inFlight }) => inFlight.map((it) => ({ peer: id, ...it })));
+  const appends: InFlightAppend[] = [];
+  for (const { id: peer, inFlight } of role.kind === "leader" ? role.peers : []) {
+    for (const { lastIndex, chars } of inFlight) appends.push({ peer, lastIndex, chars });
+  }
+  return appends;
 }
 
 /** The messages in flight to `peer`, oldest first. */
@@ -29,27 +32,40 @@ export function inFlightAfter(step: KernelStep): Pick<HostRecord, "inFlight"> {
   if (after.role.kind !== "leader") return {};
   const own = listed(after);
   const answer = received(step);
-  const appends = after.role.peers.flatMap(({ id }) => {
-    if (showsLoss(step, id)) return own.filter(({ peer }) => peer === id);
+  const earlier = host.inFlight ?? (before === after ? own : listed(before));
+  const appends: InFlightAppend[] = [];
+  for (const { id } of after.role.peers) {
+    if (showsLoss(step, id)) {
+      appends.push(...own.filter(({ peer }) => peer === id));
+      continue;
+    }
     const isAnswer =
       answer?.kind === "append-entries-accepted" &&
       answer.from === id &&
       answer.term === after.currentTerm;
-    const open = inFlightTo(id, before, host).filter(
-      (it) => !isAnswer || it.lastIndex > answer.matchIndex,
+    const open = earlier.filter(
+      (it) => it.peer === id && (!isAnswer || it.lastIndex > answer.matchIndex),
     );
     // One too many is enough to tell, and keeps the states of a wrong kernel finite.
-    return [...open, ...sentTo(step, id)].slice(-config.maxInFlight - 1);
-  });
-  return JSON.stringify(appends) === JSON.stringify(own) ? {} : { inFlight: appends };
+    appends.push(...open.concat(sentTo(step, id)).slice(-config.maxInFlight - 1));
+  }
+  const isListed = appends.length === own.length && appends.every((it, i) => isSame(it, own[i]));
+  return isListed ? {} : { inFlight: appends };
 }
 
-function sentTo(step: KernelStep, peer: ServerId): readonly InFlightAppend[] {
-  return sends(step).flatMap(({ message }) => {
-    if (message.kind !== "append-entries-request" || message.to !== peer) return [];
-    const last = message.entries.at(-1);
-    return last ? [{ peer, lastIndex: last.index, chars: charsOf(message.entries) }] : [];
-  });
+function isSame(one: InFlightAppend, other: InFlightAppend | undefined): boolean {
+  return one.peer === other?.peer && one.lastIndex === other.lastIndex && one.chars === other.chars;
+}
+
+function sentTo({ effects }: KernelStep, peer: ServerId): readonly InFlightAppend[] {
+  const appends: InFlightAppend[] = [];
+  for (const effect of effects) {
+    if (effect.kind !== "send" || effect.message.kind !== "append-entries-request") continue;
+    const { to, entries } = effect.message;
+    const last = entries.at(-1);
+    if (to === peer && last) appends.push({ peer, lastIndex: last.index, chars: charsOf(entries) });
+  }
+  return appends;
 }
 
 /**

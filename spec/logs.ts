@@ -60,9 +60,9 @@ export function charsOf(entries: readonly Entry[]): number {
 
 /** Whether two configurations are the same. Their parts are sorted. */
 export function sameConfiguration(a: Configuration, b: Configuration): boolean {
-  const text = ({ voters, outgoingVoters, learners }: Configuration): string =>
-    JSON.stringify([voters, outgoingVoters, learners]);
-  return text(a) === text(b);
+  const same = (part: keyof Configuration): boolean =>
+    a[part].length === b[part].length && a[part].every((id, i) => id === b[part][i]);
+  return a === b || (same("voters") && same("outgoingVoters") && same("learners"));
 }
 
 /** Whether two entries agree in term and payload. */

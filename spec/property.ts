@@ -166,7 +166,7 @@ export function invariant<Over extends keyof Views>(
     over,
     name,
     rule,
-    holds: (...view) => predicate(silent, ...view),
+    holds: predicate.bind(null, silent) as (...view: Views[Over]) => boolean,
     why: (...view) => reasonOf((fail) => predicate(fail, ...view)),
   };
 }

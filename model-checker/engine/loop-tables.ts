@@ -9,6 +9,8 @@ export interface Column {
 /** The 64-bit key of `id` under permutation `r` begins at entry `2 * (id * groupSize + r)`. */
 export interface KeyedBy {
   readonly keys: Column;
+  /** False in a search that reads no keys. */
+  readonly hasKeys?: boolean;
   image(id: number, r: number): number;
 }
 

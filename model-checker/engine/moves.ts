@@ -91,7 +91,7 @@ export class Moves {
     cells[at + TRIGGERED] = move.triggered;
     cells[at + QUOTES] = move.quotes;
     for (const packet of move.sent) this.sent.push(packet);
-    cells[at + ORDER] = this.orderOf(move);
+    cells[at + ORDER] = this.processes.hasKeys === false ? 0 : this.orderOf(move);
     return slot;
   }
 

@@ -163,7 +163,18 @@ export class PropertyEvaluator {
 
   /** The set that a step triggers. */
   ofStep(step: TakenStep<unknown, unknown, unknown, unknown>): number {
-    return this.evaluate(this.overStep, (property) => property.holds(step));
+    // The hottest path of every search: `evaluate` would cost two more calls for each property.
+    const triggered: number[] = [];
+    for (const { property, isAlways, index } of this.overStep) {
+      let isTrue = false;
+      try {
+        isTrue = property.holds(step);
+      } catch (error) {
+        if (!this.isSpeculative) throw error;
+      }
+      if (isTrue !== isAlways) triggered.push(index);
+    }
+    return this.setFor(triggered);
   }
 
   /** The set for a step that throws: a violation that is none of the declared properties. */

@@ -5,6 +5,7 @@
 
 import type { Permutation } from "../protocol/symmetry.ts";
 import { ACTOR, CHANGE, NO_MOVE, TO, TRIGGERED, UNKNOWN, WIDTH } from "./layout.ts";
+import { LocalOrbits } from "./local-orbits.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 
 /** One in so many derived moves is also computed, and must be equal. */
@@ -14,11 +15,37 @@ const STRIDE = 64;
 export class SymmetricTransitions {
   private readonly transitions: LocalTransitions;
   private readonly group: readonly Permutation[];
+  readonly orbits: LocalOrbits;
   private shared = 0;
 
   constructor(transitions: LocalTransitions, group: readonly Permutation[]) {
     this.transitions = transitions;
     this.group = group;
+    this.orbits = new LocalOrbits(transitions, group);
+  }
+
+  /** As `LocalTransitions.onPacket`, but the protocol is called on the orbit's representative. */
+  onPacket(process: number, packet: number): number {
+    const { transitions } = this;
+    const known = transitions.moves.onPacket(process, packet);
+    if (known !== UNKNOWN) return known;
+    const { representative, r, inverse } = this.orbits.of(process);
+    if (representative === process) return transitions.onPacket(process, packet);
+    const original = transitions.network.components.image(packet, inverse);
+    const slot = this.image(transitions.onPacket(representative, original), process, packet, r);
+    transitions.moves.setOnPacket(process, packet, slot);
+    return slot;
+  }
+
+  /** As `LocalTransitions.own`, but the protocol is called on the orbit's representative. */
+  ownOf(process: number): readonly number[] {
+    const { transitions } = this;
+    const { representative, r } = this.orbits.of(process);
+    if (representative === process) return transitions.own(process);
+    transitions.moves.own[process] ??= transitions
+      .own(representative)
+      .map((slot) => this.image(slot, process, NO_MOVE, r));
+    return transitions.moves.own[process];
   }
 
   /**

@@ -97,7 +97,18 @@ export class InternTable<T> {
     return result;
   }
 
-  private product(first: number, next: number): number {
+  /** An earlier value of which `id` was made as an image, and under which permutation. */
+  originOf(id: number): readonly [id: number, r: number] | undefined {
+    return this.origins.get(id);
+  }
+
+  /** The permutation that undoes `r`. */
+  inverse(r: number): number {
+    return this.group.findIndex((_, next) => this.product(r, next) === 0);
+  }
+
+  /** The permutation that is `first`, followed by `next`. */
+  product(first: number, next: number): number {
     this.products[first] ??= productsOf((this.group[first] as GroupElement).names, this.group);
     return this.products[first][next] as number;
   }

@@ -16,7 +16,22 @@ export class IdSets {
   }
 
   intern(members: Iterable<number>): number {
-    return this.internSorted(Int32Array.from(new Set(members)).sort());
+    const sorted = new Int32Array(members instanceof Int32Array ? members : [...members]).sort();
+    let length = 0;
+    for (let i = 0; i < sorted.length; i++) {
+      if (i === 0 || sorted[i] !== sorted[length - 1]) sorted[length++] = sorted[i] as number;
+    }
+    return this.internSorted(sorted.subarray(0, length));
+  }
+
+  /** The union of many sets, without the unions on the way. */
+  unionOf(sets: Iterable<number>): number {
+    const distinct = new Set(sets);
+    distinct.delete(EMPTY);
+    if (distinct.size <= 1) return distinct.values().next().value ?? EMPTY;
+    const members: number[] = [];
+    for (const set of distinct) for (const it of this.membersOf(set)) members.push(it);
+    return this.intern(members);
   }
 
   private internSorted(members: Int32Array): number {

@@ -4,7 +4,9 @@
  */
 import { PairTable } from "../../tables/pair-table.ts";
 import { CHANGE, QUOTES, SENT_COUNT, TO, TRIGGERED, WIDTH } from "../engine/layout.ts";
+import type { OrbitMember } from "../engine/local-orbits.ts";
 import type { LocalTransitions } from "../engine/local-transitions.ts";
+import { SymmetricTransitions } from "../engine/symmetric-transitions.ts";
 import type { Task } from "../engine/task.ts";
 import type { Permutation } from "../protocol/symmetry.ts";
 import type { InternTable } from "../search/intern-table.ts";
@@ -24,8 +26,11 @@ export class MonotonicModel {
   /** The initial local states, one for each process. */
   readonly initial: readonly number[];
   readonly initialInboxes: Inboxes;
+  /** Null without symmetry, or if Byzantine messages refer to processes by name. */
+  private readonly symmetric: SymmetricTransitions | null;
   private readonly nothing: Inboxes;
   private readonly sent = new Map<number, Inboxes>();
+  private readonly sorted = new Map<number, Inboxes>();
   private readonly stateImages = new PairTable();
   private readonly packetImages = new PairTable();
 
@@ -35,6 +40,8 @@ export class MonotonicModel {
     const { processes, network, auxiliary } = transitions;
     for (const table of [processes, network.components, auxiliary.components])
       table.hasKeys = false;
+    const isSymmetric = group.length > 1 && !transitions.hasByzantineMessages;
+    this.symmetric = isSymmetric ? new SymmetricTransitions(transitions, group) : null;
     this.initial = initial;
     this.nothing = this.inboxesOf([]);
     this.initialInboxes = this.inboxesOf(packets);
@@ -46,6 +53,18 @@ export class MonotonicModel {
     const receivers = this.transitions.network.receivers.data;
     for (const packet of packets) lists.at(receivers[packet] as number)?.push(packet);
     return lists.map((list) => (list.length === 0 ? EMPTY : this.sets.intern(list)));
+  }
+
+  /** A set of packets, sorted by receiver. */
+  sortedByReceiver(packets: number): Inboxes {
+    const sorted = this.sorted.get(packets) ?? this.inboxesOf(this.sets.membersOf(packets));
+    this.sorted.set(packets, sorted);
+    return sorted;
+  }
+
+  /** The local state whose moves stand for those of `state`. */
+  orbitOf(state: number): OrbitMember {
+    return this.symmetric?.orbits.of(state) ?? { representative: state, r: 0, inverse: 0 };
   }
 
   /** The set of signed messages that Byzantine processes can quote. */
@@ -63,13 +82,13 @@ export class MonotonicModel {
     signatures: number,
     visit: (slot: number) => void,
   ): void {
-    const { transitions, sets } = this;
-    for (const slot of transitions.own(state)) {
+    const { transitions, sets, symmetric } = this;
+    for (const slot of symmetric?.ownOf(state) ?? transitions.own(state)) {
       const quotes = transitions.quotes[this.cell(slot, QUOTES)] as readonly number[];
       if (quotes.every((it) => sets.membersOf(signatures).includes(it))) visit(slot);
     }
     for (const packet of sets.membersOf(inbox)) {
-      const slot = transitions.onPacket(state, packet);
+      const slot = (symmetric ?? transitions).onPacket(state, packet);
       if (slot >= 0) visit(slot);
     }
   }

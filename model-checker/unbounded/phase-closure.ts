@@ -2,6 +2,7 @@
 import { Tuples } from "../../tables/tuples.ts";
 import { EMPTY_SET, IMPOSSIBLE, NO_CHANGE } from "../engine/layout.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
+import { type Outcome, Outcomes, SAME } from "./outcomes.ts";
 import type { Partition } from "./partitioning.ts";
 
 /** The set of local states that some moves lead to, and all that they send. */
@@ -47,12 +48,14 @@ const SLICE = 256;
 export class PhaseClosures {
   private readonly model: MonotonicModel;
   private readonly partition: Partition;
+  private readonly outcomes: Outcomes;
   private readonly inputs = new Tuples();
   private readonly memo: Closure[][] = [];
 
   constructor(model: MonotonicModel, partition: Partition) {
     this.model = model;
     this.partition = partition;
+    this.outcomes = new Outcomes(model);
   }
 
   known(input: ClosureInput): Closure | undefined {
@@ -68,28 +71,28 @@ export class PhaseClosures {
     const { auxiliary, phase, inbox, signatures } = input;
     const states = new Set(sets.membersOf(input.states));
     const sent = new Set<number>();
-    const leaving: number[] = [];
+    const leaving: Outcome[] = [];
     const effects = new Map<number, Effect>();
     const findings = new Set<number>();
     let isViolated = false;
-    const follow = (slot: number): void => {
-      const change = model.changeOf(slot);
+    const follow = (outcome: Outcome): void => {
+      const { target, change, findings: found } = outcome;
       const effect = change === NO_CHANGE ? "idle" : this.effectOf(auxiliary, change);
       if (change !== NO_CHANGE) effects.set(change, effect);
       if (effect === "impossible") return;
-      const found = model.findingsOf(slot);
       if (found !== EMPTY_SET) findings.add(found);
       isViolated ||= transitions.evaluator.violations[found] !== null;
-      const target = model.targetOf(slot);
-      if (effect === "effective" || partition.phaseOf(target) !== phase) leaving.push(slot);
-      else {
-        states.add(target);
-        if (model.sends(slot)) for (const it of transitions.moves.sentBy(slot)) sent.add(it);
+      if (effect === "effective" || (target !== SAME && partition.phaseOf(target) !== phase)) {
+        leaving.push(outcome);
+        return;
       }
+      if (target !== SAME) states.add(target);
+      sent.add(outcome.packets);
     };
+    this.outcomes.beginRound();
     let count = 0;
     for (const state of states) {
-      model.forEachMove(state, inbox, signatures, follow);
+      this.outcomes.forEach(state, inbox, signatures, follow);
       const own = transitions.evaluator.setOf.data[state] as number;
       if (transitions.evaluator.violations[own] !== null) {
         findings.add(own);
@@ -100,7 +103,7 @@ export class PhaseClosures {
     }
     const closure = {
       states: sets.intern(states),
-      sent: model.inboxesOf(sent),
+      sent: this.sentBy(sent),
       exits: this.exitsOf(leaving, effects),
       findings: [...findings],
       effects: [...effects],
@@ -111,25 +114,30 @@ export class PhaseClosures {
     return closure;
   }
 
-  private exitsOf(slots: readonly number[], effects: ReadonlyMap<number, Effect>): readonly Exit[] {
+  private exitsOf(all: readonly Outcome[], effects: ReadonlyMap<number, Effect>): readonly Exit[] {
     const { model, partition } = this;
-    const changeOf = (slot: number): number =>
-      effects.get(model.changeOf(slot)) === "effective" ? model.changeOf(slot) : NO_CHANGE;
-    const phaseOf = (slot: number): number => partition.phaseOf(model.targetOf(slot));
-    const merged = (some: readonly number[]): Targets => ({
-      states: model.sets.intern(some.map((slot) => model.targetOf(slot))),
-      sent: some.map((slot) => model.sentBy(slot)).reduce((a, b) => model.sets.unionEach(a, b)),
+    const changeOf = ({ change }: Outcome): number =>
+      effects.get(change) === "effective" ? change : NO_CHANGE;
+    const phaseOf = ({ target }: Outcome): number => partition.phaseOf(target);
+    const merged = (some: readonly Outcome[]): Targets => ({
+      states: model.sets.intern(some.map(({ target }) => target)),
+      sent: this.sentBy(some.map(({ packets }) => packets)),
     });
-    const groups = Map.groupBy(slots, (slot) => changeOf(slot) * 2 ** 26 + phaseOf(slot));
+    const groups = Map.groupBy(all, (it) => changeOf(it) * 2 ** 26 + phaseOf(it));
     return Array.from(groups.values(), (group): Exit => {
       let split: readonly Targets[] | undefined;
       const bySent = (): readonly Targets[] => {
-        split ??= Array.from(Map.groupBy(group, (it) => model.sentBy(it).join()).values(), merged);
+        split ??= Array.from(Map.groupBy(group, ({ packets }) => packets).values(), merged);
         return split;
       };
-      const [first = 0] = group;
+      const first = group[0] as Outcome;
       return { change: changeOf(first), phase: phaseOf(first), ...merged(group), bySent };
     });
+  }
+
+  /** The union of some sets of packets, by receiver. */
+  private sentBy(sets: Iterable<number>): Inboxes {
+    return this.model.sortedByReceiver(this.model.sets.unionOf(sets));
   }
 
   private closuresOf({ phase, states, inbox, signatures }: ClosureInput): Closure[] {

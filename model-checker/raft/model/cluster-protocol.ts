@@ -8,6 +8,7 @@ import {
   type CommittedHistory,
   FAIR_PROGRESS,
   isMajorityOfCommitted,
+  type KernelStep,
   type LogView,
   logViewOf,
   PROGRESS,
@@ -269,6 +270,20 @@ function detailIn({ detail }: ClusterStep): Detail {
   return detail as Detail;
 }
 
+/** `usual` if `predicate` gives it for every kernel step of a step, else the opposite. */
+function everyKernelStep(
+  predicate: (step: KernelStep) => boolean,
+  usual: boolean,
+): (step: ClusterStep) => boolean {
+  return (step) => {
+    const { steps } = step.detail as Detail;
+    for (let i = 0; i < steps.length; i++) {
+      if (Boolean(predicate(steps[i] as KernelStep)) !== usual) return !usual;
+    }
+    return usual;
+  };
+}
+
 function alwaysOf(
   property: Always,
   viewOfProcess: (process: Process) => ServerView,
@@ -276,10 +291,7 @@ function alwaysOf(
 ): ClusterProperty {
   switch (property.over) {
     case "step":
-      return {
-        over: "step",
-        holds: (step) => detailIn(step).steps.every((it) => property.holds(it)),
-      };
+      return { over: "step", holds: everyKernelStep(property.holds, true) };
     case "server":
       return { over: "process", holds: (process) => property.holds(viewOfProcess(process)) };
     case "pair":
@@ -317,10 +329,12 @@ function sometimesOf(
       holds: (view, { history }) => property.reached(view, committedOf(history)),
     };
   }
+  if (property.over === "step") {
+    return { over: "step", holds: everyKernelStep(property.reached, false) };
+  }
   return {
     over: "step",
     holds: (step) => {
-      if (property.over === "step") return detailIn(step).steps.some((it) => property.reached(it));
       if (property.over !== eventOf(step.event).kind) return false;
       return property.reached(viewOfProcess(property.over === "crash" ? step.before : step.next));
     },
