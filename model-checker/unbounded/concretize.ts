@@ -127,7 +127,7 @@ export class Concretizer {
     if (this.visited.intern([auxiliary, ...states, ...inboxes]) < count) return;
     const { partition } = this.search;
     const phases = states.map((state) => partition.phaseOf(state));
-    const distance = this.distances.get(partition.canonical(auxiliary, phases, null).location);
+    const distance = this.distances.get(partition.locationOf(auxiliary, phases).location);
     if (distance === undefined) return;
     const queue = this.queues[this.isNovel(node, phases) ? 0 : 1] as Node[][];
     queue[distance] ??= [];

@@ -137,9 +137,9 @@ export class MonotonicModel {
     if (r === 0 || set === EMPTY) return set;
     const known = memo.get(set, r, -1);
     if (known !== -1) return known;
-    const image = this.sets.intern(
-      Array.from(this.sets.membersOf(set), (it) => table.image(it, r)),
-    );
+    const images: number[] = [];
+    for (const it of this.sets.membersOf(set)) images.push(table.image(it, r));
+    const image = this.sets.intern(images);
     memo.add(set, r, image);
     return image;
   }

@@ -5,7 +5,7 @@
 import { Tuples } from "../../tables/tuples.ts";
 import { NO_CHANGE, QUOTES } from "../engine/layout.ts";
 import type { OrbitMember } from "../engine/local-orbits.ts";
-import { EMPTY } from "./id-sets.ts";
+import { EMPTY, widened } from "./id-sets.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
 
 /** The target of a move that changes neither its process nor the auxiliary state. */
@@ -94,10 +94,8 @@ export class Outcomes {
     const last = packets.at(-1);
     const width = last === undefined ? 0 : (columns[last] as number) + 1;
     if (row !== undefined && row.length >= width) return row;
-    const wider = new Int32Array(width + (width >> 2));
-    wider.set(row ?? []);
-    this.rows[state] = wider;
-    return wider;
+    this.rows[state] = widened(row ?? new Int32Array(0), width + (width >> 2));
+    return this.rows[state];
   }
 
   private ownOf(state: number): readonly (readonly [readonly number[], Outcome])[] {

@@ -5,9 +5,8 @@
 import { PairTable } from "../../tables/pair-table.ts";
 import { Tuples } from "../../tables/tuples.ts";
 import type { Packet } from "../protocol/protocol.ts";
-import type { Permutation } from "../protocol/symmetry.ts";
 import { Interned } from "../search/interned.ts";
-import { EMPTY } from "./id-sets.ts";
+import { EMPTY, widened } from "./id-sets.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
 
 /** What a protocol tells the unbounded search. No mistake in it can hide a violation. */
@@ -32,6 +31,11 @@ export interface Canonical {
   readonly permutation: number;
 }
 
+interface Located {
+  readonly location: number;
+  readonly permutations: readonly number[];
+}
+
 /** The classes of a `Partitioning` as dense ids. */
 export class Partition {
   private readonly model: MonotonicModel;
@@ -41,6 +45,12 @@ export class Partition {
   /** One local state of each phase. */
   private readonly samples: number[] = [];
   private readonly tracked = new PairTable();
+  /** By phase and packet: 1 if it is tracked, -1 if not, 0 if that was not asked yet. */
+  private readonly answers: Int32Array[] = [];
+  /** By permutation and place: the place that it maps there. */
+  private readonly sources: readonly (readonly number[])[];
+  private readonly asked = new Tuples();
+  private readonly located: Located[] = [];
   private readonly stabilizers: (readonly number[])[] = [];
   private readonly keys = new Tuples();
   private readonly locations = new Tuples();
@@ -48,6 +58,7 @@ export class Partition {
   constructor(model: MonotonicModel, hints: Partitioning<unknown, unknown>) {
     this.model = model;
     this.hints = hints;
+    this.sources = model.group.map(({ to }) => to.map((_, place) => to.indexOf(place)));
   }
 
   phaseOf(state: number): number {
@@ -72,29 +83,52 @@ export class Partition {
   }
 
   /** The least image of a class. Phases are compared first, so `location` is canonical too. */
-  canonical(auxiliary: number, phases: readonly number[], inboxes: Inboxes | null): Canonical {
+  canonical(auxiliary: number, phases: readonly number[], inboxes: Inboxes): Canonical {
     const { model } = this;
-    const { processes, auxiliary: table } = model.transitions;
-    const size = phases.length;
-    const tracked = inboxes && phases.map((it, i) => this.trackedIn(it, inboxes[i] as number));
-    const quotable = inboxes === null ? EMPTY : this.trackedQuotable(inboxes);
-    let [least, permutation]: [number[] | null, number] = [null, 0];
-    for (const r of this.minimising(auxiliary)) {
-      const { to } = model.group[r] as Permutation;
-      const image = new Array<number>(2 + 2 * size).fill(0);
-      image[0] = table.components.image(auxiliary, r);
-      for (let i = 0; i < size; i++) {
-        const [phase, at] = [phases[i] as number, 1 + (to[i] as number)];
-        const sample = this.samples[phase] as number;
-        image[at] = r === 0 ? phase : this.phaseOf(processes.image(sample, r));
-        if (tracked !== null) image[at + size] = model.packetsUnder(tracked[i] as number, r);
-      }
-      image[1 + 2 * size] = model.packetsUnder(quotable, r);
-      if (least === null || isLess(image, least)) [least, permutation] = [image, r];
+    const { location, permutations } = this.locationOf(auxiliary, phases);
+    const tracked = phases.map((it, i) => this.trackedIn(it, inboxes[i] as number));
+    tracked.push(this.trackedQuotable(inboxes));
+    const [image, [permutation = 0]] = this.least(permutations, tracked, (set, r) =>
+      model.packetsUnder(set, r),
+    );
+    image.push(location);
+    return { key: this.keys.intern(image), location, permutation };
+  }
+
+  /** The orbit of an auxiliary state with phases, and the permutations to its least member. */
+  locationOf(auxiliary: number, phases: readonly number[]): Located {
+    const id = this.asked.intern([auxiliary, ...phases]);
+    const known = this.located[id];
+    if (known !== undefined) return known;
+    const [image, permutations] = this.least(this.minimising(auxiliary), phases, (phase, r) =>
+      this.phaseUnder(phase, r),
+    );
+    const { components } = this.model.transitions.auxiliary;
+    image.push(components.image(auxiliary, permutations[0] as number));
+    this.located[id] = { location: this.locations.intern(image), permutations };
+    return this.located[id];
+  }
+
+  /** The least image of a list by process, and those of `candidates` that give it. */
+  private least(
+    candidates: readonly number[],
+    list: readonly number[],
+    under: (id: number, r: number) => number,
+  ): [image: number[], permutations: readonly number[]] {
+    const image: number[] = [];
+    let remaining = candidates;
+    for (let place = 0; place < list.length; place++) {
+      const ids = remaining.map((r) => under(list[this.sources[r]?.[place] ?? place] ?? 0, r));
+      const least = ids.reduce((a, b) => Math.min(a, b));
+      if (remaining.length > 1) remaining = remaining.filter((_, k) => ids[k] === least);
+      image.push(least);
     }
-    const key = least as number[];
-    const location = this.locations.intern(key.slice(0, 1 + size));
-    return { key: this.keys.intern(key), location, permutation };
+    return [image, remaining];
+  }
+
+  phaseUnder(phase: number, r: number): number {
+    const sample = this.samples[phase] as number;
+    return r === 0 ? phase : this.phaseOf(this.model.transitions.processes.image(sample, r));
   }
 
   /** The permutations that map `auxiliary` to the least of its orbit. */
@@ -118,15 +152,23 @@ export class Partition {
     const known = this.tracked.get(phase, inbox, -1);
     if (known !== -1) return known;
     const { sets, transitions } = this.model;
-    const isTracked = (packet: number): boolean =>
-      this.hints.isTracked(transitions.network.components.valueOf(packet), this.sampleOf(phase));
-    const set = sets.intern(sets.membersOf(inbox).filter(isTracked));
+    const { components } = transitions.network;
+    let answers = this.answers[phase] ?? new Int32Array(0);
+    if (answers.length < components.values.length) {
+      answers = widened(answers, 2 * components.values.length);
+      this.answers[phase] = answers;
+    }
+    const members = sets.membersOf(inbox);
+    const tracked: number[] = [];
+    for (let i = 0; i < members.length; i++) {
+      const packet = members[i] as number;
+      answers[packet] ||= this.hints.isTracked(components.valueOf(packet), this.sampleOf(phase))
+        ? 1
+        : -1;
+      if (answers[packet] === 1) tracked.push(packet);
+    }
+    const set = sets.intern(tracked);
     this.tracked.add(phase, inbox, set);
     return set;
   }
-}
-
-function isLess(a: readonly number[], b: readonly number[]): boolean {
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return (a[i] as number) < (b[i] as number);
-  return false;
 }
