@@ -112,20 +112,32 @@ export function raftPartitioning({ storage }: Bounds): Partitioning<Process, Mes
   return {
     // What is on the disk or on its way there, and the reads that the server's clients wait for.
     phaseOf(process) {
-      if (process.kind === "down") return [process.durable, [], [], false];
+      const { durable } = process;
+      // With an entry of its term, a server has a longer log than any candidate of that term.
+      const disk = knowsLeader(durable) ? { ...durable, votedFor: null } : durable;
+      if (process.kind === "down") return [disk, [], [], false];
       // A crash can lose entries that a leader has sent. Their acknowledgements must not meet a
       // leader with the same disk that never had them.
       const sendsEarly = storage === "asynchronous" && process.state.role.kind === "leader";
-      return [process.durable, process.stream, openReads(process), sendsEarly];
+      return [disk, process.stream, openReads(process), sendsEarly];
     },
-    // Votes, until the candidate leaves their term. Merged, they would elect two leaders.
+    // Votes, until the candidate leaves their term or knows its leader.
+    // Merged, they would elect two leaders.
     isTracked: ({ message }, { durable }) =>
       message.kind === "request-vote-response" &&
       message.voteGranted &&
-      message.term >= durable.currentTerm,
-    rankOf: ({ durable: { currentTerm, votedFor, snapshot, entries } }) =>
-      8 * currentTerm + (votedFor === null ? 0 : 1) + snapshot.lastIndex + entries.length,
+      message.term >= durable.currentTerm + (knowsLeader(durable) ? 1 : 0),
+    rankOf({ durable }) {
+      const { currentTerm, votedFor, snapshot, entries } = durable;
+      const hasVoted = votedFor !== null || knowsLeader(durable);
+      return 8 * currentTerm + (hasVoted ? 1 : 0) + snapshot.lastIndex + entries.length;
+    },
   };
+}
+
+/** Whether the disk holds an entry of its own term, whose election is then over. */
+function knowsLeader({ currentTerm, snapshot, entries }: Durable): boolean {
+  return currentTerm > 0 && (entries.at(-1)?.term ?? snapshot.lastTerm) === currentTerm;
 }
 
 function openReads({ id, state: { role } }: Extract<Process, { kind: "up" }>): readonly string[] {
