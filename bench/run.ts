@@ -5,6 +5,7 @@
  *
  *   npm run bench               the engine on the first ten million states of `four messages`
  *   npm run bench -- --full     on all of them
+ *   npm run bench -- --release  only four scopes against a release, and the engine against Spin
  *   npm run bench -- --json     as data
  *
  * The engine is compared with Spin, where `spin` and `gcc` are installed. With TLA2TOOLS, the path of
@@ -17,6 +18,7 @@ import { type ConformanceFigures, conformanceFigures } from "./conformance.ts";
 import { type Flatness, flatness, lengths, type StepCost, stepCosts } from "./kernel.ts";
 import { type LinearizabilityFigures, linearizabilityFigures } from "./linearizability.ts";
 import { READERS, type ReadCost, readCosts } from "./reads.ts";
+import { RELEASE, type ReleaseComparison, releaseComparisons } from "./release.ts";
 import { type SearchCost, searchCosts } from "./searches.ts";
 import { type SessionCost, sessionCosts, sessionCounts } from "./sessions.ts";
 import { type ToolFigures, toolFigures } from "./spin.ts";
@@ -27,7 +29,6 @@ const MAX_STATES = 10_000_000;
 const PARTICIPANTS = 8;
 
 interface Report {
-  readonly machine: { readonly node: string; readonly processor: string };
   readonly steps: readonly StepCost[];
   readonly lengths: readonly number[];
   readonly flatness: readonly Flatness[];
@@ -191,10 +192,37 @@ function toolLines(figures: readonly ToolFigures[]): readonly string[] {
   ];
 }
 
+function releaseLines(comparisons: readonly ReleaseComparison[]): readonly string[] {
+  const rows = comparisons.flatMap(({ scope, search, before, now }) => [
+    ...Object.entries({ [RELEASE]: before, [search]: now }).map(([name, it]) => [
+      `${scope}, ${name}: ${it.verdict}`,
+      grouped(it.size),
+      `${it.processorSeconds.toFixed(1)} s`,
+      `${grouped(it.peakBytes / 2 ** 20)} MiB`,
+    ]),
+    [
+      `${scope}, less by`,
+      "",
+      `${(before.processorSeconds / now.processorSeconds).toFixed(2)} x`,
+      `${(before.peakBytes / now.peakBytes).toFixed(2)} x`,
+    ],
+  ]);
+  const head = ["", "states or boxes", "processor time", "peak memory"];
+  return [`scopes with the bounds of ${RELEASE}, one thread`, ...table([head, ...rows])];
+}
+
+async function againstOthers(print: (lines: readonly string[]) => void): Promise<object> {
+  const release = await releaseComparisons();
+  print(releaseLines(release));
+  const tools = await toolFigures(PARTICIPANTS);
+  print(toolLines(tools));
+  return { release, tools };
+}
+
 async function main(words: readonly string[]): Promise<void> {
-  const unknown = words.find((word) => word !== "--json" && word !== "--full");
+  const unknown = words.find((word) => !["--json", "--full", "--release"].includes(word));
   if (unknown !== undefined) {
-    console.error(`unknown option ${unknown}; known are --json and --full`);
+    console.error(`unknown option ${unknown}; known are --json, --full and --release`);
     process.exitCode = 2;
     return;
   }
@@ -204,6 +232,16 @@ async function main(words: readonly string[]): Promise<void> {
   };
   const machine = { node: process.version, processor: cpus()[0]?.model ?? "unknown" };
   print([`Node ${machine.node}, ${machine.processor}`]);
+  const parts = words.includes("--release")
+    ? await againstOthers(print)
+    : await allParts(print, words.includes("--full"));
+  if (!isText) console.log(JSON.stringify({ machine, ...parts }, null, 2));
+}
+
+async function allParts(
+  print: (lines: readonly string[]) => void,
+  isFull: boolean,
+): Promise<Report> {
   const steps = stepCosts();
   print(stepLines(steps));
   const flat = flatness();
@@ -214,9 +252,9 @@ async function main(words: readonly string[]): Promise<void> {
   print(sessionLines(sessions));
   const comparisons = [await compare(false), await compare(true)];
   print(comparisonLines(comparisons));
-  const engine = await engineFigures(words.includes("--full") ? Infinity : MAX_STATES);
+  const engine = await engineFigures(isFull ? Infinity : MAX_STATES);
   print(engineLines(engine));
-  const workload = words.includes("--full") ? "four messages" : "three messages";
+  const workload = isFull ? "four messages" : "three messages";
   const searches = await searchCosts(workload);
   print(costLines(workload, searches));
   const conformance = await conformanceFigures();
@@ -227,7 +265,7 @@ async function main(words: readonly string[]): Promise<void> {
   print(tlaLines(tla));
   const tools = await toolFigures(PARTICIPANTS);
   print(toolLines(tools));
-  const parts = {
+  return {
     steps,
     lengths,
     flatness: flat,
@@ -241,8 +279,6 @@ async function main(words: readonly string[]): Promise<void> {
     tla,
     tools,
   };
-  const report: Report = { machine, ...parts };
-  if (!isText) console.log(JSON.stringify(report, null, 2));
 }
 
 await main(process.argv.slice(2));

@@ -8,9 +8,16 @@ export const git = (cwd: string, ...args: string[]): string =>
   execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
 
 /** `root` must be an empty folder. */
-export function cloneAndBuild(commit: string, root: string): void {
+export function cloneAndBuild(
+  commit: string,
+  root: string,
+  output: "inherit" | "ignore" = "inherit",
+): void {
   git(root, "clone", "--quiet", "--no-checkout", REPOSITORY, ".");
   git(root, "checkout", "--quiet", commit);
-  execFileSync("npm", ["ci", "--ignore-scripts"], { cwd: root, stdio: "inherit" });
-  execFileSync("npm", ["run", "build"], { cwd: root, stdio: "inherit" });
+  execFileSync("npm", ["ci", "--ignore-scripts"], {
+    cwd: root,
+    stdio: ["ignore", output, "inherit"],
+  });
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", output, "inherit"] });
 }
