@@ -59,7 +59,7 @@ export class LocalOrbits {
     const known = this.normalising.get(name);
     if (known !== undefined) return known;
     const images = this.group.map(({ names }) => names.get(name) ?? name);
-    const least = images.reduce((a, b) => (a < b ? a : b));
+    const least = images.toSorted()[0];
     const found = [...images.keys()].filter((r) => images[r] === least);
     this.normalising.set(name, found);
     return found;

@@ -120,7 +120,7 @@ function merge(a: Int32Array, b: Int32Array, into: Int32Array, start: number): n
   while (i < a.length && j < b.length) {
     const x = a[i] as number;
     const y = b[j] as number;
-    into[end++] = x < y ? x : y;
+    into[end++] = Math.min(x, y);
     if (x <= y) i++;
     if (y <= x) j++;
   }

@@ -110,7 +110,9 @@ export class Outcomes {
   private ofSlot(state: number, slot: number): Outcome {
     const { model } = this;
     const [target, change] = [model.targetOf(slot), model.changeOf(slot)];
-    const packets = model.sends(slot) ? model.sets.intern(model.transitions.moves.sentBy(slot)) : EMPTY;
+    const packets = model.sends(slot)
+      ? model.sets.intern(model.transitions.moves.sentBy(slot))
+      : EMPTY;
     const isSame = target === state && change === NO_CHANGE;
     return this.intern(isSame ? SAME : target, change, model.findingsOf(slot), packets);
   }
