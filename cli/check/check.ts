@@ -42,6 +42,7 @@ import { PROTOCOL_FLAGS, protocolSettings, searchOptions } from "./protocol-flag
 import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
 import { runCanaries } from "./run-canaries.ts";
 import { type Checker, runCheck, type Settings } from "./run-check.ts";
+import { runMainCheck } from "./run-main-check.ts";
 import { runProtocolCheck } from "./run-protocol-check.ts";
 import { runUnbounded } from "./run-unbounded.ts";
 import { runUnboundedProtocol } from "./run-unbounded-protocol.ts";
@@ -301,6 +302,13 @@ function assertSpillable(folder: string): void {
   }
 }
 
+/** Whether nothing is given but the form of the output. */
+function isMainCheck({ json, quiet, verbose, bounds, ...others }: Input): boolean {
+  return [...Object.values(others), ...Object.values(bounds)].every((value: unknown) =>
+    Option.isOption(value) ? Option.isNone(value) : value === undefined || value === false,
+  );
+}
+
 async function run({ scope, adapter, ...given }: Given, canColor: boolean): Promise<void> {
   if (usesAdapter(adapter)) {
     const { runAdapterCheck } = await import("./run-adapter-check.ts");
@@ -319,6 +327,7 @@ async function run({ scope, adapter, ...given }: Given, canColor: boolean): Prom
   else if (mode !== null) await runUnbounded(mode, await settingsFor(input, canColor));
   else if (input.canaries) await runCanaries({ ...input, tasks: canaryTasks(input) });
   else if (input.all) await runAll(input, canColor);
+  else if (isMainCheck(input)) await runMainCheck(await settingsFor(input, canColor));
   else await runCheck(check, await settingsFor(input, canColor));
 }
 
@@ -329,10 +338,10 @@ export const command = Command.make("check", parameters, (input) =>
     "Model-check the kernel, or your own protocol: every state within bounds",
   ),
   Command.withExamples([
-    { command: "quorate check", description: "The main check, in seconds" },
+    { command: "quorate check", description: "The main check: bounded, then --unbounded" },
     {
       command: "quorate check --unbounded --certificate invariant.json",
-      description: "The same for any number of messages and crashes",
+      description: "Only for any number of messages and crashes, and save the invariant",
     },
     { command: "quorate check --canaries", description: "The seeded bugs that it must catch" },
     {

@@ -16,7 +16,7 @@ import {
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
 import { progressLine } from "../common/progress.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
+import { type OutputSettings, printReport, type Report } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
 import { paint, screen } from "../common/terminal.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
@@ -40,12 +40,17 @@ export interface Settings extends OutputSettings {
 /** `check`, or a stand-in such as a worker. */
 export type Checker = (options: CheckOptions) => Promise<CheckResult>;
 
+/** Runs `check` and prints the report. Sets the exit code. */
+export async function runCheck(check: Checker, settings: Settings): Promise<void> {
+  printReport(settings, await checkReport(check, settings));
+}
+
 /**
- * Runs `check` and prints the report. Sets the exit code.
+ * Runs `check` with progress, and sets the exit code.
  * @throws UsageError if the trace or the picture cannot be written.
  * @throws Error if a counterexample does not replay: engine and reference model disagree.
  */
-export async function runCheck(check: Checker, settings: Settings): Promise<void> {
+export async function checkReport(check: Checker, settings: Settings): Promise<Report> {
   const { quiet, traceFile, svgFile, checkpointFile } = settings;
   for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
   const { result, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
@@ -60,11 +65,11 @@ export async function runCheck(check: Checker, settings: Settings): Promise<void
   const hint = checkpointFile?.finish(result) ?? null;
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const shown = { ...result, trace: shrunk?.trace ?? null };
-  printReport(settings, {
+  return {
     data: () => ({ bug: settings.bug?.name ?? null, ...shown }),
     verdict: verdictSentence(shown, settings.bug !== null),
     lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
-  });
+  };
 }
 
 /** Only a violation of the specification needs the specification to replay. */

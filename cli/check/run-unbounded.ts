@@ -6,12 +6,13 @@ import {
 import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
 import { verifyCertificate } from "../../model-checker/raft/check/verify-cluster-certificate.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import { selectedProperties } from "../../model-checker/raft/model/property-selection.ts";
 import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import type { StopReason } from "../../model-checker/search/verdict.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { counted, wrapped } from "../../text/format.ts";
-import { paintVerdict, printReport } from "../common/report.ts";
+import { paintVerdict, printReport, type Report } from "../common/report.ts";
 import { type Paint, screen } from "../common/terminal.ts";
 import { assertWritable } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
@@ -27,14 +28,18 @@ import {
   type Verdict,
 } from "./unbounded-report.ts";
 
-export function runUnbounded(mode: UnboundedMode, given: Settings): Promise<void> {
+export async function runUnbounded(mode: UnboundedMode, given: Settings): Promise<void> {
   // A scope may ask for progress too, which only the bounded search decides.
   const settings = { ...given, options: { ...given.options, progress: false, fair: false } };
   if (mode.kind === "verify") return runVerifier(mode.certificate, settings);
-  return runSearch(mode.certificateFile, settings);
+  printReport(settings, await unboundedReport(mode.certificateFile, settings));
 }
 
-async function runSearch(certificateFile: string | null, settings: Settings): Promise<void> {
+/** Runs the search with progress, and sets the exit code. */
+export async function unboundedReport(
+  certificateFile: string | null,
+  settings: Settings,
+): Promise<Report> {
   const { traceFile, svgFile, bug } = settings;
   for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
   const { result, signalCode } = await interruptible(checkUnbounded, settings);
@@ -50,7 +55,7 @@ async function runSearch(certificateFile: string | null, settings: Settings): Pr
   process.exitCode = signalCode ?? verdict.exitCode;
   const { certificate, ...data } = result;
   const saved = saveCertificate(certificateFile, certificate);
-  printReport(settings, {
+  return {
     data: () => ({ bug: bug?.name ?? null, ...data, trace }),
     verdict: verdict.sentence,
     lines(paint) {
@@ -59,7 +64,7 @@ async function runSearch(certificateFile: string | null, settings: Settings): Pr
       if (shrunk === null) return [...head, ...coverageLines(result, settings), ...figures];
       return [...head, ...counterexampleReport(shrunk, figures, settings)];
     },
-  });
+  };
 }
 
 async function runVerifier(certificate: Certificate, settings: Settings): Promise<void> {
@@ -107,7 +112,10 @@ function headLines(
   ];
 }
 
-function coverageLines(result: UnboundedResult, { canColor }: Settings): readonly string[] {
+function coverageLines(
+  result: UnboundedResult,
+  { canColor, verbose }: Settings,
+): readonly string[] {
   if (result.verdict === "inconclusive") {
     return [
       "",
@@ -118,7 +126,10 @@ function coverageLines(result: UnboundedResult, { canColor }: Settings): readonl
   const reached = result.witnesses.filter((name) => !result.unreached.includes(name));
   const line = `Reached by concrete runs: ${reached.join(", ")}`;
   const lines = reached.length === 0 ? [] : wrapped(line, 0, screen(canColor).width, 2);
-  return ["", ...lines, checkedLine(result)];
+  const properties = verbose ? selectedProperties(result.selection) : [];
+  const rules = new Set(properties.map(({ name, rule }) => `${name}: ${rule}`));
+  const listed = [...rules].flatMap((it) => wrapped(it, 2, screen(canColor).width, 4));
+  return ["", ...lines, checkedLine(result), ...listed];
 }
 
 function checkedLine(about: Pick<UnboundedResult, "selection" | "conformance">): string {
