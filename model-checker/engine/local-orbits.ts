@@ -15,7 +15,7 @@ export class LocalOrbits {
   private readonly transitions: LocalTransitions;
   private readonly group: readonly Permutation[];
   private readonly members: OrbitMember[] = [];
-  /** By the least text of an orbit: its representative, and the permutation that gives that text. */
+  /** By the least text of an orbit: its representative, and the permutation to that text. */
   private readonly byText = new Map<string, readonly [representative: number, r: number]>();
   private readonly normalising = new Map<string, readonly number[]>();
 
