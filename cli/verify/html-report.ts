@@ -127,7 +127,7 @@ function partSection(part: ReportedPart): string {
     ...Object.entries(findings).map(([name, items]) => [name, escaped(items.join("; "))] as const),
     ["Figures", list(Object.entries(figures).map(([name, value]) => `${name}: ${value}`))],
     ["Elapsed", shard === null ? "" : duration(seconds)],
-    ["Full output", list(part.details, code)],
+    ["Full output, in the package's folder", list(part.details, code)],
   ]);
   const kind = result === "crashed" ? "Error output" : "Counterexample";
   return [

@@ -77,7 +77,11 @@ export function planOf(request: Request): Plan {
 export function costOf({ id }: Part): number {
   const [kind = "", name = ""] = id.split("/");
   const isLarge = kind === "scope" && scopeNamed(name)?.isLong === true;
-  const guesses: Readonly<Record<string, number>> = { canaries: 10, specification: 300 };
+  const guesses: Readonly<Record<string, number>> = {
+    canaries: 10,
+    specification: 300,
+    schedules: 400,
+  };
   return QUICK_PLAN[id] ?? (isLarge ? 600 : (guesses[kind] ?? 60));
 }
 

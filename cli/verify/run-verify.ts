@@ -82,12 +82,16 @@ async function runOf(
     plan.bug === null ? Number.POSITIVE_INFINITY : 120 + 5 * costOf(part);
   const started = new Date();
   const { signal, exitCode, dispose } = onInterruption();
+  // A closed pipe ends this process at once. That must be no success, and leave no part running.
+  const exited = new AbortController();
+  process.once("exit", () => exited.abort());
+  process.exitCode = EXIT.limit;
   if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
   const finished = await runParts(parts, {
     jobs: jobs ?? Math.max(1, fit),
     folder,
     maxSecondsOf: (part) => maxSeconds ?? usualLimit(part),
-    signal,
+    signal: AbortSignal.any([signal, exited.signal]),
     ...progressOf(parts.length, quiet),
   }).finally(dispose);
   if (!isDeepStrictEqual(currentSubject(), subject)) {

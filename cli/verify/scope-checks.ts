@@ -52,7 +52,8 @@ export async function checkScope(scope: Scope, bug: Bug | null): Promise<Outcome
   const more = {
     findings: {
       Reached: result.witnesses.filter((name) => !unreached.includes(name)),
-      "Not reached": unreached,
+      "Not reached": missed,
+      "Neither required nor reached": unreached.filter((name) => optional.includes(name)),
       "States in which a bound cut a step off": Object.entries(cutOff ?? {})
         .filter(([, states]) => states > 0)
         .map(([bound, states]) => `${bound}: ${grouped(states)}`),

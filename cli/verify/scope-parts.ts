@@ -28,7 +28,7 @@ function scopeClaim(scope: Scope): Omit<Claim, "id" | "details"> {
     ...(scope.fair ? ["every fair run makes progress"] : []),
     "every witness is reached",
   ];
-  const about = `The subject is ${scope.about}.`;
+  const about = `Subject: ${scope.about}.`;
   return {
     link: "scopes",
     claim: `${checked.join(", ").replace(/, ([^,]+)$/, ", and $1")}. ${about}`,

@@ -1,6 +1,6 @@
 /** What a report is about: the version of the package, and hashes of its files. */
 import { createHash } from "node:crypto";
-import { globSync, readFileSync } from "node:fs";
+import { globSync, readFileSync, statSync } from "node:fs";
 import { findPackageJSON } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ export const ROOT: string = fileURLToPath(
 export const BUILT_FROM = "dist/cli/built-from.json";
 const BUNDLED = ["kernel/*.ts", "state-machine/*.ts", "spec/*.ts"];
 const TLA = "tla/*";
-const BUNDLE = "dist/cli/*.js";
+const BUNDLE = "dist/{cli,tree-sitter}/*";
 const CHECKERS = "{cli,model-checker,tla-checker,tables,text}/**/*.ts";
 
 export interface Subject {
@@ -30,7 +30,9 @@ export function sha256(data: string | Uint8Array): string {
 
 /** As `sha256sum PATTERN | sha256sum` in the C locale. Null if no file matches. */
 function hashOf(pattern: string, root: string): string | null {
-  const paths = globSync(pattern, { cwd: root }).map((path) => path.replaceAll("\\", "/"));
+  const paths = globSync(pattern, { cwd: root })
+    .filter((path) => statSync(join(root, path)).isFile())
+    .map((path) => path.replaceAll("\\", "/"));
   const lines = paths.sort().map((path) => `${sha256(readFileSync(join(root, path)))}  ${path}\n`);
   return lines.length === 0 ? null : sha256(lines.join(""));
 }

@@ -7,6 +7,8 @@ import { type Claim, commandOf, type Outcome, outcome, type Part, resultOf } fro
 import { ROOT } from "./subject.ts";
 
 const WALKS = { seed: 1, walks: 20, depth: 600 };
+/** A proof of an invariant that lacks one of these does not show the claim. */
+const THEOREMS = ["ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety"];
 
 const read = (file: string): string => readFileSync(join(ROOT, "tla", file), "utf8");
 
@@ -45,12 +47,14 @@ function proofPart(): Part {
       const { count, conditions, premises, solver, counterexample } = data;
       const open = conditions.filter(({ verdict }) => verdict !== "proved");
       const proved = conditions.length - open.length;
-      const isProved = data.verdict === "proved" && count > 0 && proved === count;
+      const absent = THEOREMS.filter((name) => !conditions.some(({ goal }) => goal === name));
+      const isProved = data.verdict === "proved" && proved === count && absent.length === 0;
       const summary = `${solver} proved ${proved} of ${counted(count, "verification condition")}.`;
       return outcome(resultOf(code, isProved), summary, {
         findings: {
           "Rests on": data.assumptions,
           "Not proved": open.map(({ action, goal, verdict }) => `${action}: ${goal} (${verdict})`),
+          "The goal of no condition": absent,
           "Vacuity checks": premises.map(({ name, verdict }) => `${name} (${verdict})`),
         },
         output: counterexample && JSON.stringify(counterexample, null, 2),
@@ -165,8 +169,10 @@ export function tlaParts(): readonly Part[] {
   }).map(([config, claim]): Instance => ({ link: "proof", claim, module: config, config }));
   const ofRefinement = ["RaftImplementsCore", "RaftWalks"].flatMap((module) =>
     configsOf(module).map((config): Instance => {
-      const claim = `Raft.tla refines the core in this instance. ${aboutOf(config)}`;
-      return { link: "refinement", claim, module, config, isSimulated: module === "RaftWalks" };
+      const isSimulated = module === "RaftWalks";
+      const where = isSimulated ? "a sample of random walks" : "this instance";
+      const claim = `Raft.tla refines the core in ${where}. ${aboutOf(config)}`;
+      return { link: "refinement", claim, module, config, isSimulated };
     }),
   );
   const ofSpecification = counts.map(({ config: file, distinct: expected }): Instance => {

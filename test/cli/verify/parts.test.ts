@@ -18,8 +18,10 @@ const tiny = {
 };
 const proof = {
   verdict: "proved",
-  count: 1,
-  conditions: [{ verdict: "proved" }],
+  count: 4,
+  conditions: ["ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety"].map(
+    (goal) => ({ goal, verdict: "proved" }),
+  ),
   ...{ premises: [], assumptions: [], counterexample: null },
 };
 const found = { verdict: "verified", boxes: 1, unreached: [], trace: null, alarm: null };
@@ -33,7 +35,8 @@ it.each<[string, string, ...Answer[]]>([
   ["specification/MCRaftTiny", "failed", [1, tiny]],
   ["specification/MCRaftTiny", "inconclusive", [3, { ...tiny, stoppedBy: "memory" }]],
   ["proof/RaftCore", "passed", [0, proof]],
-  ["proof/RaftCore", "failed", [0, { ...proof, count: 2 }]],
+  ["proof/RaftCore", "failed", [0, { ...proof, count: 5 }]],
+  ["proof/RaftCore", "failed", [0, { ...proof, count: 3, conditions: proof.conditions.slice(1) }]],
   ["proof/RaftCore", "inconclusive", [3, { ...proof, verdict: "unknown" }]],
   ["unbounded/default", "passed", [0, found], accepted],
   ["unbounded/default", "failed", [0, found], [1, { verdict: "rejected" }]],
@@ -56,7 +59,7 @@ const narrow = { name: "narrow", about: "", bounds: { ...basic, servers: 2, term
 it("a scope fails if it misses a witness of its own, but not for another situation", async () => {
   const passed = await checkScope(narrow, null);
   expect(passed.result).toBe("passed");
-  expect(passed.findings["Not reached"]).toContain("command overwritten");
+  expect(passed.findings["Neither required nor reached"]).toContain("command overwritten");
   const missed = await checkScope({ ...narrow, witnesses: ["command overwritten"] }, null);
   expect([missed.result, missed.summary]).toEqual(["failed", expect.stringMatching(/overwritten/)]);
 });

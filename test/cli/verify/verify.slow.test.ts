@@ -1,9 +1,12 @@
 /** `quorate verify` as real processes, on selections of its parts. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 import type { Report } from "../../../cli/verify/report.ts";
+import { ROOT } from "../../../cli/verify/subject.ts";
 import { hasChromium, launchChromium } from "../../tools/chromium.ts";
 import { file, moduleOf, quorate, quorateProcess } from "../run.ts";
 
@@ -78,4 +81,11 @@ it.each([
   const args = ["verify", ...only("scope/default"), "--out", out, ...flags];
   expect((await quorateProcess(args, inPart(code))).code).toBe(exitCode);
   expect([reportIn(out).verdict, ranIn(out)]).toMatchObject(["incomplete", [{ result }]]);
+});
+
+it("does not exit with 0 if its reader closes the pipe", async () => {
+  const args = [join(ROOT, "cli/main.ts"), "verify", ...only("scope/default"), "--shard", "1/1"];
+  const child = spawn(process.execPath, [...args, "--out", file("pipe")]);
+  child.stderr.destroy();
+  expect(await once(child, "exit")).toEqual([3, null]);
 });
