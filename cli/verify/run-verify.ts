@@ -11,6 +11,7 @@ import { type OutputSettings, printReport } from "../common/report.ts";
 import { canRewrite, rewrite } from "../common/terminal.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { reportPage } from "./html-report.ts";
+import { LINKS } from "./links.ts";
 import type { Part } from "./part.ts";
 import { costOf, type Plan, partsOfShard, type Shard } from "./plan.ts";
 import { EXIT_CODES, type Report, reportOf, tallyOf, worstOf } from "./report.ts";
@@ -79,7 +80,9 @@ async function runOf(
   const fit = Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_JOB[plan.plan]));
   // A bug can make a state space infinite.
   const usualLimit = (part: Part): number =>
-    plan.bug === null ? Number.POSITIVE_INFINITY : 120 + 5 * costOf(part);
+    plan.bug !== null && LINKS[part.link].hasBug
+      ? 120 + 5 * costOf(part)
+      : Number.POSITIVE_INFINITY;
   const started = new Date();
   const { signal, exitCode, dispose } = onInterruption();
   // A closed pipe ends this process at once. That must be no success, and leave no part running.
