@@ -45,9 +45,9 @@ function definitions(rows: Rows): string {
   return items.length === 0 ? "" : `<dl>${items.join("\n")}</dl>`;
 }
 
-function folded(title: string, html: string, isOpen = false): string {
+function folded(title: string, html: string): string {
   if (html === "") return "";
-  return `<details${isOpen ? " open" : ""}><summary>${escaped(title)}</summary>${html}</details>`;
+  return `<details><summary>${escaped(title)}</summary>${html}</details>`;
 }
 
 function introduction({ bug, leftOut, parts, plan, version, runs }: Report): readonly string[] {
@@ -132,15 +132,16 @@ function partSection(part: ReportedPart): string {
   const kind = result === "crashed" ? "Error output" : "Counterexample";
   return [
     `<article class="${result}" id="${escaped(id)}">`,
-    `<h3>${escaped(id)} <span class="result">${result}</span></h3><p>${escaped(claim)}</p>`,
+    `<h3>${escaped(id)} <span class="result">${result}</span></h3>`,
     definitions([
+      ["Claim", escaped(claim)],
       ["Result", `<strong>${escaped(summary)}</strong>`],
       ["Bounds", list(part.bounds)],
       ["Assumes", list(part.assumptions)],
       ["Repeat", code(part.command)],
     ]),
     folded("Details", more),
-    output === null ? "" : folded(kind, `<pre>${escaped(output)}</pre>`, true),
+    output === null ? "" : folded(kind, `<pre>${escaped(output)}</pre>`),
     "</article>",
   ].join("\n");
 }
