@@ -94,13 +94,13 @@ export class ClosureBuilder {
     const { transitions } = this;
     if (from === undefined) {
       for (const slot of transitions.own(process)) this.follow(slot);
-      this.symmetric?.own(process);
+      this.symmetric?.ownImages(process);
     }
     const count = packets.length;
     for (let q = from ?? 0; q < count; q++) {
       const packet = packets[q] as number;
       const slot = transitions.onPacket(process, packet);
-      this.symmetric?.packet(process, packet, slot);
+      this.symmetric?.packetImages(process, packet, slot);
       this.follow(slot);
     }
     delivered[place] = count;

@@ -168,6 +168,7 @@ export class Loop {
   ): Record<string, (a: number, b: number, c: number) => unknown> {
     const { transitions, moves, group, initial } = this.plan;
     const { auxiliary, network } = transitions;
+    const { onDemand = transitions } = this.plan;
     const synced = (answer: number): number => {
       this.catchUp();
       return answer;
@@ -182,9 +183,9 @@ export class Loop {
     return {
       onPacket: (process, packet) => {
         const known = moves.onPacket(process, packet);
-        return synced(known === UNKNOWN ? transitions.onPacket(process, packet) : known);
+        return synced(known === UNKNOWN ? onDemand.onPacket(process, packet) : known);
       },
-      own: (process) => listed(moves.own[process] ?? transitions.own(process)),
+      own: (process) => listed(moves.own[process] ?? onDemand.own(process)),
       after: (before, change) => synced(auxiliary.after(before, change)),
       atRank: (packet, rank) => synced(network.atRank(packet, rank)),
       quotes: (id) => listed(transitions.quotes[id] as readonly number[]),

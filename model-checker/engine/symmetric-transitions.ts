@@ -38,7 +38,7 @@ export class SymmetricTransitions {
   }
 
   /** As `LocalTransitions.own`, but the protocol is called on the orbit's representative. */
-  ownOf(process: number): readonly number[] {
+  own(process: number): readonly number[] {
     const { transitions } = this;
     const { representative, r } = this.orbits.of(process);
     if (representative === process) return transitions.own(process);
@@ -52,7 +52,7 @@ export class SymmetricTransitions {
    * Derives the images of `slot`, the delivery of `packet` to `process`.
    * @throws Error if a sampled image differs from what the protocol computes.
    */
-  packet(process: number, packet: number, slot: number): void {
+  packetImages(process: number, packet: number, slot: number): void {
     const { moves, processes, network } = this.transitions;
     for (let r = 1; r < this.group.length; r++) {
       const [other, arrives] = [processes.image(process, r), network.components.image(packet, r)];
@@ -63,7 +63,7 @@ export class SymmetricTransitions {
   }
 
   /** Derives the local moves of the images of `process`. */
-  own(process: number): void {
+  ownImages(process: number): void {
     const { moves, processes } = this.transitions;
     const slots = this.transitions.own(process);
     for (let r = 1; r < this.group.length; r++) {

@@ -45,6 +45,8 @@ export interface Plan {
   readonly exact: boolean;
   /** Whether `moves` is a quotient. Losses are then postponed until the network may be full. */
   readonly isReduced: boolean;
+  /** Computes the moves that are not known yet, in place of `transitions`. */
+  readonly onDemand?: Pick<LoopTables, "onPacket" | "own">;
 }
 
 /** A plan with what only the coordinator needs. */

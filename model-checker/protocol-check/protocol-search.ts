@@ -10,6 +10,7 @@ import { type Closure, ClosureBuilder, type ClosureLimits } from "../engine/loca
 import type { NamedProcess } from "../engine/local-transitions.ts";
 import { randomWalk } from "../engine/random-walk.ts";
 import { Search } from "../engine/search.ts";
+import { SymmetricTransitions } from "../engine/symmetric-transitions.ts";
 import type { CutOffRules, Task } from "../engine/task.ts";
 import { Coordinator, mostThreads } from "../engine/threads/coordinator.ts";
 import type { Packet, ProtocolBounds } from "../protocol/protocol.ts";
@@ -57,10 +58,17 @@ export interface SearchOptions extends PlanOptions {
   readonly spill?: string;
   /** Whether a resumed search evaluates the properties again on the saved states. */
   readonly reevaluates?: boolean;
+  /** Whether the protocol is trusted to be symmetric, and called on one local state an orbit. */
+  readonly sharesOrbits?: boolean;
 }
 
 /** Options that are not public. */
-export type Tuning = "overApproximates" | "reevaluates" | "manyStates" | "statesPerCall";
+export type Tuning =
+  | "overApproximates"
+  | "reevaluates"
+  | "manyStates"
+  | "statesPerCall"
+  | "sharesOrbits";
 
 /** Runs `search` to its end (null) or to a limit. At a limit it writes the checkpoint. */
 export async function runToEnd(
@@ -120,7 +128,11 @@ export class ProtocolSearch implements Searching {
     const { reduce = true, exact = false, threads = mostThreads() } = options;
     this.manyStates = options.manyStates ?? MANY_STATES;
     this.statesPerCall = options.statesPerCall ?? STATES_PER_CALL;
-    this.task = { ...planOf(protocol, bounds, options), cutOffRules };
+    const task = { ...planOf(protocol, bounds, options), cutOffRules };
+    // A checkpoint stores ids, and these depend on the order of the calls.
+    const shares = options.sharesOrbits && task.group.length > 1 && !options.checkpoint;
+    const onDemand = shares && new SymmetricTransitions(task.transitions, task.group);
+    this.task = { ...task, ...(onDemand && { onDemand }) };
     this.isReducing = reduce !== false;
     this.threads = exact || this.task.rules.isFifo ? 1 : threads;
     this.threadsFrom = options.threadsFrom ?? 1_000_000;

@@ -83,7 +83,7 @@ export class MonotonicModel {
     visit: (slot: number) => void,
   ): void {
     const { transitions, sets, symmetric } = this;
-    for (const slot of symmetric?.ownOf(state) ?? transitions.own(state)) {
+    for (const slot of (symmetric ?? transitions).own(state)) {
       const quotes = transitions.quotes[this.cell(slot, QUOTES)] as readonly number[];
       if (quotes.every((it) => sets.membersOf(signatures).includes(it))) visit(slot);
     }

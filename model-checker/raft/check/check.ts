@@ -85,7 +85,7 @@ async function searchFrom(
   const checks = { ...options, conformance, progressCheck, fairCheck, safety: progress !== "only" };
   const cluster = clusterProtocol(world, checks) as AnyProtocol;
   const protocol = contract?.recording(cluster) ?? cluster;
-  const tuned = { ...options, ...CALLS, overApproximates: true };
+  const tuned = { ...options, ...CALLS, overApproximates: true, sharesOrbits: contract === null };
   const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
   const isFull = (): boolean => (progressCheck?.isFull || fairCheck?.isFull) ?? false;

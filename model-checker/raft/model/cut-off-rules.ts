@@ -1,8 +1,8 @@
 /** Which bounds of a cluster keep a server from a step that it could otherwise take. */
-import type { Message } from "../../../kernel/index.ts";
+import type { KernelConfig, Message } from "../../../kernel/index.ts";
 import { DUPLICATIONS } from "../../engine/auxiliary-state.ts";
 import type { CutOffRules } from "../../engine/task.ts";
-import { kernelConfigOf } from "./bounds.ts";
+import { kernelConfigOf, serverNames } from "./bounds.ts";
 import { type Budget, type Environment, limitOf } from "./environment.ts";
 import { exceeds, possibleEvents } from "./possible-events.ts";
 import type { Process, ServerEvent } from "./process.ts";
@@ -18,8 +18,10 @@ export function cutOffRules({ kernel, bounds, environment }: World): CutOffRules
     (item) => limitOf(bounds, item) > usedBefore[item],
   );
   const wider = { ...bounds, terms: Number.POSITIVE_INFINITY, heartbeats: true };
+  const configs = new Map(serverNames(bounds).map((id) => [id, kernelConfigOf(bounds, id)]));
   const exceededBy = (process: Process, event: ServerEvent): readonly string[] => {
-    const outcome = stepProcess(kernel, kernelConfigOf(bounds, process.id), process, event, bounds);
+    const config = configs.get(process.id) as KernelConfig;
+    const outcome = stepProcess(kernel, config, process, event, bounds);
     const bound = exceeds(outcome.process, bounds);
     return bound === null ? [] : [bound];
   };
