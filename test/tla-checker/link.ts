@@ -3,7 +3,8 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { loadFile, type TlaModel } from "../../tla-checker/index.ts";
+import { expect } from "vitest";
+import { explore, loadFile, type TlaModel } from "../../tla-checker/index.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
 import { loadEdited, substitute } from "./raft.ts";
 
@@ -11,6 +12,8 @@ const configsOf = (module: string): readonly string[] =>
   readdirSync(FOLDERS.raft).filter((name) => name.startsWith(module) && name.endsWith(".cfg"));
 
 export const INSTANCES = configsOf("RaftImplementsCore");
+/** The instances that take a minute or more. */
+export const LARGE = ["Three", "Minority", "Membership"].map((it) => `RaftImplementsCore${it}.cfg`);
 export const WALKS = configsOf("RaftWalks");
 /** Enough for a walk to use all its terms. */
 export const DEPTH = 600;
@@ -40,4 +43,18 @@ export function loadLink(config: string, bug?: LinkWeakening): Promise<TlaModel>
   return loadEdited({ module, config }, (folder) =>
     substitute(join(folder, "Raft.tla"), bug.old, bug.new),
   );
+}
+
+export const read = (file: string): string => readFileSync(join(FOLDERS.raft, file), "utf8");
+
+export const rowOf = (config: string): string | undefined =>
+  read("README.md")
+    .split("\n")
+    .find((line) => line.startsWith(`| \`${config.replace(".cfg", "")}\` |`));
+
+/** The refinement holds in every state, and these are as many as the README says. */
+export async function expectExhausted(config: string): Promise<void> {
+  const { verdict, violation, distinct } = await explore(await loadLink(config));
+  expect([verdict, violation?.name]).toEqual(["exhausted", undefined]);
+  expect(rowOf(config)).toContain(`| ${distinct.toLocaleString("en-US")} |`);
 }

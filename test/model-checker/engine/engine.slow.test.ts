@@ -7,21 +7,10 @@ import { describe, expect, test, vi } from "vitest";
 import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
 import { check, validateCheckOptions } from "../../../model-checker/raft/check/check.ts";
-import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../../../model-checker/raft/model/cluster-model.ts";
-import { explore } from "../../../model-checker/search/reference-search.ts";
+import { figures, least, testAgainstOracle } from "./against-oracle.ts";
 import { verdictsOn } from "./verdicts.ts";
 
-const least: Bounds = {
-  ...defaultBounds,
-  terms: 1,
-  log: 1,
-  proposals: 0,
-  messages: 3,
-  crashes: 0,
-  heartbeats: false,
-};
 const plain = { preVote: false, checkQuorum: false } as const;
 
 /** Small enough for the oracle, which does some thousand states a second. */
@@ -75,33 +64,12 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
     loss: true,
   },
   "two voters and a learner": { servers: 2, learners: 1, messages: 2, heartbeats: true },
-  "one voter and two learners": { servers: 1, learners: 2, log: 2, proposals: 1 },
   "one server": { servers: 1, terms: 3, log: 4, proposals: 2, crashes: 2, storage: "asynchronous" },
   "four servers": { ...plain, servers: 4 },
 };
 
-function figures(result: Pick<CheckResult, "verdict" | "distinct" | "generated" | "depth">) {
-  const { verdict, distinct, generated, depth } = result;
-  return { verdict, distinct, generated, depth };
-}
-
 describe("the engine agrees with the oracle", () => {
-  for (const [name, change] of Object.entries(scopes)) {
-    const bounds = { ...least, ...change };
-    for (const symmetry of [false, true]) {
-      test(`${name}, symmetry ${symmetry ? "on" : "off"}`, async () => {
-        const oracle = figures(explore(clusterModel(bounds, symmetry)));
-        expect(oracle.verdict).toBe("exhausted");
-        const full = await check({ bounds, symmetry, reduce: false });
-        expect(figures(full)).toEqual(oracle);
-        expect(figures(await check({ bounds, symmetry, exact: true }))).toEqual(oracle);
-        if (bounds.storage === "asynchronous") return; // Too much local behaviour to know it all.
-        const reduced = await check({ bounds, symmetry, reduce: "at once" });
-        expect(reduced.verdict).toBe("exhausted");
-        expect(reduced.properties).toEqual(full.properties);
-      });
-    }
-  }
+  testAgainstOracle(scopes);
 });
 
 /** These are too large for the oracle, so exact identity is the reference. */
