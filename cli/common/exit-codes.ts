@@ -36,8 +36,9 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   serve: { ...SERVING, 1: "an address to listen on is not there yet: start it again" },
   check: {
     ...INTERRUPTED,
-    0: "every state within the bounds was visited, and every property holds",
+    0: "every property holds in every state within the bounds, or in every run of --random",
     1: 'a property is violated, a "sometimes" property is unreached, or a certificate is rejected',
+    2: "bad usage or input, or an adapter error",
     3: `${LIMIT}, or --unbounded is inconclusive`,
   },
   verify: {
