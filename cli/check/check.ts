@@ -38,6 +38,7 @@ import { assertWritable, readUserFile } from "../common/user-files.ts";
 import { Worker } from "../common/workers.ts";
 import { adapterFlags, usesAdapter } from "./adapter-flags.ts";
 import { CheckpointFile, searchParameters } from "./checkpoint-file.ts";
+import { blameKernelFile, kernelFlag, loadKernelFile } from "./kernel-file.ts";
 import { PROTOCOL_FLAGS, protocolSettings, searchOptions } from "./protocol-flags.ts";
 import { type AllSettings, runAllScopes, type Task } from "./run-all-scopes.ts";
 import { runCanaries } from "./run-canaries.ts";
@@ -87,6 +88,7 @@ const parameters = {
     "NAME",
     "Put a seeded bug into the kernel and see it fail; without NAME: list them",
   ),
+  kernel: kernelFlag,
   properties: optional(
     Flag.Literals("properties", propertySelections),
     "WHICH",
@@ -192,15 +194,20 @@ async function settingsFor(input: Input, canColor: boolean): Promise<Settings> {
   const usual = bug !== null ? scopeOf(bug) : isCustom ? customScope : defaultScope();
   const named = Option.getOrUndefined(input.scope) ?? usual;
   const asked = optionsFor(input, named, from);
-  const options = { ...asked, kernel: await kernelFor(bugName, asked.properties) };
+  const own = input.kernel === undefined ? undefined : await loadKernelFile(input.kernel, bugName);
+  const options = { ...asked, kernel: own?.kernel ?? (await kernelFor(bugName, asked.properties)) };
   assertPrefixRuns({ scope: named.name, options }, file);
   const { json, quiet, verbose, checkpoint } = input;
+  // The kernel may change between two runs, and nothing would notice.
+  if (own && checkpoint !== undefined)
+    throw new UsageError("--kernel does not go with --checkpoint");
   if (checkpoint !== undefined) assertWritable(checkpoint);
   const checkpointFile =
     checkpoint === undefined
       ? null
       : new CheckpointFile(checkpoint, searchParameters(options, bug?.name ?? null));
-  return { options, bug, json, quiet, verbose, canColor, traceFile, svgFile, checkpointFile };
+  const files = { traceFile, svgFile, checkpointFile, kernelFile: own };
+  return { options, bug, json, quiet, verbose, canColor, ...files };
 }
 
 function readPrefix(file: string): Prefix {
@@ -235,7 +242,7 @@ function flagsIn(input: Input, names: readonly (keyof Input)[]): readonly string
 }
 
 /** Flags that are about one search. */
-const OF_ONE_SEARCH = ["bug", "from", "checkpoint", "trace", "svg", "verbose"] as const;
+const OF_ONE_SEARCH = ["bug", "kernel", "from", "checkpoint", "trace", "svg", "verbose"] as const;
 
 /** @throws UsageError if a flag contradicts `--canaries`. */
 function canaryTasks(given: Input): readonly Task[] {
@@ -332,7 +339,7 @@ async function run({ scope, adapter, ...given }: Given, canColor: boolean): Prom
 }
 
 export const command = Command.make("check", parameters, (input) =>
-  work((canColor) => run(input, canColor)),
+  work((canColor) => run(input, canColor).catch((it) => blameKernelFile(input.kernel, it))),
 ).pipe(
   Command.withDescription(
     "Model-check the kernel, or your own protocol: every state within bounds",
@@ -349,6 +356,7 @@ export const command = Command.make("check", parameters, (input) =>
       description: "See a seeded bug lose a command",
     },
     { command: "quorate check default --crashes 2", description: "A scope with a wider bound" },
+    { command: "quorate check --kernel my-kernel/index.ts", description: "A changed kernel" },
     { command: "quorate check smoke --json", description: "A short one, for programs" },
     { command: "quorate check --all", description: "Every scope, in some minutes" },
     {

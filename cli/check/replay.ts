@@ -29,15 +29,17 @@ import { jsonText } from "../common/json.ts";
 import { type Paint, paint, printLines, screen } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { connectionFlags } from "./adapter-flags.ts";
+import { kernelFlag, loadKernelFile } from "./kernel-file.ts";
 import { conformanceOf, exploreLine } from "./run-check.ts";
 import { kernelFor } from "./seeded-bugs.ts";
 
 const OTHER_KERNEL =
-  "\nquorate replay runs the real kernel. If another one made the trace, run it in your program: " +
-  "replay(trace, kernel) of quorate/model-checker";
+  "\nquorate replay runs the real kernel. If another one made the trace, add --kernel FILE, " +
+  "or run it in your program: replay(trace, kernel) of quorate/model-checker";
 
 interface Input {
   readonly file: string;
+  readonly kernel?: string | undefined;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly verbose: boolean;
@@ -114,12 +116,14 @@ async function run(input: Input, canColor: boolean): Promise<void> {
   const { file, json, quiet, verbose, svg, adapter } = input;
   const text = readUserFile(file);
   if (isAdapterTrace(text) || Object.values(adapter).some((it) => it !== undefined)) {
+    if (input.kernel !== undefined) throw new UsageError("--kernel does not go with an adapter");
     return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input, canColor);
   }
   const trace = readTrace(file, text);
+  const own = input.kernel === undefined ? null : await loadKernelFile(input.kernel, trace.bug);
   const outcome = replay(
     trace,
-    await kernelFor(trace.bug, trace.properties),
+    own?.kernel ?? (await kernelFor(trace.bug, trace.properties)),
     await conformanceOf(trace),
   );
   if (json) printLines([jsonOf(trace, outcome)]);
@@ -136,8 +140,7 @@ async function run(input: Input, canColor: boolean): Promise<void> {
     ...(verbose ? [`${verdict}, within these bounds:`, ...bounds] : [`${verdict}.`]),
     "",
     ...counterexampleLines(outcome, screen(canColor), verbose),
-    "",
-    exploreLine(file),
+    ...(own === null ? ["", exploreLine(file)] : []),
   ]);
 }
 
@@ -146,6 +149,7 @@ export const command = Command.make(
   "replay",
   {
     file: positional("file", "A trace, as check --trace saves it, or a list of actions"),
+    kernel: kernelFlag,
     ...outputFlags,
     svg: textFlag("svg", "FILE", "Draw what happens as a picture"),
     verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),

@@ -22,6 +22,7 @@ import { paint, screen } from "../common/terminal.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
 import type { CheckpointFile } from "./checkpoint-file.ts";
+import { type KernelFile, kernelFileData, kernelFileLines } from "./kernel-file.ts";
 import { detailLines, exitCodeOf, reportLines, verdictSentence } from "./report.ts";
 import { bugLines } from "./seeded-bugs.ts";
 
@@ -29,6 +30,7 @@ export interface Settings extends OutputSettings {
   readonly options: CheckOptions;
   /** The seeded bug that the kernel in `options` has, or null. */
   readonly bug: Bug | null;
+  readonly kernelFile?: KernelFile | undefined;
   readonly verbose: boolean;
   /** Where to save a counterexample, or null. */
   readonly traceFile: string | null;
@@ -66,7 +68,11 @@ export async function checkReport(check: Checker, settings: Settings): Promise<R
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const shown = { ...result, trace: shrunk?.trace ?? null };
   return {
-    data: () => ({ bug: settings.bug?.name ?? null, ...shown }),
+    data: () => ({
+      bug: settings.bug?.name ?? null,
+      ...kernelFileData(settings.kernelFile),
+      ...shown,
+    }),
     verdict: verdictSentence(shown, settings.bug !== null),
     lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
   };
@@ -123,6 +129,7 @@ function humanLines(
   const details = ["", ...detailLines(result, style)];
   return [
     ...(bug === null ? [] : bugLines(bug)),
+    ...kernelFileLines(settings.kernelFile),
     ...reportLines(result, style),
     ...(shrunk === null ? details : counterexampleReport(shrunk, details, settings)),
   ];
@@ -132,15 +139,17 @@ function humanLines(
 export function counterexampleReport(
   { replayed, trace: { schedule } }: Shrunk,
   details: readonly string[],
-  { bug, canColor, verbose, traceFile, options }: Settings,
+  { bug, canColor, verbose, traceFile, options, kernelFile }: Settings,
 ): readonly string[] {
   const link = linkTo({ bounds: options.bounds, ...(bug && { bug: bug.name }), schedule });
+  const flag = kernelFile === undefined ? "" : ` --kernel ${quoted(kernelFile.file)}`;
   const end =
     traceFile === null
       ? "To save this counterexample and replay it, add --trace FILE."
-      : `reproduce: npx quorate replay ${quoted(traceFile)}`;
+      : `reproduce: npx quorate replay ${quoted(traceFile)}${flag}`;
   const chart = counterexampleLines(replayed, screen(canColor), verbose);
-  return ["", ...chart, ...details, end, exploreLine(traceFile ?? link)];
+  // The explorer cannot load a kernel from a file.
+  return ["", ...chart, ...details, end, ...(kernelFile ? [] : [exploreLine(traceFile ?? link)])];
 }
 
 /** How to see a run in the browser: by its file, or by its address. */

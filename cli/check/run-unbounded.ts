@@ -16,6 +16,7 @@ import { paintVerdict, printReport, type Report } from "../common/report.ts";
 import { type Paint, screen } from "../common/terminal.ts";
 import { assertWritable } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
+import { kernelFileData, kernelFileLines } from "./kernel-file.ts";
 import { counterexampleReport, type Settings, shrinkAndSave } from "./run-check.ts";
 import { bugLines } from "./seeded-bugs.ts";
 import { saveCertificate, type UnboundedMode } from "./unbounded-flags.ts";
@@ -56,7 +57,12 @@ export async function unboundedReport(
   const { certificate, ...data } = result;
   const saved = saveCertificate(certificateFile, certificate);
   return {
-    data: () => ({ bug: bug?.name ?? null, ...data, trace }),
+    data: () => ({
+      bug: bug?.name ?? null,
+      ...kernelFileData(settings.kernelFile),
+      ...data,
+      trace,
+    }),
     verdict: verdict.sentence,
     lines(paint) {
       const head = headLines(verdict, trace?.bounds ?? result.bounds, settings, paint);
@@ -76,7 +82,12 @@ async function runVerifier(certificate: Certificate, settings: Settings): Promis
   const { properties: selection = "all", conform } = settings.options;
   const about = { bounds, selection, conformance: Boolean(conform) };
   printReport(settings, {
-    data: () => ({ bug: settings.bug?.name ?? null, ...result, ...about }),
+    data: () => ({
+      bug: settings.bug?.name ?? null,
+      ...kernelFileData(settings.kernelFile),
+      ...result,
+      ...about,
+    }),
     verdict: verdict.sentence,
     lines: (paint) => [
       ...headLines(verdict, bounds, settings, paint),
@@ -101,11 +112,12 @@ function interruptible<Result extends { readonly stoppedBy: StopReason | null }>
 function headLines(
   { sentence, exitCode }: Verdict,
   bounds: Bounds,
-  { bug, options }: Settings,
+  { bug, options, kernelFile }: Settings,
   paint: Paint,
 ): readonly string[] {
   return [
     ...(bug === null ? [] : bugLines(bug)),
+    ...kernelFileLines(kernelFile),
     `${paintVerdict(sentence, exitCode, paint)}, within these bounds:`,
     ...boundsPhrases(bounds).map((phrase) => `  ${phrase}`),
     ...(options.from === undefined ? [] : ["  after a prefix, which uses up none of these"]),

@@ -78,7 +78,7 @@ export const LINKS = {
   schedules: {
     title: "Random schedules",
     shows: "The properties hold with 3, 5 and 7 voters, which recover once faults stop.",
-    limits: "Samples: they find bugs and prove nothing. No conformance, no proposals in batches.",
+    limits: "Samples: they find bugs and prove nothing. No conformance.",
     assumptions: [MODEL],
     hasBug: true,
     page: "model-checker/README.md",

@@ -28,20 +28,20 @@ export function schedulesPart(voters: number, runs: number, bug: Bug | null): Pa
 }
 
 async function sample(voters: number, runs: number, bug: Bug | null): Promise<Outcome> {
-  const { attack, traceText } = await import("../../model-checker/raft/adversary/attack.ts");
+  const { fuzzKernel } = await import("../../model-checker/raft/testing/index.ts");
   const { kernelFor } = await import("../check/seeded-bugs.ts");
   const kernel = await kernelFor(bug?.name);
-  const found = attack({ kernel, runs, seed: SEED, servers: [voters], tactics: TACTICS });
+  const found = fuzzKernel(kernel, { runs, seed: SEED, servers: [voters], tactics: TACTICS });
   const { violation, steps, reached } = found;
   const figures = { runs: found.runs, steps };
   if (violation !== null) {
-    const length = counted(violation.schedule.length, "action");
-    const output = traceText(bug === null ? violation : { ...violation, bug: bug.name });
+    const length = counted(violation.trace.actions.length, "action");
+    const output = violation.traceText(bug?.name);
     return outcome("failed", `Violated: ${violation.property}, by ${length}.`, { figures, output });
   }
-  const more = { findings: { Reached: [...reached].sort() }, figures };
+  const more = { findings: { Reached: reached }, figures };
   const clean = `No violation in ${counted(found.runs, "run")} of ${grouped(steps)} steps in all`;
-  const missed = WITNESSES.filter((name) => !reached.has(name));
+  const missed = WITNESSES.filter((name) => !reached.includes(name));
   if (missed.length === 0) return outcome("passed", `${clean}.`, more);
   return outcome("failed", `${clean}, but this never happened: ${missed.join(", ")}.`, more);
 }

@@ -109,6 +109,7 @@ const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Test your own code": {
     "quorate/simulator": "deterministic simulation of your state machine",
     "quorate/simulator/fast-check": "the same as a property of fast-check",
+    "quorate/testing": "property-based tests of a changed kernel",
     "quorate/linearizability": "a linearizability checker for histories",
   },
   "Model-check": {

@@ -7,8 +7,9 @@
  * differs, most often one of the different steps already breaks a property. Only a mutant that gets
  * away with all of them has to run.
  */
+
+import { fuzzKernel } from "quorate/testing";
 import type { Durable } from "../../kernel/index.ts";
-import { attack } from "../../model-checker/raft/adversary/attack.ts";
 import { smallBounds } from "../../model-checker/raft/bugs/small-bounds.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
@@ -24,7 +25,7 @@ const MAX_STATES = 6000;
 /** The state limit of a quick run. */
 const FEW_STATES = 1500;
 /** Schedules in one trial, and their seed. */
-const SCHEDULES = { runs: 100, seed: 1, servers: [3, 5], shrinkSeconds: 0 };
+const SCHEDULES = { runs: 100, seed: 1, servers: [3, 5], shrink: false };
 /** Scopes that are searched for one mutant at most. */
 const MAX_SEARCHES = 4;
 const NOBODY = { voters: [], outgoingVoters: [], learners: [] };
@@ -78,7 +79,7 @@ export class MutantTester {
   /** The kernel calls that the random schedules make. */
   readonly #scheduled = once(() => {
     const calls = new Calls(this.#right);
-    attack({ ...SCHEDULES, kernel: calls.recorder([]) });
+    fuzzKernel(calls.recorder([]), SCHEDULES);
     return calls;
   });
 
@@ -146,7 +147,7 @@ export class MutantTester {
 
   #testRandomly(kernel: Kernel, differs: number): Verdict {
     const isEquivalent = this.#scheduled().answersOf(kernel).areEqual();
-    const violation = isEquivalent ? null : attack({ ...SCHEDULES, kernel }).violation;
+    const violation = isEquivalent ? null : fuzzKernel(kernel, SCHEDULES).violation;
     const killedBy = violation && { trial: "schedules", fault: violation.property };
     return { killedBy, differs: differs + Number(!isEquivalent) };
   }

@@ -6,11 +6,12 @@
 import type { ServerId } from "../../../kernel/index.ts";
 import { type Bounds, serverNames } from "../model/bounds.ts";
 import { realKernel } from "../model/kernel.ts";
-import { enabledActions } from "../model/world.ts";
+import { type Action, enabledActions } from "../model/world.ts";
 import { checkLiveness } from "./liveness.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
 import {
+  alternateLeaders,
   burst,
   campaigns,
   change,
@@ -20,9 +21,12 @@ import {
   deposeLeader,
   elect,
   electAndReplicate,
+  installTwice,
   leaderFaults,
   leaders,
   leaveBehind,
+  loseWrite,
+  overtakeAnswers,
   partialElection,
   partition,
   readTwice,
@@ -72,6 +76,12 @@ export const tacticNames = [
   "delay-responses",
   "read-twice",
   "depose",
+  "propose-batch",
+  "restart-other",
+  "alternate-leaders",
+  "lose-write",
+  "overtake-answers",
+  "install-twice",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -134,7 +144,9 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
     case "burst":
       return leaders(run).flatMap((leader) => [2, 3, 5].map((count) => burst(leader, count)));
     case "crash-restart":
-      return bounds.crashes === 0 ? [] : names.map(crashAndRestart);
+      return bounds.crashes === 0 ? [] : names.map((id) => crashAndRestart(id));
+    case "restart-other":
+      return bounds.settings === "mixed" ? names.map((id) => crashAndRestart(id, kind)) : [];
     case "partition":
       return partitions(names);
     case "heal":
@@ -154,9 +166,7 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
         ),
       );
     case "install":
-      return enabledActions(run.world)
-        .filter((it) => "message" in it && it.message.kind === "install-snapshot-request")
-        .map((action) => (now) => act(now, action));
+      return single(run, (it) => "message" in it && it.message.kind === "install-snapshot-request");
     case "delay-responses":
       return leaders(run).map(delayResponses);
     case "timeout-now":
@@ -178,10 +188,34 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
         .filter((it) => it.kind === "up")
         .flatMap(({ id }) => [0, 4, 40].map((limit) => readTwice(id, limit)));
     default:
-      return enabledActions(run.world)
-        .filter((action) => action.kind === kind)
-        .map((action) => (now) => act(now, action));
+      return otherTacticsFor(run, kind);
   }
+}
+
+/** The same for the remaining tactics, and for single actions. */
+function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
+  const { bounds } = run.world;
+  const names = serverNames(bounds);
+  switch (kind) {
+    case "alternate-leaders":
+      return names.flatMap((a) => names.filter((b) => b !== a).map((b) => alternateLeaders(a, b)));
+    case "lose-write":
+      if (bounds.crashes === 0 || bounds.storage === "synchronous") return [];
+      return names.flatMap((id) => [loseWrite(id, "snapshot"), loseWrite(id, "timeout")]);
+    case "overtake-answers":
+      return pairs(run).map(([leader, other]) => overtakeAnswers(leader, other));
+    case "install-twice":
+      return pairs(run).map(([leader, other]) => installTwice(leader, other));
+    default:
+      return single(run, (action) => action.kind === kind);
+  }
+}
+
+/** Each enabled action that passes `filter`, as a tactic. */
+function single(run: Simulation, filter: (action: Action) => boolean): readonly Tactic[] {
+  return enabledActions(run.world)
+    .filter(filter)
+    .map((action) => (now) => act(now, action));
 }
 
 /** Each leader with each other server. */

@@ -24,6 +24,7 @@ import { leaseHolders } from "../model/clocks.ts";
 import { coreOf, participants, resistsDisruption } from "./live-quorum.ts";
 import { act, type Simulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
+import { crashAndRestart } from "./tactics.ts";
 
 /** The name under which a cluster that does not converge is reported. */
 export const LIVENESS = "Liveness";
@@ -45,6 +46,10 @@ export function roundsAllowed(bounds: Bounds): number {
 export function checkLiveness(run: Simulation, offset: number): void {
   run.faultsEnd = run.actions.length;
   const report = reports[offset % 2] ?? "snapshot-sent";
+  // Without CheckQuorum on all servers, a removed one may disrupt the cluster for ever.
+  for (const process of run.world.processes) {
+    if (process.kind === "up" && process.hasOtherSettings) crashAndRestart(process.id)(run);
+  }
   const core = coreOf(run.world, offset);
   healWithin(run, core);
   if (!checkConvergence(run, core, report)) return;

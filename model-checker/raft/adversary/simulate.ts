@@ -23,6 +23,7 @@ import {
   type World,
   type WorldStep,
 } from "../model/world.ts";
+import { unreadableState } from "../trace/explain.ts";
 import { formatAction } from "../trace/schedule.ts";
 
 /** A run so far. */
@@ -71,15 +72,28 @@ export function act(run: Simulation, action: Action): boolean {
   noteTimers(run, outcome);
   const wanted = sometimes.filter(({ name }) => !run.reached.has(name));
   try {
-    for (const name of reachedBy(before, action, outcome, wanted)) run.reached.add(name);
     run.violation = violationAfter(before, outcome);
     run.detail = outcome.broken ?? "";
+    if (run.violation !== null) return true;
+    for (const name of reachedBy(before, action, outcome, wanted)) run.reached.add(name);
   } catch (error) {
-    // A state that a property cannot even read is no state of a correct kernel.
-    run.violation = KERNEL_INVARIANTS;
-    run.detail = error instanceof Error ? error.message : String(error);
+    const throwing =
+      always.find((it) => throws(() => violationAfter(before, outcome, [it]))) ??
+      wanted.find((it) => throws(() => reachedBy(before, action, outcome, [it])));
+    if (throwing === undefined) throw error;
+    run.violation = throwing.name;
+    run.detail = unreadableState(throwing.name, error);
   }
   return true;
+}
+
+function throws(work: () => unknown): boolean {
+  try {
+    work();
+    return false;
+  } catch {
+    return true;
+  }
 }
 
 function noteTimers(run: Simulation, outcome: WorldStep): void {

@@ -138,10 +138,13 @@ export function burst(server: ServerId, count: number): Tactic {
 }
 
 /** A crash and a restart, or only a restart if the server is down. */
-export function crashAndRestart(server: ServerId): Tactic {
+export function crashAndRestart(
+  server: ServerId,
+  restart: "restart" | "restart-other" = "restart",
+): Tactic {
   return (run) => {
     act(run, { kind: "crash", server });
-    act(run, { kind: "restart", server });
+    act(run, { kind: restart, server });
   };
 }
 
@@ -273,7 +276,10 @@ export function deposeLeader(
       act(run, { kind: "timeout", server: leader });
       readTwice(leader, LONG)(run);
     }
-    if (takeover === "restart") for (const id of rest) crashAndRestart(id)(run);
+    if (takeover === "restart") {
+      const restart = run.world.bounds.settings === "mixed" ? "restart-other" : "restart";
+      for (const id of rest) crashAndRestart(id, restart)(run);
+    }
     const timeoutNow = run.world.network.messages.find(
       ({ kind, to }) => kind === "timeout-now-request" && to === candidate,
     );
@@ -283,5 +289,70 @@ export function deposeLeader(
     burst(candidate, 1)(run);
     stabilize(run, rest, isReplicating, LONG);
     readTwice(leader, 8)(run);
+  };
+}
+
+/**
+ * Two servers that do not hear each other are elected in turn, and replicate nothing. Then each
+ * leads again, until its commit index moves. This is the pattern of Figure 8 (thesis §3.6.2).
+ */
+export function alternateLeaders(first: ServerId, second: ServerId): Tactic {
+  return (run) => {
+    const voters = serverNames(run.world.bounds).filter((id) => id !== first && id !== second);
+    const lead = (candidate: ServerId, limit: number): void => {
+      const group = [candidate, ...voters];
+      // A stale leader must first learn of the later term.
+      if (leaders(run).includes(candidate)) {
+        act(run, { kind: "heartbeat", server: candidate });
+        stabilize(run, group, isReplicating, LONG);
+      }
+      for (const _ of [1, 2]) {
+        if (!leaders(run).includes(candidate)) elect({ candidate, voters }, true)(run);
+      }
+      const committed = stateOf(run, candidate)?.commitIndex;
+      for (let i = 0; i < limit && stateOf(run, candidate)?.commitIndex === committed; i++) {
+        if (stabilize(run, group, isReplicating, 1) === 0) return;
+      }
+    };
+    for (const limit of [0, LONG]) for (const id of [first, second]) lead(id, limit);
+  };
+}
+
+/** `server` takes a snapshot or campaigns, and crashes before its write is durable. */
+export function loseWrite(server: ServerId, kind: "snapshot" | "timeout"): Tactic {
+  return (run) => {
+    const names = serverNames(run.world.bounds);
+    const isWriting = (): boolean =>
+      run.world.processes.some(
+        (it) => it.id === server && it.kind === "up" && it.stream.length > 0,
+      );
+    if (kind === "timeout") forgetLeader(run, names);
+    act(run, { kind, server });
+    for (let i = 0; i < LONG && !isWriting(); i++) {
+      if (stabilize(run, names, isVoting, 1) === 0) return;
+    }
+    crashAndRestart(server)(run);
+  };
+}
+
+/** `other` answers a pipeline of AppendEntries, and its last answer arrives first. */
+export function overtakeAnswers(leader: ServerId, other: ServerId): Tactic {
+  return (run) => {
+    sync(leader, other, LONG, false)(run);
+    burst(leader, 2)(run);
+    stabilize(run, [leader, other], ({ from }) => from === leader, LONG);
+    const message = run.world.network.messages.findLast(
+      ({ from, to }) => from === other && to === leader,
+    );
+    if (message !== undefined) act(run, { kind: "deliver", message });
+  };
+}
+
+/** `other` is left behind, and gets the leader's snapshot twice. */
+export function installTwice(leader: ServerId, other: ServerId): Tactic {
+  return (run) => {
+    leaveBehind(leader, other, 0, false)(run);
+    sync(leader, other, LONG, true)(run);
+    sync(leader, other, LONG, false)(run);
   };
 }

@@ -58,8 +58,18 @@ export function explain(
     );
   }
   const clauses = [...new Set([...always, ...endToEnd])].filter(({ name }) => name === property);
-  const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);
-  return witness === undefined
-    ? explained(`Nothing violates ${property} here.`)
-    : { ...witness, details: [] };
+  try {
+    const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);
+    return witness === undefined
+      ? explained(`Nothing violates ${property} here.`)
+      : { ...witness, details: [] };
+  } catch (error) {
+    return explained(unreadableState(property, error));
+  }
+}
+
+/** The sentence for a property that throws: the state is malformed, or the property is wrong. */
+export function unreadableState(property: string, error: unknown): string {
+  const why = error instanceof Error ? error.message : String(error);
+  return `The property "${property}" throws on this state: ${why}.`;
 }

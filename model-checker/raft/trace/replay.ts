@@ -177,7 +177,8 @@ function verdictMismatch(
 function violates(outcome: WorldStep, property: string, selected: readonly Always[]): boolean {
   if (firstViolation(outcome, selected) === property) return true;
   const only = selected.filter(({ name }) => name === property);
-  return outcome.broken === null && firstViolation(outcome, only) === property;
+  // One that throws on this state does not hold either.
+  return outcome.broken === null && firstViolation(outcome, only) !== null;
 }
 
 /** As `violationOf`, but a state on which a property throws violates the kernel's invariants. */

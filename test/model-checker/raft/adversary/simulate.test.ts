@@ -7,14 +7,13 @@ import {
   simulate,
   tacticNames,
 } from "../../../../model-checker/raft/adversary/adversary.ts";
-import { traceText } from "../../../../model-checker/raft/adversary/attack.ts";
 import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
 import { scheduleOf, violationAfter } from "../../../../model-checker/raft/adversary/simulate.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { violationOf } from "../../../../model-checker/raft/model/evaluate.ts";
 import { initialWorld, perform } from "../../../../model-checker/raft/model/world.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
-import { parseTrace } from "../../../../model-checker/raft/trace/trace.ts";
+import { formatTrace, parseTrace } from "../../../../model-checker/raft/trace/trace.ts";
 import { type Always, invariant } from "../../../../spec/index.ts";
 
 const UNBOUNDED = Number.POSITIVE_INFINITY;
@@ -86,7 +85,7 @@ describe("a run", () => {
   it("is its actions: written down and read back, it replays exactly", () => {
     const replays = (plan: Plan): void => {
       const schedule = scheduleOf(wide, simulate(plan).actions);
-      const text = traceText({ property: LIVENESS, detail: "planted", schedule, bounds: wide });
+      const text = formatTrace({ property: null, schedule, bounds: wide });
       const trace = parseTrace(text);
       if ("fault" in trace) throw new Error(trace.fault);
       expect(replay(trace)).toMatchObject({ ok: true, violation: null });

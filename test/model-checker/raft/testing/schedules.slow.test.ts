@@ -1,7 +1,7 @@
 /** Many adversarial schedules of real kernels, 3, 5 and 7 voters, far beyond the exhaustive bounds. */
+
+import { fuzzKernel, realKernel } from "quorate/testing";
 import { describe, expect, it } from "vitest";
-import { attack } from "../../../../model-checker/raft/adversary/attack.ts";
-import { sometimes } from "../../../../spec/index.ts";
 import { report } from "./report.ts";
 
 const RUNS = 600;
@@ -15,15 +15,16 @@ const RARE: readonly string[] = [
   "unstored install lost",
   "promotion refused",
 ];
-/** The adversary proposes one command at a time. An exhaustive scope demands batches. */
-const NOT_TRIED: readonly string[] = ["batch taken"];
 
 describe("adversarial schedules", () => {
   it.each([3, 5, 7])("%i voters violate nothing, reach every situation, and converge", (voters) => {
-    const { violation, reached } = attack({ runs: RUNS, seed: SEED, servers: [voters] });
+    const { violation, unreached } = fuzzKernel(realKernel, {
+      runs: RUNS,
+      seed: SEED,
+      servers: [voters],
+    });
 
     if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
-    const unreached = sometimes.map(({ name }) => name).filter((name) => !reached.has(name));
-    expect(unreached.filter((name) => ![...RARE, ...NOT_TRIED].includes(name))).toEqual([]);
+    expect(unreached.filter((name) => !RARE.includes(name))).toEqual([]);
   });
 });

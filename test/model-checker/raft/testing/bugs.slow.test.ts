@@ -1,8 +1,6 @@
 /** Random schedules find bugs of every kind. What they cannot find, exhaustive checks do. */
+import { bugNamed, fuzzKernel, kernelWith } from "quorate/testing";
 import { expect, it } from "vitest";
-import { attack } from "../../../../model-checker/raft/adversary/attack.ts";
-import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
 
 const RUNS = 20_000;
 
@@ -19,6 +17,6 @@ it.each([
   "lost-entries-not-resent",
 ])("%s is found", async (name) => {
   const kernel = await kernelWith(bugNamed(name));
-  const { violation } = attack({ kernel, runs: RUNS, seed: 20260729, shrinkSeconds: 0 });
+  const { violation } = fuzzKernel(kernel, { runs: RUNS, seed: 20260729, shrink: false });
   expect(violation).not.toBeNull();
 });

@@ -1,0 +1,62 @@
+/** `--kernel FILE`: a changed kernel, loaded from a user's module. */
+import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
+import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { textFlag } from "../common/flags.ts";
+import { readUserFile } from "../common/user-files.ts";
+import { importUserModule } from "./user-modules.ts";
+
+export const kernelFlag = textFlag(
+  "kernel",
+  "FILE",
+  "Run a changed kernel: a module that exports step, recover or another of its functions",
+);
+
+const PARTS = Object.keys(realKernel) as readonly (keyof Kernel)[];
+
+export interface KernelFile {
+  readonly file: string;
+  /** The functions that the file exports. The others are quorate's. */
+  readonly exports: readonly string[];
+  readonly kernel: Kernel;
+}
+
+/** @throws UsageError if the file does not load or holds no kernel, or if there is a seeded bug. */
+export async function loadKernelFile(file: string, bug: string | undefined): Promise<KernelFile> {
+  if (bug !== undefined) throw new UsageError(`--kernel does not go with the seeded bug ${bug}`);
+  readUserFile(file, "--kernel");
+  const module = await importUserModule(file).catch((error) => {
+    throw new UsageError(`${file} does not load: ${error?.message ?? error}`);
+  });
+  const places = [module, module["kernel"], module["default"]]
+    .map((it): Readonly<Record<string, unknown>> => Object(it))
+    .filter((it) => PARTS.some((name) => name in it));
+  const [given] = places;
+  if (given === undefined) {
+    throw new UsageError(`${file} exports no kernel: expected one of ${PARTS.join(", ")}`);
+  }
+  if (places.some((other) => PARTS.some((name) => other[name] !== given[name]))) {
+    throw new UsageError(`${file} exports two kernels: export the functions or an object of them`);
+  }
+  const exports = PARTS.filter((name) => name in given);
+  const wrong = exports.find((name) => typeof given[name] !== "function");
+  if (wrong !== undefined) throw new UsageError(`${file}: ${wrong} is no function`);
+  const own = Object.fromEntries(exports.map((name) => [name, given[name]]));
+  return { file, exports, kernel: { ...realKernel, ...own } };
+}
+
+/** The lines that precede a report: they say whose code it is about. */
+export function kernelFileLines(given: KernelFile | undefined): readonly string[] {
+  return given === undefined ? [] : [`From ${given.file}: ${given.exports.join(", ")}.`, ""];
+}
+
+/** The same for `--json`. */
+export function kernelFileData(given: KernelFile | undefined): object {
+  return given === undefined ? {} : { kernel: { file: given.file, exports: given.exports } };
+}
+
+/** Rethrows `error`. A kernel that is not pure, deterministic or symmetric is the user's error. */
+export function blameKernelFile(file: string | undefined, error: unknown): never {
+  const isOfKernel = file !== undefined && error instanceof ProtocolError;
+  throw isOfKernel ? new UsageError(`${file}: ${error.message}`) : error;
+}
