@@ -60,7 +60,7 @@ function bundleCommand(): Promise<readonly string[]> {
  * that throws.
  */
 async function bundleSimulator(): Promise<void> {
-  for (const file of globSync("dist/simulator/*.js")) rmSync(file);
+  for (const file of globSync("dist/simulator/**/*.js")) rmSync(file);
   await build({
     entryPoints: ["compat/simulator.ts", "compat/fast-check.ts"],
     outdir: "dist/compat",

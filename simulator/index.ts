@@ -6,6 +6,9 @@
 export type { Finding } from "./agreement.ts";
 export { SimulationError } from "./failure.ts";
 export type { Counts } from "./fault-injector.ts";
+export type * from "./host/environment.ts";
+export type { HostRule } from "./host/rules.ts";
+export * from "./host/simulate-host.ts";
 export type { ClusterOptions } from "./options.ts";
 export {
   type ClientOperation,

@@ -20,6 +20,7 @@ import {
   termAt,
   truncateAfter,
 } from "../../../kernel/index.ts";
+import { isEqual } from "../../search/canonical.ts";
 
 /** The durable state. */
 export interface Disk {
@@ -75,10 +76,10 @@ export function stored(disk: Disk, write: PersistEffect): Disk {
 export function isOnDisk(disk: Disk, durable: Durable): boolean {
   const { currentTerm, votedFor, snapshot, log } = disk;
   if (currentTerm !== durable.currentTerm || votedFor !== durable.votedFor) return false;
-  if (JSON.stringify(snapshot) !== JSON.stringify(durable.snapshot)) return false;
+  if (!isEqual(snapshot, durable.snapshot)) return false;
   if (lastIndex(log) !== snapshot.lastIndex + durable.entries.length) return false;
   const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));
-  return entries.every((entry, i) => JSON.stringify(entry) === JSON.stringify(durable.entries[i]));
+  return entries.every((entry, i) => isEqual(entry, durable.entries[i]));
 }
 
 /** Whether `durable` is the disk after some prefix of the pending writes. */

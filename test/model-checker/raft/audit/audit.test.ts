@@ -261,6 +261,21 @@ describe("a journal that was tampered with", () => {
     expect([unchained?.rule, unchained?.place?.step]).toEqual(["Hash Chain", fault?.place?.step]);
   });
 
+  it("but not a restart whose storage gives the same values with keys in another order", async () => {
+    const workload = await lived((c) => {
+      elect("n1")(c);
+      const [server] = c.servers;
+      if (server === undefined) return;
+      c.crash(server);
+      server.durable = JSON.parse(JSON.stringify(server.durable), (_, it) =>
+        it?.constructor === Object ? Object.fromEntries(Object.entries(it).reverse()) : it,
+      );
+      c.start(server);
+    });
+    expect(workload.get("n1-000002-0001.jsonl")).toContain('"entries":[{"payload"');
+    expect((await audited(workload)).fault).toBeNull();
+  });
+
   it("a run that starts without what the run before had stored", async () => {
     const workload = await lived((c) => {
       elect("n1")(c);

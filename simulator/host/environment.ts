@@ -1,0 +1,50 @@
+/** The contract between a user's host and the simulator. */
+import type { Configuration, Message, recover, ServerId, step } from "../../kernel/index.ts";
+
+/** Named files. Each write is atomic, and the writes of one disk become durable in order. */
+export interface HostDisk {
+  /** The durable contents; undefined if there is no such file. */
+  read(name: string): string | undefined;
+  /** Replaces a file. Calls `done` once it is durable; without `done`, it blocks until then. */
+  write(name: string, text: string, done?: () => void): void;
+  /** The same, but adds to the end of the file. */
+  append(name: string, text: string, done?: () => void): void;
+}
+
+/** All I/O of one run of a server. After a crash no callback is called any more. */
+export interface HostEnvironment {
+  readonly id: ServerId;
+  /** The members, for `initialDurable` if the disk is empty. */
+  readonly bootstrap: Configuration;
+  /** Differs at each start of any server, for the names of reads. */
+  readonly run: string;
+  /** The kernel. Call these instead of importing them: the simulator observes the calls. */
+  readonly recover: typeof recover;
+  readonly step: typeof step;
+  readonly disk: HostDisk;
+  /** Sends a message, with the bytes of its snapshot if it has one. It may be lost. */
+  send(message: Message, snapshot?: string): void;
+  /** Starts a timer. Returns a function that cancels it. */
+  after(milliseconds: number, callback: () => void): () => void;
+  /** A monotonic clock, in milliseconds. */
+  now(): number;
+  /** A number from 0 up to 1. */
+  random(): number;
+}
+
+/** A running host. Its state machine is the list of the commands that it has applied. */
+export interface HostUnderTest {
+  receive(message: Message, snapshot?: string): void;
+  /** Calls `acknowledge` if the command has succeeded, and never otherwise. */
+  propose(command: string, acknowledge: () => void): void;
+  /** A linearizable read. It need not be answered. */
+  read?(answer: (commands: Iterable<string>) => void): void;
+  /** The state of the state machine now. */
+  commands(): Iterable<string>;
+}
+
+/**
+ * Starts a host from its disk. It must call `recover` before it returns, and keep no state outside:
+ * the simulator also starts hosts on the side, to see what a crash would leave.
+ */
+export type StartHost = (environment: HostEnvironment) => HostUnderTest;

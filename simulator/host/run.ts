@@ -1,0 +1,163 @@
+/** Runs a plan on a cluster of a user's hosts, in virtual time. */
+import type { Finding } from "../agreement.ts";
+import { EventQueue } from "../event-queue.ts";
+import { type ActiveFault, type Counts, FaultInjector } from "../fault-injector.ts";
+import type { Fault, Plan } from "../plan.ts";
+import type { Line, Run } from "../run.ts";
+import type { StartHost } from "./environment.ts";
+import { commandsIn, type HostContext, HostServer } from "./server.ts";
+
+/** Once faults have ended, the cluster must work again within so many milliseconds. */
+const TIME_TO_RECOVER = 30_000;
+/** Milliseconds between the requests of that time. */
+const RETRY = 250;
+
+export class HostRun {
+  readonly #plan: Plan;
+  readonly #context: HostContext;
+  readonly #servers: readonly HostServer[];
+  readonly #counts: Counts = {};
+  readonly #lines: Line[] = [];
+  #finding: Finding | null = null;
+  #requests = 0;
+  #isOver = false;
+  /** The successes since faults ended. */
+  #late: { command?: string; isRead?: boolean } | null = null;
+
+  constructor(start: StartHost, plan: Plan) {
+    const ids = Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`);
+    const events = new EventQueue();
+    const count = (name: string): void => {
+      this.#counts[name] = (this.#counts[name] ?? 0) + 1;
+    };
+    const injector = new FaultInjector(plan.seed, ids, count);
+    this.#plan = plan;
+    this.#context = {
+      start,
+      bootstrap: { voters: ids, outgoingVoters: [], learners: [] },
+      events,
+      injector,
+      committed: [],
+      readNames: new Set(),
+      count,
+      report: (rule, what, details = []) => {
+        this.#finding ??= { rule, what, details };
+      },
+      trace: (text) => this.#lines.push({ at: events.now, text }),
+      transmit: (message, snapshot) => {
+        const receiver = this.#servers.find(({ id }) => id === message.to);
+        for (const time of injector.arrivals(message.from, message.to)) {
+          events.after(time, () => receiver?.call((host) => host.receive(message, snapshot)));
+        }
+      },
+    };
+    this.#servers = ids.map((id) => new HostServer(id, this.#context));
+  }
+
+  run(): Omit<Run, "hash"> {
+    const { events } = this.#context;
+    const { orders: operations, faults } = this.#plan;
+    for (const server of this.#servers) server.start();
+    for (const fault of faults) events.after(fault.at, () => this.#begin(fault));
+    for (const { at, command } of operations) {
+      events.after(at, () => (command === null ? this.#read() : this.#propose()));
+    }
+    const end = Math.max(operations.at(-1)?.at ?? 0, ...faults.map((it) => it.at + it.lasts)) + 1;
+    events.after(end, () => this.#recover(end + TIME_TO_RECOVER));
+    while (this.#finding === null && !this.#isOver) {
+      events.now = events.next;
+      events.take()();
+    }
+    const [counts, lines] = [this.#counts, this.#lines];
+    return { finding: this.#finding, counts, lines, milliseconds: events.now };
+  }
+
+  #begin(fault: Fault): void {
+    const { events, injector, count, trace } = this.#context;
+    const { kind, pick, lasts } = fault;
+    const leader = this.#servers.reduce((a, b) => (b.leadsTerm > a.leadsTerm ? b : a));
+    const other = this.#servers[(pick >> 1) % this.#servers.length] as HostServer;
+    const server = pick % 2 === 0 ? leader : other;
+    const active: ActiveFault = { fault, server: server.id };
+    injector.begin(active);
+    count(kind);
+    const ids = this.#servers.map(({ id }) => id);
+    const hit =
+      kind === "partition" ? ids.filter((id) => injector.sideOf(active, id)) : [server.id];
+    trace(`${kind}${kind.startsWith("message") ? "" : ` of ${hit.join(", ")}`} for ${lasts} ms`);
+    if (kind === "crash") server.crash();
+    events.after(lasts, () => {
+      injector.end(active);
+      if (server.host !== null || injector.find("crash", server.id)) return;
+      trace(`${server.id} starts again`);
+      server.start();
+    });
+  }
+
+  /** Every server gets a command of its own, so that stale leaders get some too. */
+  #propose(): void {
+    const { committed, count, trace, report } = this.#context;
+    const late = this.#late;
+    this.#requests++;
+    for (const server of this.#servers) {
+      const command = `${server.id}-${this.#requests}`;
+      const acknowledge = (): void => {
+        count("commands");
+        trace(`${server.id} acknowledges ${command}`);
+        if (late !== null) late.command ??= command;
+        if (commandsIn(committed).includes(command)) return;
+        const what = `${server.id} acknowledges ${command}, which is not committed`;
+        report("Acknowledged Means Committed", what);
+      };
+      server.call((host) => host.propose(command, acknowledge));
+    }
+  }
+
+  #read(): void {
+    const { committed, count, report } = this.#context;
+    const [late, floor] = [this.#late, commandsIn(committed).length];
+    for (const server of this.#servers) {
+      const answer = (commands: Iterable<string>): void => {
+        const [found, all] = [[...commands], commandsIn(committed)];
+        count("reads");
+        if (late !== null) late.isRead = true;
+        const wrong = found.find((it, at) => it !== all[at]);
+        if (wrong === undefined && found.length >= floor) return;
+        const how =
+          wrong === undefined
+            ? `without ${all[floor - 1]}, which was committed before the read began`
+            : `with ${wrong}, which is not committed at that position`;
+        report("Reads Are Linearizable", `${server.id} answers a read ${how}`);
+      };
+      server.call((host) => host.read?.(answer));
+    }
+  }
+
+  /** Sends requests until the cluster works again. */
+  #recover(deadline: number): void {
+    const { events, report } = this.#context;
+    this.#late ??= {};
+    const missing = this.#missing();
+    this.#isOver = missing === null;
+    if (missing === null) return;
+    if (events.now >= deadline) {
+      for (const server of this.#servers) server.checkNothingIsMissing();
+      report("Progress", `${missing}, ${TIME_TO_RECOVER / 1000} s after the last fault`);
+      return;
+    }
+    if (this.#late.command === undefined) this.#propose();
+    if (!this.#late.isRead) this.#read();
+    events.after(RETRY, () => this.#recover(deadline));
+  }
+
+  #missing(): string | null {
+    const { command, isRead } = this.#late ?? {};
+    if (command === undefined) return "no command is acknowledged";
+    for (const { id, host, obligations } of this.#servers) {
+      if (host?.read !== undefined && !isRead) return "no read is answered";
+      if (![...(host?.commands() ?? [])].includes(command)) return `${id} lacks ${command}`;
+      if (obligations?.transfers.size) return `${id} still sends snapshots`;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,238 @@
+/** Two hosts for `simulateHost`: one into which mistakes can be planted, and our own driver. */
+import * as Effects from "effect/Effect";
+import * as kernel from "../../../kernel/index.ts";
+import { Driver } from "../../../shell/driver/driver.ts";
+import type { Host, Input } from "../../../shell/driver/host.ts";
+import { defaultTiming } from "../../../shell/driver/timers.ts";
+import type { HostEnvironment, HostUnderTest } from "../../../simulator/index.ts";
+
+type Answer = (commands: readonly string[]) => void;
+
+function load({ disk, bootstrap }: HostEnvironment): kernel.Durable {
+  return JSON.parse(disk.read("state") ?? "null") ?? kernel.initialDurable(bootstrap);
+}
+
+/** An asynchronous disk, snapshots and reads. Correct unless `mistake` names one. */
+export class PlantedHost implements HostUnderTest {
+  readonly #env: HostEnvironment;
+  readonly #mistake: string;
+  readonly #queue: kernel.Effect[] = [];
+  readonly #timers = new Map<string, () => void>();
+  readonly #proposals = new Map<number, { term: number; acknowledge: () => void }>();
+  readonly #reads = new Map<string, { index: number; answer: Answer }>();
+  #state: kernel.State;
+  #isWriting = false;
+  #list: string[] = [];
+  #applied = 0;
+  #snapshotAt = 0;
+  #readCount = 0;
+
+  constructor(env: HostEnvironment, mistake = "") {
+    this.#env = env;
+    this.#mistake = mistake;
+    const result = env.recover(kernel.kernelConfig(env.id), load(env));
+    this.#state = result.state;
+    this.#enqueue(result.effects);
+  }
+
+  commands(): readonly string[] {
+    return this.#list;
+  }
+
+  receive(message: kernel.Message, snapshot = ""): void {
+    const deliver = () => this.#handle({ kind: "message", message });
+    if (message.kind !== "install-snapshot-request") deliver();
+    else this.#env.disk.write(this.#fileOf(message.snapshot.lastIndex), snapshot, deliver);
+  }
+
+  propose(command: string, acknowledge: () => void): void {
+    const before = kernel.lastIndex(this.#state.log);
+    this.#handle({ kind: "propose", command });
+    const { log, currentTerm: term } = this.#state;
+    if (kernel.lastIndex(log) > before) this.#proposals.set(before + 1, { term, acknowledge });
+  }
+
+  read(answer: Answer): void {
+    const run = this.#mistake === "read-names-restart" ? "" : this.#env.run;
+    const read = `${run}.${this.#readCount++}`;
+    this.#reads.set(read, { index: Number.POSITIVE_INFINITY, answer });
+    this.#handle({ kind: "read", read });
+  }
+
+  #fileOf(index: number): string {
+    return this.#mistake === "one-snapshot-file" ? "snapshot" : `snapshot-${index}`;
+  }
+
+  #handle(event: kernel.Event): void {
+    const result = this.#env.step(kernel.kernelConfig(this.#env.id), this.#state, event);
+    this.#state = result.state;
+    this.#enqueue(result.effects);
+  }
+
+  #enqueue(effects: readonly kernel.Effect[]): void {
+    const writes = effects.some(({ kind }) => kind === "persist");
+    const skipsBarrier =
+      this.#mistake === "send-before-write" || (this.#mistake === "barrier-per-step" && !writes);
+    for (const it of effects) {
+      const isEarly = it.kind === "send" && (it.early || skipsBarrier);
+      if (isEarly || it.kind === "reset-timer") this.#perform(it);
+      else this.#queue.push(it);
+    }
+    this.#drain();
+  }
+
+  #drain(): void {
+    while (!this.#isWriting && this.#queue.length > 0) {
+      this.#perform(this.#queue.shift() as kernel.Effect);
+    }
+    for (const [name, { index, answer }] of this.#reads) {
+      if (index <= this.#applied && this.#reads.delete(name)) answer(this.#list);
+    }
+  }
+
+  #perform(effect: kernel.Effect): void {
+    const env = this.#env;
+    if (effect.kind === "persist") this.#persist(effect);
+    if (effect.kind === "apply") this.#apply(effect.entries);
+    if (effect.kind === "send") {
+      const { message } = effect;
+      env.send(this.#mistake === "message-changed" ? { ...message, term: 7 } : message);
+    }
+    if (effect.kind === "send-snapshot") {
+      const { message } = effect;
+      env.send(message, env.disk.read(this.#fileOf(message.snapshot.lastIndex)));
+      if (this.#mistake === "no-snapshot-report") return;
+      env.after(30, () => this.#handle({ kind: "snapshot-sent", ...kernel.transferOf(message) }));
+    }
+    if (effect.kind === "install-snapshot") {
+      this.#applied = this.#snapshotAt = effect.snapshot.lastIndex;
+      this.#list = JSON.parse(env.disk.read(this.#fileOf(this.#applied)) ?? "");
+    }
+    if (effect.kind === "read-ready") {
+      const read = this.#reads.get(effect.read);
+      if (read) read.index = this.#mistake === "read-at-once" ? 0 : effect.index;
+    }
+    if (effect.kind === "reset-timer" && this.#mistake !== "no-timers") {
+      const { timer } = effect;
+      const time =
+        timer === "heartbeat" ? 50 : timer === "election" ? 150 * (1 + env.random()) : 150;
+      this.#timers.get(timer)?.();
+      this.#timers.set(
+        timer,
+        env.after(time, () => this.#handle({ kind: `${timer}-timeout` })),
+      );
+    }
+  }
+
+  #persist(effect: kernel.PersistEffect): void {
+    const write = {
+      ...effect,
+      ...(this.#mistake === "vote-not-stored" && { votedFor: null }),
+      ...(this.#mistake === "no-truncation" && { replaceFrom: Number.POSITIVE_INFINITY }),
+    };
+    const report = () => this.#handle({ ...effect, kind: "persisted" });
+    const isEarly = this.#mistake === "persisted-early";
+    if (isEarly) this.#env.after(0, report);
+    this.#isWriting = true;
+    const text = JSON.stringify(kernel.durableAfter(load(this.#env), write));
+    this.#env.disk.write("state", text, () => {
+      this.#isWriting = false;
+      if (isEarly) this.#drain();
+      else report();
+    });
+  }
+
+  #apply(entries: readonly kernel.Entry[]): void {
+    for (const { index, term, payload } of entries) {
+      if (payload.kind === "command") this.#list.push(payload.command);
+      this.#applied = index;
+      const waiting = this.#proposals.get(index);
+      if (waiting?.term === term || this.#mistake === "answer-by-index") waiting?.acknowledge();
+    }
+    if (this.#applied < this.#snapshotAt + 4) return;
+    this.#snapshotAt = this.#applied;
+    const isAtCommit = this.#mistake === "snapshot-at-commit";
+    const lastIndex = isAtCommit ? this.#state.commitIndex : this.#applied;
+    this.#env.disk.write(this.#fileOf(lastIndex), JSON.stringify(this.#list), () =>
+      this.#handle({ kind: "snapshot-taken", lastIndex }),
+    );
+  }
+}
+
+type List = readonly string[];
+
+/** The driver of `quorate/shell` on the environment of the kit. */
+export function driverHost(env: HostEnvironment): HostUnderTest {
+  const fileOf = ({ lastIndex }: kernel.Snapshot) => `snapshot-${lastIndex}`;
+  const restoredOf = (it: kernel.Snapshot) => {
+    const state: List = JSON.parse(env.disk.read(fileOf(it)) ?? "");
+    return { index: it.lastIndex, term: it.lastTerm, state };
+  };
+  let cancel = () => {};
+  const handle = (input: Input<List, null>): void => {
+    driver.handle([input], env.now());
+    cancel();
+    cancel = env.after(driver.nextDeadline(env.now()) - env.now(), () => handle({ kind: "wake" }));
+  };
+  const io: Host = {
+    send: (message) => env.send(message),
+    sendSnapshot: (message) => {
+      env.send(message, env.disk.read(fileOf(message.snapshot)));
+      const event = { kind: "snapshot-sent", ...kernel.transferOf(message) } as const;
+      env.after(30, () => handle({ kind: "event", event }));
+    },
+    write: (write) => {
+      const text = JSON.stringify(kernel.durableAfter(load(env), write));
+      env.disk.write("state", text, () => handle({ kind: "written" }));
+    },
+    saveSnapshot: (snapshot, parts) => {
+      const text = [...parts].join("");
+      const saved = { kind: "snapshot-saved", snapshot, bytes: text.length } as const;
+      env.disk.write(fileOf(snapshot), text, () => handle(saved));
+    },
+  };
+  const durable = load(env);
+  const restored = durable.snapshot.lastIndex === 0 ? null : restoredOf(durable.snapshot);
+  const driver: Driver<List, null> = new Driver<List, null>(
+    {
+      config: kernel.kernelConfig(env.id),
+      machine: {
+        initial: [],
+        apply: (list, command) => ({ state: [...list, command], response: null }),
+        snapshot: (list) => JSON.stringify(list),
+        restore: (text) => JSON.parse(text),
+      },
+      timing: defaultTiming,
+      snapshots: { every: 4, trailing: 1, expansion: 0.1, maxLogChars: 1 << 26 },
+      maxRequests: 100,
+      onApplied: () => {},
+      code: env,
+    },
+    io,
+    null,
+    { durable, restored, run: env.run, now: env.now(), random: env.random },
+  );
+  env.after(0, () => handle({ kind: "wake" }));
+  const onSuccess =
+    <A>(callback: (value: A) => void) =>
+    (outcome: Effects.Effect<A, unknown>) =>
+      Effects.runSync(Effects.match(outcome, { onSuccess: callback, onFailure: () => {} }));
+  return {
+    commands: () => driver.machineState,
+    receive: (message, snapshot = "") => {
+      if (message.kind !== "install-snapshot-request") {
+        return handle({ kind: "event", event: { kind: "message", message } });
+      }
+      env.disk.write(fileOf(message.snapshot), snapshot, () =>
+        handle({ kind: "snapshot-received", message, restored: restoredOf(message.snapshot) }),
+      );
+    },
+    propose: (command, acknowledge) =>
+      handle({
+        kind: "request",
+        request: { kind: "propose", command, answer: onSuccess(acknowledge) },
+      }),
+    read: (answer) =>
+      handle({ kind: "request", request: { kind: "read", answer: onSuccess(answer) } }),
+  };
+}
