@@ -14,6 +14,7 @@ import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
 import { KeyOrders } from "./key-orders.ts";
+import { PermutationSampler } from "./permutation-sampler.ts";
 
 type AnyEvent = ProtocolEvent<unknown, unknown>;
 
@@ -35,7 +36,8 @@ export interface UserFunction<Q extends object, Result> {
 
 /** So many calls of each function are repeated, also under several permutations. */
 const FIRST = 2000;
-const MAX_PERMUTATIONS = 6;
+/** The first calls are repeated under all permutations, until that makes so many repetitions. */
+const MOST_EXHAUSTIVE = 10_000;
 /** So many are repeated under one permutation. Later calls are sampled. */
 const MANY = 50_000;
 const ONE_IN = 16;
@@ -69,7 +71,7 @@ export class ContractChecks {
   private readonly onCall: ((what: string | null) => void) | undefined;
   private readonly calls = new Map<string, number>();
   private readonly kept: (() => void)[] = [];
-  private turn = 0;
+  private readonly sampler: PermutationSampler;
   private readonly draw = randomIntegers(1);
 
   constructor(
@@ -79,6 +81,7 @@ export class ContractChecks {
   ) {
     this.names = Object.keys(protocol.processes);
     this.permutations = permutations;
+    this.sampler = new PermutationSampler(permutations);
     this.rename = protocol.rename?.bind(protocol) ?? renamed;
     this.onCall = onCall;
   }
@@ -102,12 +105,24 @@ export class ContractChecks {
     const isDrawn = this.draw(ONE_IN) === 0;
     if (calls < FIRST || isDrawn) this.checkDeterminism(fn, args, result);
     if (calls < MANY) this.reorderings.push(() => this.checkKeyOrder(fn, args, result));
-    const permutations = calls < FIRST ? MAX_PERMUTATIONS : calls < MANY || isDrawn ? 1 : 0;
-    for (let i = 0; i < Math.min(this.permutations.length, permutations); i++) {
-      this.turn = (this.turn + 1) % this.permutations.length;
-      this.checkSymmetry(fn, args, result, this.permutations[this.turn] as NamePermutation);
+    for (const names of this.permutationsFor(args, calls, isDrawn)) {
+      this.checkSymmetry(fn, args, result, names);
     }
     return result;
+  }
+
+  /** A search may call a function for only one process of a symmetry set, so try the others. */
+  private permutationsFor(
+    { name }: { readonly name?: string },
+    calls: number,
+    isDrawn: boolean,
+  ): readonly NamePermutation[] {
+    const { permutations, sampler } = this;
+    if (calls < FIRST) {
+      const isCheap = (calls + 1) * permutations.length <= MOST_EXHAUSTIVE;
+      return isCheap ? permutations : sampler.several(name);
+    }
+    return calls < MANY || isDrawn ? sampler.some(1) : [];
   }
 
   /** Repeats some calls: by now a clock or an outer variable has changed. */
