@@ -40,10 +40,11 @@ export async function runUnbounded(mode: UnboundedMode, given: Settings): Promis
 export async function unboundedReport(
   certificateFile: string | null,
   settings: Settings,
+  search = checkUnbounded,
 ): Promise<Report> {
   const { traceFile, svgFile, bug } = settings;
   for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
-  const { result, signalCode } = await interruptible(checkUnbounded, settings);
+  const { result, signalCode } = await interruptible(search, settings);
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const trace = shrunk?.trace ?? null;
   const verdict = unboundedVerdict(result, {

@@ -1,0 +1,64 @@
+/** `quorate check` without arguments, with both searches in tiny bounds. */
+import { expect, it, vi } from "vitest";
+import { runMainCheck } from "../../../cli/check/run-main-check.ts";
+import { check } from "../../../model-checker/raft/check/check.ts";
+import { checkUnbounded } from "../../../model-checker/raft/check/check-unbounded.ts";
+import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
+import { moduleOf, quorateProcess } from "../run.ts";
+
+const bounds = { ...basic, servers: 1, terms: 1, log: 2 };
+const options = { bounds, from: { bounds: null, actions: [] }, conform: false, threads: 1 };
+const [first, second] = [await check(options), await checkUnbounded(options)];
+const NO_FILES = { traceFile: null, svgFile: null, checkpointFile: null };
+const settings = { options, bug: null, json: false, quiet: true, verbose: false, canColor: false };
+
+/** `codes`: the exit code that a closed pipe would have left during each search. */
+async function runWith(one: object, two: object, interrupted: number) {
+  const codes: unknown[] = [];
+  const ending = (result: object) => async () => {
+    if (codes.push(process.exitCode) === interrupted) process.emit("SIGINT", "SIGINT");
+    return result as never;
+  };
+  const searches = {
+    check: ending({ ...first, ...one }),
+    checkUnbounded: ending({ ...second, ...two }),
+  };
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  try {
+    await runMainCheck({ ...settings, ...NO_FILES }, searches);
+    return { code: process.exitCode, codes, word: /\w+/.exec(`${write.mock.calls[0]?.[0]}`)?.[0] };
+  } finally {
+    write.mockRestore();
+    process.exitCode = undefined;
+  }
+}
+
+it.each([
+  [{}, 0, "Verified"],
+  [{ verdict: "inconclusive", alarm: "Election Safety" }, 3, "Inconclusive"],
+  [{ verdict: "limit", stoppedBy: "memory" }, 3, "Stopped"],
+  [{ unreached: ["stale leader"] }, 1, "Incomplete"],
+  [{ verdict: "limit", stoppedBy: "interrupted" }, 130, "Interrupted"],
+])("gives the verdict of a second search that ends with %j", async (result, code, word) => {
+  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({ code, word, codes: [3, 3] });
+});
+
+it.each([
+  ["a limit", { verdict: "limit", stoppedBy: "memory" }, 3],
+  ["Ctrl-C", { verdict: "limit", stoppedBy: "interrupted" }, 130],
+  ["a Ctrl-C that the first search did not see", {}, 130],
+])("begins no second search after %s", async (_, result, code) => {
+  expect(await runWith(result, {}, code === 130 ? 1 : 0)).toMatchObject({ code, codes: [3] });
+});
+
+it("the command runs both searches of the scope default", async () => {
+  const scopes = new URL("../../../model-checker/raft/model/scopes.ts", import.meta.url);
+  const preload = moduleOf(`import { scopeNamed } from "${scopes}";
+    const scope = scopeNamed("default");
+    const bounds = { ...scope.bounds, servers: 1, terms: 1 };
+    Object.assign(scope, { bounds, prefix: ["timeout n1"], witnesses: [], conform: false });`);
+  const { code, stdout, stderr } = await quorateProcess(["check", "--json"], { preload });
+  expect([code, stderr]).toEqual([0, ""]);
+  const unbounded = { verdict: "verified", bounds: { servers: 1 } };
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: "exhausted", unbounded });
+});
