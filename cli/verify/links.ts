@@ -11,16 +11,20 @@ export interface Link {
   readonly page: string;
 }
 
-const TLA_CHECKER = "Our TLA+ checker evaluates the modules as TLC would.";
-const FINGERPRINTS = "No two states share a 64-bit fingerprint.";
+export const TLA_CHECKER = "Our TLA+ checker evaluates the modules as TLC would.";
+export const FINGERPRINTS = "No two states share a 64-bit fingerprint.";
 const MODEL = "The model of a cluster and the properties of spec/ say what is meant.";
+export const CONFORMANCE =
+  "Our TLA+ checker evaluates Raft.tla as TLC would, and the refinement mapping is right.";
 const SYMMETRY = "The kernel and the properties treat interchangeable servers alike.";
 
 export const LINKS = {
   proof: {
     title: "Proof",
     shows: "An inductive invariant implies the safety of RaftCore.tla, with membership changes.",
-    limits: "Any number of servers, terms and entries. No reads, leases or liveness.",
+    limits:
+      "Any number of servers, terms and entries; the instances that test the proof are bounded. " +
+      "No reads, leases or liveness.",
     assumptions: [],
     hasBug: false,
     page: "docs/proof.md",

@@ -104,12 +104,16 @@ export async function checkCanaries(scope: Scope): Promise<Outcome> {
 }
 
 /** For a scope without a prefix. */
-export async function countTwice(scope: Scope, bug: Bug | null): Promise<Outcome> {
+export async function countTwice(
+  scope: Scope,
+  bug: Bug | null,
+  count = exactCount,
+): Promise<Outcome> {
   const options = { ...(await optionsOf(scope, bug)), conform: false };
   const engine = await check(options);
   if (engine.verdict !== "exhausted") return unfinished(engine, options, bug);
   const protocol = clusterProtocol(initialWorld(scope.bounds, options.kernel)) as AnyProtocol;
-  const { distinct, violated } = exactCount(protocol, networkBounds(scope.bounds));
+  const { distinct, violated } = count(protocol, networkBounds(scope.bounds));
   const more = { figures: { engine: engine.distinct, second: distinct } };
   if (violated !== null) {
     const summary = `Only the second search finds a violation, of ${violatedProperty(violated)}.`;

@@ -4,6 +4,7 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counted } from "../../text/format.ts";
+import { CONFORMANCE } from "./links.ts";
 import { bugArguments, type Claim, commandOf, computed, type Part } from "./part.ts";
 
 /** Only the process of a part needs the model checker. */
@@ -33,7 +34,7 @@ function scopeClaim(scope: Scope): Omit<Claim, "id" | "details"> {
     link: "scopes",
     claim: `${checked.join(", ").replace(/, ([^,]+)$/, ", and $1")}. ${about}`,
     bounds: scopeBounds(scope),
-    assumptions: clockAssumptions(scope),
+    assumptions: [...clockAssumptions(scope), ...(scope.conform ? [CONFORMANCE] : [])],
   };
 }
 

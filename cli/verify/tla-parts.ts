@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { counted } from "../../text/format.ts";
 import { grouped, statesText } from "../common/progress.ts";
+import { FINGERPRINTS, TLA_CHECKER } from "./links.ts";
 import { type Claim, commandOf, type Outcome, outcome, type Part, resultOf } from "./part.ts";
 import { ROOT } from "./subject.ts";
 
@@ -101,7 +102,7 @@ function instancePart(instance: Instance): Part {
     link,
     claim,
     bounds: [...(isSimulated ? [sample] : []), ...boundsOf(read(`${config}.cfg`))],
-    assumptions: [],
+    assumptions: link === "proof" ? [TLA_CHECKER, FINGERPRINTS] : [],
     details: [commandOf(args)],
     async run({ quorate }) {
       const { code, data } = await quorate<Checked>(located(args));
@@ -165,7 +166,7 @@ export function tlaParts(): readonly Part[] {
   const ofProof = Object.entries({
     MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
     MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
-    MCRaftNear: "The configurations of Raft.tla meet the assumptions of the proof.",
+    MCRaftNear: "With four servers, the configurations of Raft.tla meet what the proof assumes.",
   }).map(([config, claim]): Instance => ({ link: "proof", claim, module: config, config }));
   const ofRefinement = ["RaftImplementsCore", "RaftWalks"].flatMap((module) =>
     configsOf(module).map((config): Instance => {

@@ -8,6 +8,7 @@ import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";
 import { grouped } from "../common/progress.ts";
+import { CONFORMANCE } from "./links.ts";
 import { bugArguments, commandOf, outcome, type Part, resultOf } from "./part.ts";
 import { clockAssumptions, scopeBounds } from "./scope-parts.ts";
 import { sha256 } from "./subject.ts";
@@ -29,6 +30,7 @@ export function unboundedPart(scope: Scope, bug: Bug | null, conforms: boolean):
     bounds: scopeBounds(scope, lifted(bounds)),
     assumptions: [
       ...clockAssumptions(scope),
+      ...(conforms ? [CONFORMANCE] : []),
       ...(bounds.storage === "asynchronous" ? [HELD_SENDS] : []),
     ],
     details: [search(fileName), verify(fileName)].map(commandOf),

@@ -1,8 +1,9 @@
 /** A part passes only if the commands that it runs show all of its claim. */
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { LINKS } from "../../../cli/verify/links.ts";
 import type { Context } from "../../../cli/verify/part.ts";
-import { checkCanaries, checkScope } from "../../../cli/verify/scope-checks.ts";
+import { checkCanaries, checkScope, countTwice } from "../../../cli/verify/scope-checks.ts";
 import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
 import { file } from "../run.ts";
 import { planWith } from "./reports.ts";
@@ -69,4 +70,23 @@ it("canaries fail if one is not caught", async () => {
     result: "failed",
     findings: { "Not caught": ["figure-8"] },
   });
+});
+
+it("the second count fails if it differs from the engine's, or finds a violation", async () => {
+  const { result, figures } = await countTwice(narrow, null);
+  expect([result, figures["second"]]).toEqual(["passed", figures["engine"]]);
+  const distinct = figures["engine"] as number;
+  for (const count of [
+    { distinct: distinct + 1, violated: null },
+    { distinct, violated: "Election Safety" },
+  ]) {
+    expect((await countTwice(narrow, null, () => count)).result).toBe("failed");
+  }
+});
+
+it("a part that rests on the TLA+ checker says so", () => {
+  const silent = parts
+    .filter(({ claim, details }) => /permits every step|tla check/.test(`${claim} ${details}`))
+    .filter((it) => !/TLA\+ checker/.test(`${it.assumptions} ${LINKS[it.link].assumptions}`));
+  expect(silent.map(({ id }) => id)).toEqual([]);
 });
