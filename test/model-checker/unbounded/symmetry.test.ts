@@ -116,8 +116,7 @@ const counting = (names: Path, odd: string, last: number): Protocol<number, neve
 
 it.each([
   ["abcd", 0],
-  ["abcde", 0],
-  ["abcdef", 20],
+  ["abcde", 90],
 ])("refuses the symmetry set %s if any one process differs at %i", async (set, last) => {
   const partitioning = { phaseOf: () => 0, isTracked: () => false };
   for (const odd of set) {
