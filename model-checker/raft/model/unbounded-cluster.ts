@@ -3,7 +3,7 @@ import { type Durable, lastIndex, type Message } from "../../../kernel/index.ts"
 import type { Sending } from "../../protocol/protocol.ts";
 import { encode } from "../../search/canonical.ts";
 import type { Partitioning } from "../../unbounded/partitioning.ts";
-import type { Bounds } from "./bounds.ts";
+import { type Bounds, serverNames } from "./bounds.ts";
 import { type ClusterProtocol, NO_KERNEL_STEP } from "./cluster-protocol.ts";
 import type { Environment } from "./environment.ts";
 import type { Kernel } from "./kernel.ts";
@@ -108,13 +108,17 @@ function withHeldSends({ step }: ClusterProtocol, kernel: Kernel): ClusterProtoc
 }
 
 /** All that the unbounded search is told of Raft. */
-export function raftPartitioning({ storage }: Bounds): Partitioning<Process, Message> {
+export function raftPartitioning(bounds: Bounds): Partitioning<Process, Message> {
+  const { storage } = bounds;
+  // In a larger cluster, old votes also keep apart runs in which different followers acknowledged
+  // an entry that is now overwritten. Merged, those acknowledgements would commit it.
+  const forgetsVotes = serverNames(bounds).length <= 3;
   return {
     // What is on the disk or on its way there, and the reads that the server's clients wait for.
     phaseOf(process) {
       const { durable } = process;
       // With an entry of its term, a server has a longer log than any candidate of that term.
-      const disk = knowsLeader(durable) ? { ...durable, votedFor: null } : durable;
+      const disk = forgetsVotes && knowsLeader(durable) ? { ...durable, votedFor: null } : durable;
       if (process.kind === "down") return [disk, [], [], false];
       // A crash can lose entries that a leader has sent. Their acknowledgements must not meet a
       // leader with the same disk that never had them.
