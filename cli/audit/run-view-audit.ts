@@ -1,4 +1,5 @@
 /** `quorate audit --views FILE...`: the safety of another Raft system, by its recorded views. */
+import { resolve } from "node:path";
 import {
   auditViews,
   parseViews,
@@ -35,6 +36,9 @@ export async function runViewAudit(input: Input, canColor: boolean): Promise<voi
   const { directories: files, json, quiet, ...others } = input;
   const stray = givenFlags(others);
   if (stray.length > 0) throw new UsageError(`${stray.join(", ")}: not supported with --views`);
+  // The second copy would put a server's views out of order.
+  const twice = files.find((file, i) => files.findIndex((it) => resolve(it) === resolve(file)) < i);
+  if (twice !== undefined) throw new UsageError(`--views: ${twice} is given twice`);
   const views = await asUsageError("", () =>
     files.flatMap((file) => parseViews(readUserFile(file, "--views", MAX_BYTES.history), file)),
   );
@@ -46,6 +50,7 @@ export async function runViewAudit(input: Input, canColor: boolean): Promise<voi
     counted(audit.committedEntries, "committed entry", "committed entries"),
     counted(audit.appliedCommands, "applied command"),
   ];
+  const unapplied = audit.appliedCommands === 0 ? "what was applied, " : "";
   process.exitCode = code;
   printReport(
     { json, quiet, canColor },
@@ -58,7 +63,7 @@ export async function runViewAudit(input: Input, canColor: boolean): Promise<voi
         `  shown       ${shown.join(", ")}`,
         ...audit.warnings.map(({ warning, place }) => `  warning     ${place}: ${warning}`),
         "",
-        "Not checked: Durability, reads, and whatever happened between two views.",
+        `Not checked: Durability, reads, ${unapplied}and whatever happened between two views.`,
       ],
     },
   );

@@ -24,6 +24,7 @@ interface Context {
 }
 
 const WIDTH = 100;
+const RESTS_ON_VIEWS = "quorate takes the adapter's views for true.";
 
 export function exitCodeOf({ verdict, unreached, gaps }: AdapterResult): number {
   if (verdict === "limit") return EXIT.limit;
@@ -46,7 +47,7 @@ export function adapterReport(check: AdapterCheck, context: Context): Report {
         ? [...field("properties", properties.join(", ")), ...coverageLines(result)]
         : ["", ...counterexampleLines(counterexample, context.verbose)]),
       "",
-      ...wrapped(figuresText(result), 0, WIDTH),
+      ...wrapped(`${figuresText(result)} ${RESTS_ON_VIEWS}`, 0, WIDTH),
       ...(counterexample === null ? [] : nextSteps(context)),
     ],
   };
@@ -73,9 +74,11 @@ function sentenceOf(result: AdapterResult): string {
   const isRandom = "runs" in figures;
   const extent = isRandom ? counted(figures.runs, "random run") : statesText(figures.states);
   if (stoppedBy !== null) return `${STOPPED[stoppedBy]}: no violation in ${extent}${warned}`;
+  const symmetric = !isRandom && figures.symmetry ? " and the servers are symmetric" : "";
+  const assumed = `if the digest is complete${symmetric}`;
   const holds = isRandom
     ? `no violation in ${extent}${warned}`
-    : `every property holds in all ${extent} within the bounds, if the digest is complete${warned}`;
+    : `every property holds in all ${extent} within the bounds, ${assumed}${warned}`;
   const never = unreached.length === 0 ? [] : [`this never happened: ${unreached.join(", ")}`];
   const missing = [...gaps, ...never];
   if (missing.length > 0) return `Incomplete: ${holds}, but ${missing.join("; and ")}`;

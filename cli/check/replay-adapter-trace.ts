@@ -5,7 +5,6 @@ import {
 } from "../../model-checker/raft/adapter/connection.ts";
 import { parseAdapterTrace, replayExactly } from "../../model-checker/raft/adapter/trace-file.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
-import { counted } from "../../text/format.ts";
 import { asUsageError } from "../common/adapter-error.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { paintVerdict, printReport } from "../common/report.ts";
@@ -39,10 +38,9 @@ export async function replayAdapterTrace(
     });
   });
   const isLive = command !== undefined;
-  const code = run.violation === null ? EXIT.ok : EXIT.violated;
-  const harmless = `Replayed: ${counted(run.steps.length, "step")}, and nothing is violated`;
+  const code = EXIT.violated;
   const source = isLive ? `on ${library}` : `as recorded from ${library} (to run it: --adapter)`;
-  const verdict = `${run.violation === null ? harmless : violatedText(run)}, ${source}`;
+  const verdict = `${violatedText(run)}, ${source}`;
   process.exitCode = code;
   printReport(
     { json, quiet, canColor },

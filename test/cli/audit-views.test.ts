@@ -12,6 +12,10 @@ const [a, b] = [
 const first = { role: "leader", term: 1, log: [a], commit: 1 } as const;
 const later = { term: 3, command: null };
 
+function compacted(term: number): Partial<View> {
+  return { term: 2, snapshot: { index: 5, term }, commit: 5 };
+}
+
 function fileOf(server: string, views: readonly Partial<View>[]): string {
   const lines = [HEADER, ...views.map((view) => ({ server, view: { ...BLANK, ...view } }))];
   return file(`${server}.jsonl`, lines.map((it) => `${JSON.stringify(it)}\n`).join(""));
@@ -50,6 +54,8 @@ describe("quorate audit --views", () => {
       "n2.jsonl:3",
     ],
     ["State Machine Safety", [{ ...first, role: "follower", applied: ["b"] }], "has applied b"],
+    ["State Machine Safety", [compacted(1), compacted(2)], "a snapshot ended with term 1"],
+    ["Leader Completeness", [compacted(1), { ...first, term: 3 }], "which a snapshot had"],
     ["Log Matching", [{ log: [a, later] }, { log: [{ ...a, term: 2 }, later] }], "term before it"],
   ])("finds a violation of %s in either order of the files", async (property, views, text) => {
     const files = [fileOf("n1", [first]), fileOf("n2", views)];
@@ -62,10 +68,35 @@ describe("quorate audit --views", () => {
   });
 
   it("warns of a term that decreases", async () => {
-    const files = [fileOf("n1", [first]), fileOf("n2", [{ term: 2 }, { term: 1 }])];
+    const files = [fileOf("n1", [first]), fileOf("n2", [{ term: 2, log: [a] }, { term: 1 }])];
     const { code, stdout } = await quorate(["audit", "--views", ...files]);
     expect(stdout).toContain("n2.jsonl:3: a term decreases");
     expect(code).toBe(0);
+  });
+
+  it.each([
+    [true, "Passed"],
+    [false, "Violated: State Machine Safety"],
+  ])(
+    "lets only a restart (%s) explain a state machine beyond the commit index",
+    async (restarted, verdict) => {
+      const view = { ...BLANK, term: 1, log: [a, b], applied: ["a", "b"] };
+      const lines = [HEADER, { server: "n2", view, restarted }].map((it) => JSON.stringify(it));
+      const files = [fileOf("n1", [first]), file("n2.jsonl", lines.join("\n"))];
+      expect((await quorate(["audit", "--views", ...files])).stdout).toContain(verdict);
+    },
+  );
+
+  it("does not pass the log of a single server", async () => {
+    const files = [fileOf("n1", [first]), fileOf("n2", [{ term: 1, commit: 1 }])];
+    const { stdout } = await quorate(["audit", "--views", ...files]);
+    expect(stdout).toMatch(/^Incomplete: .*fewer than two servers show a log/);
+  });
+
+  it("refuses a file that is given twice", async () => {
+    const path = fileOf("n1", [first, { ...first, log: [a, b] }]);
+    const { code, stderr } = await quorate(["audit", "--views", path, path]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("is given twice")]);
   });
 
   it("does not pass views that show nothing", async () => {

@@ -15,7 +15,7 @@ import {
   type Violation,
 } from "./properties.ts";
 import { COMMITS_OLD_TERM, warningsIn } from "./situations.ts";
-import { BLANK, indexedEntries, ledTerm, termAt } from "./views.ts";
+import { BLANK, indexedEntries, lastIndexOf, ledTerm, termAt } from "./views.ts";
 import { decoderOf, numberedLines, parseObject, View } from "./wire.ts";
 
 const decodeHeader = decoderOf(
@@ -63,13 +63,15 @@ export function auditViews(all: readonly RecordedView[]): ViewAudit {
   for (const recorded of all) {
     const { server, view, place, restarted = false } = recorded;
     const before = latest.get(server) ?? view;
+    // A state machine on disk outlives the commit index, which no sample may have shown.
+    if (restarted) history.restored = Math.max(history.restored, view.applied.length);
     latest.set(server, view);
     for (const fact of factsOf(BLANK, view)) record(history, fact, server);
     for (const [name, check] of Object.entries(OF_HISTORY)) note(name, check(history), place);
     if (!restarted) note(LEADER_APPEND_ONLY, leaderAppendOnly(before, view), place, server);
     note(LOG_MATCHING, mismatchIn(entries, recorded), place, server);
     const step = { before, after: view, hasRestarted: restarted, cause: "", senderTerm: null };
-    for (const warning of warningsIn({ ...step, answersRead: false })) {
+    for (const warning of warningsIn({ ...step, answersRead: false, sends: false })) {
       // Between two samples, a new leader may have learned the commit index as a follower.
       if (warning === COMMITS_OLD_TERM && ledTerm(before) !== view.term) continue;
       if (!warnings.has(warning)) warnings.set(warning, place);
@@ -80,6 +82,7 @@ export function auditViews(all: readonly RecordedView[]): ViewAudit {
       note(name, check(view, history), place, server);
     }
   }
+  const withLog = new Set(all.filter(({ view }) => lastIndexOf(view) > 0).map((it) => it.server));
   const termsWithLeader = Object.keys(history.leaders).length;
   const committedEntries = Object.keys(history.committed).length;
   return {
@@ -93,6 +96,7 @@ export function auditViews(all: readonly RecordedView[]): ViewAudit {
     warnings: [...warnings].map(([warning, place]) => ({ warning, place })),
     gaps: [
       ...(latest.size < 2 ? ["they are of fewer than two servers"] : []),
+      ...(latest.size > 1 && withLog.size < 2 ? ["fewer than two servers show a log"] : []),
       ...(termsWithLeader === 0 ? ["none shows a leader"] : []),
       ...(committedEntries === 0 ? ["none shows a committed entry"] : []),
     ],

@@ -71,7 +71,7 @@ export async function checkExhaustively(
     verdict: actions ? "violated" : stoppedBy === null ? "exhausted" : "limit",
     stoppedBy: actions ? null : stoppedBy,
     counterexample,
-    ...coverageOf(bounds, (name) => !unreached.includes(name)),
+    ...coverageOf(bounds, setup, (name) => !unreached.includes(name)),
     gaps: mostUnsent > bounds.messages ? [gap] : [],
     seconds: run.seconds,
     figures: { states, depth, localStates: table.states.length, validationWalks, symmetry },

@@ -66,7 +66,7 @@ export async function checkRandomly(
     verdict: failed !== null ? "violated" : stoppedBy === null ? "sampled" : "limit",
     stoppedBy,
     counterexample: failed && shrunk(adapter, failed, isLate),
-    ...coverageOf(bounds, (name) => situations.has(name)),
+    ...coverageOf(bounds, setup, (name) => situations.has(name)),
     gaps: [],
     seconds: run.seconds,
     figures,

@@ -7,10 +7,14 @@ export interface History {
   leaders: Record<number, Readonly<Record<string, true>>>;
   /** By index: the first entry seen committed, and the least term of a server that saw it so. */
   committed: Record<number, Entry & { readonly inTerm: number }>;
+  /** By index: the same of the last entries of snapshots, if no view had shown them committed. */
+  compacted: Record<number, { readonly term: number; readonly inTerm: number }>;
   /** The highest committed index. An entry that no view showed leaves a gap below it. */
   commit: number;
   /** The longest sequence of applied commands. */
   applied: readonly string[];
+  /** In an audit: the most commands that a state machine had after a restart. */
+  restored: number;
   /** By read: how many commands some server had applied when the client asked. */
   floors: Record<string, number>;
   /** The first read that missed a command, with the number of commands that it saw. */
@@ -23,6 +27,7 @@ export type Fact =
       readonly kind: "committed";
       readonly term: number;
       readonly commit: number;
+      readonly snapshot: View["snapshot"] | null;
       readonly entries: readonly (readonly [number, Entry])[];
     }
   | { readonly kind: "applied"; readonly commands: readonly string[] }
@@ -30,7 +35,16 @@ export type Fact =
   | { readonly kind: "answered"; readonly read: string; readonly saw: number };
 
 export function emptyHistory(): History {
-  return { leaders: {}, committed: {}, commit: 0, applied: [], floors: {}, staleRead: null };
+  return {
+    leaders: {},
+    committed: {},
+    compacted: {},
+    commit: 0,
+    applied: [],
+    restored: 0,
+    floors: {},
+    staleRead: null,
+  };
 }
 
 /** What is new in `after`. */
@@ -41,7 +55,7 @@ export function factsOf(before: View, after: View): readonly Fact[] {
   const commit = committedIndexOf(after);
   if (commit > committedIndexOf(before)) {
     const entries = indexedEntries(after).filter(([index]) => index <= commit);
-    facts.push({ kind: "committed", term, commit, entries });
+    facts.push({ kind: "committed", term, commit, snapshot: after.snapshot ?? null, entries });
   }
   if (applied.length > before.applied.length) facts.push({ kind: "applied", commands: applied });
   return facts;
@@ -58,6 +72,11 @@ export function record(history: History, fact: Fact, server: string): void {
       for (const [index, entry] of fact.entries) {
         const first = history.committed[index] ?? { ...entry, inTerm: fact.term };
         history.committed[index] = { ...first, inTerm: Math.min(first.inTerm, fact.term) };
+      }
+      if (fact.snapshot?.index && history.committed[fact.snapshot.index] === undefined) {
+        const { index, term } = fact.snapshot;
+        const first = history.compacted[index] ?? { term, inTerm: fact.term };
+        history.compacted[index] = { ...first, inTerm: Math.min(first.inTerm, fact.term) };
       }
       return;
     case "applied":

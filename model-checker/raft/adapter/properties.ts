@@ -10,6 +10,7 @@ import {
   entryText,
   firstLostIndex,
   hasEntry,
+  hasTermAt,
   indexedEntries,
   isSameEntry,
   ledTerm,
@@ -48,7 +49,7 @@ export const OF_SERVER: Readonly<Record<string, (view: View, history: History) =
       commitsWhatOthersDid(view, history) ?? appliesWhatIsCommitted(view, history),
   };
 
-function leaderCompleteness(view: View, { committed }: History): string | null {
+function leaderCompleteness(view: View, { committed, compacted }: History): string | null {
   if (view.role !== "leader") return null;
   for (const [index, entry] of Object.entries(committed)) {
     if (entry.inTerm >= view.term || hasEntry(view, Number(index), entry)) continue;
@@ -57,10 +58,22 @@ function leaderCompleteness(view: View, { committed }: History): string | null {
       `which was committed by term ${entry.inTerm}`
     );
   }
+  for (const [index, { term, inTerm }] of Object.entries(compacted)) {
+    if (inTerm >= view.term || hasTermAt(view, Number(index), term)) continue;
+    return `leads term ${view.term} without entry ${index}, which a snapshot had by term ${inTerm}`;
+  }
   return null;
 }
 
-function commitsWhatOthersDid(view: View, { committed }: History): string | null {
+function commitsWhatOthersDid(view: View, { committed, compacted }: History): string | null {
+  for (const [key, { term }] of Object.entries(compacted)) {
+    const index = Number(key);
+    if (index > committedIndexOf(view) || hasTermAt(view, index, term)) continue;
+    return (
+      `commits an entry of term ${termAt(view, index)} at index ${index}, ` +
+      `where a snapshot ended with term ${term}`
+    );
+  }
   const { snapshot } = view;
   const last = snapshot && committed[snapshot.index];
   if (snapshot !== undefined && last !== undefined && last.term !== snapshot.term) {
@@ -88,7 +101,7 @@ function appliesWhatIsCommitted({ applied }: View, history: History): string | n
   const hasGap = index <= history.commit;
   for (const [i, command] of applied.entries()) {
     // Beyond a gap, only the other state machines tell what is committed.
-    const due = commands[i] ?? (hasGap ? history.applied[i] : undefined);
+    const due = commands[i] ?? (hasGap || i < history.restored ? history.applied[i] : undefined);
     if (command === due) continue;
     return `has applied ${command} as command ${i + 1}, where ${due ?? "nothing"} was committed`;
   }
@@ -119,8 +132,11 @@ export function logMatching(one: View, other: View): string | null {
 }
 
 /** Durability demands this of a majority. */
-export function hasAllCommitted(view: View, { committed }: History): boolean {
-  return Object.entries(committed).every(([index, entry]) => hasEntry(view, Number(index), entry));
+export function hasAllCommitted(view: View, { committed, compacted }: History): boolean {
+  return (
+    Object.entries(committed).every(([index, entry]) => hasEntry(view, Number(index), entry)) &&
+    Object.entries(compacted).every(([index, { term }]) => hasTermAt(view, Number(index), term))
+  );
 }
 
 /** The first violation in a state of the cluster. Durability needs a fixed set of `voters`. */

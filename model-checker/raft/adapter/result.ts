@@ -42,15 +42,19 @@ export interface AdapterResult extends Coverage {
     | { readonly runs: number; readonly steps: number; readonly seed: number };
 }
 
-export function coverageOf(bounds: AdapterBounds, isSeen: (name: string) => boolean): Coverage {
+export function coverageOf(
+  bounds: AdapterBounds,
+  setup: Setup,
+  isSeen: (name: string) => boolean,
+): Coverage {
   const missed = Object.entries(WITNESSES).filter(([name, it]) => {
     return it.applies(bounds) && !isSeen(name);
   });
   return {
     warnings: Object.keys(WARNINGS).filter(isSeen),
     reached: Object.keys(WITNESSES).filter(isSeen),
-    unreached: missed.filter(([, it]) => it.isRequired).map(([name]) => name),
-    unreachedOptional: missed.filter(([, it]) => !it.isRequired).map(([name]) => name),
+    unreached: missed.filter(([, it]) => it.isRequired(setup)).map(([name]) => name),
+    unreachedOptional: missed.filter(([, it]) => !it.isRequired(setup)).map(([name]) => name),
   };
 }
 

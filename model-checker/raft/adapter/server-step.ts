@@ -11,7 +11,14 @@ import { namesOf, type Setup } from "./bounds.ts";
 import { type Fact, factsOf } from "./history.ts";
 import { LEADER_APPEND_ONLY, leaderAppendOnly, NO_PANIC, type Violation } from "./properties.ts";
 import { warningsIn, witnessesIn } from "./situations.ts";
-import { AdapterError, type Outcome, type Reply, type View, type WireEvent } from "./wire.ts";
+import {
+  AdapterError,
+  excerpt,
+  type Outcome,
+  type Reply,
+  type View,
+  type WireEvent,
+} from "./wire.ts";
 
 /** Sets of peers. */
 export interface Links {
@@ -56,7 +63,7 @@ export function serverStep(
   reply: Reply | null,
 ): ServerStep {
   if (reply !== null && "panic" in reply) {
-    const violation = { property: NO_PANIC, explanation: `panics: ${reply.panic}` };
+    const violation = { property: NO_PANIC, explanation: `panics: ${excerpt(reply.panic)}` };
     return { ...before, sent: [], facts: [], situations: [], violation };
   }
   const outcome = reply ?? { view: before.view, sent: [] };
@@ -69,6 +76,7 @@ export function serverStep(
     hasRestarted: outcome.restarted === true || (input?.kind === "crash" && input.at === "now"),
     senderTerm: event.kind === "message" ? event.message.senderTerm : null,
     answersRead: reads.length > 0,
+    sends: outcome.sent.length > 0,
   };
   const warnings = warningsIn(step);
   const rewrites = step.hasRestarted ? null : leaderAppendOnly(before.view, view);
@@ -134,7 +142,7 @@ export function envelopesOf(
 
 /** @throws AdapterError unless a new server started. */
 export function startedOutcome(server: string, reply: Reply): Outcome {
-  if ("panic" in reply) throw new AdapterError(`${server} does not start: ${reply.panic}`);
+  if ("panic" in reply) throw new AdapterError(`${server} does not start: ${excerpt(reply.panic)}`);
   if ((reply.view.snapshot?.index ?? 0) === 0) return reply;
   throw new AdapterError(`${server} starts with a snapshot: count indexes from the entry after it`);
 }

@@ -1,5 +1,6 @@
 /** The kinds of steps that a report names: warnings and witnesses. */
-import type { AdapterBounds } from "./bounds.ts";
+import { isEqual } from "../../search/canonical.ts";
+import type { AdapterBounds, Setup } from "./bounds.ts";
 import { firstLostIndex, lastIndexOf, ledTerm, snapshotIndexOf, termAt } from "./views.ts";
 import type { View } from "./wire.ts";
 
@@ -13,6 +14,7 @@ export interface ViewStep {
   /** For a message: the term of its sender when it left. */
   readonly senderTerm: number | null;
   readonly answersRead: boolean;
+  readonly sends: boolean;
 }
 
 type Predicate = (step: ViewStep) => boolean;
@@ -23,6 +25,7 @@ const isElected: Predicate = ({ before, after }) =>
   after.role === "leader" && ledTerm(before) !== after.term;
 const appliesCommand: Predicate = ({ before, after }) =>
   after.applied.length > before.applied.length;
+const hasCommand = ({ log }: View): boolean => log.some(({ command }) => command !== null);
 const compacts: Predicate = ({ before, after }) => snapshotIndexOf(after) > snapshotIndexOf(before);
 
 export const COMMITS_OLD_TERM = "a leader commits an entry of an older term by counting";
@@ -46,14 +49,14 @@ interface Witness {
   /** Whether the bounds are meant to allow it. */
   readonly applies: (bounds: AdapterBounds) => boolean;
   /** Whether a check that misses it is incomplete. The others depend on the library's design. */
-  readonly isRequired: boolean;
+  readonly isRequired: (setup: Setup) => boolean;
 }
 
 const required = (applies: Witness["applies"], isIn: Predicate): Witness => {
-  return { applies, isIn, isRequired: true };
+  return { applies, isIn, isRequired: () => true };
 };
 const optional = (applies: Witness["applies"], isIn: Predicate): Witness => {
-  return { applies, isIn, isRequired: false };
+  return { applies, isIn, isRequired: () => false };
 };
 
 export const WITNESSES: Readonly<Record<string, Witness>> = {
@@ -61,6 +64,16 @@ export const WITNESSES: Readonly<Record<string, Witness>> = {
   "a leader steps down": required(
     ({ terms, servers }) => terms > 1 && servers > 1,
     ({ before, after }) => before.role === "leader" && after.term > before.term,
+  ),
+  // Without these two, the properties that compare logs hold vacuously.
+  "a command is replicated": required(
+    ({ proposals, servers }) => proposals > 0 && servers > 1,
+    ({ before, after, cause }) => cause === "message" && !hasCommand(before) && hasCommand(after),
+  ),
+  "a new leader inherits a command": required(
+    // The log needs room for the command, and for a no-op of each leader.
+    ({ proposals, servers, terms, log }) => proposals > 0 && servers > 1 && terms > 1 && log > 2,
+    (step) => isElected(step) && hasCommand(step.before),
   ),
   "a command is applied": required(({ proposals }) => proposals > 0, appliesCommand),
   "a follower applies a command": optional(
@@ -76,9 +89,19 @@ export const WITNESSES: Readonly<Record<string, Witness>> = {
     ({ crashes }) => crashes > 0,
     ({ hasRestarted }) => hasRestarted,
   ),
-  "a server crashes at a write": optional(
-    ({ crashes }) => crashes > 0,
-    ({ hasRestarted, cause }) => hasRestarted && cause !== "crash",
+  // An adapter that ignores `crash` reaches the witness above, but not this one.
+  "a restart changes a server's view": required(
+    ({ crashes, servers }) => crashes > 0 && servers > 1,
+    ({ before, after, cause }) => cause === "crash" && !isEqual(before, after),
+  ),
+  "a server crashes at a write": {
+    applies: ({ crashes }) => crashes > 0,
+    isIn: ({ hasRestarted, cause }) => hasRestarted && cause !== "crash",
+    isRequired: ({ supports }) => supports.some((it) => it.startsWith("crash-")),
+  },
+  "a leader sends heartbeats": required(
+    ({ heartbeats, servers }) => heartbeats && servers > 1,
+    ({ cause, sends }) => cause === "heartbeat" && sends,
   ),
   "a broken link drops a message": required(
     ({ network, disconnections }) => network === "fifo" && disconnections > 0,

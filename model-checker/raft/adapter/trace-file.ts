@@ -88,7 +88,10 @@ export function parseAdapterTrace(text: string, file: string): AdapterTrace {
     if (value === undefined) throw new AdapterError(`${file} lacks a reply`);
     return value;
   };
-  return { library, run: replayExactly({ ask }, { setup, started, steps, violation: null }, file) };
+  const run = replayExactly({ ask }, { setup, started, steps, violation: null }, file);
+  if (run.violation !== null) return { library, run };
+  // Only counterexamples are saved. The start of one must not pass as a run without a violation.
+  throw new AdapterError(`${file} ends before its violation: it was cut short, or edited`);
 }
 
 /** @throws AdapterError unless `adapter` gives the replies of `recorded`. */

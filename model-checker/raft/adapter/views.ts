@@ -43,6 +43,11 @@ export function hasEntry(view: View, index: number, entry: Entry): boolean {
   return (termAt(view, index) ?? entry.term) === entry.term;
 }
 
+/** As `hasEntry`, for an entry of which only the term is known. */
+export function hasTermAt(view: View, index: number, term: number): boolean {
+  return index < snapshotIndexOf(view) || termAt(view, index) === term;
+}
+
 /** The first index at which `after` lacks an entry of `before`, or undefined. */
 export function firstLostIndex(before: View, after: View): number | undefined {
   return indexedEntries(before).find(([index, entry]) => !hasEntry(after, index, entry))?.[0];

@@ -46,6 +46,12 @@ describe("a counterexample of quorate check --adapter", () => {
     expect(code).toBe(2);
   });
 
+  it("is refused without its last step", async () => {
+    const text = readFileSync(trace, "utf8").trimEnd().split("\n").slice(0, -1).join("\n");
+    const { code, stderr } = await quorate(["replay", file("short.trace", text)]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("ends before its violation")]);
+  });
+
   it("opens in the explorer, whose last step shows the violation", async () => {
     const { url, address, textAt } = await adapterTraceModule(readFileSync(trace, "utf8"), trace);
     await loadOwn(moduleOf((await textAt(url)) ?? ""));
@@ -63,6 +69,7 @@ describe("quorate check --adapter", () => {
     const bounds = ["--servers", "2", "--terms", "1", "--proposals", "0"];
     const { code, stdout } = await quorate(["check", "--adapter", KERNEL, ...bounds]);
     expect(stdout).toMatch(/^Verified: every property holds in all .* if the digest is complete/);
+    expect(stdout).toContain("and the servers are symmetric");
     expect(stdout).toMatch(/[1-9]\d*\s+validation\s+walks/);
     expect(code).toBe(0);
   });

@@ -57,6 +57,7 @@ describe("the properties over views", () => {
     ["Log Matching", "differ at index 1", [hasA, { log: [b] }]],
     ["Leader Completeness", "n1 leads term 2 without", [...committed, { ...leader, term: 2 }]],
     ["Durability", "in the log of n1, which", [{ ...hasA, commit: 1 }]],
+    ["Durability", "in the log of n1, which", [{ term: 1, snapshot: { index: 1, term: 1 } }]],
     [
       "State Machine Safety",
       "applied a as command 1, where nothing",
