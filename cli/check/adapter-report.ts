@@ -41,7 +41,7 @@ export function adapterReport(check: AdapterCheck, context: Context): Report {
     verdict,
     lines: (paint) => [
       `${paintVerdict(verdict, exitCodeOf(result), paint)}.`,
-      ...field("library", library),
+      ...field("library", library.replaceAll(/\s+/g, " ")),
       ...field("bounds", boundsText(bounds, setup)),
       ...(counterexample === null
         ? [...field("properties", properties.join(", ")), ...coverageLines(result)]
@@ -74,7 +74,7 @@ function sentenceOf(result: AdapterResult): string {
   const isRandom = "runs" in figures;
   const extent = isRandom ? counted(figures.runs, "random run") : statesText(figures.states);
   if (stoppedBy !== null) return `${STOPPED[stoppedBy]}: no violation in ${extent}${warned}`;
-  const symmetric = !isRandom && figures.symmetry ? " and the servers are symmetric" : "";
+  const symmetric = !isRandom && figures.assumesSymmetry ? " and the servers are symmetric" : "";
   const assumed = `if the digest is complete${symmetric}`;
   const holds = isRandom
     ? `no violation in ${extent}${warned}`

@@ -74,7 +74,14 @@ export async function checkExhaustively(
     ...coverageOf(bounds, setup, (name) => !unreached.includes(name)),
     gaps: mostUnsent > bounds.messages ? [gap] : [],
     seconds: run.seconds,
-    figures: { states, depth, localStates: table.states.length, validationWalks, symmetry },
+    figures: {
+      states,
+      depth,
+      localStates: table.states.length,
+      validationWalks,
+      symmetry,
+      assumesSymmetry: table.assumesSymmetry,
+    },
   };
 }
 

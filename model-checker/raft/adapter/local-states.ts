@@ -39,6 +39,8 @@ export interface Transition {
 
 /** One transition in so many is asked for twice. */
 const REPEAT_ONE_IN = 16;
+/** All permutations of three servers. With fewer, a bug of one server may never be asked for. */
+const MAX_IMAGES = 5;
 
 export class LocalStates {
   readonly states: LocalState[] = [];
@@ -66,14 +68,22 @@ export class LocalStates {
     return { state: this.intern(server, [], outcome), outcome };
   }
 
-  /** Each is compared with its image under one permutation, in turn. */
+  /** Each is compared with its images under `MAX_IMAGES` permutations, in turn. */
   transition(from: LocalState, event: WireEvent): Transition {
     const known = from.transitions.get(encode(event));
     if (known !== undefined) return known;
     const transition = this.compute(from, event);
-    const names = this.permutations[this.turn++ % this.permutations.length];
-    if (names !== undefined) this.assertSymmetric(transition, names);
+    const { permutations } = this;
+    for (let i = 0; i < Math.min(MAX_IMAGES, permutations.length); i++) {
+      const names = permutations[this.turn++ % permutations.length];
+      if (names !== undefined) this.assertSymmetric(transition, names);
+    }
     return transition;
+  }
+
+  /** Whether symmetry is used, and only some permutations are compared. */
+  get assumesSymmetry(): boolean {
+    return this.permutations.length > MAX_IMAGES;
   }
 
   private assertSymmetric(transition: Transition, names: ReadonlyMap<string, string>): void {

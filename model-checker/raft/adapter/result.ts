@@ -38,6 +38,8 @@ export interface AdapterResult extends Coverage {
         readonly localStates: number;
         readonly validationWalks: number;
         readonly symmetry: boolean;
+        /** Whether the symmetry was only sampled. */
+        readonly assumesSymmetry: boolean;
       }
     | { readonly runs: number; readonly steps: number; readonly seed: number };
 }

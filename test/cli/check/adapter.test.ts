@@ -69,9 +69,14 @@ describe("quorate check --adapter", () => {
     const bounds = ["--servers", "2", "--terms", "1", "--proposals", "0"];
     const { code, stdout } = await quorate(["check", "--adapter", KERNEL, ...bounds]);
     expect(stdout).toMatch(/^Verified: every property holds in all .* if the digest is complete/);
-    expect(stdout).toContain("and the servers are symmetric");
     expect(stdout).toMatch(/[1-9]\d*\s+validation\s+walks/);
     expect(code).toBe(0);
+  });
+
+  it("says that it assumes the symmetry of more than three servers", async () => {
+    const bounds = ["--servers", "4", "--terms", "1", "--proposals", "0", "--messages", "1"];
+    const { stdout } = await quorate(["check", "--adapter", KERNEL, ...bounds, "--quiet"]);
+    expect(stdout).toContain("if the digest is complete and the servers are symmetric");
   });
 
   it.each([

@@ -123,6 +123,18 @@ describe("a faulty adapter gets an error and no verdict", () => {
     expect((await exhaust(adapter, ELECTION, { symmetry: false })).verdict).toBe("exhausted");
   });
 
+  it.each(["n1", "n2", "n3"])("if only %s has a bug, in a single step", async (name) => {
+    const other = name === "n1" ? "n2" : "n1";
+    const adapter = changed((outcome, { server, events }) => {
+      const { vote, log } = outcome.view;
+      const last = events.at(-1);
+      const isRival = last?.kind === "message" && last.from !== other;
+      const isHit = server === name && vote === other && log.length === 0 && isRival;
+      return isHit ? { ...outcome, sent: [] } : outcome;
+    });
+    expect(await errorOf(exhaust(adapter, ELECTION))).toContain("Try --no-symmetry");
+  });
+
   it.each([10, 11, 100, 101, 500])("if it fails at request %i of a search", async (last) => {
     const { greeting, ask } = kernelAdapter();
     let requests = 0;
