@@ -19,9 +19,11 @@ import {
   delayResponses,
   deliverTimeoutNow,
   deposeLeader,
+  divergeAndRepair,
   elect,
   electAndReplicate,
   installTwice,
+  interruptElection,
   leaderFaults,
   leaders,
   leaveBehind,
@@ -30,6 +32,8 @@ import {
   partialElection,
   partition,
   readTwice,
+  repairs,
+  requestDuringTransfer,
   sync,
   type Tactic,
   takeovers,
@@ -82,6 +86,9 @@ export const tacticNames = [
   "lose-write",
   "overtake-answers",
   "install-twice",
+  "diverge-and-repair",
+  "request-during-transfer",
+  "interrupt-election",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -206,6 +213,18 @@ function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
       return pairs(run).map(([leader, other]) => overtakeAnswers(leader, other));
     case "install-twice":
       return pairs(run).map(([leader, other]) => installTwice(leader, other));
+    case "diverge-and-repair":
+      return pairs(run).flatMap(([leader, other]) =>
+        repairs.flatMap((repair) =>
+          [false, true].map((restarts) => divergeAndRepair(leader, other, repair, restarts)),
+        ),
+      );
+    case "request-during-transfer":
+      if (bounds.transfers === 0) return [];
+      return pairs(run).map(([leader, other]) => requestDuringTransfer(leader, other));
+    case "interrupt-election":
+      if (!bounds.preVote) return [];
+      return pairs(run).map(([leader, other]) => interruptElection(leader, other));
     default:
       return single(run, (action) => action.kind === kind);
   }

@@ -37,6 +37,15 @@ function stateOf(run: Simulation, id: ServerId): State | null {
   return process?.kind === "up" ? process.state : null;
 }
 
+function allBut(run: Simulation, server: ServerId | undefined): readonly ServerId[] {
+  return serverNames(run.world.bounds).filter((id) => id !== server);
+}
+
+function expireLeases(run: Simulation): void {
+  const { processes } = run.world;
+  for (const server of leaseHolders(processes)) act(run, { kind: "lease-timeout", server });
+}
+
 /** The servers that lead, each in its term. */
 export function leaders(run: Simulation): readonly ServerId[] {
   return run.world.processes.flatMap((process) =>
@@ -80,10 +89,7 @@ function forgetLeader(run: Simulation, group: readonly ServerId[]): void {
 export function elect({ candidate, voters }: Campaign, expiresLeases: boolean): Tactic {
   return (run) => {
     const group = [candidate, ...voters];
-    if (expiresLeases) {
-      const { processes } = run.world;
-      for (const server of leaseHolders(processes)) act(run, { kind: "lease-timeout", server });
-    }
+    if (expiresLeases) expireLeases(run);
     forgetLeader(run, group);
     act(run, { kind: "timeout", server: candidate });
     stabilize(run, group, isVoting, LONG);
@@ -200,7 +206,7 @@ export function leaveBehind(
   isLate: boolean,
 ): Tactic {
   return (run) => {
-    const rest = serverNames(run.world.bounds).filter((id) => id !== other);
+    const rest = allBut(run, other);
     if (!isLate) partition([other])(run);
     burst(leader, 2)(run);
     stabilize(run, rest, isReplicating, LONG);
@@ -221,7 +227,7 @@ export function delayResponses(leader: ServerId): Tactic {
 /** Delivers a TimeoutNow, and lets all servers but its sender run for a while. */
 export function deliverTimeoutNow(timeoutNow: Message, limit: number): Tactic {
   return (run) => {
-    const rest = serverNames(run.world.bounds).filter((id) => id !== timeoutNow.from);
+    const rest = allBut(run, timeoutNow.from);
     act(run, { kind: "deliver", message: timeoutNow });
     stabilize(run, rest, isVoting, LONG);
     stabilize(run, rest, isReplicating, limit);
@@ -243,14 +249,14 @@ export function transferLeadership(
 }
 
 /** Two reads with replication between: in the same batch, in the next, or under a lease. */
-export function readTwice(server: ServerId, limit: number): Tactic {
+export function readTwice(server: ServerId, limit: number, without?: ServerId): Tactic {
   const readOnce = (run: Simulation): void => {
     const read = readNamed(run.world.environment.budget.reads);
     act(run, { kind: "read", server, read });
   };
   return (run) => {
     readOnce(run);
-    stabilize(run, serverNames(run.world.bounds), isReplicating, limit);
+    stabilize(run, allBut(run, without), isReplicating, limit);
     readOnce(run);
   };
 }
@@ -268,7 +274,7 @@ export function deposeLeader(
   takeover: (typeof takeovers)[number],
 ): Tactic {
   return (run) => {
-    const rest = serverNames(run.world.bounds).filter((id) => id !== leader);
+    const rest = allBut(run, leader);
     readTwice(leader, LONG)(run);
     if (takeover === "late answers") delayResponses(leader)(run);
     if (takeover === "late TimeoutNow") {
@@ -354,5 +360,69 @@ export function installTwice(leader: ServerId, other: ServerId): Tactic {
     leaveBehind(leader, other, 0, false)(run);
     sync(leader, other, LONG, true)(run);
     sync(leader, other, LONG, false)(run);
+  };
+}
+
+/** The ways in which a new leader repairs a log that has diverged from its own. */
+export const repairs = ["entries", "snapshot"] as const;
+
+/**
+ * An isolated leader stores entries that it cannot commit. The others elect `candidate`, whose
+ * shorter log then replaces them. The old leader may restart from what that left on its disk.
+ */
+export function divergeAndRepair(
+  leader: ServerId,
+  candidate: ServerId,
+  repair: (typeof repairs)[number],
+  restarts: boolean,
+): Tactic {
+  return (run) => {
+    const rest = allBut(run, leader);
+    partition([leader])(run);
+    burst(leader, 3)(run);
+    stabilize(run, [leader], () => false, LONG);
+    elect({ candidate, voters: rest.filter((id) => id !== candidate) }, true)(run);
+    stabilize(run, rest, isReplicating, LONG);
+    if (repair === "snapshot") act(run, { kind: "snapshot", server: candidate });
+    act(run, { kind: "heal" });
+    act(run, { kind: "heartbeat", server: candidate });
+    sync(candidate, leader, LONG, false)(run);
+    if (restarts) crashAndRestart(leader)(run);
+  };
+}
+
+/** The target of a leadership transfer lags. Meanwhile the leader gets reads and a proposal. */
+export function requestDuringTransfer(leader: ServerId, peer: ServerId): Tactic {
+  return (run) => {
+    burst(leader, 1)(run);
+    stabilize(run, allBut(run, peer), isReplicating, LONG);
+    act(run, { kind: "transfer", server: leader, peer });
+    readTwice(leader, LONG, peer)(run);
+    burst(leader, 1)(run);
+  };
+}
+
+/**
+ * All followers time out, and `candidate` wins the pre-vote. The others hear the leader again, and
+ * confirm a read. Only then do the late messages of the election arrive, with their higher term.
+ */
+export function interruptElection(leader: ServerId, candidate: ServerId): Tactic {
+  const isPreVote = ({ kind }: Message): boolean => kind.startsWith("pre-vote");
+  const isOfCandidate = ({ kind, from, to }: Message): boolean =>
+    kind === "pre-vote-request"
+      ? from === candidate
+      : kind === "pre-vote-response" && to === candidate;
+  return (run) => {
+    const rest = allBut(run, leader);
+    stabilize(run, [leader, ...rest], isReplicating, LONG);
+    expireLeases(run);
+    forgetLeader(run, rest);
+    for (const server of rest) act(run, { kind: "timeout", server });
+    stabilize(run, rest, isOfCandidate, LONG);
+    readTwice(leader, LONG, candidate)(run);
+    stabilize(run, rest, isPreVote, LONG);
+    stabilize(run, rest, isVoting, LONG);
+    stabilize(run, rest, isReplicating, LONG);
+    readTwice(leader, 8)(run);
   };
 }

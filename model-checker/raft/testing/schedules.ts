@@ -60,6 +60,9 @@ const WEIGHTS: Readonly<Record<TacticName, number>> = {
   "lose-write": 4,
   "overtake-answers": 3,
   "install-twice": 2,
+  "diverge-and-repair": 3,
+  "request-during-transfer": 2,
+  "interrupt-election": 3,
 };
 
 /** Most membership changes in one run. */
@@ -160,6 +163,7 @@ const FOCUSES: readonly Focus[] = [
       "crash-restart",
       "lose-write",
       "overtake-answers",
+      "diverge-and-repair",
     ],
     bounds: { commands: 3, crashes: UNBOUNDED, storage: "asynchronous" },
   },
@@ -176,6 +180,7 @@ const FOCUSES: readonly Focus[] = [
       "leave-behind",
       "change",
       "install-twice",
+      "diverge-and-repair",
       "lose-write",
     ],
     bounds: { snapshots: UNBOUNDED },
@@ -185,7 +190,16 @@ const FOCUSES: readonly Focus[] = [
     bounds: { reads: UNBOUNDED },
   },
   {
-    tactics: ["elect", "sync", "read-twice", "depose", "delay-responses", "restart-other"],
+    tactics: [
+      "elect",
+      "sync",
+      "read-twice",
+      "depose",
+      "delay-responses",
+      "restart-other",
+      "request-during-transfer",
+      "interrupt-election",
+    ],
     bounds: {
       reads: UNBOUNDED,
       crashes: UNBOUNDED,

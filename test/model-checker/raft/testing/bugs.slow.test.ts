@@ -15,6 +15,10 @@ it.each([
   "lease-never-ends",
   "propose-during-transfer",
   "lost-entries-not-resent",
+  "install-keeps-conflicting-log",
+  "higher-term-ends-leader-contact",
+  "lease-begins-during-transfer",
+  "disk-keeps-truncated-tail",
 ])("%s is found", async (name) => {
   const kernel = await kernelWith(bugNamed(name));
   const { violation } = fuzzKernel(kernel, { runs: RUNS, seed: 20260729, shrink: false });

@@ -2,10 +2,13 @@
 
 import { fuzzKernel, realKernel } from "quorate/testing";
 import { describe, expect, it } from "vitest";
+import { sometimes } from "../../../../spec/index.ts";
 import { report } from "./report.ts";
 
 const RUNS = 600;
-/** One seed for all: whether everything is reached must not be a matter of luck. */
+/** Further batches of runs follow until every situation is reached, so that it takes no luck. */
+const BATCH = 100;
+const MAX_BATCHES = 30;
 const SEED = 20140522;
 
 /** Too rare for so few runs: the exhaustive scopes demand them. */
@@ -18,13 +21,13 @@ const RARE: readonly string[] = [
 
 describe("adversarial schedules", () => {
   it.each([3, 5, 7])("%i voters violate nothing, reach every situation, and converge", (voters) => {
-    const { violation, unreached } = fuzzKernel(realKernel, {
-      runs: RUNS,
-      seed: SEED,
-      servers: [voters],
-    });
-
-    if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
-    expect(unreached.filter((name) => !RARE.includes(name))).toEqual([]);
+    let missing = sometimes.map(({ name }) => name).filter((name) => !RARE.includes(name));
+    for (let batch = 0; batch < MAX_BATCHES && missing.length > 0; batch++) {
+      const [runs, seed] = [batch === 0 ? RUNS : BATCH, SEED + batch];
+      const { violation, unreached } = fuzzKernel(realKernel, { runs, seed, servers: [voters] });
+      if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${seed}`));
+      missing = missing.filter((name) => unreached.includes(name));
+    }
+    expect(missing).toEqual([]);
   });
 });
