@@ -45,6 +45,13 @@ export class SimulatedDisk {
     return { read: (name) => this.files.get(name), write: writer(false), append: writer(true) };
   }
 
+  /** Another disk with the same durable files. */
+  copy(): SimulatedDisk {
+    const disk = new SimulatedDisk();
+    for (const [name, text] of this.files) disk.files.set(name, text);
+    return disk;
+  }
+
   /** A crash loses the writes that are not durable. */
   crash(): void {
     this.#pending = [];

@@ -21,6 +21,8 @@ export type HostRule =
   | "Acknowledged Means Committed"
   | "Reads Are Linearizable"
   | "Read Names Are Unique"
+  | "Steps From The Last State"
+  | "No Timeouts Without Faults"
   | "Servers Run"
   | "Progress";
 
@@ -103,7 +105,9 @@ export class Obligations {
       it.currentTerm === currentTerm && it.lastIndex === lastIndex && it.lastTerm === lastTerm;
     if (this.#writes.slice(0, this.#stored).some(isIt)) return;
     const write = `the write of term ${currentTerm} up to entry ${lastIndex}`;
-    this.#report("Persisted Means Durable", `${this.#id} reports ${write}, which is not durable`);
+    this.#report("Persisted Means Durable", `${this.#id} reports ${write}, which is not durable`, [
+      `a restart would recover: ${summary(this.#states[this.#least] as Durable)}`,
+    ]);
   }
 
   asked(effect: Effect): void {

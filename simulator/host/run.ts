@@ -11,6 +11,8 @@ import { commandsIn, type HostContext, HostServer } from "./server.ts";
 const TIME_TO_RECOVER = 30_000;
 /** Milliseconds between the requests of that time. */
 const RETRY = 250;
+/** Milliseconds for which a run without faults goes on, with no requests. */
+const IDLE = 10_000;
 
 export class HostRun {
   readonly #plan: Plan;
@@ -138,8 +140,7 @@ export class HostRun {
     const { events, report } = this.#context;
     this.#late ??= {};
     const missing = this.#missing();
-    this.#isOver = missing === null;
-    if (missing === null) return;
+    if (missing === null) return this.#finish();
     if (events.now >= deadline) {
       for (const server of this.#servers) server.checkNothingIsMissing();
       report("Progress", `${missing}, ${TIME_TO_RECOVER / 1000} s after the last fault`);
@@ -148,6 +149,15 @@ export class HostRun {
     if (this.#late.command === undefined) this.#propose();
     if (!this.#late.isRead) this.#read();
     events.after(RETRY, () => this.#recover(deadline));
+  }
+
+  /** The cluster works. If there was no fault, it must keep its leader while it is idle. */
+  #finish(): void {
+    this.#isOver = this.#plan.faults.length > 0;
+    for (const server of this.#servers) server.isSteady = !this.#isOver;
+    this.#context.events.after(IDLE, () => {
+      this.#isOver = true;
+    });
   }
 
   #missing(): string | null {

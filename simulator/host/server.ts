@@ -1,11 +1,14 @@
 /** One server of a host simulation: it starts the user's host, and observes all that it does. */
+import { isDeepStrictEqual } from "node:util";
 import {
   type Configuration,
   type Durable,
   type Effect,
   type Entry,
+  type Event,
   type Message,
   recover,
+  type State,
   step,
 } from "../../kernel/index.ts";
 import type { EventQueue } from "../event-queue.ts";
@@ -16,6 +19,8 @@ import { Obligations, type Report } from "./rules.ts";
 
 /** Milliseconds in which a host must report the outcome of a snapshot transfer. */
 const TIME_TO_REPORT = 5000;
+/** More running timers than this multiply: virtual time would all but stop. */
+const MAX_TIMERS = 2000;
 
 export interface HostContext {
   readonly start: StartHost;
@@ -41,6 +46,13 @@ export class HostServer {
   obligations: Obligations | null = null;
   /** The term that its kernel leads, or 0. */
   leadsTerm = 0;
+  /** There was no fault, and the server has a leader: its election timer must not fire. */
+  isSteady = false;
+  /** The obligations of the run that crashed. They bind the disk until the next `recover`. */
+  #crashed: Obligations | null = null;
+  /** The state that the kernel returned last, and when it last reset the election timer. */
+  #state: State | null = null;
+  #resetAt = 0;
   readonly #context: HostContext;
   readonly #disk = new SimulatedDisk();
   /** Changes at each start and crash. */
@@ -62,6 +74,7 @@ export class HostServer {
 
   crash(): void {
     this.#run++;
+    this.#crashed = this.obligations ?? this.#crashed;
     this.host = this.obligations = null;
     this.leadsTerm = 0;
     this.#disk.crash();
@@ -107,9 +120,10 @@ export class HostServer {
     this.#context.report("Applies What Is Committed", what);
   }
 
-  /** Starts another host on the durable files, without any I/O, to see what a crash would leave. */
+  /** Starts another host on a copy of the durable files, to see what a crash would leave. */
   #checkRestart(): void {
-    if (this.obligations === null) return;
+    const obligations = this.obligations ?? this.#crashed;
+    if (obligations === null) return;
     const recovered: Durable[] = [];
     const ignore = (): void => {};
     this.#guarded("could not restart after a crash now", () => {
@@ -120,10 +134,10 @@ export class HostServer {
         step,
         recover: (config, durable) => {
           recovered.push(durable);
-          this.obligations?.recovers(durable);
+          obligations.recovers(durable);
           return recover(config, durable);
         },
-        disk: { read: (name) => this.#disk.files.get(name), write: ignore, append: ignore },
+        disk: this.#disk.copy().open({ begin: ignore, changed: ignore }),
         send: ignore,
         after: () => ignore,
         now: () => this.#context.events.now,
@@ -136,37 +150,64 @@ export class HostServer {
     });
   }
 
+  /** The timers of this run of the server. */
+  #timers(): HostEnvironment["after"] {
+    const run = this.#run;
+    const armed = new Set<object>();
+    return (milliseconds, callback) => {
+      if (!Number.isFinite(milliseconds)) throw new RangeError(`${milliseconds} is no time`);
+      if (armed.size >= MAX_TIMERS) throw new RangeError(`${MAX_TIMERS} timers run at once`);
+      const fire = (): void => {
+        if (armed.delete(fire) && this.#run === run) this.call(callback);
+      };
+      armed.add(fire);
+      // At least a millisecond, so that time passes even if a host keeps itself busy.
+      this.#context.events.after(Math.max(1, milliseconds), fire);
+      return () => void armed.delete(fire);
+    };
+  }
+
+  #checkStep(state: State, event: Event): void {
+    const { id } = this;
+    const { events, readNames, report } = this.#context;
+    if (!isDeepStrictEqual(state, this.#state)) {
+      const what = `${id} gives ${event.kind} to another state than its kernel returned last`;
+      report("Steps From The Last State", what);
+    }
+    this.obligations?.takes(event);
+    if (event.kind === "read" && readNames.size === readNames.add(`${id} ${event.read}`).size) {
+      report("Read Names Are Unique", `${id} names a second read ${event.read}`);
+    }
+    // A leader's election timer is for CheckQuorum.
+    if (this.isSteady && event.kind === "election-timeout" && this.leadsTerm === 0) {
+      const when = `${events.now - this.#resetAt} ms after its last reset-timer`;
+      report("No Timeouts Without Faults", `the election timer of ${id} fires ${when}`, [
+        "Does each reset-timer cancel the running timer? Does the heartbeat timer fire in time?",
+      ]);
+    }
+  }
+
   #environment(): HostEnvironment {
     const { id } = this;
-    const { bootstrap, events, injector, readNames, report, transmit } = this.#context;
+    const { bootstrap, events, injector, report, transmit } = this.#context;
     const run = this.#run;
-    const after = (milliseconds: number, callback: () => void): (() => void) => {
-      if (!Number.isFinite(milliseconds)) throw new RangeError(`${milliseconds} is no time`);
-      let isArmed = true;
-      // At least a millisecond, so that time passes even if a host keeps itself busy.
-      events.after(Math.max(1, milliseconds), () => {
-        if (isArmed && this.#run === run) this.call(callback);
-      });
-      return () => {
-        isArmed = false;
-      };
-    };
+    const after = this.#timers();
     return {
       id,
       bootstrap,
       run: `${id}.${run}`,
       recover: (config, durable) => {
         const result = recover(config, durable);
+        (this.obligations ?? this.#crashed)?.recovers(durable);
+        this.#state = result.state;
         this.obligations = new Obligations(id, durable, report);
         for (const effect of result.effects) this.#observe(effect, after);
         return result;
       },
       step: (config, state, event) => {
-        this.obligations?.takes(event);
-        if (event.kind === "read" && readNames.size === readNames.add(`${id} ${event.read}`).size) {
-          report("Read Names Are Unique", `${id} names a second read ${event.read}`);
-        }
+        this.#checkStep(state, event);
         const result = step(config, state, event);
+        this.#state = result.state;
         this.#noteLeader(result.state.role.kind === "leader" ? result.state.currentTerm : 0);
         for (const effect of result.effects) this.#observe(effect, after);
         return result;
@@ -194,8 +235,9 @@ export class HostServer {
   }
 
   #observe(effect: Effect, after: HostEnvironment["after"]): void {
-    const { committed, count, trace, report } = this.#context;
+    const { committed, count, events, trace, report } = this.#context;
     this.obligations?.asked(effect);
+    if (effect.kind === "reset-timer" && effect.timer === "election") this.#resetAt = events.now;
     if (effect.kind === "apply") for (const it of effect.entries) committed[it.index - 1] ??= it;
     if (effect.kind === "persist" && effect.snapshot !== null) count("logs compacted");
     if (effect.kind === "install-snapshot") {

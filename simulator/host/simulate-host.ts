@@ -24,7 +24,7 @@ const SEED_STRIDE = 0x9e3779b1;
 export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   /** The same seed gives the same runs. Default: another one each time. */
   readonly seed?: number;
-  /** How many runs, each with other requests and faults: 100. */
+  /** How many runs, each with other requests and faults: 100. One without faults follows. */
   readonly runs?: number;
   /** Whether to shrink a failing run: true. */
   readonly shrink?: boolean;
@@ -53,9 +53,11 @@ export function simulateHost(start: StartHost, options: SimulateHostOptions = {}
   assertSupported(settings.faults);
   const counts: Counts = {};
   const runOf = (plan: Plan) => ({ ...new HostRun(start, plan).run(), hash: "" });
-  for (let at = 0; at < runs; at++) {
+  // One more run has no faults: they would hide timers that fire too early.
+  for (let at = 0; at < (replay === undefined ? runs + 1 : 1); at++) {
     const drawn = (Math.imul(seed, SEED_STRIDE) + at) | 0;
-    const plan = replay === undefined ? drawPlan(settings, drawn) : planOf(replay);
+    const faults = at < runs ? settings.faults : [];
+    const plan = replay === undefined ? drawPlan({ ...settings, faults }, drawn) : planOf(replay);
     assertSupported(plan.faults.map(({ kind }) => kind));
     const run = runOf(plan);
     const { finding } = run;

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { initialDurable, kernelConfig } from "../../../kernel/index.ts";
 import {
   type HostRule,
   type SimulateHostOptions,
@@ -7,6 +8,7 @@ import {
   simulateHost,
 } from "../../../simulator/index.ts";
 import { driverHost, PlantedHost } from "./hosts.ts";
+import { LogHost } from "./log-host.ts";
 
 function failureOf(mistake: string, options: SimulateHostOptions): SimulationError | null {
   try {
@@ -34,6 +36,43 @@ it.each<[string, HostRule]>([
   ["no-timers", "Progress"],
 ])("with the default options, %s breaks %s", (mistake, rule) => {
   expect(failureOf(mistake, { seed: 1, shrink: false })?.rule).toBe(rule);
+});
+
+it.each<[string, HostRule]>([
+  ["group-grows", "Persist Before Send"],
+  ["last-write-only", "Restart Recovers What Was Persisted"],
+  ["open-truncates", "Persisted Means Durable"],
+  ["rewrite-at-start", "Restart Recovers What Was Persisted"],
+  ["snapshot-appended", "Applies What Is Committed"],
+  ["snapshot-after-compaction", "Servers Run"],
+  ["ticks-multiply", "Servers Run"],
+  ["state-not-kept", "Steps From The Last State"],
+  ["no-heartbeat-timer", "No Timeouts Without Faults"],
+  ["timer-not-restarted", "No Timeouts Without Faults"],
+])("in a host with a write-ahead log, %s breaks %s", (mistake, rule) => {
+  const options = { seed: 1, runs: 8, shrink: false };
+  expect(() => simulateHost((env) => new LogHost(env, mistake), options)).toThrow(`${rule}: `);
+});
+
+it.each([1, 3, 5])("%i hosts with a write-ahead log pass", (servers) => {
+  const { counts } = simulateHost((env) => new LogHost(env), { seed: 1, runs: 8, servers });
+  expect(Object.keys(counts)).toEqual(expect.arrayContaining(["crash", "logs compacted"]));
+});
+
+it("a host that recovers and then does nothing, or throws, fails", () => {
+  const doing =
+    (act: () => void): StartHost =>
+    (env) => {
+      env.recover(kernelConfig(env.id), initialDurable(env.bootstrap));
+      return { receive: act, propose: act, commands: () => [] };
+    };
+  expect(() =>
+    simulateHost(
+      doing(() => {}),
+      { shrink: false },
+    ),
+  ).toThrow("Progress: ");
+  expect(() => simulateHost(doing(() => JSON.parse("")))).toThrow("Servers Run: ");
 });
 
 it.each<[string, StartHost]>([
