@@ -1,6 +1,7 @@
 /** `--kernel FILE`: a changed kernel, loaded from a user's module. */
 import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
+import { misspelledExport } from "../../model-checker/raft/model/misspelled-export.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { textFlag } from "../common/flags.ts";
 import { readUserFile } from "../common/user-files.ts";
@@ -41,6 +42,8 @@ export async function loadKernelFile(file: string, bug: string | undefined): Pro
   const exports = PARTS.filter((name) => name in given);
   const wrong = exports.find((name) => typeof given[name] !== "function");
   if (wrong !== undefined) throw new UsageError(`${file}: ${wrong} is no function`);
+  const typo = misspelledExport([...Object.keys(module), ...Object.keys(given)], exports);
+  if (typo !== null) throw new UsageError(`${file}: ${typo}`);
   const own = Object.fromEntries(exports.map((name) => [name, given[name]]));
   return { file, exports, kernel: { ...realKernel, ...own } };
 }

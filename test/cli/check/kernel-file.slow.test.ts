@@ -48,6 +48,7 @@ describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
 
 it.each([
   [[moduleOf("none", "export const stepp = real.step;")], "exports no kernel"],
+  [[moduleOf("typo", "export const { recover, step: stepp } = real;")], "did you mean step?"],
   [[moduleOf("number", "export const step = 1;")], "step is no function"],
   [[moduleOf("broken", "export const = ;")], "does not load"],
   [[moduleOf("two", "export const step = real.step; export default real;")], "two kernels"],

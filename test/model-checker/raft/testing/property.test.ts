@@ -9,6 +9,7 @@ import {
   schedules,
 } from "quorate/testing";
 import { describe, expect, it, vi } from "vitest";
+import * as kernelModule from "../../../../kernel/index.ts";
 import { parseTrace, replay } from "../../../../model-checker/index.ts";
 import { always, sometimes } from "../../../../spec/index.ts";
 
@@ -17,6 +18,8 @@ const forgetful: Kernel = {
   ...realKernel,
   step: (config, state, event) => realKernel.step(config, { ...state, votedFor: null }, event),
 };
+
+const spread = (mine: object): Kernel => ({ ...realKernel, ...mine });
 
 function replayed(violation: KernelViolation | null, kernel: Kernel) {
   const trace = parseTrace(violation?.traceText() ?? "");
@@ -57,9 +60,23 @@ describe("kernelProperty", () => {
     expect(violation?.message).toMatch(/^Liveness is violated by 0 actions.*no leader/s);
   });
 
+  it("accepts the other exports of a kernel's module", () => {
+    expect(() => kernelProperty(spread(kernelModule))).not.toThrow();
+    expect(() => kernelProperty(spread({ step: forgetful.step, steps: 0 }))).not.toThrow();
+  });
+
+  it("fails a kernel that does nothing", () => {
+    const idle: Kernel = { ...realKernel, step: (_, state) => ({ state, effects: [] }) };
+    expect(fuzzKernel(idle, { ...small, runs: 1, seed: 1 }).violation).not.toBeNull();
+  });
+
   it.each([
     [() => kernelProperty({ step: realKernel.step } as Kernel), "lacks recover"],
     [() => kernelProperty(Promise.resolve(realKernel) as never), "await it"],
+    [() => kernelProperty(spread({ setp: forgetful.step })), "did you mean step?"],
+    [() => kernelProperty(spread({ ...forgetful, durable_after() {} })), "mean durableAfter?"],
+    [() => kernelProperty(spread({ default: forgetful })), "default would not be checked"],
+    [() => kernelProperty(spread({ myStep: forgetful.step })), "replaces none of step"],
     [() => kernelProperty(realKernel, { runs: 1 } as never), 'no option "runs"'],
     [() => kernelProperty(realKernel, { servers: [] }), "servers must be"],
     [() => kernelProperty(realKernel, { tactics: 0 }), "tactics must be"],
