@@ -18,6 +18,7 @@ import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
 import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
+import { isWorking } from "./common/handler.ts";
 import { endQuietlyOnClosedPipe } from "./common/terminal.ts";
 
 type Subcommand = readonly [
@@ -139,7 +140,7 @@ const services = Layer.mergeAll(
 
 /** Runs the command with these arguments. Never rejects: every outcome is an exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  endQuietlyOnClosedPipe();
+  endQuietlyOnClosedPipe(isWorking);
   const quorate = Command.make("quorate").pipe(
     Command.withDescription("A formally specified Raft kernel, with a model checker and a server"),
     Command.withSubcommands([...(await subcommandsFor(args))] as Command.Command<

@@ -8,6 +8,7 @@ export const EXIT = {
   unknown: 5,
   internal: 70,
   interrupted: 130,
+  closedPipe: 141,
   terminated: 143,
 } as const;
 
@@ -109,6 +110,7 @@ const ALL: Meanings = {
   5: "the outcome of a request is unknown: it may have happened",
   70: "an internal error of quorate",
   130: "interrupted (143: terminated), after printing what was covered so far",
+  141: "the reader closed the output before the work was done",
 };
 
 /** The exit codes of a subcommand, or of all, for the end of its help. */

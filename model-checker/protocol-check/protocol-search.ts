@@ -131,7 +131,8 @@ export class ProtocolSearch implements Searching {
     const task = { ...planOf(protocol, bounds, options), cutOffRules };
     // A checkpoint stores ids, and these depend on the order of the calls.
     const shares = options.sharesOrbits && task.group.length > 1 && !options.checkpoint;
-    const onDemand = shares && new SymmetricTransitions(task.transitions, task.group);
+    const hasQuotes = task.transitions.hasByzantineMessages;
+    const onDemand = shares && !hasQuotes && new SymmetricTransitions(task.transitions, task.group);
     this.task = { ...task, ...(onDemand && { onDemand }) };
     this.isReducing = reduce !== false;
     this.threads = exact || this.task.rules.isFifo ? 1 : threads;
