@@ -18,7 +18,7 @@ export const UNBOUNDED_SCOPES: readonly string[] = `
   lease-transfer-late membership-2015 membership-shrink membership-twice minority-overwritten
   progress reads-five reads-learners reads-repeated reads-resent replication snapshot-demotion
   snapshot-late snapshot-overtaken snapshot-repeated stale-acknowledgement thorough transfer-late
-  two-crashes`
+  two-crashes four-terms reads-late-answers membership snapshot`
   .trim()
   .split(/\s+/);
 /** Of those, the ones that are checked with conformance. */

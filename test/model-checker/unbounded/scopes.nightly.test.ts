@@ -14,7 +14,7 @@ import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
 
 const page = readFileSync(new URL("../../../docs/unbounded.md", import.meta.url), "utf8");
 const decided = /<!-- decided -->(.*)<!-- end of decided -->/s.exec(page)![1]!;
-const names = decided.match(/(?<=`)[\w-]+(?=`)/g)!;
+const names = [...new Set(decided.match(/(?<=`)\w[\w-]*(?=`)/g))];
 
 it.each(names)("%s is verified, and its certificate is accepted", async (name) => {
   const bounded = { conform: false, progress: false, fair: false };
@@ -24,6 +24,14 @@ it.each(names)("%s is verified, and its certificate is accepted", async (name) =
   const row = decided.split("\n").find((line) => line.startsWith(`| \`${name}\` |`));
   if (row !== undefined) expect(row).toContain(`| ${boxes.toLocaleString("en-US")} |`);
   expect(await verifyCertificate(options, certificate!)).toMatchObject({ verdict: "accepted" });
+});
+
+it("clients is verified with three terms", async () => {
+  const options = { ...scopeOptions(scopeNamed("clients")!), conform: false };
+  const bounds = { ...options.bounds, terms: 3 };
+  const { verdict, unreached, boxes } = await checkUnbounded({ ...options, bounds });
+  expect([verdict, unreached]).toEqual(["verified", []]);
+  expect(decided).toContain(`| ${boxes.toLocaleString("en-US")} |`);
 });
 
 const canaries = scopes
