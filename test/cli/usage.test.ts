@@ -27,7 +27,7 @@ describe("help and version", () => {
         ([, it]) => it ?? "",
       );
     const all = await help();
-    expect(codesIn(all)).toEqual(["0", "1", "2", "3", "4", "5", "70", "130"]);
+    expect(codesIn(all)).toEqual(["0", "1", "2", "3", "4", "5", "70", "130", "141"]);
     const names = (all.split("SUBCOMMANDS")[1] ?? "").matchAll(/^ {2}([a-z]+) /gm);
     const texts = new Map<string, string>();
     for (const [, name = ""] of names) texts.set(name, await help(name));
