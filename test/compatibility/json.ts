@@ -68,6 +68,7 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
     const protocol = join(checkout.root, "examples/protocols/two-phase-commit.ts");
     await sample("check FILE", ["check", protocol]);
   }
+  if (has("verify")) await sample("verify", ["verify", "--only=canaries/transfer-late"], 3);
   if (has("simulate")) await sample("simulate", ["simulate", "--seed=1", "--minutes=0.001"]);
   if (has("certs")) await sample("certs", ["certs", at("certs"), "--members", memberAt("n1", 1)]);
   const events = await sampleService(checkout, sample, at);
