@@ -166,7 +166,8 @@ describe("the package", () => {
     const dead = pages
       .filter((page) => page.endsWith(".md"))
       .flatMap((page) => {
-        const links = readFileSync(join(installed, page), "utf8").matchAll(/\]\(([^)#\s]+)/g);
+        const text = readFileSync(join(installed, page), "utf8");
+        const links = text.replaceAll(/^```.*?^```/gms, "").matchAll(/\]\(([^)#\s]+)/g);
         return [...links].map(([, to = ""]) => ({ page, to }));
       })
       .filter(({ to }) => !/^[a-z]+:/.test(to))
