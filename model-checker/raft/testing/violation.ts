@@ -19,6 +19,7 @@ export class KernelViolation extends Error {
   readonly #trace: Trace;
   readonly #detail: string;
 
+  /** @hidden Only the property makes one. */
   constructor(run: Simulation) {
     const { bounds, kernel } = run.world;
     const property = run.violation ?? "";
