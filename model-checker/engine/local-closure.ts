@@ -28,7 +28,6 @@ export class ClosureBuilder {
   /** By position and local state: how many packets it got. Local moves precede the first. */
   private readonly delivered: number[][];
   private readonly transitions: LocalTransitions;
-  /** Null without symmetry, or if Byzantine messages refer to processes by name. */
   private readonly symmetric: SymmetricTransitions | null;
   private readonly limits: ClosureLimits;
   /** Local states interned here. Under a large group, images exist long before they are reached. */
@@ -38,8 +37,7 @@ export class ClosureBuilder {
 
   constructor({ transitions, initial, packets, group }: Task, limits: ClosureLimits) {
     this.transitions = transitions;
-    const isSymmetric = group.length > 1 && !transitions.hasByzantineMessages;
-    this.symmetric = isSymmetric ? new SymmetricTransitions(transitions, group) : null;
+    this.symmetric = SymmetricTransitions.of(transitions, group);
     this.limits = limits;
     this.processes = initial.map(() => []);
     this.packets = initial.map(() => []);

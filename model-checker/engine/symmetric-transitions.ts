@@ -18,7 +18,16 @@ export class SymmetricTransitions {
   readonly orbits: LocalOrbits;
   private shared = 0;
 
-  constructor(transitions: LocalTransitions, group: readonly Permutation[]) {
+  /** Null without symmetry, or if Byzantine messages refer to processes by name. */
+  static of(
+    transitions: LocalTransitions,
+    group: readonly Permutation[],
+  ): SymmetricTransitions | null {
+    const applies = group.length > 1 && !transitions.hasByzantineMessages;
+    return applies ? new SymmetricTransitions(transitions, group) : null;
+  }
+
+  private constructor(transitions: LocalTransitions, group: readonly Permutation[]) {
     this.transitions = transitions;
     this.group = group;
     this.orbits = new LocalOrbits(transitions, group);

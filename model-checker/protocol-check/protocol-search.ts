@@ -130,9 +130,8 @@ export class ProtocolSearch implements Searching {
     this.statesPerCall = options.statesPerCall ?? STATES_PER_CALL;
     const task = { ...planOf(protocol, bounds, options), cutOffRules };
     // A checkpoint stores ids, and these depend on the order of the calls.
-    const shares = options.sharesOrbits && task.group.length > 1 && !options.checkpoint;
-    const hasQuotes = task.transitions.hasByzantineMessages;
-    const onDemand = shares && !hasQuotes && new SymmetricTransitions(task.transitions, task.group);
+    const shares = options.sharesOrbits && !options.checkpoint;
+    const onDemand = shares && SymmetricTransitions.of(task.transitions, task.group);
     this.task = { ...task, ...(onDemand && { onDemand }) };
     this.isReducing = reduce !== false;
     this.threads = exact || this.task.rules.isFifo ? 1 : threads;

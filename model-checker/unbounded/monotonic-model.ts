@@ -26,7 +26,6 @@ export class MonotonicModel {
   /** The initial local states, one for each process. */
   readonly initial: readonly number[];
   readonly initialInboxes: Inboxes;
-  /** Null without symmetry, or if Byzantine messages refer to processes by name. */
   private readonly symmetric: SymmetricTransitions | null;
   private readonly nothing: Inboxes;
   private readonly sent = new Map<number, Inboxes>();
@@ -40,8 +39,7 @@ export class MonotonicModel {
     const { processes, network, auxiliary } = transitions;
     for (const table of [processes, network.components, auxiliary.components])
       table.hasKeys = false;
-    const isSymmetric = group.length > 1 && !transitions.hasByzantineMessages;
-    this.symmetric = isSymmetric ? new SymmetricTransitions(transitions, group) : null;
+    this.symmetric = SymmetricTransitions.of(transitions, group);
     this.initial = initial;
     this.nothing = this.inboxesOf([]);
     this.initialInboxes = this.inboxesOf(packets);

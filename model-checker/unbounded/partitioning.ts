@@ -126,7 +126,7 @@ export class Partition {
     return [image, remaining];
   }
 
-  phaseUnder(phase: number, r: number): number {
+  private phaseUnder(phase: number, r: number): number {
     const sample = this.samples[phase] as number;
     return r === 0 ? phase : this.phaseOf(this.model.transitions.processes.image(sample, r));
   }
