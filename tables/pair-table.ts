@@ -2,7 +2,7 @@
 
 const EMPTY = -1;
 
-/** Maps (a, b), both at least 0, to an integer. */
+/** Maps (a, b) to an integer. `a` must not be -1. */
 export class PairTable {
   private data = new Int32Array(3 << 10).fill(EMPTY);
   private mask = (1 << 10) - 1;
@@ -52,5 +52,6 @@ export class PairTable {
 function mix(a: number, b: number): number {
   let h = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b);
   h ^= h >>> 15;
-  return Math.imul(h, 0x2c1b3c6d) >>> 7;
+  h = Math.imul(h, 0x2c1b3c6d);
+  return (h >>> 7) | (h << 25);
 }

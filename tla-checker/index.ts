@@ -27,9 +27,10 @@ export {
   type Verdict,
 } from "./exploration/explore.ts";
 export type { Fingerprint } from "./exploration/fingerprint.ts";
-export type { MonitoredGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
-export type { LeftOut, TlaAction, TlaModel } from "./exploration/model.ts";
+export type { LivenessGoal, MonitoredGoal, StateGoal, StepGoal } from "./exploration/goals.ts";
+export type { TlaAction, TlaModel } from "./exploration/model.ts";
 export { gapsOf, withReductionsTested } from "./exploration/premises.ts";
+export type { LeftOut, TlaProperties } from "./exploration/properties.ts";
 export {
   type SimulateOptions,
   type SimulationProgress,
@@ -37,12 +38,14 @@ export {
   simulate,
 } from "./exploration/simulate.ts";
 export type { SafetyFormula } from "./exploration/temporal.ts";
+export type { LivenessResult, TlaLoop } from "./exploration/temporal-check.ts";
 export type { TraceStep } from "./exploration/trail.ts";
 export type { Witness, WitnessResult } from "./exploration/witnesses.ts";
 export { configFileOf, type LoadOptions, loadFile } from "./load.ts";
 export { loadParser, type TlaParser } from "./syntax/parser.ts";
 export type * from "./syntax/tree.ts";
 export { TlaError } from "./syntax/tree.ts";
+export type { TemporalFormula } from "./temporal/formula.ts";
 export { show, type Value } from "./values/index.ts";
 export type {
   FunctionShape,

@@ -3,9 +3,11 @@ import { basename } from "node:path";
 import { expectedCollisions } from "../../tables/visited.ts";
 import { counted } from "../../text/format.ts";
 import type { TlaResult, TlaViolation } from "../../tla-checker/exploration/explore.ts";
-import type { LeftOut, TlaModel } from "../../tla-checker/exploration/model.ts";
+import type { TlaAction, TlaModel } from "../../tla-checker/exploration/model.ts";
 import { gapsOf } from "../../tla-checker/exploration/premises.ts";
+import type { LeftOut } from "../../tla-checker/exploration/properties.ts";
 import type { SimulationResult } from "../../tla-checker/exploration/simulate.ts";
+import type { TlaLoop } from "../../tla-checker/exploration/temporal-check.ts";
 import type { TraceStep } from "../../tla-checker/exploration/trail.ts";
 import type { Span } from "../../tla-checker/syntax/tree.ts";
 import { RecordValue, show, type Value } from "../../tla-checker/values/index.ts";
@@ -48,20 +50,40 @@ export function sentenceOf({ model, result, isHidden }: TlaRun): string {
     const all = `all ${grouped(distinct)} reachable states`;
     return `Verified except liveness: the rest holds in ${all}. Not checked: ${notChecked}`;
   }
+  const cutOff = result.liveness?.cutOff ?? 0;
+  if (verdict === "exhausted" && cutOff > 0) {
+    const all = `everything asked for holds in all ${grouped(distinct)} reachable states`;
+    const cut = `The constraints cut off steps from ${grouped(cutOff)} of them`;
+    return `Verified within the constraints: ${all}. ${cut}: liveness is not checked beyond`;
+  }
   if (verdict === "exhausted") {
     return `Verified: everything asked for holds in all ${grouped(distinct)} reachable states`;
   }
   const why = STOPPED[stoppedBy ?? "interrupted"];
-  return `${why}: no violation in the ${grouped(distinct)} states visited so far`;
+  const open = temporalNames(model);
+  const rest = open.length === 0 ? "" : `. Not decided: ${open.join(", ")}`;
+  return `${why}: no violation in the ${grouped(distinct)} states visited so far${rest}`;
 }
 
-export function violationSentence({ kind, name, trace }: TlaViolation): string {
+/** The properties that only a search to the end confirms. */
+function temporalNames({ lastingGoals, livenessGoals = [] }: TlaModel): readonly string[] {
+  return [...new Set([...lastingGoals, ...livenessGoals].map(({ name }) => name))];
+}
+
+export function violationSentence({ kind, name, trace, loop }: TlaViolation): string {
   if (kind === "assumption" || kind === "postcondition") return `Violated: ${kind} ${name}`;
   if (kind === "witness") return `Not reached: witness ${name}`;
   const way = counted(trace.length, "state");
   if (kind === "error") return `Error: an expression has no value, after ${way}`;
+  if (loop !== undefined) return `Violated: property ${name}, by ${way} ${endingOf(loop, trace)}`;
   const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
   return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
+}
+
+function endingOf({ action, backTo, isUpToView }: TlaLoop, trace: readonly TraceStep[]): string {
+  if (action === null) return "and then stuttering";
+  const cycle = `with a cycle of ${counted(trace.length - backTo + 1, "step")}`;
+  return isUpToView ? `${cycle}, which closes only under the VIEW` : cycle;
 }
 
 function leftOutText({ name, what }: LeftOut): string {
@@ -78,15 +100,17 @@ interface Requirement {
 
 /** `holds` means as far as the check went. */
 function requirementsOf({ model, result: { verdict, violation } }: AnyRun): readonly Requirement[] {
-  const { initialGoals, stepGoals, lastingGoals, leftOut } = model;
+  const { initialGoals, stepGoals, leftOut } = model;
+  const temporal = temporalNames(model);
   const names = (goals: readonly { readonly name: string }[]) => goals.map(({ name }) => name);
   const invariants = names(model.invariants);
-  const properties = names([...initialGoals, ...stepGoals, ...lastingGoals]);
+  const properties = [...names([...initialGoals, ...stepGoals]), ...temporal];
   const checked = new Set([...invariants, ...properties]);
   const unchecked = names(leftOut).filter((name) => !checked.has(name));
   const resultOf = (kind: Requirement["kind"], name: string): Requirement["result"] => {
     if (violation?.kind === kind && violation.name === name) return "violated";
-    if (kind === "postcondition" && verdict !== "exhausted") return "not checked";
+    const isLast = kind === "postcondition" || (kind === "property" && temporal.includes(name));
+    if (isLast && verdict !== "exhausted") return "not checked";
     if (kind === "assumption" || !names(leftOut).includes(name)) return "holds";
     return checked.has(name) ? "holds in part" : "not checked";
   };
@@ -119,6 +143,8 @@ export function jsonOf(run: TlaRun): object {
     peakMemoryBytes: peakMemory(),
     actions: result.actions,
     gaps: gapsOf(run.model, result),
+    liveness: result.liveness ?? null,
+    loop: loopData(result.violation?.loop),
     ...findingsOf(run),
   };
 }
@@ -141,16 +167,23 @@ function violationData({ kind, name, error }: TlaViolation): object {
   return { kind, name, message: error.reason, at: error.at === null ? null : place(error.at) };
 }
 
+function loopData(loop: TlaLoop | undefined): object | null {
+  if (loop === undefined) return null;
+  const { backTo, action, isUpToView } = loop;
+  const at = action === null ? null : place(action.body);
+  return { backTo, action: action?.label ?? null, at, isUpToView };
+}
+
 function peakMemory(): number {
   return process.resourceUsage().maxRSS * 1024;
 }
 
-function traceData({ trace }: TlaViolation, model: TlaModel): readonly object[] {
-  return trace.map((step, i) => ({
+function traceData(violation: TlaViolation, model: TlaModel): readonly object[] {
+  return violation.trace.map((step, i) => ({
     action: step.action?.label ?? null,
     at: step.action === null ? null : place(step.action.body),
     state: Object.fromEntries(
-      shown(step, trace[i + 1] ?? step, i + 1, model).map(([name, value]) => [name, show(value)]),
+      shown(violation, i, model).map(([name, value]) => [name, show(value)]),
     ),
   }));
 }
@@ -259,25 +292,33 @@ function actionLines({ model, result }: TlaRun): readonly string[] {
   });
 }
 
-function traceLines({ trace }: TlaViolation, model: TlaModel): readonly string[] {
-  return trace.flatMap((step, i) => {
-    const { action } = step;
-    const by = action === null ? "Initial predicate" : `${action.label} ${place(action.body)}`;
-    const parts = shown(step, trace[i + 1] ?? step, i + 1, model);
+function traceLines(violation: TlaViolation, model: TlaModel): readonly string[] {
+  const { trace, loop } = violation;
+  const by = (action: TlaAction | null): string =>
+    action === null ? "<Initial predicate>" : `<${action.label} ${place(action.body)}>`;
+  const states = trace.flatMap((step, i) => {
+    const parts = shown(violation, i, model);
     const bullet = parts.length > 1 ? "/\\ " : "";
     const lines = parts.map(([name, value]) => `${bullet}${name} = ${formatValue(value)}`);
-    return [...(i === 0 ? [] : [""]), `State ${i + 1}: <${by}>`, ...lines];
+    return [...(i === 0 ? [] : [""]), `State ${i + 1}: ${by(step.action)}`, ...lines];
   });
+  if (loop === undefined) return states;
+  if (loop.action !== null)
+    return [...states, "", `Back to state ${loop.backTo}: ${by(loop.action)}`];
+  const hint = ["", "The specification has no fairness, so a behaviour may stop anywhere."];
+  const stuttering = `State ${trace.length + 1}: Stuttering`;
+  return [...states, "", stuttering, ...(model.fairness === undefined ? hint : [])];
 }
 
 /** What is shown of a state: its variables, or the fields of the configuration's ALIAS. */
 function shown(
-  { state }: TraceStep,
-  following: TraceStep,
-  level: number,
+  { trace, loop }: TlaViolation,
+  index: number,
   { variables, alias }: TlaModel,
 ): readonly (readonly [string, Value])[] {
-  const value = alias === null ? null : aliased(() => alias(state, following.state, level));
+  const { state } = trace[index] as TraceStep;
+  const following = (trace[index + 1] ?? trace[(loop?.backTo ?? trace.length) - 1]) as TraceStep;
+  const value = alias === null ? null : aliased(() => alias(state, following.state, index + 1));
   if (value instanceof RecordValue) {
     return value.names.map((name, i) => [name.text, value.values[i] as Value]);
   }

@@ -29,7 +29,7 @@ const parameters = {
   ),
   withoutLiveness: switchFlag(
     "without-liveness",
-    "Check only the safety part of properties; else a liveness property is refused",
+    "Check only the safety part of properties, and list what is left out",
   ),
   noDeadlock: switchFlag("no-deadlock", "Do not check for deadlock"),
   simulate: switchFlag("simulate", "Take random walks, and do not visit every state"),

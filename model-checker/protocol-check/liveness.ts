@@ -11,7 +11,7 @@ import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf, kindOf, referenceModel } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
-import { type FairStep, type Livelock, LivelockSearch } from "../search/fair-cycles.ts";
+import { type FairStep, type Livelock, LivelockSearch } from "../search/livelocks.ts";
 import { actionsOf, planOf, replayed } from "./plan.ts";
 
 /** More states than these take too much memory. */

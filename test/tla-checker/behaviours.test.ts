@@ -69,7 +69,6 @@ describe("a property that a finite behaviour can break is checked", () => {
 
   it("without liveness, the rest of the property is still checked", async () => {
     const mixed = [...TWO_WAYS, "P == [](x < 2 /\\ <>(x = 3))"];
-    await expect(run(mixed, SPEC)).rejects.toThrow("property P speaks of the future (<>)");
     const { verdict, violation } = await run(mixed, SPEC, { withoutLiveness: true });
     expect(verdict).toBe("violated");
     expect(violation?.trace).toHaveLength(1);
@@ -202,10 +201,11 @@ describe("a model may ask for the number of a state in its behaviour", () => {
     expect(violation?.trace).toHaveLength(5);
   });
 
-  it("a property that needs a search of its own is refused, with the reason", async () => {
-    const lines = [...LEVELS, "Later == x = 0 => [](x < 9)"];
-    const { violation } = await run(lines, `${config} PROPERTY Later`);
-    expect(violation?.error?.message).toContain("beside a property such as P => []Q");
+  it("a temporal formula may not ask, but may stand beside those that do", async () => {
+    const check = (property) => run([...LEVELS, `P == ${property}`], `${config} PROPERTY P`);
+    expect(await check("x = 0 => [](x < 9)")).toMatchObject({ verdict: "exhausted", distinct: 29 });
+    const { violation } = await check("x = 0 => []Late");
+    expect(violation?.error?.message).toContain('"level" in a temporal formula');
   });
 });
 

@@ -65,6 +65,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     "semantics",
     "scopes",
     "evaluator",
+    "temporal",
     "exploration",
     "proof",
   ],

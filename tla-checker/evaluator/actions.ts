@@ -29,6 +29,7 @@ import {
   type Probe,
   withLocation,
 } from "./context.ts";
+import { assignedBy } from "./enabled.ts";
 import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
 import { clearingCaches, compileLet, inline } from "./substitution.ts";
 
@@ -292,17 +293,17 @@ function inlineAction(
 /** The variable that `left = ...` assigns: `x'`, or `x` in an initial predicate; else null. */
 function assigned(left: Expression, c: Context): number | null {
   if (c.initial) return variableOf(left, c.scope);
-  return primedVariable(left, c.scope);
+  return primedVariable(left, c.scope, c);
 }
 
 /** The variable whose prime an expression is or is another name for, or null. */
-function primedVariable(e: Expression, scope: Scope): number | null {
-  if (e.kind === "prime") return variableOf(e.operand, scope);
+function primedVariable(e: Expression, scope: Scope, c: Context): number | null {
+  if (e.kind === "prime") return assignedBy(e.operand, scope, c);
   if (e.kind !== "apply" || e.arguments.length > 0) return null;
   const meaning = resolve(e, scope);
-  if (meaning?.kind === "lazy") return primedVariable(meaning.expression, meaning.scope);
+  if (meaning?.kind === "lazy") return primedVariable(meaning.expression, meaning.scope, c);
   if (meaning?.kind !== "definition" || meaning.definition.parameters.length > 0) return null;
-  return primedVariable(meaning.definition.body, meaning.definition.scope);
+  return primedVariable(meaning.definition.body, meaning.definition.scope, c);
 }
 
 /** The values being assigned: those of the next state, or of an initial one. */
@@ -357,7 +358,10 @@ function assignAny(
 
 /** `UNCHANGED e`: assigns every variable that `e` is made of. */
 function compileUnchanged(e: Expression, c: Context, then: Continue): CompiledAction {
-  const variables = variablesOf(e, c.scope);
+  const isMapped = (c.enabledIn ?? null) !== null;
+  const slot = isMapped ? assignedBy(e, c.scope, c) : null;
+  if (slot !== null) return assignOne(slot, compile(e, c), c, then);
+  const variables = isMapped ? null : variablesOf(e, c.scope);
   if (variables !== null) return keepAll([...new Set(variables)], c, then);
   if (e.kind === "tuple") {
     return e.elements.reduceRight<Continue>((rest, each) => compileUnchanged(each, c, rest), then);

@@ -8,6 +8,7 @@ import { EvaluationError, type Value } from "../values/index.ts";
 import { compileBuiltin } from "./builtin.ts";
 import { callMemoised, callRecursive, force, operatorValue } from "./calls.ts";
 import { type Context, compile, compileArgument, refuse } from "./context.ts";
+import { slotOf } from "./enabled.ts";
 import type { Evaluate } from "./machine.ts";
 import { clearingCaches, compileLazy, inline, readSlot } from "./substitution.ts";
 
@@ -82,8 +83,10 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
       const slot = readSlot(c, meaning.routine, meaning.slot, at);
       return (frame) => force(slot(frame));
     }
-    case "lazy":
-      return compileLazy(meaning, c);
+    case "lazy": {
+      const slot = c.primed ? slotOf(meaning, c) : null;
+      return slot === null ? compileLazy(meaning, c) : readVariable(slot, name, c);
+    }
     case "constant":
       throw new TlaError(`the constant ${name} has no value: the configuration must give one`, at);
     case "placeholder":

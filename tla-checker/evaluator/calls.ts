@@ -42,6 +42,7 @@ interface Callable {
   readonly slots: readonly number[];
   readonly isStrict: readonly boolean[];
   readonly primed: boolean;
+  readonly enabledIn: Context["enabledIn"];
   body: Evaluate | null;
 }
 
@@ -95,7 +96,7 @@ export function callRecursive(
 function callableOf(definition: Definition, c: Context): Callable {
   const list = callablesOf(definition, c);
   for (const callable of list) {
-    if (callable.primed !== c.primed) continue;
+    if (callable.primed !== c.primed || callable.enabledIn !== (c.enabledIn ?? null)) continue;
     for (let at: Routine | null = c.routine; at !== null; at = at.parent) {
       if (at === callable.parent) return callable;
     }
@@ -112,6 +113,7 @@ function callableOf(definition: Definition, c: Context): Callable {
     slots,
     isStrict,
     primed: c.primed,
+    enabledIn: c.enabledIn ?? null,
     body: null,
   };
   list.push(callable);

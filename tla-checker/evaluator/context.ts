@@ -6,7 +6,7 @@
 import type { Frame, Routine } from "../scopes/frames.ts";
 import type { Linker } from "../scopes/linker.ts";
 import type { Argument } from "../scopes/resolve.ts";
-import type { Meaning, Scope } from "../scopes/scope.ts";
+import type { Instantiation, Meaning, Scope } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
@@ -33,6 +33,8 @@ export interface Context {
    * Errors carry their location. This is slower, so only a failed evaluation is repeated with it.
    */
   readonly traced: boolean;
+  /** Under an ENABLED: the instance in which that is written, whose variables it assigns. */
+  readonly enabledIn?: Instantiation | null;
   /** Records the false subformula; set only to explain why a pair is not a step. */
   readonly probe?: Probe;
   /** The bodies of functions and RECURSIVE operators that this stands in, as actions. */

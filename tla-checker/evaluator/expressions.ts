@@ -25,15 +25,8 @@ import {
 } from "../values/index.ts";
 import { compileApply } from "./apply.ts";
 import { compileChoose, compileFilter, compileFunction, compileMap } from "./binders.ts";
-import {
-  type Context,
-  compile,
-  compileAction,
-  compileAll,
-  evaluateAll,
-  refuse,
-  trace,
-} from "./context.ts";
+import { type Context, compile, compileAll, evaluateAll, refuse, trace } from "./context.ts";
+import { compileEnabled } from "./enabled.ts";
 import { compileExcept, compileField, compileIndex } from "./functions.ts";
 import type { Evaluate } from "./machine.ts";
 import { compileQuantifier } from "./quantifiers.ts";
@@ -248,22 +241,6 @@ function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context): Eval
     }
     if (other !== null) return other(frame);
     throw new EvaluationError("CASE with no guard true and no OTHER");
-  };
-}
-
-/** `ENABLED A`: whether A has a successor. */
-function compileEnabled(action: Expression, c: Context): Evaluate {
-  const { machine } = c;
-  const act = compileAction(action, { ...c, primed: false }, () => true);
-  return (frame) => {
-    const { next, unassigned } = machine;
-    machine.clearNext();
-    try {
-      return act(frame);
-    } finally {
-      machine.next = next;
-      machine.unassigned = unassigned;
-    }
   };
 }
 

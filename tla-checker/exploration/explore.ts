@@ -3,6 +3,7 @@
  * states and depth are TLC's. Specifying Systems §14.3.
  */
 
+import { getHeapStatistics } from "node:v8";
 import { VisitedSet } from "../../tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { Preempted, preemptible } from "../preemption.ts";
@@ -10,7 +11,7 @@ import { FailedAssertion, run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
-import { SafetyMonitor } from "./safety-monitor.ts";
+import { type LivenessResult, TemporalCheck, type TlaLoop } from "./temporal-check.ts";
 import { allInitial, type TraceStep, Trail } from "./trail.ts";
 import { type WitnessResult, WitnessTracker } from "./witnesses.ts";
 
@@ -40,6 +41,8 @@ export interface TlaViolation {
   readonly trace: readonly TraceStep[];
   /** The evaluation error; null for the other kinds. */
   readonly error: TlaError | null;
+  /** Present if the counterexample is infinite: a lasso. */
+  readonly loop?: TlaLoop;
 }
 
 /** How often an action was taken, and how many new states it found. */
@@ -62,6 +65,8 @@ export interface TlaResult {
   readonly actions: readonly ActionCount[];
   readonly witnesses: readonly WitnessResult[];
   readonly violation: TlaViolation | null;
+  /** Present if there are liveness properties, and all hold. */
+  readonly liveness?: LivenessResult;
 }
 
 export interface TlaProgress {
@@ -87,11 +92,34 @@ export interface ExploreOptions {
 
 /** Seconds between two calls of `onProgress`; signal handlers run then too. */
 export const TURN_SECONDS = 0.2;
+/** A search stops when this share of the heap is in use: a full heap would end the process. */
+const MAX_HEAP_SHARE = 0.85;
 
 /** Visits every state of `model`. An evaluation error is reported as a violation. */
 export async function explore(model: TlaModel, options: ExploreOptions = {}): Promise<TlaResult> {
-  const exploration = new Exploration(model, options);
-  return exploration.run();
+  if (model.lastingGoals.length === 0 || model.fingerprint === model.plainFingerprint) {
+    return new Exploration(model, options).run();
+  }
+  // A path modulo SYMMETRY may confuse the values that `P => []Q` follows, so it is not used there.
+  const reduced = await new Exploration({ ...model, lastingGoals: [] }, options).run();
+  if (reduced.verdict !== "exhausted" && reduced.stoppedBy !== "states") return reduced;
+  const reductions = (model.reductions ?? []).filter((it) => it.startsWith("VIEW"));
+  const { seconds, verdict, stoppedBy, violation } = await new Exploration(
+    {
+      ...model,
+      fingerprint: model.plainFingerprint,
+      reductions,
+      postconditions: [],
+      witnesses: [],
+    },
+    {
+      ...options,
+      maxSeconds: (options.maxSeconds ?? Number.POSITIVE_INFINITY) - reduced.seconds,
+      onEdge: () => {},
+    },
+  ).run();
+  const ending = verdict === "exhausted" ? {} : { verdict, stoppedBy, violation };
+  return { ...reduced, ...ending, seconds: reduced.seconds + seconds };
 }
 
 /** A failed Assert or an expression without a value, as a violation. Rethrows anything else. */
@@ -115,8 +143,9 @@ class Exploration {
   private nextFrontier: TlaState[] = [];
   private readonly trail: Trail;
   private readonly witnesses: WitnessTracker;
-  /** One for each property that needs a monitor, interleaved with the main search. */
-  private monitors: readonly SafetyMonitor[] = [];
+  private readonly temporal: TemporalCheck | null;
+  private nextTurn = TURN_SECONDS;
+  private isHeapFull = false;
   private readonly collected: TlaState[] = [];
   private readonly collect = (state: TlaState): boolean => {
     this.collected.push(state);
@@ -133,6 +162,7 @@ class Exploration {
     this.model = model;
     this.options = options;
     this.trail = new Trail(model);
+    this.temporal = TemporalCheck.of(model);
     this.witnesses = new WitnessTracker(model.witnesses);
     this.taken = model.actions.map(() => 0);
     this.found = model.actions.map(() => 0);
@@ -152,15 +182,20 @@ class Exploration {
           ? this.result("limit", thrown.reason)
           : this.result("violated", null);
       }
-      const trail = this.monitors.find(({ isAdvancing }) => isAdvancing)?.trail ?? this.trail;
-      this.violation = violationOfError(thrown, () => trail.soFar());
+      this.violation = violationOfError(thrown, () => this.traceOfError());
       return this.result(this.violation.kind === "error" ? "error" : "violated", null);
     }
   }
 
+  private traceOfError(): readonly TraceStep[] {
+    const failed = this.temporal?.failedStep() ?? null;
+    if (failed !== null) Object.assign(this.trail, { parent: failed.source, checked: failed.step });
+    return this.trail.soFar();
+  }
+
   /** Yields periodically, so that signal handlers can run. */
   private *search(): Generator<void, TlaResult> {
-    const { model } = this;
+    const { model, temporal } = this;
     Object.assign(run, {
       mode: "bfs",
       level: 0,
@@ -170,22 +205,47 @@ class Exploration {
     for (const { name, holds } of model.assumptions) {
       if (!holds()) return this.violated({ kind: "assumption", name, trace: [], error: null });
     }
-    this.monitors = model.lastingGoals.map((goal) => new SafetyMonitor(model, goal));
     for (const state of allInitial(model)) {
       if (this.visitInitial(state)) return this.result("violated", null);
     }
     let stop: StopReason | null = null;
-    let turn = TURN_SECONDS;
-    while (this.hasWork() && stop === null) {
+    while (this.queue() > 0 && stop === null) {
       if (this.expandNext()) return this.result("violated", null);
-      if (this.seconds() >= turn) {
-        yield;
-        this.report();
-        turn = this.seconds() + TURN_SECONDS;
-      }
+      if (this.seconds() >= this.nextTurn) yield* this.pause();
       stop = this.stopReason();
+      const isLast = this.queue() === 0 || stop === "states";
+      if (temporal !== null && (isLast || temporal.isDue)) {
+        const found = yield* this.pausing(temporal.violation(isLast));
+        if (found !== null) return this.violated({ kind: "property", error: null, ...found });
+      }
     }
-    return this.hasWork() ? this.result("limit", stop) : this.finished();
+    if (this.queue() > 0) return this.result("limit", stop);
+    const liveness = temporal === null ? null : yield* this.pausing(temporal.result());
+    return { ...this.finished(), ...(liveness === null ? {} : { liveness }) };
+  }
+
+  private *pause(): Generator<void> {
+    yield;
+    this.report();
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    this.isHeapFull = used > limit * MAX_HEAP_SHARE;
+    this.nextTurn = this.seconds() + TURN_SECONDS;
+  }
+
+  /** Runs work that visits no new state. @throws Preempted when the time is over. */
+  private *pausing<T>(work: Generator<void, T>): Generator<void, T> {
+    const { parent } = this.trail;
+    Object.assign(this.trail, { parent: -1, checked: null });
+    for (let slice = work.next(); ; slice = work.next()) {
+      if (slice.done === true) {
+        this.trail.parent = parent;
+        return slice.value;
+      }
+      if (this.seconds() < this.nextTurn) continue;
+      yield* this.pause();
+      const stop = this.interruption();
+      if (stop !== null) throw new Preempted(stop);
+    }
   }
 
   /** Checks the postconditions and witnesses. */
@@ -203,11 +263,7 @@ class Exploration {
     return this.violated({ kind, name, trace: [], error: null });
   }
 
-  private hasWork(): boolean {
-    return this.queue() > 0 || this.monitors.some((search) => !search.isDone);
-  }
-
-  /** Expands one state, and one pair of each safety monitor; true stops. */
+  /** Expands one state; true stops. */
   private expandNext(): boolean {
     if (this.position === this.frontier.length && this.nextFrontier.length > 0) {
       this.frontier = this.nextFrontier;
@@ -215,26 +271,24 @@ class Exploration {
       this.depth += 1;
       this.position = 0;
     }
-    if (this.position < this.frontier.length) {
-      const state = this.frontier[this.position] as TlaState;
-      this.trail.parent += 1;
-      this.trail.checked = null;
-      this.expand(state);
-      this.position += 1;
-    }
-    for (const search of this.monitors) {
-      if (this.violation !== null) break;
-      if (!search.isDone && search.advance()) this.fail("property", search.name, search.trail);
-    }
+    this.trail.parent += 1;
+    this.trail.checked = null;
+    this.expand(this.frontier[this.position] as TlaState);
+    this.temporal?.graph.close();
+    this.position += 1;
     return this.violation !== null;
   }
 
   private stopReason(): StopReason | null {
-    const { maxStates, maxSeconds, signal } = this.options;
+    const { maxStates } = this.options;
     if (maxStates !== undefined && this.visited.size >= maxStates) return "states";
+    return this.isHeapFull ? "memory" : this.interruption();
+  }
+
+  private interruption(): Preempted["reason"] | null {
+    const { maxSeconds, signal } = this.options;
     if (signal?.aborted === true) return "interrupted";
-    if (maxSeconds !== undefined && this.seconds() >= maxSeconds) return "seconds";
-    return null;
+    return maxSeconds !== undefined && this.seconds() >= maxSeconds ? "seconds" : null;
   }
 
   /** The number of unexpanded states. */
@@ -277,11 +331,7 @@ class Exploration {
       }
     }
     if (inside) this.witnesses.observe(null, state);
-    if (isNew && inside) {
-      this.nextFrontier.push(state);
-      const broken = this.monitors.find((search) => search.begin(state));
-      if (broken !== undefined) return this.fail("property", broken.name, broken.trail);
-    }
+    if (isNew && inside) this.nextFrontier.push(state);
     return false;
   }
 
@@ -314,6 +364,7 @@ class Exploration {
     const inside = model.isInside(before, after);
     const isNew = inside ? this.add(after) : this.addOutside(after);
     if (inside) this.options.onEdge?.(before, action.label, after);
+    else this.temporal?.graph.addCutOff();
     if (isNew) {
       for (const { name, holds } of model.invariants) {
         if (!holds(after, before)) return this.fail("invariant", name);
@@ -334,6 +385,7 @@ class Exploration {
   private add(state: TlaState): boolean {
     if (!this.visited.reserve(1)) throw new RangeError("too many states for one visited set");
     const fingerprint = this.model.fingerprint(state);
+    this.temporal?.graph.add(state, fingerprint.low, fingerprint.high, this.depth === 0);
     if (!this.visited.add(fingerprint.low, fingerprint.high)) return false;
     this.trail.add(fingerprint);
     return true;
@@ -346,10 +398,10 @@ class Exploration {
     return !this.outside.reserve(1) || this.outside.add(low, high);
   }
 
-  private fail(kind: TlaViolation["kind"], name: string, trail = this.trail): true {
+  private fail(kind: TlaViolation["kind"], name: string): true {
     // A limit may end the search for the trace. The violation stands.
     this.violation = { kind, name, trace: [], error: null };
-    this.violation = { kind, name, trace: trail.soFar(), error: null };
+    this.violation = { kind, name, trace: this.trail.soFar(), error: null };
     return true;
   }
 

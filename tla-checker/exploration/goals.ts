@@ -2,15 +2,17 @@
 import { newContext } from "../evaluator/compiler.ts";
 import { type Context, compile } from "../evaluator/context.ts";
 import type { Machine, TlaState } from "../evaluator/machine.ts";
+import { dependence } from "../scopes/dependence.ts";
 import type { Linker } from "../scopes/linker.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
-import { TlaError } from "../syntax/tree.ts";
+import { type Expression, TlaError } from "../syntax/tree.ts";
+import type { TemporalFormula } from "../temporal/formula.ts";
 import { EvaluationError, truth, type Value } from "../values/index.ts";
 import { GoalCache } from "./memoise.ts";
 import { soleVariableOf } from "./read-set.ts";
 import { compileRecheck } from "./recheck.ts";
-import type { Condition, Goal, SafetyFormula } from "./temporal.ts";
+import type { Condition, Formula, Goal, SafetyFormula } from "./temporal.ts";
 
 /** A state predicate to check. */
 export interface StateGoal {
@@ -25,10 +27,16 @@ export interface StepGoal {
   readonly holds: (before: TlaState, after: TlaState) => boolean;
 }
 
-/** A safety property that no single state or step decides, so it needs a safety monitor. */
+/** A safety property that no single state or step decides, such as `P => []Q`. */
 export interface MonitoredGoal {
   readonly name: string;
   readonly demand: SafetyFormula<StateGoal, StepGoal>;
+}
+
+/** A property that only an infinite behaviour may violate. */
+export interface LivenessGoal {
+  readonly name: string;
+  readonly demand: TemporalFormula<StateGoal, StepGoal>;
 }
 
 export function isEvaluationError(error: unknown): boolean {
@@ -36,8 +44,8 @@ export function isEvaluationError(error: unknown): boolean {
 }
 
 export class GoalCompiler {
-  private readonly machine: Machine;
-  private readonly linker: Linker;
+  readonly machine: Machine;
+  readonly linker: Linker;
 
   constructor(machine: Machine, linker: Linker) {
     this.machine = machine;
@@ -142,26 +150,55 @@ export class GoalCompiler {
     return variable === null ? null : new GoalCache(variable);
   }
 
-  /** Compiles the conditions of a safety formula. */
-  safetyFormula(
-    name: string,
-    demand: SafetyFormula<Condition, Condition>,
-  ): MonitoredGoal["demand"] {
-    switch (demand.kind) {
+  /** Compiles the conditions of a temporal formula. */
+  formula(name: string, formula: Formula): LivenessGoal["demand"] {
+    switch (formula.kind) {
       case "state":
-        return {
-          ...demand,
-          condition: this.state(name, demand.condition, demand.condition.polarity),
-        };
-      case "steps":
-        return {
-          ...demand,
-          condition: this.step(name, demand.condition, demand.condition.polarity),
-        };
+        return this.stateFormula(name, formula.condition);
+      case "step":
+      case "steps": {
+        const { expression, scope, polarity } = formula.condition;
+        const condition = this.step(
+          name,
+          { expression: subscriptFirst(expression), scope },
+          polarity,
+        );
+        return { kind: formula.kind, condition };
+      }
       case "always":
-        return { ...demand, demand: this.safetyFormula(name, demand.demand) };
+      case "eventually":
+        return { kind: formula.kind, demand: this.formula(name, formula.demand) };
       default:
-        return { ...demand, parts: demand.parts.map((part) => this.safetyFormula(name, part)) };
+        return { kind: formula.kind, parts: formula.parts.map((it) => this.formula(name, it)) };
     }
   }
+
+  /** A constant is decided at once: `i # 1 => SF_v(A(i))` is then plain fairness, or TRUE. */
+  private stateFormula(name: string, condition: Condition): LivenessGoal["demand"] {
+    const { expression, scope, polarity } = condition;
+    const test = this.test(condition, name);
+    try {
+      if (dependence(expression, scope) === 0) {
+        return { kind: test() === polarity ? "and" : "or", parts: [] };
+      }
+    } catch (error) {
+      // It is an error only if the search asks for its value.
+      if (!(error instanceof TlaError)) throw error;
+    }
+    const holds = (state: TlaState): boolean => {
+      this.machine.current = state as Value[];
+      return test() === polarity;
+    };
+    return { kind: "state", condition: { name, holds } };
+  }
+}
+
+/** `[A]_v` or `<<A>>_v`, so that A is not evaluated on a step that leaves v unchanged. */
+function subscriptFirst(e: Expression): Expression {
+  if (e.kind !== "square-action" && e.kind !== "angle-action") return e;
+  const { action, at } = e;
+  const same: Expression = { kind: "unchanged", operand: e.subscript, at };
+  if (e.kind === "square-action") return { kind: "or", operands: [same, action], at };
+  const changed: Expression = { kind: "apply", instance: [], name: "~", arguments: [same], at };
+  return { kind: "and", operands: [changed, action], at };
 }

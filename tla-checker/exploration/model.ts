@@ -21,21 +21,10 @@ import type { ConfigName, ModelConfig } from "../syntax/config.ts";
 import { type Expression, type FindModule, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
 import { type Fingerprint, fingerprinting, permutationsIn } from "./fingerprint.ts";
-import {
-  GoalCompiler,
-  isEvaluationError,
-  type MonitoredGoal,
-  type StateGoal,
-  type StepGoal,
-} from "./goals.ts";
-import { type ActionName, choicesOf, splitAction } from "./split.ts";
-import {
-  type Condition,
-  type FormulaContext,
-  type Goal,
-  type SafetyPart,
-  safetyPart,
-} from "./temporal.ts";
+import { GoalCompiler, isEvaluationError } from "./goals.ts";
+import { formulaContext, propertiesOf, type TlaProperties } from "./properties.ts";
+import { type ActionName, splitAction } from "./split.ts";
+import { type Goal, safetyPart } from "./temporal.ts";
 import type { Witness } from "./witnesses.ts";
 
 /** The name of an unnamed action, as in TLC's traces. */
@@ -57,18 +46,12 @@ export interface TlaAction extends ActionName {
 }
 
 export interface ModelOptions {
-  /** Skip and report liveness properties, instead of refusing them. */
+  /** Check only the safety part of properties, and report what is left out. */
   readonly withoutLiveness?: boolean;
 }
 
-/** What `withoutLiveness` left out of a property. */
-export interface LeftOut {
-  readonly name: string;
-  readonly what: readonly string[];
-}
-
 /** See `loadModel`. */
-export interface TlaModel {
+export interface TlaModel extends TlaProperties {
   readonly module: string;
   readonly variables: readonly string[];
   readonly actions: readonly TlaAction[];
@@ -76,13 +59,6 @@ export interface TlaModel {
   readonly assumptions: readonly { readonly name: string; readonly holds: () => boolean }[];
   /** Evaluated after every state was visited. */
   readonly postconditions: readonly { readonly name: string; readonly holds: () => boolean }[];
-  readonly invariants: readonly StateGoal[];
-  /** The parts of properties that constrain initial states. */
-  readonly initialGoals: readonly StateGoal[];
-  /** The parts of properties that constrain every step. */
-  readonly stepGoals: readonly StepGoal[];
-  /** The parts of properties that need a safety monitor, such as `P => []Q`. */
-  readonly lastingGoals: readonly MonitoredGoal[];
   /** Situations that a check must reach: `_POSSIBLE` in the configuration. */
   readonly witnesses?: readonly Witness[];
   /** Whether `after` satisfies the constraints; `before` is null for an initial state. */
@@ -100,8 +76,6 @@ export interface TlaModel {
   /** The ALIAS of a state in a trace, given its successor; null: show all variables. */
   readonly alias: ((state: TlaState, following: TlaState, level: number) => Value) | null;
   readonly checksDeadlock: boolean;
-  /** Properties whose liveness part was skipped, with its operators. */
-  readonly leftOut: readonly LeftOut[];
 }
 
 /** Makes a model of `root`. @throws TlaError naming what is wrong, and where. */
@@ -123,7 +97,6 @@ class ModelBuilder {
   private readonly options: ModelOptions;
   private readonly machine: Machine;
   private readonly goals: GoalCompiler;
-  private readonly leftOut: LeftOut[] = [];
 
   constructor(
     root: string,
@@ -144,11 +117,8 @@ class ModelBuilder {
   assemble(): TlaModel {
     const { config } = this;
     const { init, next, free = [] } = this.behaviour();
-    const properties = config.properties.map((named) => this.property(named));
-    const parts = <T>(pick: (part: SafetyPart) => readonly T[]) =>
-      properties.flatMap(({ name, part }) => pick(part).map((goal) => ({ name, goal })));
-    const state = ({ name, goal }: { name: string; goal: Condition }): StateGoal =>
-      this.goals.invariant(name, goal, goal.polarity);
+    const { withoutLiveness = false } = this.options;
+    const properties = propertiesOf(config, (it) => this.named(it), this.goals, withoutLiveness);
     return {
       module: this.root,
       variables: this.linker.variables,
@@ -159,17 +129,7 @@ class ModelBuilder {
         holds: this.goals.test({ expression: assumption.body, scope: assumption.scope }, "ASSUME"),
       })),
       postconditions: config.postconditions.map((named) => this.postcondition(named)),
-      invariants: [
-        ...config.invariants.map((named) => this.goals.invariant(named.name, this.named(named))),
-        ...parts(({ always }) => always).map(state),
-      ],
-      initialGoals: parts(({ initial }) => initial).map(state),
-      stepGoals: parts(({ steps }) => steps).map(({ name, goal }) =>
-        this.goals.actionProperty(name, goal, goal.polarity),
-      ),
-      lastingGoals: parts(({ monitored }) => monitored).map(({ name, goal }) => {
-        return { name, demand: this.goals.safetyFormula(name, goal) };
-      }),
+      ...properties,
       witnesses: config.witnesses.map((named) => this.witness(named)),
       isInside: this.constraints(),
       ...this.fingerprints(),
@@ -181,7 +141,6 @@ class ModelBuilder {
       freeVariables: free,
       alias: this.alias(),
       checksDeadlock: config.checkDeadlock ?? true,
-      leftOut: this.leftOut,
     };
   }
 
@@ -264,7 +223,7 @@ class ModelBuilder {
       const message = "the configuration gives both SPECIFICATION and INIT or NEXT";
       throw new TlaError(message, specification.at);
     }
-    const part = safetyPart(this.named(specification), this.reader());
+    const part = safetyPart(this.named(specification), formulaContext(this.goals));
     const [step] = part.steps;
     if (step === undefined || part.steps.length > 1 || part.always.length > 0) {
       throw new TlaError(
@@ -277,40 +236,6 @@ class ModelBuilder {
     const listed = variablesOf(expression.subscript, scope);
     const free = this.linker.variables.filter((_, i) => listed !== null && !listed.includes(i));
     return { init: part.initial, next: [{ expression: expression.action, scope }], free };
-  }
-
-  private reader(): FormulaContext {
-    const instances: FormulaContext["instances"] = (quantifier, scope) =>
-      choicesOf(quantifier, this.goals.context(scope))?.map((c) => c.scope) ?? null;
-    return { linker: this.linker, instances };
-  }
-
-  private property(named: ConfigName): { readonly name: string; readonly part: SafetyPart } {
-    const { name } = named;
-    const part = safetyPart(this.named(named), this.reader());
-    const [unread] = part.unsupported;
-    if (unread !== undefined) {
-      throw new TlaError(`property ${name} cannot be checked: it has ${unread.what}`, unread.at);
-    }
-    const action = part.initial.find(
-      (goal) => (dependence(goal.expression, goal.scope) & ACTION) !== 0,
-    );
-    if (action !== undefined) {
-      const message = `property ${name} speaks of one step: write [][...]_v to check every step`;
-      throw new TlaError(message, action.expression.at);
-    }
-    const [first] = part.liveness;
-    if (first !== undefined) {
-      if (this.options.withoutLiveness !== true) {
-        throw new TlaError(
-          `property ${name} speaks of the future (${first.what}): liveness is not checked here; ` +
-            "--without-liveness checks the rest",
-          first.at,
-        );
-      }
-      this.leftOut.push({ name, what: part.liveness.map(({ what }) => what) });
-    }
-    return { name, part };
   }
 
   private actions({ expression, scope }: Goal): readonly TlaAction[] {

@@ -9,13 +9,17 @@ const MIN_STATES = 1000;
 const MAX_STATES = 20_000;
 
 /** Reasons why `result` is vacuous or incomplete, as sentences without a full stop. */
-export function gapsOf(model: TlaModel, { verdict, distinct }: TlaResult): readonly string[] {
+export function gapsOf(model: TlaModel, result: TlaResult): readonly string[] {
+  const { verdict, distinct, liveness } = result;
   if (verdict !== "exhausted") return [];
   const { variables, constraints = [], freeVariables: free = [] } = model;
   const within = constraints.length === 0 ? "" : " within the constraints";
   const lack = `the subscript of [][Next]_v lacks ${free.join(", ")}`;
   return [
     ...(distinct === 0 && variables.length > 0 ? [`there is no initial state${within}`] : []),
+    ...(distinct > 0 && liveness?.hasFairBehaviour === false
+      ? [`there is no fair behaviour${within}, so liveness holds vacuously`]
+      : []),
     ...(free.length > 0 ? [`${lack}, and steps that change only that were not tried`] : []),
   ];
 }
@@ -31,8 +35,9 @@ export async function withReductionsTested(
 ): Promise<TlaResult> {
   if (reduced.verdict !== "exhausted" || (model.reductions ?? []).length === 0) return reduced;
   const fingerprint = fingerprinting((state) => state, []);
+  const unreduced = { fingerprint, plainFingerprint: fingerprint, reductions: [] };
   const plain = await explore(
-    { ...model, fingerprint, plainFingerprint: fingerprint, postconditions: [], witnesses: [] },
+    { ...model, ...unreduced, postconditions: [], witnesses: [] },
     {
       ...options,
       maxStates: Math.min(MAX_STATES, Math.max(MIN_STATES, 10 * reduced.distinct)),

@@ -72,6 +72,9 @@ export async function simulate(
   const [refused] = [
     ...model.postconditions.map(({ name }) => `POSTCONDITION ${name}, which is about all states`),
     ...model.lastingGoals.map(({ name }) => `property ${name}, which no single step decides`),
+    ...(model.livenessGoals ?? []).map(
+      ({ name }) => `the liveness of property ${name}: --without-liveness checks the rest`,
+    ),
   ];
   if (refused !== undefined) throw new TlaError(`a simulation cannot check ${refused}`, null);
   return new Simulation(model, options).run();

@@ -64,6 +64,15 @@ export function choicesOf(
   most = Number.POSITIVE_INFINITY,
 ): readonly Context[] | null {
   if (e.bounds.some(({ set }) => dependence(set, c.scope) !== 0)) return null;
+  return choicesIn(e, c, most);
+}
+
+/** As `choicesOf`, whatever the sets depend on. */
+export function choicesIn(
+  e: Quantifier,
+  c: Context,
+  most = Number.POSITIVE_INFINITY,
+): readonly Context[] | null {
   const frame = c.routine.frame(null);
   const sets = generators(e.bounds, c).all.map(({ set }) => asSet(set(frame), "a bound"));
   if (sets.some((set) => !set.isFinite())) return null;

@@ -1,14 +1,14 @@
 /**
- * Splits a temporal formula into its safety and liveness parts. Specifying Systems §8.1. A finite
- * behaviour can violate the safety part, so the search checks it. The liveness part (`<>`, `~>`,
- * fairness) is listed, so that it is not mistaken for checked.
+ * Reads a temporal formula, and splits it by how each part is checked. Specifying Systems §8.1.
+ * Its safety part is what a finite behaviour can violate: the formula with TRUE for each `<>`.
  */
 
 import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
 import { LET, type Linker } from "../scopes/linker.ts";
-import { type Apply, type Argument, resolve } from "../scopes/resolve.ts";
+import { type Apply, type Argument, argumentMeaning, resolve } from "../scopes/resolve.ts";
 import { type Meaning, Scope } from "../scopes/scope.ts";
-import type { Expression, Quantifier, Span } from "../syntax/tree.ts";
+import type { Expression, ExpressionOf, Parameter, Quantifier, Span } from "../syntax/tree.ts";
+import type { TemporalFormula } from "../temporal/formula.ts";
 
 /** A formula with the scope it is written in. */
 export interface Goal {
@@ -31,7 +31,7 @@ export interface Condition extends Goal {
   readonly polarity: boolean;
 }
 
-type Formula = SafetyFormula<Condition, Condition>;
+export type Formula = TemporalFormula<Condition, Condition>;
 
 /** An unchecked subformula: its description and location. */
 export interface UncheckedFormula {
@@ -47,7 +47,7 @@ export interface SafetyPart {
   readonly always: Condition[];
   /** `[A]_v` of every step: the expression is the square action. */
   readonly steps: Condition[];
-  /** Formulas that need a safety monitor: `P => []Q`. */
+  /** Formulas that depend on the path to a state: `P => []Q`. */
   readonly monitored: Formula[];
   /** Subformulas that no finite behaviour can violate. */
   readonly liveness: readonly UncheckedFormula[];
@@ -65,7 +65,7 @@ export interface FormulaContext {
 }
 
 export function safetyPart(goal: Goal, reader: FormulaContext): SafetyPart {
-  const splitter = new FormulaSplitter(reader);
+  const splitter = new FormulaReader(reader, false);
   const part = {
     initial: [] as Condition[],
     always: [] as Condition[],
@@ -85,6 +85,28 @@ export function safetyPart(goal: Goal, reader: FormulaContext): SafetyPart {
   return { ...part, liveness: [...liveness.values()], unsupported: [...unsupported.values()] };
 }
 
+/** A formula with its liveness. */
+export interface WholeFormula {
+  /** The conjuncts that have a `<>` in them. */
+  readonly live: readonly Formula[];
+  readonly unsupported: readonly UncheckedFormula[];
+}
+
+export function wholeFormula(goal: Goal, context: FormulaContext): WholeFormula {
+  const reader = new FormulaReader(context, true);
+  const live = conjunctsOf(reader.demand(goal, true)).filter(hasEventually);
+  return { live, unsupported: [...reader.unsupported.values()] };
+}
+
+function conjunctsOf(formula: Formula): readonly Formula[] {
+  return formula.kind === "and" ? formula.parts.flatMap(conjunctsOf) : [formula];
+}
+
+function hasEventually(formula: Formula): boolean {
+  if (formula.kind === "always") return hasEventually(formula.demand);
+  return formula.kind === "eventually" || ("parts" in formula && formula.parts.some(hasEventually));
+}
+
 /** TRUE, as the empty conjunction. */
 const TRUE: Formula = { kind: "and", parts: [] };
 
@@ -98,26 +120,50 @@ function joined(kind: "and" | "or", parts: readonly Formula[]): Formula {
 /** `[]` distributes over a conjunction. */
 function always(demand: Formula): Formula {
   if (demand.kind === "and") return joined("and", demand.parts.map(always));
-  return demand.kind === "state" || demand.kind === "or" ? { kind: "always", demand } : demand;
+  return demand.kind === "always" || demand.kind === "steps" ? demand : { kind: "always", demand };
+}
+
+function eventually(demand: Formula): Formula {
+  return { kind: "eventually", demand };
 }
 
 /**
- * Splits one formula. Each unchecked subformula is listed once, however often it is instantiated.
+ * WF_v(A) is `[]<>(~ENABLED <<A>>_v \/ <<A>>_v)`, and SF_v(A) is
+ * `<>[]~ENABLED <<A>>_v \/ []<><<A>>_v`. Specifying Systems §8.4 and §8.6.
  */
-class FormulaSplitter {
+function fairness(e: ExpressionOf<"fairness">, scope: Scope, polarity: boolean): Formula {
+  const { action, subscript, at } = e;
+  const angle: Expression = { kind: "angle-action", action, subscript, at };
+  const enabled: Expression = { kind: "enabled", operand: angle, at };
+  const taken: Formula = { kind: "step", condition: { expression: angle, scope, polarity } };
+  const condition = { expression: enabled, scope, polarity: !polarity };
+  const disabled: Formula = { kind: "state", condition };
+  const [outer, inner] = polarity ? [always, eventually] : [eventually, always];
+  const junction = polarity ? "or" : "and";
+  if (e.strength === "WF") return outer(inner(joined(junction, [taken, disabled])));
+  return joined(junction, [inner(outer(disabled)), outer(inner(taken))]);
+}
+
+/** Reads one formula. An unchecked subformula is listed once, however often it is instantiated. */
+class FormulaReader {
   readonly liveness = new Map<Span, UncheckedFormula>();
   readonly unsupported = new Map<Span, UncheckedFormula>();
   private readonly reader: FormulaContext;
+  /** Otherwise only the safety part is read. */
+  private readonly isWhole: boolean;
 
-  constructor(reader: FormulaContext) {
+  constructor(reader: FormulaContext, isWhole: boolean) {
     this.reader = reader;
+    this.isWhole = isWhole;
   }
 
-  /** The safety part of `goal`, or of its negation if `polarity` is false. */
+  /** `goal`, or its negation if `polarity` is false. */
   demand(goal: Goal, polarity: boolean): Formula {
     const { expression: e, scope } = goal;
-    if ((dependence(e, scope) & TEMPORAL) === 0) {
-      return { kind: "state", condition: { ...goal, polarity } };
+    const level = dependence(e, scope);
+    if ((level & TEMPORAL) === 0) {
+      const kind = this.isWhole && (level & ACTION) !== 0 ? "step" : "state";
+      return { kind, condition: { ...goal, polarity } };
     }
     const inside = (expression: Expression, innerPolarity = polarity): Formula =>
       this.demand({ expression, scope }, innerPolarity);
@@ -139,11 +185,18 @@ class FormulaSplitter {
         return this.demand(this.bodyOf(e, scope), polarity);
       case "always":
       case "eventually":
-        if ((e.kind === "always") !== polarity) return this.future(e);
-        return this.henceforth({ expression: e.operand, scope }, polarity);
-      case "leads-to":
+        if ((e.kind === "always") === polarity) {
+          return this.henceforth({ expression: e.operand, scope }, polarity);
+        }
+        return this.isWhole ? eventually(inside(e.operand)) : this.future(e);
+      case "leads-to": {
+        if (!this.isWhole) return this.future(e);
+        const [left, right] = [inside(e.left, !polarity), inside(e.right)];
+        if (polarity) return always(joined("or", [left, eventually(right)]));
+        return eventually(joined("and", [left, always(right)]));
+      }
       case "fairness":
-        return this.future(e);
+        return this.isWhole ? fairness(e, scope, polarity) : this.future(e);
       case "apply":
         return this.applied(e, scope, polarity);
       default:
@@ -218,19 +271,34 @@ class FormulaSplitter {
 /** The definition of the name `goal`, with its parameters bound; null if it is not a name. */
 function definedBy({ expression: e, scope }: Goal): Goal | null {
   if (e.kind !== "apply") return null;
-  const meaning = resolve(e, scope);
-  if (meaning?.kind === "lazy" || meaning?.kind === "alias") {
-    return { expression: meaning.expression, scope: meaning.scope };
+  const given = e.arguments.map((expression) => ({ expression, scope }));
+  return appliedTo(resolve(e, scope), given);
+}
+
+function appliedTo(meaning: Meaning | undefined, given: readonly Argument[]): Goal | null {
+  if (meaning?.kind === "definition") {
+    const { parameters, body, scope, isRecursive } = meaning.definition;
+    return isRecursive ? null : withArguments({ expression: body, scope }, parameters, given);
   }
-  if (meaning?.kind !== "definition" || meaning.definition.isRecursive) return null;
-  const { parameters, body, scope: home } = meaning.definition;
-  const given: readonly Argument[] = e.arguments.map((expression) => ({ expression, scope }));
-  const names = parameters.map(({ name, arity }, i): readonly [string, Meaning] => {
-    const argument = given[i] as Argument;
-    if (arity > 0) return [name, { kind: "alias", ...argument }];
-    return [name, { kind: "lazy", ...argument, primed: false, memo: null }];
-  });
-  return { expression: body, scope: names.length === 0 ? home : home.with(names) };
+  if (meaning?.kind !== "lazy" && meaning?.kind !== "alias") return null;
+  const { expression, scope } = meaning;
+  if (given.length === 0) return { expression, scope };
+  if (expression.kind === "apply") return appliedTo(resolve(expression, scope), given);
+  if (expression.kind !== "lambda") return null;
+  const parameters = expression.parameters.map((name) => ({ name, arity: 0 }));
+  return withArguments({ expression: expression.body, scope }, parameters, given);
+}
+
+function withArguments(
+  { expression, scope }: Goal,
+  parameters: readonly Parameter[],
+  given: readonly Argument[],
+): Goal {
+  const names = parameters.map((parameter, i): readonly [string, Meaning] => [
+    parameter.name,
+    argumentMeaning(parameter, given[i] as Argument, false, null),
+  ]);
+  return { expression, scope: names.length === 0 ? scope : scope.with(names) };
 }
 
 /** The name of a liveness operator, for messages. */

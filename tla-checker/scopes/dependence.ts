@@ -111,7 +111,8 @@ function dependenceOfName(e: Apply, scope: Scope): number {
       const bits = known.get(meaning) ?? dependence(meaning.expression, meaning.scope);
       known.set(meaning, bits);
       const isPrimed = meaning.primed && (bits & STATE) !== 0;
-      return bits | (isPrimed ? ACTION : 0);
+      // A variable of an instance may change under ENABLED, even if a constant stands for it.
+      return bits | (isPrimed ? ACTION : 0) | (meaning.variable === undefined ? 0 : STATE);
     }
     case "parameter":
       return PARAMETER;

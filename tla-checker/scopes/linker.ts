@@ -70,6 +70,7 @@ export class Linker {
   }
 
   private readModule(module: Module, scope: Scope, given: Given | null): void {
+    if (given !== null) scope.instantiation = given.variables;
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);
       // What is extended participates in the substitution, so it is read again.
@@ -162,7 +163,7 @@ export class Linker {
   }
 
   private variable(name: string, at: Span, given: Given | null): Meaning {
-    if (given !== null) return given.meaningOf(name, 0, at);
+    if (given !== null) return given.variable(name, at);
     // Variables of one name, of two modules that are extended, are one.
     const known = this.variables.indexOf(name);
     return { kind: "variable", index: known < 0 ? this.variables.push(name) - 1 : known, name };
@@ -215,11 +216,26 @@ class Given {
   private readonly module: string;
   private readonly substitutions: ReadonlyMap<string, Substitution>;
   private readonly outer: Scope;
+  readonly variables = new Map<string, Meaning>();
 
   constructor(module: string, substitutions: readonly Substitution[], outer: Scope) {
     this.module = module;
     this.substitutions = new Map(substitutions.map((each) => [each.name, each]));
     this.outer = outer;
+  }
+
+  /** What stands for a variable, marked as one of this instance. */
+  variable(name: string, at: Span): Meaning {
+    const known = this.variables.get(name);
+    if (known !== undefined) return known;
+    const given = this.meaningOf(name, 0, at);
+    const same: Expression = { kind: "apply", instance: [], name, arguments: [], at };
+    const expression = this.substitutions.get(name)?.value ?? same;
+    const variable = { owner: this.variables, index: this.variables.size };
+    const lazy = { expression, scope: this.outer, primed: false, memo: null, variable };
+    const meaning: Meaning = given.kind === "variable" ? given : { kind: "lazy", ...lazy };
+    this.variables.set(name, meaning);
+    return meaning;
   }
 
   /** The expression for `name`; without a substitution, what `name` means outside. */

@@ -31,6 +31,18 @@ export interface Lazy {
   readonly primed: boolean;
   /** Where its value is kept once known, or null: it is evaluated at each use. */
   readonly memo: { readonly routine: Routine; readonly slot: number } | null;
+  /** Set if it is substituted for a variable of an instantiated module. */
+  readonly variable?: InstanceVariable;
+}
+
+/** What one INSTANCE puts in the place of each variable of its module. */
+export type Instantiation = ReadonlyMap<string, Meaning>;
+
+/** A variable of an instantiated module. An ENABLED in that module chooses its next value. */
+export interface InstanceVariable {
+  readonly owner: Instantiation;
+  /** Its number among the variables of the instance. */
+  readonly index: number;
 }
 
 /** `I(x) == INSTANCE M WITH ...`. */
@@ -86,6 +98,8 @@ export class Scope {
   readonly parent: Scope | null;
   /** The scope of a module that is instantiated, not extended. */
   isInstance = false;
+  /** The INSTANCE in whose text this scope lies; null outside of all. */
+  instantiation: Instantiation | null;
   private readonly names = new Map<string, Meaning>();
   /** The meaning of a name for an INSTANCE, if it differs from that inside the module. */
   private readonly copies = new Map<string, Meaning>();
@@ -94,6 +108,7 @@ export class Scope {
 
   constructor(parent: Scope | null) {
     this.parent = parent;
+    this.instantiation = parent?.instantiation ?? null;
   }
 
   lookup(name: string): Meaning | undefined {

@@ -44,8 +44,8 @@ export function tlcGet(key: Value): Value {
   }
   if (name === "level") {
     throw new EvaluationError(
-      'The operator TLCGet is not supported for "level" beside a property such as P => []Q: the ' +
-        "search for its violations does not take the shortest ways.",
+      'The operator TLCGet is not supported for "level" in a temporal formula: a behaviour need ' +
+        "not take the shortest way to a state.",
     );
   }
   if (typeof key === "number") {

@@ -9,7 +9,7 @@
  * Runs that leave the bounds are ignored, so nothing is said of elections beyond the last term.
  */
 import { packetsIn, processesIn } from "../../engine/task.ts";
-import { type Livelock, LivelockSearch } from "../../search/fair-cycles.ts";
+import { type Livelock, LivelockSearch } from "../../search/livelocks.ts";
 import type { Bounds } from "../model/bounds.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process } from "../model/process.ts";

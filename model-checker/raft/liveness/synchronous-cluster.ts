@@ -10,7 +10,7 @@ import { AUXILIARY, COUNT, HEAD, NO_MOVE, NONE, TO, WIDTH } from "../../engine/l
 import type { LocalTransitions } from "../../engine/local-transitions.ts";
 import { packetsIn, processesIn, type Task } from "../../engine/task.ts";
 import { type PlanOptions, planOf } from "../../protocol-check/plan.ts";
-import type { FairStep } from "../../search/fair-cycles.ts";
+import type { FairStep } from "../../search/livelocks.ts";
 import { type Bounds, kernelConfigOf } from "../model/bounds.ts";
 import { passesElectionTimer } from "../model/clocks.ts";
 import type { Kernel } from "../model/kernel.ts";

@@ -1,5 +1,5 @@
 /** Turns a fair cycle of the liveness check into a lasso of actions that can be replayed. */
-import type { LivelockStep } from "../../search/fair-cycles.ts";
+import type { LivelockStep } from "../../search/livelocks.ts";
 import { FairProgressCheck } from "../liveness/fair-progress.ts";
 import type { Happening } from "../liveness/synchronous-cluster.ts";
 import { initialEnvironment } from "../model/environment.ts";

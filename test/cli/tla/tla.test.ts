@@ -66,6 +66,8 @@ describe("quorate tla check, where everything holds", () => {
     expect(JSON.parse(stdout)).toEqual({
       verdict: "exhausted",
       gaps: [],
+      liveness: null,
+      loop: null,
       witnesses: [],
       stoppedBy: null,
       module: join(MODELS, "Messages.tla"),
@@ -241,20 +243,6 @@ describe("quorate tla check, where the input is wrong", () => {
     const module = faulty("Shown", "Next == /\\ Up(1)\n        /\\ Down(x, y)");
     const { stderr } = await quorate(["tla", "check", module]);
     expect(stderr).toContain("\n  7 |         /\\ Down(x, y)\n    |            ^^^^");
-  });
-
-  it("refuses what speaks of the future, or leaves it out and says so", async () => {
-    const module = faulty(
-      "Future",
-      "Next == x < 3 /\\ Up(1)\nEnds == <>(x = 3)",
-      "INIT Init NEXT Next PROPERTY Ends CHECK_DEADLOCK FALSE",
-    );
-    const refused = await quorate(["tla", "check", module]);
-    expect(refused.code).toBe(2);
-    expect(refused.stderr).toMatch(/Future\.tla:7:\d+: property Ends speaks of the future/);
-    const { code, stdout } = await quorate(["tla", "check", module, "--without-liveness"]);
-    expect(stdout).toMatch(/\n {2}left out \(--without-liveness\): Ends/);
-    expect(code).toBe(0);
   });
 
   it.each([

@@ -5,7 +5,7 @@ import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.
 import { referenceModel } from "../../../model-checker/protocol/reference-model.ts";
 import { checkLiveness } from "../../../model-checker/protocol-check/liveness.ts";
 import { encode } from "../../../model-checker/search/canonical.ts";
-import { LivelockSearch } from "../../../model-checker/search/fair-cycles.ts";
+import { LivelockSearch } from "../../../model-checker/search/livelocks.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
 import { completed } from "../../../model-checker/search/slices.ts";
 import { randomProtocol } from "./random-protocol.ts";

@@ -8,7 +8,7 @@ import { initialWorld, type World } from "../../../model-checker/raft/model/worl
 import { lassoFrom, lassoLines } from "../../../model-checker/raft/trace/lasso.ts";
 import { counterexampleLines } from "../../../model-checker/raft/trace/render/counterexample.ts";
 import { replay } from "../../../model-checker/raft/trace/replay.ts";
-import { type FairStep, LivelockSearch } from "../../../model-checker/search/fair-cycles.ts";
+import { type FairStep, LivelockSearch } from "../../../model-checker/search/livelocks.ts";
 import { FAIR_PROGRESS } from "../../../spec/index.ts";
 
 /** From each state, where steps lead, and which must be taken. */

@@ -1,0 +1,138 @@
+/**
+ * Searches the state graph for a behaviour that satisfies a formula: the fairness of the
+ * specification, and the negation of a property. Conjuncts of the form `<>[]P \/ []<>Q`, such as WF
+ * and SF, become constraints on cycles, at a linear cost each. The rest becomes an automaton.
+ */
+import {
+  type EdgeLasso,
+  fairLasso,
+  hasFairCycle,
+  ShortestPaths,
+  type Unfairness,
+} from "../../tables/fair-cycles.ts";
+import { Automaton, isTrueOn } from "./automaton.ts";
+import { isPropositional, type Ltl, type NormalForms, partsOf } from "./formula.ts";
+import { Product } from "./product.ts";
+import type { StateGraph } from "./state-graph.ts";
+
+/** A behaviour from the state `root`, as steps that do not stutter. After them, it stutters. */
+export type StepLasso = EdgeLasso;
+
+/** `<>[]stable \/ []<>recurring`, both propositional. */
+interface StreettPair {
+  readonly stable: Ltl;
+  readonly recurring: Ltl;
+}
+
+const ALWAYS = (): boolean => true;
+
+export class BehaviourSearch {
+  private readonly graph: StateGraph;
+  private readonly forms: NormalForms;
+
+  constructor(graph: StateGraph, forms: NormalForms) {
+    this.graph = graph;
+    this.forms = forms;
+  }
+
+  /** A behaviour that satisfies `formula`, or null. */
+  *lasso(formula: Ltl): Generator<void, StepLasso | null> {
+    const { product, unfairness } = yield* this.problem(formula);
+    const found = yield* fairLasso(product, unfairness);
+    return found === null ? null : stepsOf(found, product);
+  }
+
+  *isSatisfiable(formula: Ltl): Generator<void, boolean> {
+    const { product, unfairness } = yield* this.problem(formula);
+    return yield* hasFairCycle(product, unfairness);
+  }
+
+  /** A shortest prefix after which `formula` holds, whatever follows. Null if there is none. */
+  *prefix(formula: Ltl): Generator<void, StepLasso | null> {
+    const product = new Product(this.graph, new Automaton(formula, this.graph.value));
+    yield* product.build(true);
+    if (product.fulfilled === null) return null;
+    return stepsOf({ ...new ShortestPaths(product).stemTo(product.fulfilled), cycle: [] }, product);
+  }
+
+  /**
+   * Whether every prefix can be continued fairly, as far as steps are known: wherever a constraint
+   * is enabled, it can be taken. That is sufficient for machine closure, not necessary.
+   */
+  *isMachineClosed(fairness: Ltl): Generator<void, boolean> {
+    const { graph } = this;
+    const { pairs, rest } = this.split(fairness);
+    if (rest.length > 0) return false;
+    const cutOff = new Set(graph.cutOff.toArray());
+    for (let state = 0; state < graph.expanded; state++) {
+      if (cutOff.has(state)) continue;
+      const first = graph.firstStep(state);
+      const count = graph.firstStep(state + 1) - first;
+      const steps = [~state, ...Array.from({ length: count }, (_, i) => first + i)];
+      const isMet = ({ stable, recurring }: StreettPair): boolean =>
+        steps.every((step) => isTrueOn(stable, step, graph.value)) ||
+        steps.some((step) => isTrueOn(recurring, step, graph.value));
+      if (!pairs.every(isMet)) return false;
+      yield;
+    }
+    return true;
+  }
+
+  private *problem(formula: Ltl): Generator<void, { product: Product; unfairness: Unfairness }> {
+    const { pairs, rest } = this.split(formula);
+    const { value } = this.graph;
+    const product = new Product(this.graph, new Automaton(this.forms.joined("and", rest), value));
+    yield* product.build(false);
+    const constraints = pairs.map(({ stable, recurring }) => ({
+      isEnabled: (edge: number) => !isTrueOn(stable, product.stepOf(edge), value),
+      isTaken: (edge: number) => isTrueOn(recurring, product.stepOf(edge), value),
+    }));
+    const unfairness: Unfairness = (edges) => {
+      for (const eventuality of product.transitionOf(edges[0] as number).postponed) {
+        const isTaken = (edge: number) => !product.transitionOf(edge).postponed.has(eventuality);
+        if (!edges.some(isTaken)) return { isEnabled: ALWAYS, isTaken };
+      }
+      const unmet = constraints.find((it) => !edges.some(it.isTaken) && edges.some(it.isEnabled));
+      return unmet ?? null;
+    };
+    return { product, unfairness };
+  }
+
+  private split(formula: Ltl): { readonly pairs: StreettPair[]; readonly rest: Ltl[] } {
+    const pairs: StreettPair[] = [];
+    const rest: Ltl[] = [];
+    for (const conjunct of partsOf(formula, "and")) {
+      const disjuncts = partsOf(conjunct, "or");
+      const stable = disjuncts.flatMap((it) => limitOf(it, "eventually"));
+      const recurring = disjuncts.flatMap((it) => limitOf(it, "always"));
+      if (stable.length > 1 || stable.length + recurring.length < disjuncts.length) {
+        rest.push(conjunct);
+        continue;
+      }
+      const { forms } = this;
+      pairs.push({ stable: forms.joined("or", stable), recurring: forms.joined("or", recurring) });
+    }
+    return { pairs, rest };
+  }
+}
+
+/** The P of `[]<>P` or of `<>[]P`, by the outer operator. None if it has another form. */
+function limitOf(formula: Ltl, outer: "always" | "eventually"): readonly Ltl[] {
+  if (formula.kind !== outer || !("operand" in formula.operand)) return [];
+  const { operand } = formula.operand;
+  return isPropositional(operand) ? [operand] : [];
+}
+
+/** Drops the stuttering steps, and the end of a stem that is the end of the cycle too. */
+function stepsOf(lasso: EdgeLasso, product: Product): StepLasso {
+  const [stem, cycle] = [lasso.stem, lasso.cycle].map((edges) =>
+    edges.map((edge) => product.stepOf(edge)).filter((step) => step >= 0),
+  ) as [number[], number[]];
+  let shift = 0;
+  while (cycle.length > 0 && stem.at(-1) === cycle.at(-1 - (shift % cycle.length))) {
+    stem.pop();
+    shift += 1;
+  }
+  const cut = cycle.length - (shift % cycle.length || 0);
+  return { root: lasso.root, stem, cycle: [...cycle.slice(cut), ...cycle.slice(0, cut)] };
+}
