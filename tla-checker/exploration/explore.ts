@@ -65,7 +65,7 @@ export interface TlaResult {
   readonly actions: readonly ActionCount[];
   readonly witnesses: readonly WitnessResult[];
   readonly violation: TlaViolation | null;
-  /** Present if there are liveness properties, and all hold. */
+  /** Present if all properties hold, and one of them rests on fairness. */
   readonly liveness?: LivenessResult;
 }
 
@@ -104,7 +104,7 @@ export async function explore(model: TlaModel, options: ExploreOptions = {}): Pr
   const reduced = await new Exploration({ ...model, lastingGoals: [] }, options).run();
   if (reduced.verdict !== "exhausted" && reduced.stoppedBy !== "states") return reduced;
   const reductions = (model.reductions ?? []).filter((it) => it.startsWith("VIEW"));
-  const { seconds, verdict, stoppedBy, violation } = await new Exploration(
+  const { seconds, verdict, stoppedBy, violation, liveness } = await new Exploration(
     {
       ...model,
       fingerprint: model.plainFingerprint,
@@ -119,7 +119,12 @@ export async function explore(model: TlaModel, options: ExploreOptions = {}): Pr
     },
   ).run();
   const ending = verdict === "exhausted" ? {} : { verdict, stoppedBy, violation };
-  return { ...reduced, ...ending, seconds: reduced.seconds + seconds };
+  return {
+    ...reduced,
+    ...ending,
+    ...(liveness && { liveness }),
+    seconds: reduced.seconds + seconds,
+  };
 }
 
 /** A failed Assert or an expression without a value, as a violation. Rethrows anything else. */

@@ -60,6 +60,8 @@ export class TemporalCheck {
   private readonly fairness: Ltl;
   private readonly isFair: boolean;
   private due = 1;
+  /** Whether a property holds only by the fairness of the specification, if it holds. */
+  private restsOnFairness: boolean;
 
   /** Null if the model has no such property. */
   static of(model: TlaModel): TemporalCheck | null {
@@ -73,6 +75,7 @@ export class TemporalCheck {
   private constructor(model: TlaModel, goals: readonly TemporalGoal[]) {
     this.model = model;
     this.goals = goals;
+    this.restsOnFairness = goals.some(({ isSafety }) => !isSafety);
     this.graph = new StateGraph((model.reductions ?? []).length > 0);
     this.search = new BehaviourSearch(this.graph, this.forms);
     this.fairness = this.forms.of(model.fairness ?? TRUE, true);
@@ -95,9 +98,9 @@ export class TemporalCheck {
     return null;
   }
 
-  /** Null if only safety properties were checked. */
+  /** Null if fairness played no part. */
   *result(): Generator<void, LivenessResult | null> {
-    if (this.goals.every(({ isSafety }) => isSafety)) return null;
+    if (!this.restsOnFairness) return null;
     const hasFairBehaviour = yield* withoutLevel(this.search.isSatisfiable(this.fairness));
     return { hasFairBehaviour, cutOff: this.graph.cutOff.length };
   }
@@ -122,6 +125,7 @@ export class TemporalCheck {
       if (prefix === null) return null;
       // Fairness that is not machine closed may exclude every behaviour with this prefix.
       if (yield* search.isMachineClosed(fairness)) return this.confirmed(goal, prefix, false);
+      this.restsOnFairness = true;
     }
     for (const branch of partsOf(negation, "or")) {
       const lasso = yield* search.lasso(forms.joined("and", [branch, fairness]));

@@ -178,6 +178,39 @@ describe("quorate tla check, where something is violated", () => {
   });
 });
 
+describe("quorate tla check, on liveness", () => {
+  const wheel = (name, config) =>
+    written(
+      name,
+      "VARIABLE x\nNext == x' \\in {1, x + 1} \\ {x}\nSmall == x < 3\nLazy == x = 0 /\\ [][Next]_x\n" +
+        "Fair == Lazy /\\ WF_x(Next)\nLeaves == <>(x = 1)\nRests == <>[](x = 1)",
+      `${config} CONSTRAINT Small`,
+    );
+
+  it("prints a lasso in TLC's layout", async () => {
+    const module = wheel("Lasso", "SPECIFICATION Fair PROPERTY Rests");
+    const { code, stdout } = await quorate(["tla", "check", module]);
+    expect(stdout).toMatch(/^Violated: property Rests, by 3 states with a cycle of 2 steps\n/);
+    expect(stdout).toMatch(/\nx = 2\n\nBack to state 2: <Next line 4, .* of module Lasso>\n$/);
+    expect(code).toBe(1);
+    const { loop } = JSON.parse((await quorate(["tla", "check", module, "--json"])).stdout);
+    expect(loop).toMatchObject({ backTo: 2, action: "Next", isUpToView: false });
+  });
+
+  it("says why a behaviour may stutter", async () => {
+    const module = wheel("Stutter", "SPECIFICATION Lazy PROPERTY Leaves");
+    const { stdout } = await quorate(["tla", "check", module]);
+    expect(stdout).toMatch(/\nState 2: Stuttering\n\nThe specification has no fairness/);
+  });
+
+  it("says what a constraint cut off", async () => {
+    const module = wheel("Cut", "SPECIFICATION Fair PROPERTY Leaves");
+    const { code, stdout } = await quorate(["tla", "check", module, "--quiet"]);
+    expect(stdout).toMatch(/^Verified within the constraints: .* cut off steps from 1 of them/);
+    expect(code).toBe(0);
+  });
+});
+
 describe("quorate tla check --without-liveness", () => {
   it("says in the verdict which properties were not checked", async () => {
     const units = "VARIABLE x\nInit == x = 0\nNext == x' = 1 - x\nP == <>(x = 2)\nQ == [](x < 2)";
