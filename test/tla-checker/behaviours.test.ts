@@ -202,7 +202,8 @@ describe("a model may ask for the number of a state in its behaviour", () => {
   });
 
   it("a temporal formula may not ask, but may stand beside those that do", async () => {
-    const check = (property) => run([...LEVELS, `P == ${property}`], `${config} PROPERTY P`);
+    const check = (property: string) =>
+      run([...LEVELS, `P == ${property}`], `${config} PROPERTY P`);
     expect(await check("x = 0 => [](x < 9)")).toMatchObject({ verdict: "exhausted", distinct: 29 });
     const { violation } = await check("x = 0 => []Late");
     expect(violation?.error?.message).toContain('"level" in a temporal formula');

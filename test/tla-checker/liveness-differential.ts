@@ -3,10 +3,10 @@ import fc from "fast-check";
 import { expect } from "vitest";
 import { explore } from "../../tla-checker/index.ts";
 import { inlineModel } from "./inline-model.ts";
-import { oracleOf, problems, sourceOf } from "./random-liveness.ts";
+import { oracleOf, type Problem, problems, sourceOf } from "./random-liveness.ts";
 
 /** A counterexample is evaluated by the definitions. A proof is compared with every short lasso. */
-async function compare(problem) {
+async function compare(problem: Problem): Promise<string> {
   const { lines, config } = sourceOf(problem);
   const model = await inlineModel(lines, config);
   const { verdict, violation, liveness } = await explore(model);
@@ -24,7 +24,7 @@ async function compare(problem) {
     return fair.length > 0 ? "live" : "vacuous";
   }
   expect(verdict, text).toBe("violated");
-  const xs = violation.trace.map(({ state }) => state[0]);
+  const xs = violation.trace.map(({ state }) => state[0] as number);
   const lasso = { xs, loop: (violation.loop?.backTo ?? xs.length) - 1 };
   expect(satisfies(lasso), text).toBe(false);
   if (violation.loop !== undefined) {
@@ -44,7 +44,7 @@ async function compare(problem) {
 }
 
 /** Every kind of outcome must occur. A failure prints its seed. */
-export async function expectAgreement(numRuns, seed) {
+export async function expectAgreement(numRuns: number, seed: number): Promise<void> {
   const outcomes = new Set();
   const property = fc.asyncProperty(problems, async (problem) => {
     outcomes.add(await compare(problem));

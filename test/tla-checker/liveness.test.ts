@@ -1,19 +1,20 @@
 /** What a verdict on liveness rests on: constraints, views, limits, errors and mappings. */
 import { describe, expect, it } from "vitest";
 import { explore, gapsOf, simulate, withReductionsTested } from "../../tla-checker/index.ts";
+import type { CompiledFormula } from "../../tla-checker/temporal/formula.ts";
 import { holdsOn } from "../../tla-checker/temporal/lasso-check.ts";
 import { inlineModel } from "./inline-model.ts";
 
 const SPEC = "SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE";
 
-async function run(lines, config = "", options = {}) {
+async function run(lines: readonly string[], config = "", options = {}) {
   const model = await inlineModel(lines, `${SPEC} ${config}`);
   const result = await explore(model, options);
-  const xs = result.violation?.trace.map(({ state }) => state[0]);
+  const xs = result.violation?.trace.map(({ state }) => state[0]) ?? [];
   return { ...result, model, xs, gaps: gapsOf(model, result) };
 }
 
-function system(next, fairness, property) {
+function system(next: string, fairness: string, property: string) {
   const spec = `Spec == x = 0 /\\ [][Next]_x /\\ ${fairness}`;
   return ["VARIABLE x", `Next == ${next}`, spec, `P == ${property}`];
 }
@@ -63,7 +64,7 @@ describe("fairness that is not machine closed", () => {
 });
 
 describe("a search that does not end", () => {
-  const endless = (property) => system("x' \\in {0, x + 1}", "WF_x(Next)", property);
+  const endless = (property: string) => system("x' \\in {0, x + 1}", "WF_x(Next)", property);
 
   it("finds a fair cycle among the first states", async () => {
     const { xs, violation } = await run(endless("<>(x = 2)"));
@@ -89,7 +90,7 @@ describe("size", () => {
   it("40 conditions of strong fairness, some under a constant guard, are not multiplied", async () => {
     const next = "IF x = 0 THEN x' \\in 1..41 ELSE x' = 0";
     const fairness = "WF_x(Next) /\\ \\A i \\in 1..41 : i # 7 => SF_x(x = 0 /\\ x' = i)";
-    const visits = (set) => system(next, fairness, `\\A i \\in ${set} : []<>(x = i)`);
+    const visits = (set: string) => system(next, fairness, `\\A i \\in ${set} : []<>(x = i)`);
     expect((await run(visits("8..41"))).verdict).toBe("exhausted");
     const { xs } = await run(visits("1..41"));
     expect([new Set(xs).size, xs.includes(7)]).toEqual([41, false]);
@@ -97,7 +98,7 @@ describe("size", () => {
 });
 
 describe("SYMMETRY", () => {
-  const lines = (property) => [
+  const lines = (property: string) => [
     "CONSTANT S",
     "VARIABLE x",
     "Spec == x \\in S /\\ [][x' \\in S]_x /\\ WF_x(x' \\in S)",
@@ -118,7 +119,7 @@ describe("SYMMETRY", () => {
 });
 
 describe("a VIEW", () => {
-  const counting = (property) => [
+  const counting = (property: string) => [
     ...system("x' = x + 1", "WF_x(Next)", property),
     "Parity == x % 2",
   ];
@@ -167,7 +168,7 @@ describe("ENABLED", () => {
     "Fair == WF_<<a, b>>(Flip)",
     "====",
   ];
-  const refines = (mapping, next) => [
+  const refines = (mapping: string, next: string) => [
     ...toggle,
     "VARIABLE x",
     `Next == ${next}`,
@@ -200,7 +201,8 @@ describe("ENABLED", () => {
 });
 
 describe("forms of a formula", () => {
-  const cycle = (fairness, property) => system("x' = (x + 1) % 3", fairness, property);
+  const cycle = (fairness: string, property: string) =>
+    system("x' = (x + 1) % 3", fairness, property);
 
   it.each([
     ["LET Each(F(_)) == F(1) /\\ F(5) IN Each(LAMBDA i : <>(x = i))", "violated"],
@@ -226,8 +228,14 @@ describe("forms of a formula", () => {
 });
 
 describe("the check of a counterexample", () => {
-  const is = (n) => ({ kind: "state", condition: { holds: ([x]) => x === n } });
-  const often = (demand) => ({ kind: "always", demand: { kind: "eventually", demand } });
+  const is = (n: number): CompiledFormula => ({
+    kind: "state",
+    condition: { holds: ([x]) => x === n },
+  });
+  const often = (demand: CompiledFormula): CompiledFormula => ({
+    kind: "always",
+    demand: { kind: "eventually", demand },
+  });
 
   it("tells the stem from the cycle", () => {
     const lasso = { states: [[0], [1], [2], [1]], loop: 1 };
@@ -242,8 +250,8 @@ describe("the check of a counterexample", () => {
   it("withholds a lasso that does not violate the property", async () => {
     const model = await inlineModel(system("FALSE", "TRUE", "<>(x = 1)"), SPEC);
     let calls = 0;
-    const fickle = { kind: "state", condition: { name: "P", holds: () => calls++ > 0 } };
-    const livenessGoals = [{ name: "P", demand: { kind: "eventually", demand: fickle } }];
+    const fickle = { kind: "state", condition: { name: "P", holds: () => calls++ > 0 } } as const;
+    const livenessGoals = [{ name: "P", demand: { kind: "eventually", demand: fickle } }] as const;
     await expect(explore({ ...model, livenessGoals })).rejects.toThrow("does not hold up");
   });
 });

@@ -48,7 +48,7 @@ interface TemporalGoal {
 
 /** A cycle is first looked for after so many states, and again whenever they have multiplied. */
 const FIRST_CHECK = 1 << 14;
-const GROWTH = 4;
+const GROWTH = 8;
 const TRUE: CompiledFormula = { kind: "and", parts: [] };
 
 export class TemporalCheck {

@@ -7,6 +7,8 @@ import type { StateGraph } from "./state-graph.ts";
 
 /** Nodes between two pauses. */
 const SLICE = 256;
+/** So many states of the automaton index their nodes by array, which is faster than hashing. */
+const DENSE = 6;
 
 export class Product implements Digraph {
   readonly roots: number;
@@ -18,17 +20,20 @@ export class Product implements Digraph {
   /** By node: its state of the state graph, and of the automaton. */
   private readonly states = new Int32List();
   private readonly automatonStates = new Int32List();
-  private readonly nodes = new PairTable();
+  /** Nodes by automaton state and state, counted from 1. */
+  private readonly dense: Int32Array[] = [];
+  private readonly sparse = new PairTable();
   private readonly graph: StateGraph;
   private readonly automaton: Automaton;
   /** The first node that has no obligations, or null. */
   fulfilled: number | null = null;
 
-  constructor(graph: StateGraph, automaton: Automaton) {
+  /** The automaton begins to read in each of `starts`. */
+  constructor(graph: StateGraph, automaton: Automaton, starts: Iterable<number>) {
     this.graph = graph;
     this.automaton = automaton;
-    this.roots = graph.roots;
-    for (let state = 0; state < graph.roots; state++) this.nodeOf(state, automaton.initial);
+    for (const state of starts) this.nodeOf(state, automaton.initial);
+    this.roots = this.states.length;
     this.first.push(0);
   }
 
@@ -49,6 +54,10 @@ export class Product implements Digraph {
     }
   }
 
+  stateOf(node: number): number {
+    return this.states.data[node] as number;
+  }
+
   stepOf(edge: number): number {
     return this.steps.data[edge] as number;
   }
@@ -66,10 +75,13 @@ export class Product implements Digraph {
   }
 
   private nodeOf(state: number, automatonState: number): number {
-    const known = this.nodes.get(state, automatonState, -1);
-    if (known !== -1) return known;
+    if (automatonState < DENSE) this.dense[automatonState] ??= new Int32Array(this.graph.size);
+    const dense = this.dense[automatonState];
+    const known = dense === undefined ? this.sparse.get(state, automatonState, 0) : dense[state];
+    if (known !== 0) return (known as number) - 1;
     const node = this.states.length;
-    this.nodes.add(state, automatonState, node);
+    if (dense === undefined) this.sparse.add(state, automatonState, node + 1);
+    else dense[state] = node + 1;
     this.states.push(state);
     this.automatonStates.push(automatonState);
     if (automatonState === FULFILLED) this.fulfilled ??= node;

@@ -39,7 +39,7 @@ export class BehaviourSearch {
   *lasso(formula: Ltl): Generator<void, StepLasso | null> {
     const { product, unfairness } = yield* this.problem(formula);
     const found = yield* fairLasso(product, unfairness);
-    return found === null ? null : stepsOf(found, product);
+    return found === null ? null : stepsOf(found, product, this.graph);
   }
 
   *isSatisfiable(formula: Ltl): Generator<void, boolean> {
@@ -49,10 +49,12 @@ export class BehaviourSearch {
 
   /** A shortest prefix after which `formula` holds, whatever follows. Null if there is none. */
   *prefix(formula: Ltl): Generator<void, StepLasso | null> {
-    const product = new Product(this.graph, new Automaton(formula, this.graph.value));
+    const { graph } = this;
+    const product = new Product(graph, new Automaton(formula, graph.value), upTo(graph.roots));
     yield* product.build(true);
     if (product.fulfilled === null) return null;
-    return stepsOf({ ...new ShortestPaths(product).stemTo(product.fulfilled), cycle: [] }, product);
+    const path = new ShortestPaths(product).stemTo(product.fulfilled);
+    return stepsOf({ ...path, cycle: [] }, product, graph);
   }
 
   /**
@@ -81,8 +83,7 @@ export class BehaviourSearch {
   private *problem(formula: Ltl): Generator<void, { product: Product; unfairness: Unfairness }> {
     const { pairs, rest } = this.split(formula);
     const { value } = this.graph;
-    const product = new Product(this.graph, new Automaton(this.forms.joined("and", rest), value));
-    yield* product.build(false);
+    const product = yield* this.productWith(this.forms.joined("and", rest));
     const constraints = pairs.map(({ stable, recurring }) => ({
       isEnabled: (edge: number) => !isTrueOn(stable, product.stepOf(edge), value),
       isTaken: (edge: number) => isTrueOn(recurring, product.stepOf(edge), value),
@@ -96,6 +97,16 @@ export class BehaviourSearch {
       return unmet ?? null;
     };
     return { product, unfairness };
+  }
+
+  /** For `<>F`, as in every violation of `~>`, F begins anywhere. That halves the product. */
+  private *productWith(formula: Ltl): Generator<void, Product> {
+    const { graph } = this;
+    const isAnywhere = formula.kind === "eventually";
+    const automaton = new Automaton(isAnywhere ? formula.operand : formula, graph.value);
+    const product = new Product(graph, automaton, upTo(isAnywhere ? graph.size : graph.roots));
+    yield* product.build(false);
+    return product;
   }
 
   private split(formula: Ltl): { readonly pairs: StreettPair[]; readonly rest: Ltl[] } {
@@ -123,16 +134,22 @@ function limitOf(formula: Ltl, outer: "always" | "eventually"): readonly Ltl[] {
   return isPropositional(operand) ? [operand] : [];
 }
 
+function* upTo(count: number): Iterable<number> {
+  for (let i = 0; i < count; i++) yield i;
+}
+
 /** Drops the stuttering steps, and the end of a stem that is the end of the cycle too. */
-function stepsOf(lasso: EdgeLasso, product: Product): StepLasso {
-  const [stem, cycle] = [lasso.stem, lasso.cycle].map((edges) =>
+function stepsOf(lasso: EdgeLasso, product: Product, graph: StateGraph): StepLasso {
+  const [rest, cycle] = [lasso.stem, lasso.cycle].map((edges) =>
     edges.map((edge) => product.stepOf(edge)).filter((step) => step >= 0),
   ) as [number[], number[]];
+  const { root, steps } = graph.pathTo(product.stateOf(lasso.root));
+  const stem = [...steps, ...rest];
   let shift = 0;
   while (cycle.length > 0 && stem.at(-1) === cycle.at(-1 - (shift % cycle.length))) {
     stem.pop();
     shift += 1;
   }
   const cut = cycle.length - (shift % cycle.length || 0);
-  return { root: lasso.root, stem, cycle: [...cycle.slice(cut), ...cycle.slice(0, cut)] };
+  return { root, stem, cycle: [...cycle.slice(cut), ...cycle.slice(0, cut)] };
 }

@@ -25,6 +25,8 @@ export class StateGraph {
   private readonly numbers = new PairTable();
   /** By state, the last state that had a step to it. */
   private readonly lastSource = new Int32List();
+  /** By state, the step that found it; for an initial state, its stuttering step. */
+  private readonly stepsInto = new Int32List();
   /** Under a VIEW, by step: its successor, which may differ from the state that stands for it. */
   private readonly successors: TlaState[] | null;
   /** By atom, then by state or step. Conditions are evaluated only when a formula asks. */
@@ -35,6 +37,10 @@ export class StateGraph {
     this.first.push(0);
   }
 
+  get size(): number {
+    return this.states.length;
+  }
+
   /** States whose steps are all known. The next one is the current state. */
   get expanded(): number {
     return this.first.length - 1;
@@ -43,6 +49,9 @@ export class StateGraph {
   /** Adds an initial state, or a successor of the current state, with its fingerprint. */
   add(state: TlaState, low: number, high: number, isInitial: boolean): void {
     const number = this.numberOf(state, low, high);
+    if (number === this.stepsInto.length) {
+      this.stepsInto.push(isInitial ? ~number : this.targets.length);
+    }
     if (isInitial) this.roots = this.states.length;
     else this.addStep(number, state);
   }
@@ -80,6 +89,16 @@ export class StateGraph {
   /** The steps of a state that change it run from here up to `firstStep(state + 1)`. */
   firstStep(state: number): number {
     return this.first.data[Math.min(state, this.expanded)] as number;
+  }
+
+  /** A shortest path to a state. */
+  pathTo(state: number): { readonly root: number; readonly steps: readonly number[] } {
+    const steps: number[] = [];
+    let root = state;
+    for (; root >= this.roots; root = this.sourceOf(steps.at(-1) as number)) {
+      steps.push(this.stepsInto.data[root] as number);
+    }
+    return { root, steps: steps.reverse() };
   }
 
   sourceOf(step: number): number {

@@ -179,7 +179,7 @@ describe("quorate tla check, where something is violated", () => {
 });
 
 describe("quorate tla check, on liveness", () => {
-  const wheel = (name, config) =>
+  const wheel = (name: string, config: string) =>
     written(
       name,
       "VARIABLE x\nNext == x' \\in {1, x + 1} \\ {x}\nSmall == x < 3\nLazy == x = 0 /\\ [][Next]_x\n" +
