@@ -1,4 +1,5 @@
 /** Timing: warm up, then several rounds of which the median counts. */
+import { spawnSync } from "node:child_process";
 
 /** Runs `count` iterations. Its result is kept, so that nothing is optimised away. */
 export type Work = (count: number) => unknown;
@@ -31,6 +32,26 @@ export function nanoseconds(works: readonly Work[], count: number): readonly num
     for (const [i, work] of works.entries()) rounds[i]?.push(nanosecondsEach(work, count));
   }
   return rounds.map(median);
+}
+
+export interface TimedRun {
+  readonly stdout: string;
+  readonly seconds: number;
+  /** User and system time of all threads. */
+  readonly processorSeconds: number;
+}
+
+/** The whole run of a command in `cwd`. @throws Error unless it exits with 0. */
+export function timedRun(tool: string, cwd: string, command: readonly string[]): TimedRun {
+  const started = performance.now();
+  // Only a shell tells the processor time of what it starts.
+  const script = `TIMEFORMAT="%U %S"; time "$@"`;
+  const run = spawnSync("bash", ["-c", script, "bash", ...command], { cwd, encoding: "utf8" });
+  const seconds = (performance.now() - started) / 1000;
+  if (run.status !== 0) throw new Error(`${tool} fails: ${run.stdout}${run.stderr}`);
+  const times = run.stderr.trim().split("\n").at(-1)?.split(" ") ?? [];
+  const processorSeconds = times.reduce((sum, time) => sum + Number(time), 0);
+  return { stdout: run.stdout, seconds, processorSeconds };
 }
 
 /** A deterministic PRNG (Lehmer's, modulus 2^31 - 1). */

@@ -2,12 +2,13 @@
  * Two-phase commit in this engine, in Spin, and in TLC, if they are installed: all must visit as
  * many states. For Spin: `apt-get install spin gcc`. For TLC: TLA2TOOLS, as in `tla.ts`.
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkProtocol, type Protocol, toAll } from "../model-checker/index.ts";
+import { timedRun } from "./measure.ts";
 
 export interface ToolFigures {
   readonly tool: string;
@@ -111,18 +112,7 @@ function tlc(participants: number, cwd: string): ToolFigures | null {
 
 /** The whole run of a tool in `cwd`, and the states that it says it visited last. */
 function timed(tool: string, states: RegExp, cwd: string, command: readonly string[]): ToolFigures {
-  const started = performance.now();
-  // Only a shell tells the processor time of what it starts.
-  const script = `TIMEFORMAT="%U %S"; time "$@"`;
-  const run = spawnSync("bash", ["-c", script, "bash", ...command], { cwd, encoding: "utf8" });
-  const seconds = (performance.now() - started) / 1000;
-  if (run.status !== 0) throw new Error(`${tool} fails: ${run.stdout}${run.stderr}`);
-  const times = run.stderr.trim().split("\n").at(-1)?.split(" ") ?? [];
-  const counts = [...run.stdout.matchAll(states)].map(([, count]) => Number(count));
-  return {
-    tool,
-    distinct: counts.at(-1) ?? 0,
-    seconds,
-    processorSeconds: times.reduce((sum, time) => sum + Number(time), 0),
-  };
+  const { stdout, seconds, processorSeconds } = timedRun(tool, cwd, command);
+  const counts = [...stdout.matchAll(states)].map(([, count]) => Number(count));
+  return { tool, distinct: counts.at(-1) ?? 0, seconds, processorSeconds };
 }
