@@ -227,6 +227,7 @@ describe("TLC", () => {
     ["ToString(1..2)", "ToString", [interval(1, 2)], '"1..2"'],
     ["3 \\in Any", "\\in", [3, call("Any")], "TRUE"],
     ['Assert(TRUE, "no")', "Assert", [true, s("no")], "TRUE"],
+    ["TLCSet(1, 2)", "TLCSet", [1, 2], "TRUE"],
     ["TLCEval(3)", "TLCEval", [3], "3"],
   ]);
   refuse([
@@ -238,7 +239,8 @@ describe("TLC", () => {
     ["RandomElement({1})", "RandomElement", [set(1)], "some behaviours would not be visited"],
     ["JavaTime", "JavaTime", [], "JavaTime is not supported"],
     ["TLCGet(1)", "TLCGet", [1], "register 1 holds what TLCSet wrote last"],
-    ["TLCSet(1, 2)", "TLCSet", [1, 2], "depends on the order in which states"],
+    ['TLCSet("exit", TRUE)', "TLCSet", [s("exit"), true], 'not supported for "exit"'],
+    ["TLCSet(-1, 2)", "TLCSet", [-1, 2], "only for the number of a register"],
   ]);
 
   test("Print and PrintT write to the sink", () => {

@@ -21,6 +21,7 @@ import {
 } from "../values/index.ts";
 import { compileIndexed, compileRecursiveAction } from "./applied-actions.ts";
 import { assign, compileAny, type Generator, generators } from "./binders.ts";
+import { compileCompositionAction } from "./composition.ts";
 import {
   type Context,
   compile,
@@ -235,6 +236,7 @@ function compileApplied(e: Apply, c: Context, then: Continue): CompiledAction {
     return inPlace ?? compileTest(e, c, then);
   }
   const [left, right] = e.arguments as [Expression, Expression];
+  if (e.name === "\\cdot") return unlessAssigned(e, c, then, compileCompositionAction(e, c, then));
   if (e.name === "=>") {
     const test = compile(left, c);
     const act = compileAction(right, c, then);

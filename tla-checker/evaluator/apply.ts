@@ -7,6 +7,7 @@ import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import { compileBuiltin } from "./builtin.ts";
 import { callMemoised, callRecursive, force, operatorValue } from "./calls.ts";
+import { compileComposition } from "./composition.ts";
 import { type Context, compile, compileArgument, refuse } from "./context.ts";
 import { slotOf } from "./enabled.ts";
 import type { Evaluate } from "./machine.ts";
@@ -23,6 +24,7 @@ function compileNamed(e: Apply, scope: Scope, given: readonly Argument[], c: Con
   if (meaning !== undefined) return compileMeaning(meaning, e.name, given, c, e.at);
   const builtin = baseOperators.get(e.name);
   if (builtin !== undefined) return compileBuiltin(builtin, given, c, e.at);
+  if (e.name === "\\cdot" && e.arguments.length === 2) return compileComposition(e, c);
   if (e.name === "\\cdot" || e.name === "-+->") refuse(`the operator ${e.name}`, e.at);
   throw new TlaError(`${e.name} is not defined or declared`, e.at);
 }

@@ -54,7 +54,7 @@ function callablesOf(definition: Definition, c: Context): Callable[] {
     modes = new Map();
     callables.set(c.linker, modes);
   }
-  const mode = `${c.traced} ${c.initial}`;
+  const mode = `${c.traced} ${c.initial} ${c.isIntermediate}`;
   let known = modes.get(mode);
   if (known === undefined) {
     known = new Map();

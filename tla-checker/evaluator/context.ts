@@ -35,6 +35,8 @@ export interface Context {
   readonly traced: boolean;
   /** Under an ENABLED: the instance in which that is written, whose variables it assigns. */
   readonly enabledIn?: Instantiation | null;
+  /** Right of `\cdot`: the current state is the intermediate one, so caches do not apply. */
+  readonly isIntermediate?: boolean;
   /** Records the false subformula; set only to explain why a pair is not a step. */
   readonly probe?: Probe;
   /** The bodies of functions and RECURSIVE operators that this stands in, as actions. */

@@ -90,8 +90,9 @@ const computations = new WeakMap<Lazy, Evaluate>();
 export function compileLazy(lazy: Lazy, c: Context): Evaluate {
   const { expression, scope, memo } = lazy;
   const primed = c.primed || lazy.primed;
+  const isSameState = primed === lazy.primed && c.isIntermediate !== true;
   // Code that is shared by all calls of an operator has no frame in which the value is cached.
-  if (memo === null || primed !== lazy.primed || !surrounds(memo.routine, c.routine)) {
+  if (memo === null || !isSameState || !surrounds(memo.routine, c.routine)) {
     return compile(expression, { ...c, scope, primed });
   }
   const { routine, slot } = memo;

@@ -76,7 +76,8 @@ function ownDependence(e: Expression, scope: Scope): number {
     case "at":
       return LOCAL;
     case "apply":
-      return dependenceOfName(e, scope);
+      // The right side of a composition is read in another state.
+      return e.name === "\\cdot" ? ACTION | STATE : dependenceOfName(e, scope);
     default:
       return 0;
   }

@@ -22,6 +22,8 @@ export const run = {
   checksDeadlock: true,
   /** Calls of Print and PrintT. An evaluation that prints is never skipped. */
   printed: 0,
+  /** Intermediate states of `A \cdot B` so far. TLC counts them as generated. */
+  intermediates: 0,
   /** Null while the search goes on. */
   figures: null as Figures | null,
 };

@@ -115,7 +115,13 @@ function isBefore(before: Operator, a: Value, b: Value): boolean {
   throw argumentError("second", "SortSeq", "a boolean function", verdict);
 }
 
-const ORDER_DEPENDENT = "who reads what it writes depends on the order in which states are visited";
+/** `TLCSet(key, value)`. A write to a register has no effect, because `TLCGet` refuses to read. */
+function tlcSet(key: Value): boolean {
+  if (typeof key === "number" && key >= 0) return true;
+  throw new EvaluationError(
+    `The operator TLCSet is not supported for ${show(key)}: only for the number of a register.`,
+  );
+}
 
 export const tlc = standardModule(
   [],
@@ -137,6 +143,6 @@ export const tlc = standardModule(
       "its value depends on chance, so that some behaviours would not be visited",
     ),
     operator("TLCGet", 1, tlcGet),
-    refused("TLCSet", 2, ORDER_DEPENDENT),
+    operator("TLCSet", 2, tlcSet),
   ],
 );

@@ -1,0 +1,78 @@
+/**
+ * `A \cdot B`: an A step to an intermediate state, then a B step from there. Specifying Systems
+ * §16.2.3. No invariant or constraint applies to the intermediate state.
+ */
+import type { Frame } from "../scopes/frames.ts";
+import type { Apply } from "../scopes/resolve.ts";
+import { run } from "../standard/index.ts";
+import { type Expression, TlaError } from "../syntax/tree.ts";
+import { truth, type Value } from "../values/index.ts";
+import { type Context, compile, compileAction, refuse } from "./context.ts";
+import type { CompiledAction, Evaluate } from "./machine.ts";
+
+export function compileCompositionAction(
+  e: Apply,
+  c: Context,
+  then: CompiledAction,
+): CompiledAction {
+  const { machine } = c;
+  const first = c.routine.allocate();
+  const intermediates = compileIntermediates(e, c);
+  const second = compileAction(secondOf(e), { ...c, isIntermediate: true }, (frame) =>
+    from(c, frame[first] as Value[], then, frame),
+  );
+  return (frame) => {
+    const states = intermediates(frame);
+    frame[first] = machine.current;
+    run.intermediates += states.length;
+    return (machine.order?.elements(states) ?? states).some((it) => from(c, it, second, frame));
+  };
+}
+
+export function compileComposition(e: Apply, c: Context): Evaluate {
+  const intermediates = compileIntermediates(e, c);
+  const second = compile(secondOf(e), { ...c, isIntermediate: true });
+  const holds: CompiledAction = (frame) => truth(second(frame), "the right side of \\cdot");
+  return (frame) => intermediates(frame).some((state) => from(c, state, holds, frame));
+}
+
+function secondOf(e: Apply): Expression {
+  return e.arguments[1] as Expression;
+}
+
+/** Runs `act` with `state` as the current state. */
+function from({ machine }: Context, state: Value[], act: CompiledAction, frame: Frame): boolean {
+  const { current } = machine;
+  machine.current = state;
+  try {
+    return act(frame);
+  } finally {
+    machine.current = current;
+  }
+}
+
+/** The successors of the current state by the first action. */
+function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly Value[][] {
+  const { machine, routine } = c;
+  if (c.initial || c.primed) refuse("\\cdot in an initial predicate or under a prime", e.at);
+  // The arguments of such a body are evaluated once, in the first state.
+  if (routine.parent !== null) refuse("\\cdot in a RECURSIVE operator or a function", e.at);
+  const found = routine.allocate();
+  const act = compileAction(e.arguments[0] as Expression, c, (frame) => {
+    const missing = machine.variables.filter((_, i) => machine.next[i] === undefined);
+    if (missing.length > 0) {
+      throw new TlaError(`the left side of \\cdot leaves ${missing.join(", ")} unassigned`, e.at);
+    }
+    (frame[found] as Value[][]).push(machine.next.slice() as Value[]);
+    return false;
+  });
+  return (frame) => {
+    const states: Value[][] = [];
+    frame[found] = states;
+    machine.suspended(() => {
+      machine.clearNext();
+      act(frame);
+    });
+    return states;
+  };
+}
