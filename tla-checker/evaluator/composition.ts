@@ -16,6 +16,8 @@ export function compileCompositionAction(
   then: CompiledAction,
 ): CompiledAction {
   const { machine } = c;
+  // TLC counts the intermediate states of the outermost composition only.
+  const isCounted = c.enabledIn === undefined && c.isIntermediate !== true;
   const first = c.routine.allocate();
   const intermediates = compileIntermediates(e, c);
   const second = compileAction(secondOf(e), { ...c, isIntermediate: true }, (frame) =>
@@ -24,7 +26,7 @@ export function compileCompositionAction(
   return (frame) => {
     const states = intermediates(frame);
     frame[first] = machine.current;
-    run.intermediates += states.length;
+    if (isCounted) run.intermediates += states.length;
     return (machine.order?.elements(states) ?? states).some((it) => from(c, it, second, frame));
   };
 }
@@ -55,6 +57,7 @@ function from({ machine }: Context, state: Value[], act: CompiledAction, frame: 
 function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly Value[][] {
   const { machine, routine } = c;
   if (c.initial || c.primed) refuse("\\cdot in an initial predicate or under a prime", e.at);
+  if (c.enabledIn) refuse("\\cdot under an ENABLED of a refinement mapping", e.at);
   // The arguments of such a body are evaluated once, in the first state.
   if (routine.parent !== null) refuse("\\cdot in a RECURSIVE operator or a function", e.at);
   const found = routine.allocate();
@@ -69,10 +72,12 @@ function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly 
   return (frame) => {
     const states: Value[][] = [];
     frame[found] = states;
+    const { intermediates } = run;
     machine.suspended(() => {
       machine.clearNext();
       act(frame);
     });
+    run.intermediates = intermediates;
     return states;
   };
 }

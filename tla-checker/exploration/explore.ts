@@ -349,7 +349,9 @@ class Exploration {
       collected.length = 0;
       this.trail.checked = null;
       run.level = this.depth;
+      run.intermediates = 0;
       successors(state, this.collect);
+      this.generated += run.intermediates;
       for (let i = 0; i < collected.length; i++) {
         isStuck = false;
         if (this.visit(state, index, collected[i] as TlaState)) return;

@@ -22,7 +22,7 @@ export const run = {
   checksDeadlock: true,
   /** Calls of Print and PrintT. An evaluation that prints is never skipped. */
   printed: 0,
-  /** Intermediate states of `A \cdot B` so far. TLC counts them as generated. */
+  /** Intermediate states of `A \cdot B`, which TLC counts as generated. */
   intermediates: 0,
   /** Null while the search goes on. */
   figures: null as Figures | null,
