@@ -37,6 +37,8 @@ export function tlcGet(key: Value): Value {
   const name = key instanceof TlaString ? key.text : null;
   const { level, checksDeadlock, figures } = run;
   if (name === "level" && !Number.isNaN(level)) return level;
+  // By this property of TLC, a module asks whether `A \cdot B` is evaluated.
+  if (name === "-Dtlc2.tool.impl.Tool.cdot") return tlaString("true");
   if (name === "config") {
     return recordOf({ mode: tlaString(run.mode), worker: 1, deadlock: checksDeadlock });
   }

@@ -1,6 +1,7 @@
 ---------------------------- MODULE Composition ----------------------------
 (* Action composition. TLC needs -Dtlc2.tool.impl.Tool.cdot=true.          *)
-EXTENDS Naturals
+EXTENDS Naturals, TLC
+ASSUME TLCGet("-Dtlc2.tool.impl.Tool.cdot") = "true"
 VARIABLES x, y
 
 Init == x = 0 /\ y = 0
