@@ -53,9 +53,13 @@ it.each([
   expect(result).toMatchObject({ verdict: "exhausted", distinct: 2 });
 });
 
-it("an intermediate state that lacks a variable is an error", async () => {
-  const { violation } = await step("((x' = 2) \\cdot Double)");
-  expect(violation?.error?.message).toContain("the left side of \\cdot leaves y unassigned");
+it("an intermediate state may lack a variable, unless that is read", async () => {
+  const unread = await step("((x' = 2) \\cdot (x' = x /\\ y' = 3))", "y = 3");
+  expect(unread).toMatchObject({ verdict: "exhausted", distinct: 2 });
+  for (const second of ["Double", "(UNCHANGED <<x, y>>)"]) {
+    const { violation } = await step(`((x' = 2) \\cdot ${second})`);
+    expect(violation?.error?.message).toContain("y is read before it is assigned");
+  }
 });
 
 it("a composition in a RECURSIVE operator is refused", async () => {

@@ -360,10 +360,11 @@ function assignAny(
 
 /** `UNCHANGED e`: assigns every variable that `e` is made of. */
 function compileUnchanged(e: Expression, c: Context, then: Continue): CompiledAction {
-  const isMapped = (c.enabledIn ?? null) !== null;
-  const slot = isMapped ? assignedBy(e, c.scope, c) : null;
+  // The variables of an instance have other slots, and an intermediate state may lack some.
+  const isOneByOne = (c.enabledIn ?? null) !== null || c.isIntermediate === true;
+  const slot = isOneByOne ? assignedBy(e, c.scope, c) : null;
   if (slot !== null) return assignOne(slot, compile(e, c), c, then);
-  const variables = isMapped ? null : variablesOf(e, c.scope);
+  const variables = isOneByOne ? null : variablesOf(e, c.scope);
   if (variables !== null) return keepAll([...new Set(variables)], c, then);
   if (e.kind === "tuple") {
     return e.elements.reduceRight<Continue>((rest, each) => compileUnchanged(each, c, rest), then);

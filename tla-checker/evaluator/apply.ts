@@ -2,7 +2,7 @@
 
 import { type Apply, type Argument, checkArity, resolve } from "../scopes/resolve.ts";
 import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
-import { baseOperators, type StandardOperator } from "../standard/index.ts";
+import { baseOperators, type StandardOperator, tlcGetNext } from "../standard/index.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import { compileBuiltin } from "./builtin.ts";
@@ -11,6 +11,7 @@ import { compileComposition } from "./composition.ts";
 import { type Context, compile, compileArgument, refuse } from "./context.ts";
 import { slotOf } from "./enabled.ts";
 import type { Evaluate } from "./machine.ts";
+import { compileStateFunction } from "./state-functions.ts";
 import { clearingCaches, compileLazy, inline, readSlot } from "./substitution.ts";
 
 export function compileApply(e: Apply, c: Context): Evaluate {
@@ -106,7 +107,7 @@ function readVariable(index: number, name: string, c: Context): Evaluate {
       return value;
     };
   }
-  if (!c.initial) return () => machine.current[index] as Value;
+  if (!c.initial && !c.isIntermediate) return () => machine.current[index] as Value;
   return () => {
     const value = machine.current[index];
     if (value === undefined) throw new EvaluationError(`${name} is read before it is assigned`);
@@ -123,7 +124,7 @@ function compileDefinition(
   const { name, parameters, body, scope } = definition;
   checkArity(name, parameters.length, given.length, at);
   if (definition.isRecursive) return callRecursive(definition, given, c);
-  const remembering = callMemoised(definition, given, c);
+  const remembering = compileStateFunction(definition, c) ?? callMemoised(definition, given, c);
   if (remembering !== null) return remembering;
   const { inside, memos } = inline(parameters, body, scope, given, c);
   return clearingCaches(memos, compile(body, inside));
@@ -215,6 +216,7 @@ function compileStandard(
   );
   const apply = operator.apply as (...args: unknown[]) => Value;
   const [a, b] = closures as [Evaluate, Evaluate];
+  if (name === "TLCGet" && c.primed) return (frame) => tlcGetNext(a(frame));
   if (closures.length === 0) return () => apply();
   if (closures.length === 1) return (frame) => apply(a(frame));
   if (closures.length === 2) {

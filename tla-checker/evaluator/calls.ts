@@ -6,6 +6,7 @@
 
 import { dependenceOfDefinition } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
+import { LOOPS } from "../scopes/inputs.ts";
 import { type Argument, resolve } from "../scopes/resolve.ts";
 import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
 import { baseOperators } from "../standard/index.ts";
@@ -175,24 +176,10 @@ function isNeeded(name: string, e: Expression, self: string): boolean {
       if (STRICT.has(e.kind)) return partsOf(e).some(({ expression }) => needs(expression));
       // Of a binder, the sets are evaluated, the body perhaps never.
       return partsOf(e).some(
-        ({ expression, bound }) => bound.length === 0 && hasSet(e) && needs(expression),
+        ({ expression, bound }) => bound.length === 0 && LOOPS.has(e.kind) && needs(expression),
       );
   }
 }
-
-function hasSet(e: Expression): boolean {
-  return ["forall", "exists", "choose", "set-filter", "set-map", "function"].includes(e.kind);
-}
-
-/** Forms that iterate over a set. */
-const LOOPS: ReadonlySet<Expression["kind"]> = new Set([
-  "forall",
-  "exists",
-  "choose",
-  "set-filter",
-  "set-map",
-  "function",
-]);
 
 const MAKES_SETS: ReadonlySet<string> = new Set(["\\cup", "\\cap", "\\"]);
 

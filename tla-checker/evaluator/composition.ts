@@ -5,7 +5,7 @@
 import type { Frame } from "../scopes/frames.ts";
 import type { Apply } from "../scopes/resolve.ts";
 import { run } from "../standard/index.ts";
-import { type Expression, TlaError } from "../syntax/tree.ts";
+import type { Expression } from "../syntax/tree.ts";
 import { truth, type Value } from "../values/index.ts";
 import { type Context, compile, compileAction, refuse } from "./context.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
@@ -53,7 +53,7 @@ function from({ machine }: Context, state: Value[], act: CompiledAction, frame: 
   }
 }
 
-/** The successors of the current state by the first action. */
+/** The successors of the current state by the first action. It may leave variables unassigned. */
 function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly Value[][] {
   const { machine, routine } = c;
   if (c.initial || c.primed) refuse("\\cdot in an initial predicate or under a prime", e.at);
@@ -62,10 +62,6 @@ function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly 
   if (routine.parent !== null) refuse("\\cdot in a RECURSIVE operator or a function", e.at);
   const found = routine.allocate();
   const act = compileAction(e.arguments[0] as Expression, c, (frame) => {
-    const missing = machine.variables.filter((_, i) => machine.next[i] === undefined);
-    if (missing.length > 0) {
-      throw new TlaError(`the left side of \\cdot leaves ${missing.join(", ")} unassigned`, e.at);
-    }
     (frame[found] as Value[][]).push(machine.next.slice() as Value[]);
     return false;
   });

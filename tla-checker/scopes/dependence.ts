@@ -27,7 +27,7 @@ export function isImpure(name: string): boolean {
 /** It reads a parameter of the definition that is looked at; of interest only under a prime. */
 const PARAMETER = 16;
 
-function withPlaceholders(scope: Scope, names: readonly string[]): Scope {
+export function withPlaceholders(scope: Scope, names: readonly string[]): Scope {
   if (names.length === 0) return scope;
   return scope.with(names.map((name) => [name, { kind: "placeholder" }] as const));
 }

@@ -14,7 +14,7 @@ export { replacementOf } from "./folds.ts";
 export { BUILT_IN, type ModuleWords, standardWords } from "./identifier-order.ts";
 export { library } from "./library.ts";
 export type { Operator, StandardModule, StandardOperator } from "./operator.ts";
-export { run } from "./run.ts";
+export { run, tlcGetNext } from "./run.ts";
 export { FailedAssertion, setPrintSink } from "./tlc.ts";
 
 export const standardModules: ReadonlyMap<string, StandardModule> = new Map([

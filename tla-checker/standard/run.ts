@@ -63,3 +63,9 @@ export function tlcGet(key: Value): Value {
       "not on the state.",
   );
 }
+
+/** `TLCGet(key)'`: the next state is one level deeper. */
+export function tlcGetNext(key: Value): Value {
+  const value = tlcGet(key);
+  return key instanceof TlaString && key.text === "level" ? (value as number) + 1 : value;
+}
