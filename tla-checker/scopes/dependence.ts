@@ -58,7 +58,11 @@ function dependenceOfLet(e: Extract<Expression, { kind: "let" }>, scope: Scope):
   for (const { expression, bound } of partsOfUnits(e.definitions)) {
     bits |= dependence(expression, withPlaceholders(inner, bound));
   }
-  return bits;
+  if (!e.definitions.some(({ kind }) => kind === "instance")) return bits;
+  // The text of the LET shows neither the module's definitions nor its implicit substitutions.
+  const linked = scope.with([]);
+  linked.readLet?.(e.definitions, linked);
+  return bits | dependence(e.body, linked);
 }
 
 function ownDependence(e: Expression, scope: Scope): number {

@@ -70,6 +70,7 @@ export class Linker {
   }
 
   private readModule(module: Module, scope: Scope, given: Given | null): void {
+    scope.readLet = (definitions, into) => this.readUnits(definitions, into, LET, null);
     if (given !== null) scope.instantiation = given.variables;
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);

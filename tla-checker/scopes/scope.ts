@@ -4,7 +4,7 @@
  */
 
 import type { StandardOperator } from "../standard/index.ts";
-import type { Expression, Module, Parameter, Span } from "../syntax/tree.ts";
+import type { Expression, Module, Parameter, Span, Unit } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
 import type { Routine } from "./frames.ts";
 
@@ -100,6 +100,8 @@ export class Scope {
   isInstance = false;
   /** The INSTANCE in whose text this scope lies; null outside of all. */
   instantiation: Instantiation | null;
+  /** Defines the names of a LET in a scope. The linker sets it for each module. */
+  readLet: ((definitions: readonly Unit[], into: Scope) => void) | null;
   private readonly names = new Map<string, Meaning>();
   /** The meaning of a name for an INSTANCE, if it differs from that inside the module. */
   private readonly copies = new Map<string, Meaning>();
@@ -109,6 +111,7 @@ export class Scope {
   constructor(parent: Scope | null) {
     this.parent = parent;
     this.instantiation = parent?.instantiation ?? null;
+    this.readLet = parent?.readLet ?? null;
   }
 
   lookup(name: string): Meaning | undefined {
