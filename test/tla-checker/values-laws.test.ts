@@ -1,6 +1,7 @@
 /** Laws of the values of TLA+, on random values that are built in two different ways. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { fingerprinting, orbitFingerprinting } from "../../tla-checker/exploration/fingerprint.ts";
 import {
   cap,
   compare,
@@ -215,6 +216,25 @@ describe("laws", () => {
         expect(equal(twice, composed)).toBe(true);
         expect(hash(twice)).toBe(hash(composed));
         expect(equal(permute(permute(value, both), both), value)).toBe(true);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  test("the fingerprint of an orbit is the same whether or not its images are built", () => {
+    const [r1, r2, r3] = models as [ModelValue, ModelValue, ModelValue];
+    const swaps = [r2, r3].map(
+      (other) =>
+        new Map([
+          [r1, other],
+          [other, r1],
+        ]),
+    );
+    const built = fingerprinting((state) => state, swaps);
+    const computed = orbitFingerprinting(swaps);
+    fc.assert(
+      fc.property(three, (plains) => {
+        expect(computed(plains.map(rebuild))).toEqual(built(plains.map(build)));
       }),
       { numRuns: 500 },
     );

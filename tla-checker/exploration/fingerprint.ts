@@ -12,6 +12,7 @@ import {
   hashHigh,
   hashLow,
   ModelValue,
+  OrbitHashes,
   permute,
   SetValue,
   type Value,
@@ -42,6 +43,33 @@ export function fingerprinting(
       if (isLess) least = other;
     }
     return least;
+  };
+}
+
+/** As `fingerprinting` without a VIEW, and faster: it builds no image of the state. */
+export function orbitFingerprinting(
+  given: readonly Permutation[],
+): (state: TlaState) => Fingerprint {
+  const group = [new Map(), ...permutationGroup(given)];
+  const hashes = new OrbitHashes(group);
+  const all = new Int32Array(2 * group.length);
+  return (state) => {
+    for (let i = 0; i < all.length; i++) all[i] = i % 2 === 0 ? FIRST_LOW : FIRST_HIGH;
+    for (const value of state) {
+      const own = hashes.of(value);
+      for (let i = 0; i < all.length; i += 2) {
+        all[i] = nextLow(all[i] as number, own[i] as number);
+        all[i + 1] = nextHigh(all[i + 1] as number, own[i + 1] as number);
+      }
+    }
+    let [low, high] = [all[0] as number, all[1] as number];
+    for (let i = 2; i < all.length; i += 2) {
+      const other = all[i] as number;
+      if (other > low || (other === low && (all[i + 1] as number) >= high)) continue;
+      low = other;
+      high = all[i + 1] as number;
+    }
+    return { low, high };
   };
 }
 
@@ -127,15 +155,26 @@ function after(p: Permutation, q: Permutation): Permutation {
   );
 }
 
+const FIRST_LOW = 0x2545f491;
+const FIRST_HIGH = 0x9e3779b9 | 0;
+
 /** Both lanes of a state's hash: its values' hashes, each multiplied by its place. */
 function lanes(state: TlaState): Fingerprint {
-  let low = 0x2545f491;
-  let high = 0x9e3779b9 | 0;
+  let low = FIRST_LOW;
+  let high = FIRST_HIGH;
   for (let i = 0; i < state.length; i++) {
-    low = Math.imul(low ^ hashLow(state[i] as Value), 0x85ebca6b);
-    low ^= low >>> 13;
-    high = Math.imul(high ^ hashHigh(state[i] as Value), 0xc2b2ae35 | 0);
-    high ^= high >>> 16;
+    low = nextLow(low, hashLow(state[i] as Value));
+    high = nextHigh(high, hashHigh(state[i] as Value));
   }
-  return { low: low | 0, high: high | 0 };
+  return { low, high };
+}
+
+function nextLow(before: number, lane: number): number {
+  const low = Math.imul(before ^ lane, 0x85ebca6b);
+  return low ^ (low >>> 13);
+}
+
+function nextHigh(before: number, lane: number): number {
+  const high = Math.imul(before ^ lane, 0xc2b2ae35 | 0);
+  return high ^ (high >>> 16);
 }

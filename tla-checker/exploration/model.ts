@@ -20,7 +20,12 @@ import { run } from "../standard/index.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
 import { type Expression, type FindModule, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
-import { type Fingerprint, fingerprinting, permutationsIn } from "./fingerprint.ts";
+import {
+  type Fingerprint,
+  fingerprinting,
+  orbitFingerprinting,
+  permutationsIn,
+} from "./fingerprint.ts";
 import { GoalCompiler, isEvaluationError } from "./goals.ts";
 import { formulaContext, propertiesOf, type TlaProperties } from "./properties.ts";
 import { type ActionName, splitAction } from "./split.ts";
@@ -352,7 +357,9 @@ class ModelBuilder {
     const plainFingerprint = fingerprinting(seen, []);
     if (symmetry === null) return { fingerprint: plainFingerprint, plainFingerprint };
     const value = this.goals.evaluator(this.named(symmetry))();
-    const fingerprint = fingerprinting(seen, permutationsIn(value, symmetry));
+    const permutations = permutationsIn(value, symmetry);
+    const fingerprint =
+      view === null ? orbitFingerprinting(permutations) : fingerprinting(seen, permutations);
     return { fingerprint, plainFingerprint };
   }
 }

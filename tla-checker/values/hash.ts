@@ -31,6 +31,10 @@ export const integerLow = (value: number): number =>
 export const integerHigh = (value: number): number =>
   value >= 0 && value < SMALL ? smallHigh[value]! : mixHigh(value ^ 0x5bd1e995);
 
+/** The contribution of an element to one 32-bit lane of a set's hash. */
+export const elementLow = (lane: number): number => mixLow(lane + 0x27d4eb2f);
+export const elementHigh = (lane: number): number => mixHigh(lane + 0x165667b1);
+
 /** The contribution of an argument-value pair to one 32-bit lane of a function's hash. */
 export const pairLow = (key: number, value: number): number =>
   mixLow(Math.imul(key, 0x9e3779b1) + value);

@@ -25,6 +25,7 @@ export { ANY, INT, NAT, STRING, sequences } from "./infinite-sets.ts";
 export { asFunction, asSet, asTuple, kindOf, truth } from "./kinds.ts";
 export { LazyFunction } from "./lazy-function.ts";
 export { FunctionSet, Product, RecordSet, Subsets } from "./lazy-sets.ts";
+export { OrbitHashes } from "./orbit-hashes.ts";
 export {
   cap,
   cup,

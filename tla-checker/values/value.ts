@@ -5,7 +5,7 @@
  *
  * Values are immutable; caches inside them (hash, enumeration) do not show.
  */
-import { integerHigh, integerLow, mixHigh, mixLow, textHigh, textLow } from "./hash.ts";
+import { elementHigh, elementLow, integerHigh, integerLow, textHigh, textLow } from "./hash.ts";
 
 export type Value = boolean | number | TlaString | ModelValue | SetValue | FunctionValue;
 
@@ -356,9 +356,9 @@ export function hashHigh(value: Value): number {
 }
 
 /** An element's contribution to the low 32 bits of a set's hash. */
-export const mixedElementLow = (value: Value): number => mixLow(hashLow(value) + 0x27d4eb2f);
+export const mixedElementLow = (value: Value): number => elementLow(hashLow(value));
 /** An element's contribution to the high 32 bits of a set's hash. */
-export const mixedElementHigh = (value: Value): number => mixHigh(hashHigh(value) + 0x165667b1);
+export const mixedElementHigh = (value: Value): number => elementHigh(hashHigh(value));
 
 /** TLC's notation, as in its error traces. */
 export function show(value: Value): string {
