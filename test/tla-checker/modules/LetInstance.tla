@@ -2,16 +2,6 @@
 (* The text of these LETs names nothing that changes, yet none is constant. *)
 EXTENDS Naturals
 
-------------------------------- MODULE Wheel --------------------------------
-VARIABLE v
-Small == v < 2
-Step  == v' = (v + 1) % 4
-=============================================================================
-------------------------------- MODULE Scaled -------------------------------
-CONSTANT k
-Twice == 2 * k
-=============================================================================
-
 VARIABLE v
 
 IsSmall   == LET C == INSTANCE Wheel IN C!Small
