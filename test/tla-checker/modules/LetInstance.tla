@@ -9,7 +9,7 @@ Double(k) == LET S == INSTANCE Scaled IN S!Twice
 Evens     == {LET S == INSTANCE Scaled IN S!Twice : k \in 0..2}
 
 Init == v = 0
-Next == \/ LET C == INSTANCE Wheel IN C!Step
+Next == \/ v < 4 /\ LET C == INSTANCE Wheel IN C!Step
         \/ v' = (v + Double(1)) % 4
 
 Right == IsSmall = (v < 2) /\ Double(v) = v + v /\ Evens = {0, 2, 4}
