@@ -15,14 +15,13 @@ export async function runMainCheck(
   settings: Settings,
   searches = { check, checkUnbounded },
 ): Promise<void> {
-  // A closed pipe ends this process at once, with the code that is set then.
-  process.exitCode = EXIT.limit;
   // A signal that comes too late to stop the first search must still prevent the second.
   const interruption = onInterruption();
   const bounded = await checkReport(searches.check, settings).finally(interruption.dispose);
   if (process.exitCode === EXIT.ok) process.exitCode = interruption.exitCode() ?? EXIT.ok;
   if (process.exitCode !== EXIT.ok) return printReport(settings, bounded);
-  process.exitCode = EXIT.limit;
+  // A closed pipe ends this process with the code that is set then. Half the work is no success.
+  process.exitCode = undefined;
   const unbounded = await unboundedReport(null, settings, searches.checkUnbounded);
   printReport(settings, {
     data: () => ({ ...(bounded.data() as object), unbounded: unbounded.data() }),

@@ -12,7 +12,7 @@ const [first, second] = [await check(options), await checkUnbounded(options)];
 const NO_FILES = { traceFile: null, svgFile: null, checkpointFile: null };
 const settings = { options, bug: null, json: false, quiet: true, verbose: false, canColor: false };
 
-/** `codes`: the exit code that a closed pipe would have left during each search. */
+/** `codes`: the exit code during each search. Without one, a closed pipe gives 141. */
 async function runWith(one: object, two: object, interrupted: number) {
   const codes: unknown[] = [];
   const ending = (result: object) => async () => {
@@ -40,7 +40,11 @@ it.each([
   [{ unreached: ["stale leader"] }, 1, "Incomplete"],
   [{ verdict: "limit", stoppedBy: "interrupted" }, 130, "Interrupted"],
 ])("gives the verdict of a second search that ends with %j", async (result, code, word) => {
-  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({ code, word, codes: [3, 3] });
+  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({
+    code,
+    word,
+    codes: [undefined, undefined],
+  });
 });
 
 it.each([
@@ -48,7 +52,10 @@ it.each([
   ["Ctrl-C", { verdict: "limit", stoppedBy: "interrupted" }, 130],
   ["a Ctrl-C that the first search did not see", {}, 130],
 ])("begins no second search after %s", async (_, result, code) => {
-  expect(await runWith(result, {}, code === 130 ? 1 : 0)).toMatchObject({ code, codes: [3] });
+  expect(await runWith(result, {}, code === 130 ? 1 : 0)).toMatchObject({
+    code,
+    codes: [undefined],
+  });
 });
 
 it("the command runs both searches of the scope default", async () => {
