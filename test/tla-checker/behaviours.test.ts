@@ -84,6 +84,17 @@ describe("a property that a finite behaviour can break is checked", () => {
   });
 });
 
+it("a property whose arguments are used 2^36 times loads", async () => {
+  const lines = [
+    "VARIABLES x, y",
+    "D(a) == IF x = y THEN a ELSE a",
+    "E(a) == D(D(D(D(D(D(a))))))",
+    "Spec == x = 0 /\\ y = 0 /\\ [][x' = 1 - x /\\ y' = y]_<<x, y>>",
+    "P == [][x' = 1 - E(E(E(E(E(E(x + 0))))))]_<<x, y>>",
+  ];
+  expect(await run(lines, SPEC)).toMatchObject({ verdict: "exhausted", distinct: 2 });
+});
+
 const COUNT = ["VARIABLE x", "Init == x = 0", "Next == x' = x + 1", "Spec == Init /\\ [][Next]_x"];
 const RUN = "INIT Init NEXT Next";
 

@@ -14,6 +14,9 @@ export interface ReadSet {
   readonly parts: readonly { readonly variable: number; readonly slot: number }[];
 }
 
+/** An argument is walked at each use, which can take exponential time. A read set is optional. */
+const MAX_WALK = 200_000;
+
 /** The read set of `e`; null if `e` is recursive or not a state predicate. */
 export function readsOf(e: Expression, c: Context): ReadSet | null {
   const reader = new ReadSetCollector(c, false);
@@ -35,6 +38,7 @@ class ReadSetCollector {
   readonly parts = new Map<string, ReadSet["parts"][0]>();
   private readonly c: Context;
   private readonly allowsPrimes: boolean;
+  private walked = 0;
 
   constructor(c: Context, allowsPrimes: boolean) {
     this.allowsPrimes = allowsPrimes;
@@ -43,6 +47,7 @@ class ReadSetCollector {
 
   /** Adds the read set of `e`; false if it cannot be determined. */
   read(e: Expression, scope: Scope): boolean {
+    if (++this.walked > MAX_WALK) return false;
     switch (e.kind) {
       case "apply":
         return this.readApplied(e, scope);
