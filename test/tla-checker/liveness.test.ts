@@ -221,6 +221,11 @@ describe("forms of a formula", () => {
     await expect(run(cycle(fairness, property))).rejects.toThrow(message);
   });
 
+  it("<>[]P \\/ <>[]Q is more than <>[](P \\/ Q)", async () => {
+    const rests = "\\E i \\in 0..2 : <>[](x = i)";
+    expect((await run(cycle(rests, "<>[][FALSE]_x"))).verdict).toBe("exhausted");
+  });
+
   it("a simulation refuses liveness", async () => {
     const model = await inlineModel(cycle("WF_x(Next)", "<>(x = 1)"), SPEC);
     await expect(simulate(model)).rejects.toThrow("cannot check the liveness of property P");

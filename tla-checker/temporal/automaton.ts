@@ -19,11 +19,8 @@ export interface Transition {
   readonly postponed: ReadonlySet<Ltl>;
 }
 
-/** One way to meet obligations now. */
-interface Choice {
-  readonly later: ReadonlySet<Ltl>;
-  readonly postponed: ReadonlySet<Ltl>;
-}
+/** One way to meet obligations now: the `[]F` and `<>F` that it leaves to the next step. */
+type Choice = ReadonlySet<Ltl>;
 
 /** A decision tree that grows with the steps that are read. */
 interface Decision {
@@ -37,8 +34,7 @@ interface Decision {
 export const FULFILLED = 0;
 /** More choices than this, on one step, would take minutes to compare. */
 const MAX_CHOICES = 4096;
-const NONE: ReadonlySet<Ltl> = new Set();
-const MET: Choice = { later: NONE, postponed: NONE };
+const MET: Choice = new Set();
 
 export function isTrueOn(formula: Ltl, step: number, value: Valuation): boolean {
   if (formula.kind === "atom") return value(formula.atom, step) === formula.polarity;
@@ -82,7 +78,8 @@ export class Automaton {
       return isTrue;
     };
     const choices = unfoldAll(this.obligations[state] as readonly Ltl[], step, recording);
-    at.transitions = choices.map(({ later, postponed }) => {
+    at.transitions = choices.map((later) => {
+      const postponed = new Set([...later].filter(({ kind }) => kind === "eventually"));
       const transition = { id: this.transitions.length, target: this.after(later), postponed };
       this.transitions.push(transition);
       return transition;
@@ -91,7 +88,7 @@ export class Automaton {
   }
 
   /** `[]F` unfolds F again at the next step, so F need not be remembered beside it. */
-  private after(later: ReadonlySet<Ltl>): number {
+  private after(later: Choice): number {
     const all = [...later];
     const implied = new Set(all.map((it) => (it.kind === "always" ? it.operand : null)));
     return this.stateOf(all.filter((it) => !implied.has(it)).sort((a, b) => a.id - b.id));
@@ -118,15 +115,15 @@ function unfold(formula: Ltl, step: number, value: Valuation): readonly Choice[]
     const choices: Choice[] = [];
     for (const part of formula.parts) {
       choices.push(...unfold(part, step, value));
-      if (choices.some(({ later }) => later.size === 0)) return [MET];
+      if (choices.some((later) => later.size === 0)) return [MET];
     }
     return weakest(choices);
   }
   if (!("operand" in formula)) throw new Error("an atom is propositional");
   const now = unfold(formula.operand, step, value);
   const later = new Set([formula]);
-  if (formula.kind === "eventually") return weakest([...now, { later, postponed: later }]);
-  return now.map((choice) => both(choice, { later, postponed: NONE }));
+  if (formula.kind === "eventually") return weakest([...now, later]);
+  return now.map((choice) => both(choice, later));
 }
 
 function unfoldAll(parts: readonly Ltl[], step: number, value: Valuation): readonly Choice[] {
@@ -141,25 +138,20 @@ function unfoldAll(parts: readonly Ltl[], step: number, value: Valuation): reado
 }
 
 function both(a: Choice, b: Choice): Choice {
-  return {
-    later: new Set([...a.later, ...b.later]),
-    postponed: new Set([...a.postponed, ...b.postponed]),
-  };
+  return new Set([...a, ...b]);
 }
 
 /** Without the choices that ask for all that another one does. */
 function weakest(choices: readonly Choice[]): readonly Choice[] {
-  const isWithin = (a: Choice, b: Choice): boolean =>
-    isSubset(a.later, b.later) && isSubset(a.postponed, b.postponed);
   let kept: Choice[] = [];
   for (const choice of choices) {
-    if (kept.some((other) => isWithin(other, choice))) continue;
-    kept = [...kept.filter((other) => !isWithin(choice, other)), choice];
+    if (kept.some((other) => isSubset(other, choice))) continue;
+    kept = [...kept.filter((other) => !isSubset(choice, other)), choice];
   }
   return kept;
 }
 
-function isSubset(a: ReadonlySet<Ltl>, b: ReadonlySet<Ltl>): boolean {
+function isSubset(a: Choice, b: Choice): boolean {
   if (a.size > b.size) return false;
   for (const formula of a) if (!b.has(formula)) return false;
   return true;
