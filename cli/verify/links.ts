@@ -17,6 +17,9 @@ const MODEL = "The model of a cluster and the properties of spec/ say what is me
 export const CONFORMANCE =
   "Our TLA+ checker evaluates Raft.tla as TLC would, and the refinement mapping is right.";
 const SYMMETRY = "The kernel and the properties treat interchangeable servers alike.";
+const FAIR_SCHEDULE =
+  "Faults stop, messages arrive and writes complete. Timers fire, but only while nothing is in " +
+  "flight, and no member times out under a leader. Servers send what RaftLiveness.tla prescribes.";
 
 export const LINKS = {
   proof: {
@@ -45,6 +48,18 @@ export const LINKS = {
     assumptions: [TLA_CHECKER, FINGERPRINTS],
     hasBug: false,
     page: "tla/README.md",
+  },
+  liveness: {
+    title: "Liveness of the specification",
+    shows:
+      "Once faults stop, Raft.tla under a fair schedule elects a leader, decides commands, " +
+      "answers reads, catches followers up and leaves joint configurations.",
+    limits:
+      "Up to three servers and two faults; each instance checks the properties that it names. " +
+      "Not of the kernel: step conformance does not preserve liveness.",
+    assumptions: [TLA_CHECKER, FINGERPRINTS, FAIR_SCHEDULE],
+    hasBug: false,
+    page: "tla/README.md#liveness",
   },
   scopes: {
     title: "Model checking and conformance",
@@ -94,7 +109,8 @@ export type LinkName = keyof typeof LINKS;
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
   "Anything beyond the bounds of a claim. Only the core is proved for clusters of any size.",
-  "Liveness, but for possible progress where a claim names it, and recovery in random schedules.",
+  "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
+    "random schedules.",
   "The host: disk, network, timers and the service. The checks assume that it keeps the order of " +
     "the kernel's effects. Simulation, fault injection and mutation testing are separate commands.",
   "Byzantine servers, forged messages, and disks that lose or corrupt fsynced data.",

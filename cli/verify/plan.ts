@@ -79,6 +79,7 @@ export function costOf({ id }: Part): number {
   const isLarge = kind === "scope" && scopeNamed(name)?.isLong === true;
   const guesses: Readonly<Record<string, number>> = {
     canaries: 10,
+    liveness: 30,
     specification: 300,
     schedules: 400,
   };

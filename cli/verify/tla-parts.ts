@@ -1,5 +1,5 @@
 /** The parts about the TLA+ modules. Each is a run of `quorate tla`. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { counted } from "../../text/format.ts";
 import { grouped, statesText } from "../common/progress.ts";
@@ -10,6 +10,14 @@ import { ROOT } from "./subject.ts";
 const WALKS = { seed: 1, walks: 20, depth: 600 };
 /** A proof of an invariant that lacks one of these does not show the claim. */
 const THEOREMS = ["ElectionSafety", "LogMatching", "LeaderCompleteness", "StateMachineSafety"];
+const LIVENESS: Readonly<Record<string, string>> = {
+  LeaderElectedProp: "a leader is elected and stays",
+  CommandDecidedProp: "an accepted command is applied by every running member or superseded",
+  ReadAnsweredProp: "a read is answered or rejected unless its server crashes",
+  FollowerCatchesUpProp: "a lagging follower catches up",
+  JointLeftProp: "a joint configuration is left",
+  RefinesRaftProp: "each step is one of Raft.tla or a stutter",
+};
 
 const read = (file: string): string => readFileSync(join(ROOT, "tla", file), "utf8");
 
@@ -87,6 +95,8 @@ interface Instance extends Pick<Claim, "link" | "claim"> {
   readonly isSimulated?: boolean;
   /** The distinct states that TLC counted. */
   readonly expected?: number;
+  /** The properties that the claim names: each must be reported to hold. */
+  readonly properties?: readonly string[];
 }
 
 function instancePart(instance: Instance): Part {
@@ -118,12 +128,15 @@ function instancePart(instance: Instance): Part {
   };
 }
 
-function problemOf(data: Checked, { expected }: Instance): string | null {
+function problemOf(data: Checked, { expected, properties = [] }: Instance): string | null {
   const { violation, stoppedBy, gaps = [], leftOut, distinct } = data;
   if (violation?.kind === "witness") return `Not reached: witness ${violation.name}.`;
   if (violation !== null) return `Violated: ${violation.kind} ${violation.name}.`;
   if (stoppedBy !== null) return `Stopped at a limit (${stoppedBy}).`;
   if (gaps.length + leftOut.length > 0) return `Not checked: ${[...gaps, ...leftOut].join("; ")}.`;
+  const held = data.properties.filter(({ result }) => result === "holds").map(({ name }) => name);
+  const open = properties.filter((name) => !held.includes(name));
+  if (open.length > 0) return `Not checked: ${open.join("; ")}.`;
   if (expected === undefined || distinct === expected) return null;
   return `Counted ${statesText(distinct)}, but TLC counted ${grouped(expected)}.`;
 }
@@ -160,9 +173,28 @@ function configsOf(module: string): readonly string[] {
   return files.flatMap((name) => /^(.*)\.cfg$/.exec(name)?.[1] ?? []).sort();
 }
 
+/** What TLC counted, by the name of the configuration. */
+function countsIn(file: string): readonly { config: string; expected: number }[] {
+  const counts: readonly { config: string; distinct: number }[] = JSON.parse(read(file));
+  return counts.map(({ config, distinct }) => {
+    return { config: config.replace(/\.cfg$/, ""), expected: distinct };
+  });
+}
+
+/** A claim names only the temporal properties that its configuration lists. */
+function livenessInstances(): readonly Instance[] {
+  return countsIn("livenessCounts.json").map(({ config, expected }) => {
+    const words = read(`${config}.cfg`).split(/\s+/);
+    const properties = Object.keys(LIVENESS).filter((name) => words.includes(name));
+    const shown = properties.map((name) => LIVENESS[name]).join(", and ");
+    const claim = `In every fair behaviour of RaftLiveness.tla, ${shown}. ${aboutOf(config)}`;
+    const module = existsSync(join(ROOT, "tla", `${config}.tla`)) ? config : "MCRaftLiveness";
+    return { link: "liveness", claim, module, config, expected, properties };
+  });
+}
+
 /** The proof, the instances that test it, the refinement, and the instances of `Raft.tla`. */
 export function tlaParts(): readonly Part[] {
-  const counts: readonly { config: string; distinct: number }[] = JSON.parse(read("counts.json"));
   const ofProof = Object.entries({
     MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
     MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
@@ -176,10 +208,10 @@ export function tlaParts(): readonly Part[] {
       return { link: "refinement", claim, module, config, isSimulated };
     }),
   );
-  const ofSpecification = counts.map(({ config: file, distinct: expected }): Instance => {
-    const config = file.replace(/\.cfg$/, "");
+  const ofSpecification = countsIn("counts.json").map(({ config, expected }): Instance => {
     const claim = `Raft.tla keeps the properties of this instance. ${aboutOf(config)}`;
     return { link: "specification", claim, module: "MCRaft", config, expected };
   });
-  return [proofPart(), ...[...ofProof, ...ofRefinement, ...ofSpecification].map(instancePart)];
+  const instances = [...ofProof, ...ofRefinement, ...ofSpecification, ...livenessInstances()];
+  return [proofPart(), ...instances.map(instancePart)];
 }

@@ -1,5 +1,5 @@
 /** The specification with something changed, in a temporary folder. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -10,6 +10,8 @@ import {
 import type { TlaModel } from "../../tla-checker/exploration/model.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { FOLDERS, type RaftCase } from "../tools/tla-cases.ts";
+
+export { substitute } from "../tools/tla-cases.ts";
 
 /** Explores an instance after `edit` has changed the files of the folder that it is given. */
 export async function exploreEdited(
@@ -33,11 +35,4 @@ export async function loadEdited(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-/** Puts `to` in place of `from`, which is in the file exactly once. */
-export function substitute(file: string, from: string, to: string): void {
-  const parts = readFileSync(file, "utf8").split(from);
-  if (parts.length !== 2) throw new Error(`${parts.length - 1} times in ${file}: ${from}`);
-  writeFileSync(file, parts.join(to));
 }

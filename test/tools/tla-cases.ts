@@ -1,5 +1,5 @@
 /** The TLA+ models of the project with what TLC says of them, as the tests and `tlc.ts` read it. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { GraphDigest } from "../../tla-checker/exploration/graph.ts";
@@ -45,6 +45,8 @@ export interface TlaCase extends Expected {
   readonly config: string;
   /** Whether its graph is small enough, and its states stand for themselves. */
   readonly hasGraph: boolean;
+  /** An edit of a copy of `folder`, which is checked in its place. */
+  readonly weakening?: LivenessWeakening;
 }
 
 type CornerEntry = Omit<TlaCase, "folder" | "hasGraph">;
@@ -71,11 +73,84 @@ export function raftCases(): readonly RaftCase[] {
   const folder = FOLDERS.raft;
   const entries = JSON.parse(readFileSync(join(folder, "counts.json"), "utf8"));
   return (entries as readonly RaftEntry[]).map((entry) => {
-    const own = `${basename(entry.config, ".cfg")}.tla`;
-    const module = existsSync(join(folder, own)) ? own : "MCRaft.tla";
+    const module = moduleOf(entry.config, "MCRaft.tla");
     const whole = { verdict: "ok", violated: null, error: null, trace: null, ...entry } as const;
     return { ...whole, folder, module, hasGraph: hasGraph(folder, whole) };
   });
+}
+
+/** The module with the name of the configuration, if there is one. */
+function moduleOf(config: string, otherwise: string): string {
+  const own = `${basename(config, ".cfg")}.tla`;
+  return existsSync(join(FOLDERS.raft, own)) ? own : otherwise;
+}
+
+/** An edit of one place in a module, and what an instance then violates. */
+export interface LivenessWeakening {
+  readonly name: string;
+  readonly module: string;
+  readonly old: string;
+  readonly new: string;
+  readonly config: string;
+  readonly violates: string;
+  readonly nightly?: boolean;
+}
+
+/** An instance of `RaftLiveness.tla`. */
+export interface LivenessCase extends TlaCase {
+  readonly nightly?: boolean;
+}
+
+const LIVENESS = {
+  folder: FOLDERS.raft,
+  module: "MCRaftLiveness.tla",
+  hasGraph: false,
+  error: null,
+  trace: null,
+} as const;
+
+function readEntries<Entry>(file: string): readonly Entry[] {
+  return JSON.parse(readFileSync(join(FOLDERS.raft, file), "utf8"));
+}
+
+/** The entries of `tla/livenessCounts.json`. */
+export function livenessCases(): readonly LivenessCase[] {
+  type Entry = Pick<LivenessCase, "config" | "generated" | "distinct" | "depth" | "nightly">;
+  return readEntries<Entry>("livenessCounts.json").map((entry) => {
+    const module = moduleOf(entry.config, LIVENESS.module);
+    return { ...LIVENESS, module, verdict: "ok", violated: null, ...entry };
+  });
+}
+
+/** The entries of `tla/livenessWeakenings.json`. */
+export function weakenedLivenessCases(): readonly (TlaCase & { weakening: LivenessWeakening })[] {
+  return readEntries<LivenessWeakening>("livenessWeakenings.json").map((weakening) => {
+    const { config, violates: violated } = weakening;
+    const verdict = violated.endsWith("Inv") ? "invariant" : "property";
+    const uncounted = { generated: null, distinct: null, depth: null };
+    return { ...LIVENESS, ...uncounted, config, verdict, violated, weakening };
+  });
+}
+
+/**
+ * Makes the edit in a copy of `tla/`. The instance keeps its bounds and its invariant, so a lasso
+ * cannot be due to the limit on terms. Of its properties it keeps the one to be violated.
+ */
+export function weaken(folder: string, weakening: LivenessWeakening): void {
+  substitute(join(folder, weakening.module), weakening.old, weakening.new);
+  const { config, violates } = weakening;
+  const text = readFileSync(join(folder, config), "utf8");
+  if (!text.includes(violates)) throw new Error(`${config} does not check ${violates}`);
+  const [bounds = ""] = text.split(/^PROPERTIES$/m);
+  const property = bounds.includes(violates) ? "" : `PROPERTY ${violates}\n`;
+  writeFileSync(join(folder, config), bounds + property);
+}
+
+/** Puts `to` in place of `from`, which is in the file exactly once. */
+export function substitute(file: string, from: string, to: string): void {
+  const parts = readFileSync(file, "utf8").split(from);
+  if (parts.length !== 2) throw new Error(`${parts.length - 1} times in ${file}: ${from}`);
+  writeFileSync(file, parts.join(to));
 }
 
 function hasGraph(

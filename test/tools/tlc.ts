@@ -1,20 +1,24 @@
 /**
  * `npm run tlc [-- NAME...] [--write]`: runs TLC on every model of the project whose configuration
  * has one of the names in its own, and compares its verdict, counts and labelled graph with what
- * is committed. With --write, the hashes of the graphs are written anew.
+ * is committed. With --write, the hashes of the graphs are written anew. The weakenings of the
+ * liveness instances run too, and can be selected by their own names.
  */
 import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type GraphDigest, graphOfDot } from "../../tla-checker/exploration/graph.ts";
 import {
   cornerCases,
   graphsFile,
+  livenessCases,
   pathsOf,
   raftCases,
   readGraphs,
   type TlaCase,
+  weaken,
+  weakenedLivenessCases,
 } from "./tla-cases.ts";
 
 const HOW_TO = `TLA2TOOLS should be the path of tla2tools.jar, the TLA+ tools with TLC. It is at
@@ -42,7 +46,7 @@ interface Ran {
 /** One run, in a temporary folder of its own for what TLC writes. */
 async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-tlc-"));
-  const { folder, module, config } = pathsOf(model);
+  const { folder, module, config } = pathsOf(prepared(model, scratch));
   const dump = join(scratch, "graph.dot");
   const options = ["-workers", "1", "-metadir", scratch, "-noGenerateSpecTE", "-config", config];
   if (model.hasGraph) options.push("-dump", "dot,actionlabels", dump);
@@ -57,6 +61,15 @@ async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** A model with a weakening runs in a copy of its folder. */
+function prepared(model: TlaCase, scratch: string): TlaCase {
+  if (model.weakening === undefined) return model;
+  const folder = join(scratch, "weakened");
+  cpSync(model.folder, folder, { recursive: true });
+  weaken(folder, model.weakening);
+  return { ...model, folder };
 }
 
 function finish(words: readonly string[], cwd: string): Promise<{ code: number; output: string }> {
@@ -114,7 +127,8 @@ function rowOf(model: TlaCase, { output, seconds, graph }: Ran, mismatches: stri
   const edges = graph === null ? "-" : `${graph.states}/${graph.edges}`;
   const verdict = mismatches.length === 0 ? "agrees" : `DIFFERS: ${mismatches.join("; ")}`;
   const columns = [model.config.padEnd(42), ...figures, edges.padStart(13)];
-  return [...columns, `${seconds.toFixed(1)} s`.padStart(8), ` ${verdict}`].join(" ");
+  const edit = model.weakening === undefined ? "" : ` (${model.violated}: ${model.weakening.name})`;
+  return [...columns, `${seconds.toFixed(1)} s`.padStart(8), ` ${verdict}${edit}`].join(" ");
 }
 
 function writeGraph({ folder, config }: TlaCase, graph: GraphDigest): void {
@@ -132,10 +146,11 @@ async function main(args: readonly string[]): Promise<void> {
   }
   const isWriting = args.includes("--write");
   const names = args.filter((word) => !word.startsWith("--"));
-  const isNamed = ({ config }: TlaCase): boolean =>
-    names.length === 0 || names.some((name) => config.includes(name));
+  const isNamed = ({ config, weakening }: TlaCase): boolean =>
+    names.length === 0 || names.some((name) => `${config} ${weakening?.name ?? ""}`.includes(name));
   let differing = 0;
-  const models = [...cornerCases(), ...raftCases()].filter(isNamed);
+  const liveness = [...livenessCases(), ...weakenedLivenessCases()];
+  const models = [...cornerCases(), ...raftCases(), ...liveness].filter(isNamed);
   console.log(`${"configuration".padEnd(42)} generated  distinct     depth  states/edges     time`);
   for (const model of models) {
     const ran = await runTlc(jar, model);

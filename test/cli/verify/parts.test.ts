@@ -5,6 +5,7 @@ import { LINKS } from "../../../cli/verify/links.ts";
 import type { Context } from "../../../cli/verify/part.ts";
 import { checkCanaries, checkScope, countTwice } from "../../../cli/verify/scope-checks.ts";
 import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
+import { livenessCases } from "../../tools/tla-cases.ts";
 import { file } from "../run.ts";
 import { planWith } from "./reports.ts";
 
@@ -16,6 +17,10 @@ const tiny = {
   distinct: 2192,
   ...{ stoppedBy: null, violation: null, trace: null },
   ...{ gaps: [], leftOut: [], witnesses: [], properties: [] },
+};
+const distinct = livenessCases().find(({ config }) => config.includes("Joint"))?.distinct;
+const joint = (result: string) => {
+  return { ...tiny, distinct, properties: [{ name: "JointLeftProp", result }] };
 };
 const proof = {
   verdict: "proved",
@@ -35,6 +40,10 @@ it.each<[string, string, ...Answer[]]>([
   ["specification/MCRaftTiny", "failed", [0, { ...tiny, verdict: "simulated" }]],
   ["specification/MCRaftTiny", "failed", [1, tiny]],
   ["specification/MCRaftTiny", "inconclusive", [3, { ...tiny, stoppedBy: "memory" }]],
+  ["liveness/RaftLivenessJoint", "passed", [0, joint("holds")]],
+  ["liveness/RaftLivenessJoint", "failed", [0, joint("holds in part")]],
+  ["liveness/RaftLivenessJoint", "failed", [0, { ...joint("holds"), properties: [] }]],
+  ["liveness/RaftLivenessJoint", "failed", [0, { ...joint("holds"), gaps: ["no fair run"] }]],
   ["proof/RaftCore", "passed", [0, proof]],
   ["proof/RaftCore", "failed", [0, { ...proof, count: 5 }]],
   ["proof/RaftCore", "failed", [0, { ...proof, count: 3, conditions: proof.conditions.slice(1) }]],

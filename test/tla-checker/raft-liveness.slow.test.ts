@@ -1,0 +1,30 @@
+/** Each liveness property of the specification holds in a small instance. */
+import { readdirSync } from "node:fs";
+import { expect, it } from "vitest";
+import { FOLDERS, livenessCases, weakenedLivenessCases } from "../tools/tla-cases.ts";
+import { read, rowOf } from "./link.ts";
+import { testLiveness } from "./raft-liveness.ts";
+
+testLiveness(false);
+
+const [instances, weakened] = [livenessCases(), weakenedLivenessCases()];
+
+it("every instance is counted, has witnesses, and bounds itself by guards alone", () => {
+  const configs = readdirSync(FOLDERS.raft).filter((name) => /^RaftLiveness.*\.cfg$/.test(name));
+  expect(instances.map(({ config }) => config).sort()).toEqual(configs.sort());
+  for (const { config, distinct } of instances) {
+    expect(read(config)).toMatch(/TermsSufficeInv.*_POSSIBLE/s);
+    expect(read(config)).not.toMatch(/CONSTRAINT|SYMMETRY|VIEW/);
+    expect(rowOf(config)).toContain(`| ${distinct?.toLocaleString("en-US")} |`);
+  }
+});
+
+it("each of the five properties is violated by an edit of Raft.tla", () => {
+  const bugs = weakened.filter(({ weakening }) => weakening.module === "Raft.tla");
+  expect(new Set(bugs.map(({ violated }) => violated)).size).toBe(5);
+});
+
+it.each(weakened)("$weakening.name: the edit has one place, and a row", ({ weakening }) => {
+  expect(read(weakening.module).split(weakening.old)).toHaveLength(2);
+  expect(read("README.md")).toContain(`| ${weakening.name} |`);
+});
