@@ -53,8 +53,9 @@ export function sentenceOf({ model, result, isHidden }: TlaRun): string {
   const cutOff = result.liveness?.cutOff ?? 0;
   if (verdict === "exhausted" && cutOff > 0) {
     const all = `everything asked for holds in all ${grouped(distinct)} reachable states`;
+    const rest = "behaviours that take one are not checked";
     const cut = `The constraints cut off steps from ${grouped(cutOff)} of them`;
-    return `Verified within the constraints: ${all}. ${cut}: liveness is not checked beyond`;
+    return `Verified within the constraints: ${all}. ${cut}: ${rest}`;
   }
   if (verdict === "exhausted") {
     return `Verified: everything asked for holds in all ${grouped(distinct)} reachable states`;
@@ -94,12 +95,14 @@ function leftOutText({ name, what }: LeftOut): string {
 interface Requirement {
   readonly name: string;
   readonly kind: keyof typeof PLURALS;
-  /** `holds in part`: its liveness was left out. */
-  readonly result: "holds" | "holds in part" | "violated" | "not checked";
+  /** `holds in part`: its liveness was left out. `vacuous`: no behaviour is fair. */
+  readonly result: "holds" | "holds in part" | "vacuous" | "violated" | "not checked";
 }
 
 /** `holds` means as far as the check went. */
-function requirementsOf({ model, result: { verdict, violation } }: AnyRun): readonly Requirement[] {
+function requirementsOf({ model, result }: AnyRun): readonly Requirement[] {
+  const { verdict, violation } = result;
+  const isVacuous = "liveness" in result && result.liveness?.hasFairBehaviour === false;
   const { initialGoals, stepGoals, leftOut } = model;
   const temporal = temporalNames(model);
   const names = (goals: readonly { readonly name: string }[]) => goals.map(({ name }) => name);
@@ -111,6 +114,7 @@ function requirementsOf({ model, result: { verdict, violation } }: AnyRun): read
     if (violation?.kind === kind && violation.name === name) return "violated";
     const isLast = kind === "postcondition" || (kind === "property" && temporal.includes(name));
     if (isLast && verdict !== "exhausted") return "not checked";
+    if (isLast && isVacuous && kind === "property") return "vacuous";
     if (kind === "assumption" || !names(leftOut).includes(name)) return "holds";
     return checked.has(name) ? "holds in part" : "not checked";
   };

@@ -95,6 +95,21 @@ it("a property whose arguments are used 2^36 times loads", async () => {
   expect(await run(lines, SPEC)).toMatchObject({ verdict: "exhausted", distinct: 2 });
 });
 
+it.each(["LET Gt(v) == v' > v IN Gt(x)", "LET v == x IN v' > v"])(
+  "%s is evaluated anew for each successor",
+  async (up) => {
+    const next = "Next == LET u == Up IN x' \\in {0, 1} /\\ u = TRUE";
+    const lines = ["VARIABLE x", `Up == ${up}`, next, "Init == x = 0"];
+    expect((await run(lines, "INIT Init NEXT Next CHECK_DEADLOCK FALSE")).distinct).toBe(2);
+  },
+);
+
+it("a subscript that is no tuple may lack a variable too", async () => {
+  const spec = "Spec == x = 0 /\\ y = 0 /\\ [][UNCHANGED <<x, y>>]_[a |-> x]";
+  const model = await inlineModel(["VARIABLES x, y", spec], "SPECIFICATION Spec");
+  expect(model.freeVariables).toEqual(["y"]);
+});
+
 const COUNT = ["VARIABLE x", "Init == x = 0", "Next == x' = x + 1", "Spec == Init /\\ [][Next]_x"];
 const RUN = "INIT Init NEXT Next";
 

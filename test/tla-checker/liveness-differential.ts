@@ -19,7 +19,7 @@ async function compare(problem: Problem): Promise<string> {
       fair.find((lasso) => !satisfies(lasso)),
       text,
     ).toBeUndefined();
-    if (liveness === undefined) return "safe";
+    if (liveness === undefined || liveness.hasFairBehaviour === null) return "safe";
     expect(liveness.hasFairBehaviour, text).toBe(fair.length > 0);
     return fair.length > 0 ? "live" : "vacuous";
   }

@@ -40,6 +40,12 @@ describe("a constraint", () => {
     expect({ liveness, gaps }).toEqual({ liveness: { hasFairBehaviour: true, cutOff }, gaps: [] });
   });
 
+  it("is named when it cuts off a violation of P => []Q", async () => {
+    const lines = [...system("x' = x + 1", "TRUE", "x = 0 => [](x < 3)"), small];
+    const { liveness } = await run(lines, "CONSTRAINT Small");
+    expect(liveness).toEqual({ hasFairBehaviour: null, cutOff: 1 });
+  });
+
   it("does not hide a prefix that violates P => []Q", async () => {
     const lines = [...system("x' = x + 1", "WF_x(Next)", "x = 0 => [](x < 2)"), small];
     expect((await run(lines, "CONSTRAINT Small")).xs).toEqual([0, 1, 2]);
@@ -76,6 +82,11 @@ describe("a search that does not end", () => {
     expect({ verdict, liveness }).toEqual({ verdict: "limit", liveness: undefined });
   });
 
+  it("finds a violation of P => []Q early", async () => {
+    const { xs, distinct } = await run(endless("x = 0 => [](x < 2)"));
+    expect({ xs, distinct }).toEqual({ xs: [0, 1, 2], distinct: 1025 });
+  });
+
   it("looks for cycles when it stops at its limit of states", async () => {
     expect((await run(endless("<>(x = 2)"), "", { maxStates: 5 })).xs).toEqual([0, 1]);
   });
@@ -94,6 +105,18 @@ describe("size", () => {
     expect((await run(visits("8..41"))).verdict).toBe("exhausted");
     const { xs } = await run(visits("1..41"));
     expect([new Set(xs).size, xs.includes(7)]).toEqual([41, false]);
+  });
+
+  it.each([
+    ["\\A i \\in 1..20 : x # i => Visits(i)", "exhausted"],
+    ["<>[](x < 50) => \\A i \\in 1..20 : Visits(i)", "exhausted"],
+    ["\\E S \\in {1..15, 5..20} : \\A i \\in S : Visits(i)", "exhausted"],
+    ["\\E S \\in {1..15, 8..20} : \\A i \\in S : Visits(i)", "violated"],
+  ])("nor are those of %s", async (fairness, verdict) => {
+    const next = "IF x = 0 THEN x' \\in 1..20 ELSE x' = 0";
+    const [variable = "", ...rest] = system(next, `WF_x(Next) /\\ (${fairness})`, "[]<>(x = 7)");
+    const visits = "Visits(i) == SF_x(x = 0 /\\ x' = i)";
+    expect((await run([variable, visits, ...rest])).verdict).toBe(verdict);
   });
 });
 
@@ -194,9 +217,24 @@ describe("ENABLED", () => {
     expect((await run(lines)).violation?.loop).toMatchObject({ action: null });
   });
 
-  it("under a prime speaks of the next state", async () => {
-    const lines = system("x < 2 /\\ x' = x + 1", "TRUE", "[][(ENABLED Next)']_x");
-    expect((await run(lines)).xs).toEqual([0, 1, 2]);
+  it("chooses them too if it is written in a module that the instance imports", async () => {
+    const library = ["---- MODULE Library ----", "Weak(A, v) == WF_v(A)", "===="];
+    const lines = refines("a <- 0, b <- 0", "x' = 1 - x").map((line) =>
+      line.replace("Fair == WF_<<a, b>>(Flip)", "L == INSTANCE Library Fair == L!Weak(Flip, a)"),
+    );
+    expect((await run([...library, ...lines])).verdict).toBe("violated");
+  });
+
+  it.each([
+    ["[][(ENABLED Next)']_x", [0, 1, 2]],
+    ["LET E(v) == ENABLED (x' = 0 /\\ v = 2) IN [][E(x)' <=> x' = 2]_x", []],
+    ["[][LET u == x IN u < 2 /\\ ((ENABLED (x' = 0 /\\ u = 2))' <=> x' = 2)]_x", []],
+    ["LET Can(A) == ENABLED A IN [](x = 2 => Can(Next))", [0, 1, 2]],
+    ["[](x = 2 => LET A == Next IN ENABLED A)", [0, 1, 2]],
+    ["LET Can(A) == ENABLED A IN Can(Next) /\\ <>(x = 0)", []],
+  ])("speaks of the right state in %s", async (property, expected) => {
+    const { xs, verdict } = await run(system("x < 2 /\\ x' = x + 1", "TRUE", property));
+    expect([verdict, xs]).toEqual([expected.length === 0 ? "exhausted" : "violated", expected]);
   });
 });
 
@@ -215,6 +253,8 @@ describe("forms of a formula", () => {
   });
 
   it.each([
+    ["~<><<Next>>_x", "<>(x = 1)", "should have the form"],
+    ["\\A i \\in <<{}>>[0] : WF_x(Next)", "<>(x = 1)", "M.tla:5:"],
     ["WF_x(Next)", "<>(\\A i \\in {x} : <>(x = i))", "property P cannot be checked"],
     ["\\A i \\in {x} : WF_x(Next)", "<>(x = 1)", "liveness cannot be checked under Spec"],
   ])("%s with %s is refused", async (fairness, property, message) => {

@@ -93,7 +93,6 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
     case "constant":
       throw new TlaError(`the constant ${name} has no value: the configuration must give one`, at);
     case "placeholder":
-    case "parameter":
       throw new TlaError(`${name} has no value here`, at);
   }
 }

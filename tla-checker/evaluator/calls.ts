@@ -55,7 +55,7 @@ function callablesOf(definition: Definition, c: Context): Callable[] {
     modes = new Map();
     callables.set(c.linker, modes);
   }
-  const mode = `${c.traced} ${c.initial} ${c.isIntermediate}`;
+  const mode = `${c.traced} ${c.initial} ${c.isIntermediate} ${c.isShifted}`;
   let known = modes.get(mode);
   if (known === undefined) {
     known = new Map();

@@ -33,8 +33,10 @@ export interface Context {
    * Errors carry their location. This is slower, so only a failed evaluation is repeated with it.
    */
   readonly traced: boolean;
-  /** Under an ENABLED: the instance in which that is written, whose variables it assigns. */
+  /** Under an ENABLED: the innermost instance around it whose variables it assigns. */
   readonly enabledIn?: Instantiation | null;
+  /** Under a primed ENABLED: the next state has become the current one. */
+  readonly isShifted?: boolean;
   /** Right of `\cdot`: the current state is the intermediate one, so caches do not apply. */
   readonly isIntermediate?: boolean;
   /** Records the false subformula; set only to explain why a pair is not a step. */

@@ -3,8 +3,8 @@
  * Systems §17.8): in an instantiated module, it chooses next values for that module's own
  * variables, whatever a refinement mapping puts in their place. Those get slots after the model's.
  */
-import { resolve, variableOf } from "../scopes/resolve.ts";
-import type { Instantiation, Lazy, Scope } from "../scopes/scope.ts";
+import { resolve } from "../scopes/resolve.ts";
+import type { Instantiation, Lazy, Meaning, Scope } from "../scopes/scope.ts";
 import type { Expression } from "../syntax/tree.ts";
 import { type Context, compile, compileAction, inScope } from "./context.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
@@ -15,8 +15,8 @@ const PLENTY = 2 ** 29;
 export function compileEnabled(action: Expression, outer: Context): Evaluate {
   const { machine, primed } = outer;
   const { instantiation } = outer.scope;
-  const enabledIn = instantiation === null || isRenaming(instantiation) ? null : instantiation;
-  const c = { ...outer, primed: false, enabledIn };
+  const enabledIn = mappingsAround(instantiation)[0] ?? null;
+  const c = { ...outer, primed: false, enabledIn, ...(primed ? { isShifted: true } : {}) };
   const act =
     action.kind === "angle-action"
       ? compileAction(action.action, c, compileMayChange(action.subscript, c))
@@ -36,19 +36,46 @@ export function compileEnabled(action: Expression, outer: Context): Evaluate {
   };
 }
 
-/** Whether each variable stands for another variable of the model. Then they need no slots. */
-function isRenaming(instantiation: Instantiation): boolean {
-  const variables = [...instantiation.values()].map((meaning) => {
-    if (meaning.kind === "lazy") return variableOf(meaning.expression, meaning.scope);
-    return meaning.kind === "variable" ? meaning.index : null;
-  });
-  return !variables.includes(null) && new Set(variables).size === variables.length;
+/** An instance and those around it, from the inside out, without those that only rename. */
+function mappingsAround(instantiation: Instantiation | null): readonly Instantiation[] {
+  if (instantiation === null) return [];
+  const images = [...instantiation.variables.values()].map((meaning) =>
+    meaning.kind === "lazy" ? variableNamedBy(meaning.expression, meaning.scope) : meaning,
+  );
+  const keys = images.map((image) => (image?.kind === "variable" ? image.index : image));
+  const isRenaming = !keys.includes(null) && new Set(keys).size === keys.length;
+  return [...(isRenaming ? [] : [instantiation]), ...mappingsAround(instantiation.around)];
 }
 
-/** The slot of the next state for a variable of the instance that ENABLED is in; else null. */
+/** The variable, of the model or of an instance, that `e` is another name for; or null. */
+function variableNamedBy(e: Expression, scope: Scope): Meaning | null {
+  const meaning = meaningOfName(e, scope);
+  if (meaning?.kind === "variable") return meaning;
+  if (meaning?.kind === "lazy" && meaning.variable !== undefined) return meaning;
+  const named = bodyOf(meaning);
+  return named === null ? null : variableNamedBy(...named);
+}
+
+function meaningOfName(e: Expression, scope: Scope): Meaning | undefined {
+  return e.kind === "apply" && e.arguments.length === 0 ? resolve(e, scope) : undefined;
+}
+
+function bodyOf(meaning: Meaning | undefined): readonly [Expression, Scope] | null {
+  if (meaning?.kind === "lazy") return [meaning.expression, meaning.scope];
+  if (meaning?.kind !== "definition") return null;
+  const { parameters, body, scope, isRecursive } = meaning.definition;
+  return parameters.length > 0 || isRecursive ? null : [body, scope];
+}
+
+/** The slot of the next state for a variable of an instance that ENABLED is in; else null. */
 export function slotOf({ variable }: Lazy, c: Context): number | null {
-  if (variable === undefined || variable.owner !== c.enabledIn) return null;
-  return c.machine.variables.length + variable.index;
+  if (variable === undefined) return null;
+  let first = c.machine.variables.length;
+  for (const instantiation of mappingsAround(c.enabledIn ?? null)) {
+    if (instantiation === variable.owner) return first + variable.index;
+    first += instantiation.variables.size;
+  }
+  return null;
 }
 
 /** The slot of the next state that `e' = ...` assigns, or null if `e` is no variable. */
@@ -59,14 +86,11 @@ export function assignedBy(e: Expression, scope: Scope, c: Context): number | nu
 
 /** What `e` is another name for: the slot of a variable, or an expression. */
 function unnamed(e: Expression, scope: Scope, c: Context): number | readonly [Expression, Scope] {
-  const meaning = e.kind === "apply" && e.arguments.length === 0 ? resolve(e, scope) : undefined;
+  const meaning = meaningOfName(e, scope);
   if (meaning?.kind === "variable") return meaning.index;
-  if (meaning?.kind === "lazy") {
-    return slotOf(meaning, c) ?? unnamed(meaning.expression, meaning.scope, c);
-  }
-  if (meaning?.kind !== "definition") return [e, scope];
-  const { parameters, body, scope: home, isRecursive } = meaning.definition;
-  return parameters.length > 0 || isRecursive ? [e, scope] : unnamed(body, home, c);
+  const slot = meaning?.kind === "lazy" ? slotOf(meaning, c) : null;
+  const named = bodyOf(meaning);
+  return slot ?? (named === null ? [e, scope] : unnamed(...named, c));
 }
 
 /** Whether the subscript can differ in the next state. A variable without a value there can. */

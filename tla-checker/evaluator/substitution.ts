@@ -89,8 +89,8 @@ const computations = new WeakMap<Lazy, Evaluate>();
 /** The value of an argument or a LET where it is used. */
 export function compileLazy(lazy: Lazy, c: Context): Evaluate {
   const { expression, scope, memo } = lazy;
-  const primed = c.primed || lazy.primed;
-  const isSameState = primed === lazy.primed && c.isIntermediate !== true;
+  const primed = c.primed || (lazy.primed && c.isShifted !== true);
+  const isSameState = primed === lazy.primed && c.isIntermediate !== true && c.isShifted !== true;
   // Code that is shared by all calls of an operator has no frame in which the value is cached.
   if (memo === null || !isSameState || !surrounds(memo.routine, c.routine)) {
     return compile(expression, { ...c, scope, primed });

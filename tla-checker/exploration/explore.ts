@@ -3,13 +3,13 @@
  * states and depth are TLC's. Specifying Systems §14.3.
  */
 
-import { getHeapStatistics } from "node:v8";
 import { VisitedSet } from "../../tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { Preempted, preemptible } from "../preemption.ts";
 import { FailedAssertion, run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
+import { isHeapNearlyFull } from "./heap.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import { type LivenessResult, TemporalCheck, type TlaLoop } from "./temporal-check.ts";
 import { allInitial, type TraceStep, Trail } from "./trail.ts";
@@ -65,7 +65,7 @@ export interface TlaResult {
   readonly actions: readonly ActionCount[];
   readonly witnesses: readonly WitnessResult[];
   readonly violation: TlaViolation | null;
-  /** Present if all properties hold, and one of them rests on fairness. */
+  /** Present if there are temporal properties, and all hold. */
   readonly liveness?: LivenessResult;
 }
 
@@ -92,8 +92,6 @@ export interface ExploreOptions {
 
 /** Seconds between two calls of `onProgress`; signal handlers run then too. */
 export const TURN_SECONDS = 0.2;
-/** A search stops when this share of the heap is in use: a full heap would end the process. */
-const MAX_HEAP_SHARE = 0.85;
 
 /** Visits every state of `model`. An evaluation error is reported as a violation. */
 export async function explore(model: TlaModel, options: ExploreOptions = {}): Promise<TlaResult> {
@@ -218,9 +216,9 @@ class Exploration {
       if (this.expandNext()) return this.result("violated", null);
       if (this.seconds() >= this.nextTurn) yield* this.pause();
       stop = this.stopReason();
-      const isLast = this.queue() === 0 || stop === "states";
-      if (temporal !== null && (isLast || temporal.isDue)) {
-        const found = yield* this.pausing(temporal.violation(isLast));
+      const isLast = this.queue() === 0 || stop !== null;
+      if (temporal !== null && stop !== "interrupted" && (isLast || temporal.isDue)) {
+        const found = yield* this.pausing(temporal.violation(isLast), stop !== "seconds");
         if (found !== null) return this.violated({ kind: "property", error: null, ...found });
       }
     }
@@ -232,13 +230,15 @@ class Exploration {
   private *pause(): Generator<void> {
     yield;
     this.report();
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    this.isHeapFull = used > limit * MAX_HEAP_SHARE;
+    this.isHeapFull = this.temporal !== null && isHeapNearlyFull();
     this.nextTurn = this.seconds() + TURN_SECONDS;
   }
 
-  /** Runs work that visits no new state. @throws Preempted when the time is over. */
-  private *pausing<T>(work: Generator<void, T>): Generator<void, T> {
+  /**
+   * Runs work that visits no new state. Without pauses, it has the watchdog's second of grace.
+   * @throws Preempted when the time is over.
+   */
+  private *pausing<T>(work: Generator<void, T>, mayPause = true): Generator<void, T> {
     const { parent } = this.trail;
     Object.assign(this.trail, { parent: -1, checked: null });
     for (let slice = work.next(); ; slice = work.next()) {
@@ -246,7 +246,7 @@ class Exploration {
         this.trail.parent = parent;
         return slice.value;
       }
-      if (this.seconds() < this.nextTurn) continue;
+      if (!mayPause || this.seconds() < this.nextTurn) continue;
       yield* this.pause();
       const stop = this.interruption();
       if (stop !== null) throw new Preempted(stop);

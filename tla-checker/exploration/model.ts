@@ -14,7 +14,6 @@ import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { link } from "../scopes/link.ts";
 import type { Linker } from "../scopes/linker.ts";
-import { variablesOf } from "../scopes/resolve.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
@@ -28,6 +27,7 @@ import {
 } from "./fingerprint.ts";
 import { GoalCompiler, isEvaluationError } from "./goals.ts";
 import { formulaContext, propertiesOf, type TlaProperties } from "./properties.ts";
+import { readsOf } from "./read-set.ts";
 import { type ActionName, splitAction } from "./split.ts";
 import { type Goal, safetyPart } from "./temporal.ts";
 import type { Witness } from "./witnesses.ts";
@@ -230,15 +230,14 @@ class ModelBuilder {
     }
     const part = safetyPart(this.named(specification), formulaContext(this.goals));
     const [step] = part.steps;
-    if (step === undefined || part.steps.length > 1 || part.always.length > 0) {
+    if (step?.expression.kind !== "square-action" || part.steps.length + part.always.length > 1) {
       throw new TlaError(
         `${specification.name} should have the form Init /\\ [][Next]_vars /\\ fairness`,
         specification.at,
       );
     }
     const { expression, scope } = step;
-    if (expression.kind !== "square-action") throw new Error("a step is a square action");
-    const listed = variablesOf(expression.subscript, scope);
+    const listed = readsOf(expression.subscript, this.goals.context(scope))?.variables ?? null;
     const free = this.linker.variables.filter((_, i) => listed !== null && !listed.includes(i));
     return { init: part.initial, next: [{ expression: expression.action, scope }], free };
   }

@@ -1,5 +1,6 @@
 /** The invariants and properties of a configuration, as goals. Unknown forms are refused. */
-import { ACTION, dependence, STATE } from "../scopes/dependence.ts";
+import { withLocation } from "../evaluator/context.ts";
+import { dependence, STATE } from "../scopes/dependence.ts";
 import type { Scope } from "../scopes/scope.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
 import { type Quantifier, TlaError } from "../syntax/tree.ts";
@@ -17,6 +18,7 @@ import {
   type Formula,
   type FormulaContext,
   type Goal,
+  isAction,
   type SafetyPart,
   safetyPart,
   type UncheckedFormula,
@@ -119,7 +121,7 @@ function all(parts: readonly Formula[]): Formula {
 function checkedSafetyPart(name: string, goal: Goal, context: FormulaContext): SafetyPart {
   const part = safetyPart(goal, context);
   refuseUnsupported(`property ${name} cannot be checked`, part.unsupported);
-  const action = part.initial.find((it) => (dependence(it.expression, it.scope) & ACTION) !== 0);
+  const action = part.initial.find((it) => isAction(it, context.linker));
   if (action === undefined) return part;
   const message = `property ${name} speaks of one step: write [][...]_v to check every step`;
   throw new TlaError(message, action.expression.at);
@@ -131,9 +133,14 @@ function refuseUnsupported(subject: string, [first]: readonly UncheckedFormula[]
 
 export function formulaContext(goals: GoalCompiler): FormulaContext {
   const instances: FormulaContext["instances"] = (quantifier, scope) => {
-    const choices =
-      choicesOf(quantifier, goals.context(scope)) ?? choicesWithoutState(quantifier, scope, goals);
-    return choices?.map((c) => c.scope) ?? null;
+    try {
+      const choices =
+        choicesOf(quantifier, goals.context(scope)) ??
+        choicesWithoutState(quantifier, scope, goals);
+      return choices?.map((c) => c.scope) ?? null;
+    } catch (error) {
+      throw withLocation(error, quantifier.at);
+    }
   };
   return { linker: goals.linker, instances };
 }

@@ -6,6 +6,7 @@
 import type { TlaState } from "../evaluator/machine.ts";
 import { run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
+import { FormulaTooLarge } from "../temporal/automaton.ts";
 import { type CompiledFormula, type Ltl, NormalForms, partsOf } from "../temporal/formula.ts";
 import { holdsOn } from "../temporal/lasso-check.ts";
 import { BehaviourSearch, type StepLasso } from "../temporal/search.ts";
@@ -25,10 +26,10 @@ export interface TlaLoop {
   readonly isUpToView: boolean;
 }
 
-/** What a verdict on liveness rests on. */
+/** What a verdict on temporal properties rests on. */
 export interface LivenessResult {
-  /** False: every property holds vacuously. */
-  readonly hasFairBehaviour: boolean;
+  /** False: the properties hold vacuously. Null: none of them rests on fairness. */
+  readonly hasFairBehaviour: boolean | null;
   /** States with a step that a constraint excludes. Behaviours that take it were not checked. */
   readonly cutOff: number;
 }
@@ -49,6 +50,8 @@ interface TemporalGoal {
 /** A cycle is first looked for after so many states, and again whenever they have multiplied. */
 const FIRST_CHECK = 1 << 14;
 const GROWTH = 8;
+/** Under fairness, a finite counterexample needs so many states as evidence of machine closure. */
+const FIRST_PREFIX = 1 << 10;
 const TRUE: CompiledFormula = { kind: "and", parts: [] };
 
 export class TemporalCheck {
@@ -88,20 +91,21 @@ export class TemporalCheck {
 
   /** A violation in the graph so far, or null. `isLast`: the search ends here. */
   *violation(isLast: boolean): Generator<void, TemporalViolation | null> {
-    const isEarly = !isLast && this.graph.expanded < FIRST_CHECK;
-    this.due = this.graph.expanded * GROWTH;
+    const { expanded } = this.graph;
+    this.due = expanded * (expanded < FIRST_CHECK ? 2 : GROWTH);
     for (const goal of this.goals) {
-      if (isEarly && (this.isFair || !goal.isSafety)) continue;
-      const found = yield* withoutLevel(this.violationOf(goal));
+      const first = goal.isSafety ? (this.isFair ? FIRST_PREFIX : 0) : FIRST_CHECK;
+      if (!isLast && expanded < first) continue;
+      const found = yield* sliced(`property ${goal.name}`, this.violationOf(goal));
       if (found !== null) return found;
     }
     return null;
   }
 
-  /** Null if fairness played no part. */
-  *result(): Generator<void, LivenessResult | null> {
-    if (!this.restsOnFairness) return null;
-    const hasFairBehaviour = yield* withoutLevel(this.search.isSatisfiable(this.fairness));
+  *result(): Generator<void, LivenessResult> {
+    const hasFairBehaviour = this.restsOnFairness
+      ? yield* sliced("the specification", this.search.isSatisfiable(this.fairness))
+      : null;
     return { hasFairBehaviour, cutOff: this.graph.cutOff.length };
   }
 
@@ -185,12 +189,17 @@ export class TemporalCheck {
 }
 
 /** A path of the product is not the shortest to its state, so `TLCGet("level")` has no value. */
-function* withoutLevel<T>(work: Generator<void, T>): Generator<void, T> {
-  for (;;) {
-    run.level = Number.NaN;
-    const slice = work.next();
-    if (slice.done === true) return slice.value;
-    yield;
+function* sliced<T>(subject: string, work: Generator<void, T>): Generator<void, T> {
+  try {
+    for (;;) {
+      run.level = Number.NaN;
+      const slice = work.next();
+      if (slice.done === true) return slice.value;
+      yield;
+    }
+  } catch (error) {
+    if (!(error instanceof FormulaTooLarge)) throw error;
+    throw new TlaError(`${subject} is too large to check: ${error.message}`, null);
   }
 }
 

@@ -3,10 +3,11 @@
  * Its safety part is what a finite behaviour can violate: the formula with TRUE for each `<>`.
  */
 
-import { ACTION, dependence, TEMPORAL } from "../scopes/dependence.ts";
+import { ACTION, dependence, TEMPORAL, withPlaceholders } from "../scopes/dependence.ts";
 import { LET, type Linker } from "../scopes/linker.ts";
 import { type Apply, type Argument, argumentMeaning, resolve } from "../scopes/resolve.ts";
 import { type Meaning, Scope } from "../scopes/scope.ts";
+import { partsOf } from "../syntax/parts.ts";
 import type { Expression, ExpressionOf, Parameter, Quantifier, Span } from "../syntax/tree.ts";
 import type { TemporalFormula } from "../temporal/formula.ts";
 
@@ -75,7 +76,8 @@ export function safetyPart(goal: Goal, reader: FormulaContext): SafetyPart {
   const sort = (demand: Formula): void => {
     if (demand.kind === "and") demand.parts.forEach(sort);
     else if (demand.kind === "state") part.initial.push(demand.condition);
-    else if (demand.kind === "steps") part.steps.push(demand.condition);
+    else if (demand.kind === "steps" && allowsStuttering(demand.condition))
+      part.steps.push(demand.condition);
     else if (demand.kind === "always" && demand.demand.kind === "state") {
       part.always.push(demand.demand.condition);
     } else part.monitored.push(demand);
@@ -83,6 +85,32 @@ export function safetyPart(goal: Goal, reader: FormulaContext): SafetyPart {
   sort(splitter.demand(goal, true));
   const { liveness, unsupported } = splitter;
   return { ...part, liveness: [...liveness.values()], unsupported: [...unsupported.values()] };
+}
+
+/** `[A]_v` or `~<<A>>_v`. Any other action must be evaluated on stuttering steps too. */
+function allowsStuttering({ expression, polarity }: Condition): boolean {
+  return expression.kind === (polarity ? "square-action" : "angle-action");
+}
+
+/** Whether a formula reads the next state. `dependence` also counts what only ENABLED gets. */
+export function isAction(goal: Goal, linker: Linker): boolean {
+  const { expression: e, scope } = goal;
+  if ((dependence(e, scope) & ACTION) === 0) return false;
+  const named = e.kind === "let" ? bodyOf(e, scope, linker) : definedBy(goal);
+  if (named !== null) return isAction(named, linker);
+  if (["prime", "unchanged", "square-action", "angle-action"].includes(e.kind)) return true;
+  if (e.kind === "apply" && (e.name === "\\cdot" || resolve(e, scope)?.kind === "definition")) {
+    return true;
+  }
+  return partsOf(e).some(({ expression, bound }) =>
+    isAction({ expression, scope: withPlaceholders(scope, bound) }, linker),
+  );
+}
+
+function bodyOf(e: ExpressionOf<"let">, scope: Scope, linker: Linker): Goal {
+  const inner = new Scope(scope);
+  linker.readUnits(e.definitions, inner, LET, null);
+  return { expression: e.body, scope: inner };
 }
 
 /** A formula with its liveness. */
@@ -162,7 +190,7 @@ class FormulaReader {
     const { expression: e, scope } = goal;
     const level = dependence(e, scope);
     if ((level & TEMPORAL) === 0) {
-      const kind = this.isWhole && (level & ACTION) !== 0 ? "step" : "state";
+      const kind = this.isWhole && isAction(goal, this.reader.linker) ? "step" : "state";
       return { kind, condition: { ...goal, polarity } };
     }
     const inside = (expression: Expression, innerPolarity = polarity): Formula =>
@@ -182,7 +210,7 @@ class FormulaReader {
       case "exists":
         return this.quantified(e, scope, polarity);
       case "let":
-        return this.demand(this.bodyOf(e, scope), polarity);
+        return this.demand(bodyOf(e, scope, this.reader.linker), polarity);
       case "always":
       case "eventually":
         if ((e.kind === "always") === polarity) {
@@ -208,22 +236,16 @@ class FormulaReader {
   private henceforth(goal: Goal, polarity: boolean): Formula {
     const { expression: e, scope } = goal;
     const level = dependence(e, scope);
-    if ((level & TEMPORAL) !== 0 || (level & ACTION) === 0) {
+    if ((level & TEMPORAL) !== 0 || !isAction(goal, this.reader.linker)) {
       return always(this.demand(goal, polarity));
     }
     if (e.kind === "and" && polarity) {
       const parts = e.operands.map((expression) => this.henceforth({ expression, scope }, true));
       return joined("and", parts);
     }
-    const named = e.kind === "let" ? this.bodyOf(e, scope) : definedBy(goal);
+    const named = e.kind === "let" ? bodyOf(e, scope, this.reader.linker) : definedBy(goal);
     if (named !== null) return this.henceforth(named, polarity);
     return { kind: "steps", condition: { ...goal, polarity } };
-  }
-
-  private bodyOf(e: Extract<Expression, { kind: "let" }>, scope: Scope): Goal {
-    const inner = new Scope(scope);
-    this.reader.linker.readUnits(e.definitions, inner, LET, null);
-    return { expression: e.body, scope: inner };
   }
 
   private quantified(e: Quantifier, scope: Scope, polarity: boolean): Formula {

@@ -24,9 +24,6 @@ export function isImpure(name: string): boolean {
   return IMPURE.has(name);
 }
 
-/** It reads a parameter of the definition that is looked at; of interest only under a prime. */
-const PARAMETER = 16;
-
 export function withPlaceholders(scope: Scope, names: readonly string[]): Scope {
   if (names.length === 0) return scope;
   return scope.with(names.map((name) => [name, { kind: "placeholder" }] as const));
@@ -43,8 +40,6 @@ export function dependence(e: Expression, scope: Scope): number {
   }
   // ENABLED refers to one state, whatever its action says of the next.
   if (e.kind === "enabled") bits = (bits & ~ACTION) | STATE;
-  // What is given for a parameter may be a variable.
-  if (e.kind === "prime" && (bits & (STATE | PARAMETER)) !== 0) bits |= ACTION | STATE;
   return bits;
 }
 
@@ -67,7 +62,8 @@ function dependenceOfLet(e: Extract<Expression, { kind: "let" }>, scope: Scope):
 
 function ownDependence(e: Expression, scope: Scope): number {
   switch (e.kind) {
-    // What stands below `[A]_v` is compared in both states, even if A reads only one.
+    // Whatever the operand seems to read: a parameter or a name of a LET may stand for a variable.
+    case "prime":
     case "unchanged":
     case "square-action":
     case "angle-action":
@@ -119,8 +115,6 @@ function dependenceOfName(e: Apply, scope: Scope): number {
       // A variable of an instance may change under ENABLED, even if a constant stands for it.
       return bits | (isPrimed ? ACTION : 0) | (meaning.variable === undefined ? 0 : STATE);
     }
-    case "parameter":
-      return PARAMETER;
     case "alias":
       return dependence(meaning.expression, meaning.scope);
     case "definition":
@@ -140,8 +134,7 @@ export function dependenceOfDefinition(definition: Definition): number {
   const least = definition.isRecursive ? STATE : 0;
   known.set(definition, least);
   const names = definition.parameters.map(({ name }) => name);
-  const scope = definition.scope.with(names.map((name) => [name, { kind: "parameter" }] as const));
-  const bits = least | (dependence(definition.body, scope) & ~PARAMETER);
+  const bits = least | dependence(definition.body, withPlaceholders(definition.scope, names));
   known.set(definition, bits);
   return bits;
 }

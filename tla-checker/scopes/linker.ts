@@ -14,7 +14,14 @@ import {
   type Unit,
 } from "../syntax/tree.ts";
 import type { Overrides } from "./overrides.ts";
-import { type Definition, type InnerModule, type Mark, type Meaning, Scope } from "./scope.ts";
+import {
+  type Definition,
+  type InnerModule,
+  type Instantiation,
+  type Mark,
+  type Meaning,
+  Scope,
+} from "./scope.ts";
 
 export interface Assumption {
   readonly name: string | null;
@@ -71,7 +78,7 @@ export class Linker {
 
   private readModule(module: Module, scope: Scope, given: Given | null): void {
     scope.readLet = (definitions, into) => this.readUnits(definitions, into, LET, null);
-    if (given !== null) scope.instantiation = given.variables;
+    if (given !== null) scope.instantiation = given;
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);
       // What is extended participates in the substitution, so it is read again.
@@ -218,11 +225,13 @@ class Given {
   private readonly substitutions: ReadonlyMap<string, Substitution>;
   private readonly outer: Scope;
   readonly variables = new Map<string, Meaning>();
+  readonly around: Instantiation | null;
 
   constructor(module: string, substitutions: readonly Substitution[], outer: Scope) {
     this.module = module;
     this.substitutions = new Map(substitutions.map((each) => [each.name, each]));
     this.outer = outer;
+    this.around = outer.instantiation;
   }
 
   /** What stands for a variable, marked as one of this instance. */
@@ -232,7 +241,7 @@ class Given {
     const given = this.meaningOf(name, 0, at);
     const same: Expression = { kind: "apply", instance: [], name, arguments: [], at };
     const expression = this.substitutions.get(name)?.value ?? same;
-    const variable = { owner: this.variables, index: this.variables.size };
+    const variable = { owner: this, index: this.variables.size };
     const lazy = { expression, scope: this.outer, primed: false, memo: null, variable };
     const meaning: Meaning = given.kind === "variable" ? given : { kind: "lazy", ...lazy };
     this.variables.set(name, meaning);

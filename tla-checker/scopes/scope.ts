@@ -35,8 +35,13 @@ export interface Lazy {
   readonly variable?: InstanceVariable;
 }
 
-/** What one INSTANCE puts in the place of each variable of its module. */
-export type Instantiation = ReadonlyMap<string, Meaning>;
+/** One INSTANCE of a module. */
+export interface Instantiation {
+  /** What it puts in the place of each variable of the module. */
+  readonly variables: ReadonlyMap<string, Meaning>;
+  /** The instance of the module in which the INSTANCE is written; null in the model's own. */
+  readonly around: Instantiation | null;
+}
 
 /** A variable of an instantiated module. An ENABLED in that module chooses its next value. */
 export interface InstanceVariable {
@@ -80,10 +85,8 @@ export type Meaning =
   | { readonly kind: "definition"; readonly definition: Definition }
   | { readonly kind: "standard"; readonly operator: StandardOperator }
   | InstanceMeaning
-  /** A bound name during static analysis. */
-  | { readonly kind: "placeholder" }
-  /** A parameter during static analysis. */
-  | { readonly kind: "parameter" };
+  /** A bound name or a parameter during static analysis. */
+  | { readonly kind: "placeholder" };
 
 /** A module inside a module, which sees what surrounds it. */
 export interface InnerModule {

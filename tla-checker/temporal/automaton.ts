@@ -1,13 +1,13 @@
 /**
  * A generalised Büchi automaton for a formula, with acceptance on transitions (Couvreur, 1999).
  * It reads steps. Its states are sets of obligations, unfolded by `[]F = F /\ next []F` and
- * `<>F = F \/ next <>F`. A run is accepted if it postpones no `<>F` for ever.
+ * `<>F = F \/ next <>F`. A run is accepted if it postpones no `<>F` for ever. A Streett
+ * pair is not unfolded: once it is an obligation it stays one, and the cycle must satisfy it.
  *
  * Only the states and transitions that a search meets are built, and a condition is evaluated only
  * where the formula asks for it, from left to right.
  */
-import { TlaError } from "../syntax/tree.ts";
-import { type Atom, isPropositional, type Ltl, partsOf } from "./formula.ts";
+import { type Atom, isPropositional, type Ltl, partsOf, type StreettPair } from "./formula.ts";
 
 /** The truth of an atom on a step. */
 export type Valuation = (atom: Atom, step: number) => boolean;
@@ -17,9 +17,11 @@ export interface Transition {
   readonly target: number;
   /** The `<>F` that this step leaves to later ones. */
   readonly postponed: ReadonlySet<Ltl>;
+  /** The same for all transitions of a cycle. */
+  readonly pairs: readonly StreettPair[];
 }
 
-/** One way to meet obligations now: the `[]F` and `<>F` that it leaves to the next step. */
+/** One way to meet obligations now: those that it leaves to the next step. */
 type Choice = ReadonlySet<Ltl>;
 
 /** A decision tree that grows with the steps that are read. */
@@ -35,6 +37,11 @@ export const FULFILLED = 0;
 /** More choices than this, on one step, would take minutes to compare. */
 const MAX_CHOICES = 4096;
 const MET: Choice = new Set();
+
+export class FormulaTooLarge extends Error {
+  override readonly name = "FormulaTooLarge";
+  override readonly message = `one step can begin a counterexample in over ${MAX_CHOICES} ways`;
+}
 
 export function isTrueOn(formula: Ltl, step: number, value: Valuation): boolean {
   if (formula.kind === "atom") return value(formula.atom, step) === formula.polarity;
@@ -80,7 +87,9 @@ export class Automaton {
     const choices = unfoldAll(this.obligations[state] as readonly Ltl[], step, recording);
     at.transitions = choices.map((later) => {
       const postponed = new Set([...later].filter(({ kind }) => kind === "eventually"));
-      const transition = { id: this.transitions.length, target: this.after(later), postponed };
+      const pairs = [...later].filter((it) => it.kind === "pair");
+      const target = this.after(later);
+      const transition = { id: this.transitions.length, target, postponed, pairs };
       this.transitions.push(transition);
       return transition;
     });
@@ -110,6 +119,7 @@ function undecided(): Decision {
 
 function unfold(formula: Ltl, step: number, value: Valuation): readonly Choice[] {
   if (isPropositional(formula)) return isTrueOn(formula, step, value) ? [MET] : [];
+  if (formula.kind === "pair") return [new Set([formula])];
   if (formula.kind === "and") return unfoldAll(formula.parts, step, value);
   if (formula.kind === "or") {
     const choices: Choice[] = [];
@@ -127,14 +137,21 @@ function unfold(formula: Ltl, step: number, value: Valuation): readonly Choice[]
 }
 
 function unfoldAll(parts: readonly Ltl[], step: number, value: Valuation): readonly Choice[] {
-  let choices: readonly Choice[] = [MET];
+  const common = new Set<Ltl>();
+  const open: (readonly Choice[])[] = [];
   for (const part of parts) {
-    const others = unfold(part, step, value);
-    refuseTooMany(choices.length * others.length);
-    choices = weakest(choices.flatMap((one) => others.map((other) => both(one, other))));
-    if (choices.length === 0) break;
+    const choices = unfold(part, step, value);
+    if (choices.length === 0) return [];
+    if (choices.length > 1) open.push(choices);
+    else for (const obligation of choices[0] as Choice) common.add(obligation);
   }
-  return choices;
+  return open.reduce(
+    (choices, others) => {
+      if (choices.length * others.length > MAX_CHOICES) throw new FormulaTooLarge();
+      return weakest(choices.flatMap((one) => others.map((other) => both(one, other))));
+    },
+    [common],
+  );
 }
 
 function both(a: Choice, b: Choice): Choice {
@@ -155,10 +172,4 @@ function isSubset(a: Choice, b: Choice): boolean {
   if (a.size > b.size) return false;
   for (const formula of a) if (!b.has(formula)) return false;
   return true;
-}
-
-function refuseTooMany(choices: number): void {
-  if (choices <= MAX_CHOICES) return;
-  const why = `one step can meet it in more than ${MAX_CHOICES} ways`;
-  throw new TlaError(`a temporal formula is too large: ${why}`, null);
 }

@@ -34,7 +34,15 @@ export type Ltl = { readonly id: number } & (
   | { readonly kind: "atom"; readonly atom: Atom; readonly polarity: boolean }
   | { readonly kind: "always" | "eventually"; readonly operand: Ltl }
   | { readonly kind: "and" | "or"; readonly parts: readonly Ltl[] }
+  | StreettPair
 );
+
+/** `<>[]stable \/ []<>recurring`, both propositional, as WF and SF are. No prefix matters to it. */
+export interface StreettPair {
+  readonly kind: "pair";
+  readonly stable: Ltl;
+  readonly recurring: Ltl;
+}
 
 export class NormalForms {
   private readonly atoms = new Map<StatePredicate | StepPredicate, Atom>();
@@ -71,15 +79,42 @@ export class NormalForms {
 
   /** Flat, and in the order given: an earlier part may guard the evaluation of a later one. */
   joined(kind: "and" | "or", given: readonly Ltl[]): Ltl {
-    const parts = [...new Set(given.flatMap((part) => partsOf(part, kind)))];
+    const flat = [...new Set(given.flatMap((part) => partsOf(part, kind)))];
+    const parts = kind === "or" ? this.withPairsMerged(flat) : flat;
     const decisive = parts.find(isConstant);
     if (decisive !== undefined) return decisive;
     if (parts.length === 1) return parts[0] as Ltl;
     return this.intern(`${kind} ${parts.map(({ id }) => id)}`, (id) => ({ id, kind, parts }));
   }
 
+  /** `[]<>P \/ []<>Q` is `[]<>(P \/ Q)`. Two `<>[]` stay apart. */
+  private withPairsMerged(disjuncts: readonly Ltl[]): readonly Ltl[] {
+    const pairs = disjuncts.filter((it) => it.kind === "pair");
+    if (pairs.length < 2) return disjuncts;
+    const never = this.joined("or", []);
+    const [first = never, ...others] = pairs.map((it) => it.stable).filter((it) => it !== never);
+    const recurring = this.joined(
+      "or",
+      pairs.map((it) => it.recurring),
+    );
+    return [
+      ...disjuncts.filter((it) => it.kind !== "pair"),
+      this.pair(first, recurring),
+      ...others.map((stable) => this.pair(stable, never)),
+    ];
+  }
+
+  private pair(stable: Ltl, recurring: Ltl): Ltl {
+    const key = `pair ${stable.id} ${recurring.id}`;
+    return this.intern(key, (id) => ({ id, kind: "pair", stable, recurring }));
+  }
+
   private temporal(kind: "always" | "eventually", operand: Ltl): Ltl {
     if (operand.kind === kind || isConstant(operand) || isAboutTheLimit(operand)) return operand;
+    if ("operand" in operand && isPropositional(operand.operand)) {
+      const [inner, never] = [operand.operand, this.joined("or", [])];
+      return kind === "always" ? this.pair(never, inner) : this.pair(inner, never);
+    }
     if ("parts" in operand && distributes(kind, operand.kind, operand.parts)) {
       const parts = operand.parts.map((part) => this.temporal(kind, part));
       return this.joined(operand.kind, parts);
@@ -109,7 +144,7 @@ function distributes(
   parts: readonly Ltl[],
 ): boolean {
   if ((kind === "always") === (junction === "and")) return !parts.every(isPropositional);
-  return parts.every((part) => "operand" in part && part.kind !== kind);
+  return parts.every((part) => isAboutTheLimit(part) || ("operand" in part && part.kind !== kind));
 }
 
 /** TRUE is the empty conjunction, and FALSE the empty disjunction. */
@@ -125,5 +160,5 @@ export function isPropositional(formula: Ltl): boolean {
 /** Whether it is made of `[]<>F` and `<>[]F`. No finite prefix matters to it then. */
 function isAboutTheLimit(formula: Ltl): boolean {
   if ("parts" in formula) return formula.parts.every(isAboutTheLimit);
-  return "operand" in formula && "operand" in formula.operand;
+  return formula.kind === "pair" || ("operand" in formula && "operand" in formula.operand);
 }

@@ -5,24 +5,19 @@
  */
 import {
   type EdgeLasso,
+  type FairnessConstraint,
   fairLasso,
   hasFairCycle,
   ShortestPaths,
   type Unfairness,
 } from "../../tables/fair-cycles.ts";
 import { Automaton, isTrueOn } from "./automaton.ts";
-import { isPropositional, type Ltl, type NormalForms, partsOf } from "./formula.ts";
+import { type Ltl, type NormalForms, partsOf, type StreettPair } from "./formula.ts";
 import { Product } from "./product.ts";
 import type { StateGraph } from "./state-graph.ts";
 
 /** A behaviour from the state `root`, as steps that do not stutter. After them, it stutters. */
 export type StepLasso = EdgeLasso;
-
-/** `<>[]stable \/ []<>recurring`, both propositional. */
-interface StreettPair {
-  readonly stable: Ltl;
-  readonly recurring: Ltl;
-}
 
 const ALWAYS = (): boolean => true;
 
@@ -63,7 +58,7 @@ export class BehaviourSearch {
    */
   *isMachineClosed(fairness: Ltl): Generator<void, boolean> {
     const { graph } = this;
-    const { pairs, rest } = this.split(fairness);
+    const { pairs, rest } = split(fairness);
     if (rest.length > 0) return false;
     const cutOff = new Set(graph.cutOff.toArray());
     for (let state = 0; state < graph.expanded; state++) {
@@ -81,20 +76,23 @@ export class BehaviourSearch {
   }
 
   private *problem(formula: Ltl): Generator<void, { product: Product; unfairness: Unfairness }> {
-    const { pairs, rest } = this.split(formula);
+    const { pairs, rest } = split(formula);
     const { value } = this.graph;
     const product = yield* this.productWith(this.forms.joined("and", rest));
-    const constraints = pairs.map(({ stable, recurring }) => ({
+    const constraintOf = ({ stable, recurring }: StreettPair): FairnessConstraint => ({
       isEnabled: (edge: number) => !isTrueOn(stable, product.stepOf(edge), value),
       isTaken: (edge: number) => isTrueOn(recurring, product.stepOf(edge), value),
-    }));
+    });
+    const constraints = pairs.map(constraintOf);
     const unfairness: Unfairness = (edges) => {
-      for (const eventuality of product.transitionOf(edges[0] as number).postponed) {
+      const { postponed, pairs: chosen } = product.transitionOf(edges[0] as number);
+      for (const eventuality of postponed) {
         const isTaken = (edge: number) => !product.transitionOf(edge).postponed.has(eventuality);
         if (!edges.some(isTaken)) return { isEnabled: ALWAYS, isTaken };
       }
-      const unmet = constraints.find((it) => !edges.some(it.isTaken) && edges.some(it.isEnabled));
-      return unmet ?? null;
+      const isUnmet = (it: FairnessConstraint) =>
+        !edges.some(it.isTaken) && edges.some(it.isEnabled);
+      return chosen.map(constraintOf).find(isUnmet) ?? constraints.find(isUnmet) ?? null;
     };
     return { product, unfairness };
   }
@@ -108,30 +106,14 @@ export class BehaviourSearch {
     yield* product.build(false);
     return product;
   }
-
-  private split(formula: Ltl): { readonly pairs: StreettPair[]; readonly rest: Ltl[] } {
-    const pairs: StreettPair[] = [];
-    const rest: Ltl[] = [];
-    for (const conjunct of partsOf(formula, "and")) {
-      const disjuncts = partsOf(conjunct, "or");
-      const stable = disjuncts.flatMap((it) => limitOf(it, "eventually"));
-      const recurring = disjuncts.flatMap((it) => limitOf(it, "always"));
-      if (stable.length > 1 || stable.length + recurring.length < disjuncts.length) {
-        rest.push(conjunct);
-        continue;
-      }
-      const { forms } = this;
-      pairs.push({ stable: forms.joined("or", stable), recurring: forms.joined("or", recurring) });
-    }
-    return { pairs, rest };
-  }
 }
 
-/** The P of `[]<>P` or of `<>[]P`, by the outer operator. None if it has another form. */
-function limitOf(formula: Ltl, outer: "always" | "eventually"): readonly Ltl[] {
-  if (formula.kind !== outer || !("operand" in formula.operand)) return [];
-  const { operand } = formula.operand;
-  return isPropositional(operand) ? [operand] : [];
+function split(formula: Ltl): { readonly pairs: StreettPair[]; readonly rest: Ltl[] } {
+  const conjuncts = partsOf(formula, "and");
+  return {
+    pairs: conjuncts.filter((it) => it.kind === "pair"),
+    rest: conjuncts.filter((it) => it.kind !== "pair"),
+  };
 }
 
 function* upTo(count: number): Iterable<number> {

@@ -183,7 +183,8 @@ describe("quorate tla check, on liveness", () => {
     written(
       name,
       "VARIABLE x\nNext == x' \\in {1, x + 1} \\ {x}\nSmall == x < 3\nLazy == x = 0 /\\ [][Next]_x\n" +
-        "Fair == Lazy /\\ WF_x(Next)\nLeaves == <>(x = 1)\nRests == <>[](x = 1)",
+        "Fair == Lazy /\\ WF_x(Next)\nLeaves == <>(x = 1)\nRests == <>[](x = 1)\n" +
+        "Rising == Fair /\\ <>(x = 5)",
       `${config} CONSTRAINT Small`,
     );
 
@@ -201,6 +202,19 @@ describe("quorate tla check, on liveness", () => {
     const module = wheel("Stutter", "SPECIFICATION Lazy PROPERTY Leaves");
     const { stdout } = await quorate(["tla", "check", module]);
     expect(stdout).toMatch(/\nState 2: Stuttering\n\nThe specification has no fairness/);
+  });
+
+  it("calls a property vacuous if no behaviour is fair", async () => {
+    const { code, stdout } = await quorate([
+      "tla",
+      "check",
+      wheel("Vacuous", "SPECIFICATION Rising PROPERTY Rests"),
+      "--json",
+    ]);
+    expect(JSON.parse(stdout).properties).toEqual([
+      { name: "Rests", kind: "property", result: "vacuous" },
+    ]);
+    expect(code).toBe(1);
   });
 
   it("says what a constraint cut off", async () => {

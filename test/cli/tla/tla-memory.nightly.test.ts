@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import { file, quorateProcess } from "../run.ts";
+
+it("a search for liveness stops before its heap is full, and decides nothing", async () => {
+  const units = [
+    "---- MODULE Heap ----",
+    "EXTENDS Naturals",
+    "VARIABLE f",
+    "Next == f' = [i \\in 1..200 |-> f[i] + 1]",
+    "Spec == f = [i \\in 1..200 |-> i] /\\ [][Next]_f /\\ WF_f(Next)",
+    "P == <>(f[1] = 0)",
+    "====",
+  ];
+  file("Heap.cfg", "SPECIFICATION Spec PROPERTY P");
+  const args = ["tla", "check", file("Heap.tla", units.join("\n"))];
+  const env = { NODE_OPTIONS: "--max-old-space-size=256" };
+  const { code, stdout } = await quorateProcess(args, { env });
+  expect(stdout).toMatch(/^Stopped at the limit of memory: .* Not decided: P\n/);
+  expect(code).toBe(3);
+});
