@@ -3,7 +3,7 @@
    network do, and states that the cluster then makes progress. The assumptions:
 
    1. Faults stop. There are finitely many, and crashes and partitions are repaired.
-   2. Messages arrive, in any order, unless a fault loses them.
+   2. Messages arrive, unless a fault loses them.
    3. Writes complete, and a server finishes a step that it has begun.
    4. Timers fire, but only when no message is in flight and no write is in progress [3.9].
    5. A member that can reach the leader of the highest term does not time out.
@@ -392,11 +392,8 @@ JointLeftProp == (InJoint # {}) ~> (InJoint = {})
 (* The guard on terms never disables an action, so it excuses and causes nothing. *)
 TermsSufficeInv == \A s \in Server : currentTerm[s] < TermLimit
 
-IsRaftStep ==
-    \/ UNCHANGED clusterVars /\ (network' \cup messages') \subseteq (network \cup messages)
-    \/ network' \subseteq network /\ Next
-
-(* A step is one of Raft.tla, or only moves or drops messages that were sent. ENABLED TRUE keeps
-   our checker from analysing which variables Next reads, which takes it minutes. *)
-StepsAreRaftProp == [][(ENABLED TRUE) /\ IsRaftStep]_liveVars
+(* A step is one of Raft.tla, or only moves or drops messages that were sent. *)
+StepsAreRaftProp ==
+    [][\/ UNCHANGED clusterVars /\ (network' \cup messages') \subseteq (network \cup messages)
+       \/ network' \subseteq network /\ Next]_liveVars
 ===============================================================================

@@ -11,6 +11,5 @@ HistorySpec ==
     /\ Settled /\ InitSchedule /\ sent = {}
     /\ [][LiveNext /\ sent' = sent \cup messages']_<<liveVars, sent>>
 
-(* ENABLED TRUE: as in StepsAreRaftProp. *)
-RefinesRaftProp == [][(ENABLED TRUE) /\ Original!Next]_<<clusterVars, sent>>
+RefinesRaftProp == [][Original!Next]_<<clusterVars, sent>>
 ===============================================================================
