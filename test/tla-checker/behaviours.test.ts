@@ -104,6 +104,25 @@ it.each(["LET Gt(v) == v' > v IN Gt(x)", "LET v == x IN v' > v"])(
   },
 );
 
+it.each([
+  ["Low", "s"],
+  ["Pairs \\ High", "s"],
+  ["Pairs \\cap Low", "s"],
+  ["[set |-> {} \\cup Low]", "s.set"],
+  ["[i \\in {1} |-> UNION {Low}]", "s[1]"],
+])("a variable that holds %s keeps its elements in later states", async (value, set) => {
+  const lines = [
+    "VARIABLES x, s",
+    "Pairs == {0, 1} \\X {0, 1}",
+    "Low == {p \\in Pairs : p[1] = x}  High == {p \\in Pairs : p[1] # x}",
+    `Init == x = 0 /\\ s = ${value}`,
+    "Next == x' = 1 /\\ UNCHANGED s",
+    `I == <<0, 0>> \\in ${set} /\\ <<x, 2>> \\notin ${set} /\\ <<1, x>> \\notin ${set}`,
+  ];
+  const result = await run(lines, "INIT Init NEXT Next INVARIANT I");
+  expect(result).toMatchObject({ verdict: "exhausted", distinct: 2 });
+});
+
 it("a subscript that is no tuple may lack a variable too", async () => {
   const spec = "Spec == x = 0 /\\ y = 0 /\\ [][UNCHANGED <<x, y>>]_[a |-> x]";
   const model = await inlineModel(["VARIABLES x, y", spec], "SPECIFICATION Spec");

@@ -10,6 +10,13 @@ import { EvaluationError, type SetValue, type Value } from "./value.ts";
 abstract class DerivedSet extends EnumerableSet {
   /** The expression, for what cannot be enumerated. */
   protected abstract describe(): string;
+  /** Membership, by asking the operands. */
+  protected abstract derives(value: Value): boolean;
+
+  /** A set in a state is enumerated. Its operands may read variables that have changed since. */
+  override has(value: Value): boolean {
+    return this.items === null ? this.derives(value) : memberOf(this.items)(value);
+  }
 
   override show(): string {
     try {
@@ -35,7 +42,7 @@ abstract class Combined extends DerivedSet {
 
 /** `S \cup T`: S is asked first. */
 export class Cup extends Combined {
-  override has(value: Value): boolean {
+  protected override derives(value: Value): boolean {
     return this.left.has(value) || this.right.has(value);
   }
 
@@ -56,7 +63,7 @@ export class Cup extends Combined {
 }
 
 export class Cap extends Combined {
-  override has(value: Value): boolean {
+  protected override derives(value: Value): boolean {
     return this.left.has(value) && this.right.has(value);
   }
 
@@ -78,7 +85,7 @@ export class Cap extends Combined {
 }
 
 export class Difference extends Combined {
-  override has(value: Value): boolean {
+  protected override derives(value: Value): boolean {
     return this.left.has(value) && !this.right.has(value);
   }
 
@@ -101,7 +108,8 @@ export class Difference extends Combined {
 /** `{x \in S : P(x)}`: membership asks S and P. */
 export class Filtered extends DerivedSet {
   private readonly base: SetValue;
-  private readonly predicate: (value: Value) => boolean;
+  /** Dropped once the elements are known: it holds a whole frame. */
+  private predicate: (value: Value) => boolean;
 
   constructor(base: SetValue, predicate: (value: Value) => boolean) {
     super();
@@ -109,7 +117,7 @@ export class Filtered extends DerivedSet {
     this.predicate = predicate;
   }
 
-  override has(value: Value): boolean {
+  protected override derives(value: Value): boolean {
     return this.base.has(value) && this.predicate(value);
   }
 
@@ -122,7 +130,7 @@ export class Filtered extends DerivedSet {
       kept.push(value);
       return visit(value);
     });
-    if (!isStopped) this.items = kept;
+    if (!isStopped) this.items = this.settled(kept);
     return isStopped;
   }
 
@@ -135,7 +143,12 @@ export class Filtered extends DerivedSet {
   }
 
   protected override enumerate(): readonly Value[] {
-    return this.base.elements().filter(this.predicate);
+    return this.settled(this.base.elements().filter(this.predicate));
+  }
+
+  private settled(elements: readonly Value[]): readonly Value[] {
+    this.predicate = memberOf(elements);
+    return elements;
   }
 
   protected override describe(): string {
@@ -152,7 +165,7 @@ export class Union extends DerivedSet {
     this.parts = parts;
   }
 
-  override has(value: Value): boolean {
+  protected override derives(value: Value): boolean {
     return this.parts.forEachUntil((part) => asSet(part, "UNION").has(value));
   }
 
@@ -168,6 +181,10 @@ export class Union extends DerivedSet {
   protected override describe(): string {
     return `UNION(${this.parts.show()})`;
   }
+}
+
+function memberOf(elements: readonly Value[]): (value: Value) => boolean {
+  return (value) => new FiniteSet(elements).has(value);
 }
 
 function demandEnumerable(set: SetValue, whole: SetValue): void {
