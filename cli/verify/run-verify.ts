@@ -85,10 +85,9 @@ async function runOf(
       : Number.POSITIVE_INFINITY;
   const started = new Date();
   const { signal, exitCode, dispose } = onInterruption();
-  // A closed pipe ends this process at once. That must be no success, and leave no part running.
+  // A closed pipe ends this process at once. That must leave no part running.
   const exited = new AbortController();
   process.once("exit", () => exited.abort());
-  process.exitCode = EXIT.limit;
   if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
   const finished = await runParts(parts, {
     jobs: jobs ?? Math.max(1, fit),

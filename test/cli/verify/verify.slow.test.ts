@@ -87,5 +87,5 @@ it("does not exit with 0 if its reader closes the pipe", async () => {
   const args = [join(ROOT, "cli/main.ts"), "verify", ...only("scope/default"), "--shard", "1/1"];
   const child = spawn(process.execPath, [...args, "--out", file("pipe")]);
   child.stderr.destroy();
-  expect(await once(child, "exit")).toEqual([3, null]);
+  expect(await once(child, "exit")).toEqual([141, null]);
 });
