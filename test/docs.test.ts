@@ -1,72 +1,10 @@
-/** The pages keep what they promise: programs run, links lead somewhere, commands exist. */
-import { execFile } from "node:child_process";
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+/** The pages keep what they promise: links lead somewhere, and commands exist. */
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { ROOT, read, texts } from "./tools/all-pages.ts";
 import { allHelp, referenceOf } from "./tools/help.ts";
 import { commandsOf, deadLinks, programOf } from "./tools/pages.ts";
-
-const ROOT = join(import.meta.dirname, "..");
-const run = promisify(execFile);
-
-/** A file's text, a folder's name, or null. */
-function read(path: string): string | null {
-  const file = join(ROOT, path);
-  if (!existsSync(file)) return null;
-  return statSync(file).isDirectory() ? path : readFileSync(file, "utf8");
-}
-
-const pages = ["*.md", "docs/*.md", "*/README.md", "model-checker/*/*/README.md"]
-  .flatMap((pattern) => globSync(pattern, { cwd: ROOT, exclude: ["node_modules"] }))
-  .map((path) => path.replaceAll("\\", "/"));
-const texts = [...new Set(pages)].map((path) => ({ path, text: read(path) ?? "" }));
-const programs = texts.flatMap(({ path, text }) => {
-  const program = programOf(text);
-  return program === null ? [] : [{ path, ...program }];
-});
-
-// Inside the package, so that `quorate/kernel` is what it is for users, from these sources.
-mkdirSync(join(ROOT, ".tmp"), { recursive: true });
-const folder = mkdtempSync(join(ROOT, ".tmp/pages-"));
-afterAll(() => rmSync(folder, { recursive: true }));
-const fileOf = (path: string): string => join(folder, `${path.replaceAll("/", "-")}.ts`);
-for (const { path, source } of programs) writeFileSync(fileOf(path), source);
-
-describe.concurrent("the programs of the pages", () => {
-  it("have no type errors", async () => {
-    const config = {
-      extends: "../../tsconfig.json",
-      compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
-      include: ["*.ts"],
-      exclude: [],
-    };
-    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
-    const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
-    const { stdout } = await run(process.execPath, [compiler, "-p", folder]).catch((it) => it);
-    expect(stdout).toBe("");
-  });
-
-  it.for(programs.filter(({ output }) => output !== null))(
-    "$path prints what it shows",
-    async ({ path, output }) => {
-      const words = ["--conditions=quorate-source", fileOf(path)];
-      const { stdout, stderr } = await run(process.execPath, words, { cwd: folder }).catch(
-        (it) => it,
-      );
-      expect(stdout + stderr).toBe(output);
-    },
-  );
-});
 
 describe("what a page says that its program prints", () => {
   const code = "```ts\nconsole.log(1); // 1\n```\n";

@@ -1,0 +1,47 @@
+/** The programs of the pages compile, and print what the pages show. */
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, describe, expect, it } from "vitest";
+import { ROOT, texts } from "./tools/all-pages.ts";
+import { programOf } from "./tools/pages.ts";
+
+const run = promisify(execFile);
+const programs = texts.flatMap(({ path, text }) => {
+  const program = programOf(text);
+  return program === null ? [] : [{ path, ...program }];
+});
+
+// Inside the package, so that `quorate/kernel` is what it is for users, from these sources.
+mkdirSync(join(ROOT, ".tmp"), { recursive: true });
+const folder = mkdtempSync(join(ROOT, ".tmp/pages-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const fileOf = (path: string): string => join(folder, `${path.replaceAll("/", "-")}.ts`);
+for (const { path, source } of programs) writeFileSync(fileOf(path), source);
+
+describe.concurrent("the programs of the pages", () => {
+  it("have no type errors", async () => {
+    const config = {
+      extends: "../../tsconfig.json",
+      compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
+      include: ["*.ts"],
+      exclude: [],
+    };
+    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
+    const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
+    const { stdout } = await run(process.execPath, [compiler, "-p", folder]).catch((it) => it);
+    expect(stdout).toBe("");
+  });
+
+  it.for(programs.filter(({ output }) => output !== null))(
+    "$path prints what it shows",
+    async ({ path, output }) => {
+      const words = ["--conditions=quorate-source", fileOf(path)];
+      const { stdout, stderr } = await run(process.execPath, words, { cwd: folder }).catch(
+        (it) => it,
+      );
+      expect(stdout + stderr).toBe(output);
+    },
+  );
+});
