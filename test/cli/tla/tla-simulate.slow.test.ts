@@ -59,7 +59,7 @@ describe("quorate tla check --simulate", () => {
     ["INVARIANT NoSix", "--simulate --walks 1.5", "--walks must be a whole number"],
     ["INVARIANT NoSix", "--simulate --max-states 5", "use --walks"],
     ["POSTCONDITION High", "--simulate", "cannot check POSTCONDITION High"],
-    ["PROPERTY Some", "--simulate", "liveness is not checked"],
+    ["PROPERTY Some", "--simulate", "cannot check the liveness of property Some"],
   ])("refuses %s with %s", async (asked, flags, message) => {
     const { code, stderr } = await quorate(check(asked, ...flags.split(" ")));
     expect(stderr).toContain(message);
