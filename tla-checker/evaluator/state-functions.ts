@@ -6,7 +6,7 @@
 import { Routine } from "../scopes/frames.ts";
 import { inputsOf } from "../scopes/inputs.ts";
 import type { Definition } from "../scopes/scope.ts";
-import { equal, hashHigh, hashLow, type Value } from "../values/index.ts";
+import { hashLow, isSameValue, type Value } from "../values/index.ts";
 import { type Context, compile } from "./context.ts";
 import type { Evaluate, Machine } from "./machine.ts";
 
@@ -53,7 +53,10 @@ function memoised(definition: Definition, variables: readonly number[], c: Conte
     const at = ((hash >>> 16) & (SIZE - 1)) * width;
     let result = entries[at];
     for (let i = 0; i < variables.length && result !== undefined; i++) {
-      const isHit = isSame(entries[at + 1 + i] as Value, state[variables[i] as number] as Value);
+      const isHit = isSameValue(
+        entries[at + 1 + i] as Value,
+        state[variables[i] as number] as Value,
+      );
       if (!isHit) result = undefined;
     }
     if (result !== undefined) return result;
@@ -62,9 +65,4 @@ function memoised(definition: Definition, variables: readonly number[], c: Conte
     for (let i = 0; i < variables.length; i++) entries[at + 1 + i] = state[variables[i] as number];
     return result;
   };
-}
-
-/** Hashes come first: `equal` refuses values of different kinds. */
-function isSame(a: Value, b: Value): boolean {
-  return a === b || (hashLow(a) === hashLow(b) && hashHigh(a) === hashHigh(b) && equal(a, b));
 }

@@ -7,7 +7,6 @@ import type { TlaState } from "../evaluator/machine.ts";
 import type { ConfigName } from "../syntax/config.ts";
 import { TlaError } from "../syntax/tree.ts";
 import {
-  equal,
   FunctionValue,
   hashHigh,
   hashLow,
@@ -71,11 +70,6 @@ export function orbitFingerprinting(
     }
     return { low, high };
   };
-}
-
-/** Equality of values of states. Hashes come first: `equal` refuses values of different kinds. */
-export function isSameValue(a: Value, b: Value): boolean {
-  return a === b || (hashLow(a) === hashLow(b) && hashHigh(a) === hashHigh(b) && equal(a, b));
 }
 
 /** The permutations in the value of a SYMMETRY. */

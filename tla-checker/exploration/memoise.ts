@@ -3,8 +3,7 @@
  * state in an auxiliary variable checks the same abstract step in many concrete steps.
  */
 import type { TlaState } from "../evaluator/machine.ts";
-import { hashHigh, hashLow, type Value } from "../values/index.ts";
-import { isSameValue } from "./fingerprint.ts";
+import { hashHigh, hashLow, isSameValue, type Value } from "../values/index.ts";
 
 /** A full cache starts again, so that memory stays bounded. */
 const CAPACITY = 1 << 14;

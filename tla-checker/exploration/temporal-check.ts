@@ -11,8 +11,7 @@ import { type CompiledFormula, type Ltl, NormalForms, partsOf } from "../tempora
 import { holdsOn } from "../temporal/lasso-check.ts";
 import { BehaviourSearch, type StepLasso } from "../temporal/search.ts";
 import { StateGraph } from "../temporal/state-graph.ts";
-import type { Value } from "../values/index.ts";
-import { isSameValue } from "./fingerprint.ts";
+import { isSameValue, type Value } from "../values/index.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import type { TraceStep } from "./trail.ts";
 

@@ -2,8 +2,8 @@
 import type { TlaState } from "../evaluator/machine.ts";
 import { run } from "../standard/index.ts";
 import type { Value } from "../values/index.ts";
+import { isSameValue } from "../values/index.ts";
 import type { TlaViolation } from "./explore.ts";
-import { isSameValue } from "./fingerprint.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import { SwarmOrder } from "./swarm.ts";
 import type { TraceStep } from "./trail.ts";

@@ -46,6 +46,7 @@ export {
   hashHigh,
   hashLow,
   internToken,
+  isSameValue,
   ModelValue,
   modelValue,
   type Permutation,

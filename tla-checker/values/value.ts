@@ -371,3 +371,8 @@ export function show(value: Value): string {
 export function permute(value: Value, permutation: Permutation): Value {
   return typeof value === "object" ? value.permute(permutation) : value;
 }
+
+/** Equality of values of states. Hashes come first: `equal` refuses values of different kinds. */
+export function isSameValue(a: Value, b: Value): boolean {
+  return a === b || (hashLow(a) === hashLow(b) && hashHigh(a) === hashHigh(b) && equal(a, b));
+}
