@@ -18,7 +18,7 @@ import {
   selectedKernel,
   selectedProperties,
 } from "../model/property-selection.ts";
-import { withoutUnread } from "../model/step-process.ts";
+import { settingsOf, withoutUnread } from "../model/step-process.ts";
 import { initialWorld, perform, type World } from "../model/world.ts";
 import { formatAction, parseAction } from "./schedule.ts";
 import { highest } from "./server-status.ts";
@@ -178,8 +178,9 @@ export function unlimited(bounds: Bounds, actions: number): Bounds {
 /** `world` normalised for `bounds`, which decide which states are equal. */
 function normalised(world: World, bounds: Bounds): World {
   const processes = world.processes.map((process, position): Process => {
-    const config = world.configs[position];
-    if (process.kind === "down" || config === undefined) return process;
+    const usual = world.configs[position];
+    if (process.kind === "down" || usual === undefined) return process;
+    const config = settingsOf(usual, process);
     return { ...process, state: withoutUnread(config, bounds, process.state) };
   });
   return { ...world, bounds, processes };

@@ -21,7 +21,7 @@ import {
   startAfter,
 } from "../../../../model-checker/raft/trace/prefix.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
-import { formatAction } from "../../../../model-checker/raft/trace/schedule.ts";
+import { formatAction, parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { digestOfWorld, formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { explore } from "../../../../model-checker/search/reference-search.ts";
 import { randomNumbers } from "../../../../tables/random-numbers.ts";
@@ -165,6 +165,22 @@ describe("a saved trace leads where it led", () => {
     const { text, last } = saved(bounds);
     const { world } = started(text.split("\n"), bounds);
     expect(digestOfWorld(world)).toBe(last);
+  });
+
+  test("with a leader that has restarted with other settings", () => {
+    const bounds: Bounds = { ...least, crashes: 1, checkQuorum: true, settings: "mixed" };
+    const schedule = ["crash n1", "restart-other n1", ...ELECTION, "deliver n1 n2 append-entries"];
+    schedule.push("deliver n2 n1 append-entries-accepted");
+    let world = initialWorld(bounds);
+    const digests = schedule.map((text) => {
+      const action = parseAction(world, text);
+      const outcome = "fault" in action ? { refused: action.fault } : perform(world, action);
+      if ("refused" in outcome) throw new Error(outcome.refused);
+      world = outcome.world;
+      return digestOfWorld(world);
+    });
+    const text = formatTrace(traceOf({ property: null, bounds, schedule }, digests));
+    expect(digestOfWorld(started(text.split("\n"), bounds).world)).toBe(digests.at(-1));
   });
 
   test("also into an exploration that reads more of it", () => {
