@@ -46,6 +46,12 @@ export interface Chart {
   readonly logs: readonly ServerLog[];
 }
 
+const SIGNS: Partial<Record<Action["kind"], Row["sign"]>> = {
+  crash: "crash",
+  restart: "restart",
+  "restart-other": "restart",
+};
+
 /** After so many steps a message is late, whatever became of its sender. */
 const MANY_STEPS = 8;
 
@@ -69,7 +75,7 @@ export function chartOf(steps: readonly PlayedStep[], marked: readonly number[] 
       number,
       statuses: outcome.world.processes.map(statusOf),
       at: outcome.server === null ? null : positionOf(before, outcome.server),
-      sign: action.kind === "crash" || action.kind === "restart" ? action.kind : "event",
+      sign: SIGNS[action.kind] ?? "event",
       flight: flightOf(before, action, number, sent, isIgnored),
       title: actionTitle(action),
       phrases,

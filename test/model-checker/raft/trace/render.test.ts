@@ -193,6 +193,11 @@ describe("the chart as text", () => {
     expect([...chart, ...chartLegend(plain)].join("")).toMatch(/^[ -~]*$/);
   });
 
+  it("marks a restart with other settings as a restart", () => {
+    const steps = stepsOf(["crash n1", "restart-other n1"], { settings: "mixed" });
+    expect(chartOf(steps).rows.map(({ sign }) => sign)).toEqual(["crash", "restart"]);
+  });
+
   it("shows which message is ignored, and which one is late", () => {
     const schedule = [
       "timeout n1",
