@@ -1,9 +1,16 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
 const SLOW = "test/**/*.slow.test.ts";
 const NIGHTLY = "test/**/*.nightly.test.ts";
 /** Strings of TLA+ are ordered by when they were first seen, as in TLC: each file needs its own process. */
 const TLA = "test/tla-checker/**/*.test.ts";
+
+// Workers, and the programs that tests start, keep what they compiled: that is most of a start.
+// Coverage of cached code is less exact.
+if (process.env["NODE_V8_COVERAGE"] === undefined) {
+  process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.cache/node");
+}
 
 /** Ends what hangs. Far beyond what a test takes: none may fail because a machine is busy. */
 function givingUpAfter(minutes: number): { testTimeout: number; hookTimeout: number } {
