@@ -50,6 +50,8 @@ async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
   const dump = join(scratch, "graph.dot");
   const options = ["-workers", "1", "-metadir", scratch, "-noGenerateSpecTE", "-config", config];
   if (model.hasGraph) options.push("-dump", "dot,actionlabels", dump);
+  // Where there is no cycle to find, a search for one in each partial graph is lost time.
+  if (model.verdict === "ok") options.push("-lncheck", "final");
   const java = ["-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", ...options, module];
   const started = performance.now();
   try {
