@@ -71,12 +71,17 @@ function temporalNames({ lastingGoals, livenessGoals = [] }: TlaModel): readonly
   return [...new Set([...lastingGoals, ...livenessGoals].map(({ name }) => name))];
 }
 
-export function violationSentence({ kind, name, trace, loop }: TlaViolation): string {
+export function violationSentence(violation: TlaViolation): string {
+  const { kind, name, trace, loop } = violation;
   if (kind === "assumption" || kind === "postcondition") return `Violated: ${kind} ${name}`;
   if (kind === "witness") return `Not reached: witness ${name}`;
   const way = counted(trace.length, "state");
   if (kind === "error") return `Error: an expression has no value, after ${way}`;
   if (loop !== undefined) return `Violated: property ${name}, by ${way} ${endingOf(loop, trace)}`;
+  if (violation.assumesMachineClosure) {
+    const seen = "It is in the states visited, but they show no fair continuation";
+    return `Violated if the fairness is machine closed: property ${name}, by ${way}. ${seen}`;
+  }
   const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
   return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
 }
@@ -166,8 +171,8 @@ export function findingsOf(run: AnyRun): object {
   };
 }
 
-function violationData({ kind, name, error }: TlaViolation): object {
-  if (error === null) return { kind, name };
+function violationData({ kind, name, error, assumesMachineClosure }: TlaViolation): object {
+  if (error === null) return { kind, name, assumesMachineClosure };
   return { kind, name, message: error.reason, at: error.at === null ? null : place(error.at) };
 }
 

@@ -67,6 +67,12 @@ describe("fairness that is not machine closed", () => {
     const lines = system("x < 3 /\\ x' = x + 1", "[]<>(x = 0)", "x = 0 => [](x < 2)");
     expect((await run(lines)).verdict).toBe("exhausted");
   });
+
+  it("excludes it also where only a state far from it shows that", async () => {
+    const next = "(x = 0 /\\ x' = 5000) \\/ (x \\in 0..2999 /\\ x' = x + 1)";
+    const lines = system(next, "WF_x(Next) /\\ WF_x(x = 3000 /\\ x' = 0)", "x = 0 => [](x # 2)");
+    expect(await run(lines)).toMatchObject({ verdict: "exhausted", gaps: [] });
+  });
 });
 
 describe("a search that does not end", () => {
@@ -83,8 +89,18 @@ describe("a search that does not end", () => {
   });
 
   it("finds a violation of P => []Q early", async () => {
-    const { xs, distinct } = await run(endless("x = 0 => [](x < 2)"));
+    const { xs, distinct, violation } = await run(endless("x = 0 => [](x < 2)"));
     expect({ xs, distinct }).toEqual({ xs: [0, 1, 2], distinct: 1025 });
+    expect(violation?.assumesMachineClosure).toBeUndefined();
+  });
+
+  it("says that a violation of P => []Q assumes machine closure, if it sees no fair cycle", async () => {
+    const rising = system("x' = x + 1", "WF_x(Next)", "x = 0 => [](x < 2)");
+    const finite = { trace: { length: 3 }, assumesMachineClosure: true };
+    expect(await run(rising)).toMatchObject({ violation: finite, distinct: 16_385 });
+    expect((await run(rising, "", { maxStates: 9 })).violation).toMatchObject(finite);
+    const constrained = await run([...rising, "Small == x < 5"], "CONSTRAINT Small");
+    expect(constrained.violation).toMatchObject(finite);
   });
 
   it("looks for cycles when it stops at its limit of states", async () => {

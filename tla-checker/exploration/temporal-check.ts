@@ -13,7 +13,7 @@ import { BehaviourSearch, type StepLasso } from "../temporal/search.ts";
 import { StateGraph } from "../temporal/state-graph.ts";
 import { isSameValue, type Value } from "../values/index.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
-import type { TraceStep } from "./trail.ts";
+import { stepsFrom, type TraceStep } from "./trail.ts";
 
 /** How an infinite counterexample goes on after the last state of its trace. */
 export interface TlaLoop {
@@ -38,6 +38,7 @@ export interface TemporalViolation {
   readonly trace: readonly TraceStep[];
   /** Absent if the trace violates the property, whatever follows. */
   readonly loop?: TlaLoop;
+  readonly assumesMachineClosure?: true;
 }
 
 interface TemporalGoal {
@@ -49,7 +50,7 @@ interface TemporalGoal {
 /** A cycle is first looked for after so many states, and again whenever they have multiplied. */
 const FIRST_CHECK = 1 << 14;
 const GROWTH = 8;
-/** Under fairness, a finite counterexample needs so many states as evidence of machine closure. */
+/** Under fairness, a violation of a safety property is first looked for after so many states. */
 const FIRST_PREFIX = 1 << 10;
 const TRUE: CompiledFormula = { kind: "and", parts: [] };
 
@@ -95,7 +96,7 @@ export class TemporalCheck {
     for (const goal of this.goals) {
       const first = goal.isSafety ? (this.isFair ? FIRST_PREFIX : 0) : FIRST_CHECK;
       if (!isLast && expanded < first) continue;
-      const found = yield* sliced(`property ${goal.name}`, this.violationOf(goal));
+      const found = yield* sliced(`property ${goal.name}`, this.violationOf(goal, isLast));
       if (found !== null) return found;
     }
     return null;
@@ -120,19 +121,31 @@ export class TemporalCheck {
     };
   }
 
-  private *violationOf(goal: TemporalGoal): Generator<void, TemporalViolation | null> {
-    const { search, forms, fairness } = this;
-    const negation = forms.of(goal.demand, false);
-    if (goal.isSafety) {
-      const prefix = yield* search.prefix(negation);
-      if (prefix === null) return null;
-      // Fairness that is not machine closed may exclude every behaviour with this prefix.
-      if (yield* search.isMachineClosed(fairness)) return this.confirmed(goal, prefix, false);
+  private *violationOf(
+    goal: TemporalGoal,
+    isLast: boolean,
+  ): Generator<void, TemporalViolation | null> {
+    const { graph, search } = this;
+    const negation = this.forms.of(goal.demand, false);
+    const prefix = goal.isSafety ? yield* search.prefix(negation) : null;
+    if (goal.isSafety && prefix === null) return null;
+    // Fairness that is not machine closed may exclude every behaviour with this prefix.
+    if (prefix === null || !(yield* search.isMachineClosed(this.fairness))) {
       this.restsOnFairness = true;
+      const lasso = yield* this.fairLasso(negation);
+      return lasso === null ? null : this.confirmed(goal, lasso, true);
     }
-    for (const branch of partsOf(negation, "or")) {
-      const lasso = yield* search.lasso(forms.joined("and", [branch, fairness]));
-      if (lasso !== null) return this.confirmed(goal, lasso, true);
+    const isCertain = !this.isFair || graph.isWhole || (yield* this.fairLasso(negation)) !== null;
+    if (isCertain) return this.confirmed(goal, prefix, false);
+    if (!isLast && graph.expanded < FIRST_CHECK) return null;
+    return { ...this.confirmed(goal, prefix, false), assumesMachineClosure: true };
+  }
+
+  /** A fair behaviour that satisfies `formula`, or null. */
+  private *fairLasso(formula: Ltl): Generator<void, StepLasso | null> {
+    for (const branch of partsOf(formula, "or")) {
+      const lasso = yield* this.search.lasso(this.forms.joined("and", [branch, this.fairness]));
+      if (lasso !== null) return lasso;
     }
     return null;
   }
@@ -162,12 +175,7 @@ export class TemporalCheck {
   private replayed(before: TlaState, step: number, level = 1): TraceStep | null {
     const { model } = this;
     const wanted = this.graph.successorOf(step);
-    const candidates: TraceStep[] = [];
-    run.level = level;
-    for (const action of model.actions) {
-      action.successors(before, (state) => candidates.push({ action, state }) < 0);
-    }
-    run.level = level + 1;
+    const candidates = [...stepsFrom(model, before, level)];
     const { low, high } = model.fingerprint(wanted);
     const found =
       candidates.find(({ state }) => isSameState(state, wanted)) ??

@@ -69,17 +69,19 @@ export class Trail {
     level: number,
     isIt: (state: TlaState) => boolean,
   ): TraceStep {
-    for (const action of this.model.actions) {
-      const candidates: TlaState[] = [];
-      run.level = level;
-      action.successors(state, (after) => {
-        candidates.push(after);
-        return false;
-      });
-      const found = candidates.find(isIt);
-      if (found !== undefined) return { action, state: found };
-    }
+    for (const step of stepsFrom(this.model, state, level)) if (isIt(step.state)) return step;
     throw new Error("a visited state is not where it was found");
+  }
+}
+
+/** The steps from a state at `level`. While one is looked at, the level is that of its successor. */
+export function* stepsFrom(model: TlaModel, before: TlaState, level: number): Generator<TraceStep> {
+  for (const action of model.actions) {
+    const steps: TraceStep[] = [];
+    run.level = level;
+    action.successors(before, (state) => steps.push({ action, state }) < 0);
+    run.level = level + 1;
+    yield* steps;
   }
 }
 

@@ -46,6 +46,11 @@ export class StateGraph {
     return this.first.length - 1;
   }
 
+  /** Whether it has every step of the specification. */
+  get isWhole(): boolean {
+    return this.expanded === this.size && this.cutOff.length === 0;
+  }
+
   /** Adds an initial state, or a successor of the current state, with its fingerprint. */
   add(state: TlaState, low: number, high: number, isInitial: boolean): void {
     const number = this.numberOf(state, low, high);

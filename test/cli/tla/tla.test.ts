@@ -198,6 +198,18 @@ describe("quorate tla check, on liveness", () => {
     expect(loop).toMatchObject({ backTo: 2, action: "Next", isUpToView: false });
   });
 
+  it("says what a finite counterexample assumes", async () => {
+    const units = "VARIABLE x\nNext == x' = x + 1\nSpec == x = 0 /\\ [][Next]_x /\\ WF_x(Next)";
+    const more = "Small == x < 3\nStays == x = 0 => [](x < 2)";
+    const config = "SPECIFICATION Spec PROPERTY Stays CONSTRAINT Small";
+    const words = ["tla", "check", written("Closed", `${units}\n${more}`, config)];
+    const { code, stdout } = await quorate(words);
+    expect(stdout).toMatch(/^Violated if the fairness is machine closed: property Stays, by 3/);
+    expect(code).toBe(1);
+    const { violation } = JSON.parse((await quorate([...words, "--json"])).stdout);
+    expect(violation).toEqual({ kind: "property", name: "Stays", assumesMachineClosure: true });
+  });
+
   it("says why a behaviour may stutter", async () => {
     const module = wheel("Stutter", "SPECIFICATION Lazy PROPERTY Leaves");
     const { stdout } = await quorate(["tla", "check", module]);
