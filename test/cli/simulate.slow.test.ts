@@ -1,17 +1,22 @@
-/** `quorate simulate --bug NAME` finds the bug, and repeats the run that shows it. */
+/** `quorate simulate` passes the real kernel, finds a seeded bug, and repeats the run that shows it. */
 import { expect, it } from "vitest";
 import { quorate, quorateProcess } from "./run.ts";
 
+// Long enough for one block of runs in each process.
+const SHORT = ["--minutes", "0.0001", "--seed", "1"];
+
+it("a simulation of the real kernel finds nothing, and counts the faults", async () => {
+  const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, "--json"]);
+  expect([code, stderr]).toEqual([0, ""]);
+  const { found, runs, counts } = JSON.parse(stdout);
+  expect(found).toBeNull();
+  expect(runs).toBeGreaterThan(0);
+  expect(counts.partitions).toBeGreaterThan(0);
+});
+
 it("a kernel with a seeded bug fails, and the printed command shows the same run", async () => {
   const bug = ["--bug", "log-not-written"];
-  const { code, stdout } = await quorateProcess([
-    "simulate",
-    "--minutes",
-    "0.0001",
-    "--seed",
-    "1",
-    ...bug,
-  ]);
+  const { code, stdout } = await quorateProcess(["simulate", ...SHORT, ...bug]);
   expect(code).toBe(1);
   const [, again = ""] = /See it again: npx quorate (.*)/.exec(stdout) ?? [];
   const replayed = await quorate(again.split(" "));

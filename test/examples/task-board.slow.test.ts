@@ -1,13 +1,22 @@
-/** Three real processes share the task board, and two of them are killed. */
+/** The task board on simulated clusters, and in three real processes of which two are killed. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
+function run(name: string) {
+  const file = join(import.meta.dirname, "../../examples/task-board", name);
+  return promisify(execFile)(process.execPath, ["--conditions=quorate-source", file]);
+}
+
+it("simulated clusters lose no task and finish none twice, and a seeded bug is found", async () => {
+  const [good = "", bad = ""] = (await run("simulate.ts")).stdout.split("With the bug:");
+  expect(good).toContain("100 clusters lost no task and finished none twice");
+  expect(bad).toContain("is finished twice");
+});
+
 it("agents that are killed lose no task, and each page is written once", async () => {
-  const file = join(import.meta.dirname, "../../examples/task-board/main.ts");
-  const words = ["--conditions=quorate-source", file];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
+  const { stdout, stderr } = await run("main.ts");
   expect(stderr).toBe("");
   expect(stdout.match(/ is killed while it writes /g)).toHaveLength(2);
   const [, board = ""] = stdout.split("The board:\n");

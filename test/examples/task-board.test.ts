@@ -1,7 +1,4 @@
-/** The task board alone, and on simulated clusters. */
-import { execFile } from "node:child_process";
-import { join } from "node:path";
-import { promisify } from "node:util";
+/** The task board alone. */
 import { describe, expect, it } from "vitest";
 import {
   type Answer,
@@ -9,8 +6,6 @@ import {
   type Request,
   taskBoard,
 } from "../../examples/task-board/board.ts";
-
-const FOLDER = join(import.meta.dirname, "../../examples/task-board");
 
 /** The board after requests at these times, and its last answer. */
 function after(
@@ -67,15 +62,5 @@ describe("a task of the board", () => {
     const done = after(...start, [2000, finish(2, "by bob")], [2000, finish(2, "again")]);
     expect(done.answer).toMatchObject({ task: { state: "finished", result: "by bob" } });
     expect(after([0, add], [0, finish(0, "by nobody")]).answer).toEqual({ refused: "not yours" });
-  });
-});
-
-describe("the board on simulated clusters", () => {
-  it("loses no task and finishes none twice, and a seeded bug is found", async () => {
-    const words = ["--conditions=quorate-source", join(FOLDER, "simulate.ts")];
-    const { stdout } = await promisify(execFile)(process.execPath, words);
-    const [good = "", bad = ""] = stdout.split("With the bug:");
-    expect(good).toContain("100 clusters lost no task and finished none twice");
-    expect(bad).toContain("is finished twice");
   });
 });
