@@ -361,7 +361,7 @@ function assignAny(
 /** `UNCHANGED e`: assigns every variable that `e` is made of. */
 function compileUnchanged(e: Expression, c: Context, then: Continue): CompiledAction {
   // The variables of an instance have other slots, and an intermediate state may lack some.
-  const isOneByOne = (c.enabledIn ?? null) !== null || c.isIntermediate === true;
+  const isOneByOne = Boolean(c.enabledIn || c.isIntermediate || c.isShifted);
   const slot = isOneByOne ? assignedBy(e, c.scope, c) : null;
   if (slot !== null) return assignOne(slot, compile(e, c), c, then);
   const variables = isOneByOne ? null : variablesOf(e, c.scope);

@@ -11,19 +11,19 @@ import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
 import type { Expression, Span } from "../syntax/tree.ts";
 import { asSet, EvaluationError, show } from "../values/index.ts";
 import { asArgument, generators, spread } from "./binders.ts";
-import { operatorValue, Thunk } from "./calls.ts";
+import { ChangingThunk, compileFramedArguments, Thunk } from "./calls.ts";
 import {
   type ActionBody,
   type Context,
   compile,
   compileAction,
   compileAll,
-  compileArgument,
   evaluateAll,
   frameAt,
   outward,
 } from "./context.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
+import { changing } from "./substitution.ts";
 
 type Constructor = Extract<Expression, { kind: "function" }>;
 
@@ -48,8 +48,9 @@ function constructorOf(
   if (e.kind === "function") return { constructor: e, scope };
   if (e.kind !== "apply" || e.arguments.length > 0) return null;
   const meaning = resolve(e, scope, c.primed);
-  if (meaning?.kind === "local") return c.opened?.get(meaning) ?? null;
-  if (meaning?.kind === "lazy") return constructorOf(meaning.expression, meaning.scope, c);
+  if (meaning?.kind === "lazy") {
+    return c.opened?.get(meaning) ?? constructorOf(meaning.expression, meaning.scope, c);
+  }
   if (meaning?.kind !== "definition" || meaning.definition.isRecursive) return null;
   const { parameters, body, scope: home } = meaning.definition;
   // A constant is evaluated only once.
@@ -59,10 +60,9 @@ function constructorOf(
 
 function openFunction(e: Constructor, scope: Scope, c: Context): ActionBody {
   const routine = new Routine(c.routine);
-  const self = routine.allocate();
-  const meaning: Meaning = { kind: "local", routine, slot: self };
+  // As a value it is made anew at each use, because the body assigns what it may read.
+  const meaning: Meaning = { kind: "lazy", expression: e, scope, primed: false, memo: null };
   const inner = e.self === undefined ? scope : scope.with([[e.self, meaning]]);
-  const value = e.self === undefined ? null : compile(e, { ...c, scope });
   const sets = e.bounds.flatMap(({ patterns, set }) => patterns.map(() => set));
   const [only] = sets as [Expression];
   const domain = compile(sets.length === 1 ? only : { kind: "product", factors: sets, at: e.at }, {
@@ -77,9 +77,8 @@ function openFunction(e: Constructor, scope: Scope, c: Context): ActionBody {
       throw new EvaluationError(`a function is applied to ${show(argument)}, outside its domain`);
     }
     spread(all, argument, frame);
-    if (value !== null) frame[self] = value(around);
   };
-  const body: ActionBody = { routine, after: routine.allocate(), enter, act: null };
+  const body: ActionBody = { routine, after: routine.allocate(), changes: [], enter, act: null };
   body.act = compileBody(e.value, { ...inside, ...opening(c, meaning, body) }, body);
   return body;
 }
@@ -92,29 +91,38 @@ export function compileRecursiveAction(
   then: CompiledAction,
 ): CompiledAction {
   checkArity(definition.name, definition.parameters.length, given.length, at);
-  const body = c.opened?.get(definition) ?? openOperator(definition, c);
-  const closures = given.map((argument, i) =>
-    (definition.parameters[i]?.arity ?? 0) > 0
-      ? operatorValue(argument, c)
-      : compileArgument(argument, c),
+  const closures = compileFramedArguments(definition, given, c, at);
+  const open = c.opened?.get(definition);
+  const changes = given.map(
+    ({ expression, scope }, i) =>
+      (open?.changes[i] ?? 0) | (dependence(expression, scope) & changing(c)),
   );
-  return call(body, closures, c, then);
+  const fits = open?.changes.every((each, i) => each === changes[i]) === true;
+  return call(fits ? open : openOperator(definition, changes, c), closures, c, then);
 }
 
-function openOperator(definition: Definition, c: Context): ActionBody {
+function openOperator(definition: Definition, changes: readonly number[], c: Context): ActionBody {
   const { parameters, body: expression, scope } = definition;
   const routine = new Routine(c.routine);
   const slots = parameters.map(() => routine.allocate());
   const enter: ActionBody["enter"] = (frame, given, from) => {
     for (const [i, { arity }] of parameters.entries()) {
       const closure = given[i] as Evaluate;
-      frame[slots[i] as number] = arity > 0 ? closure(from) : new Thunk(closure, from);
+      const slot = slots[i] as number;
+      if (arity > 0) frame[slot] = closure(from);
+      else if (changes[i] !== 0) frame[slot] = new ChangingThunk(closure, from, c);
+      else frame[slot] = new Thunk(closure, from);
     }
   };
-  const body: ActionBody = { routine, after: routine.allocate(), enter, act: null };
+  const body: ActionBody = { routine, after: routine.allocate(), changes, enter, act: null };
   const names = parameters.map(({ name, arity }, i): readonly [string, Meaning] => [
     name,
-    { kind: arity > 0 ? "local-operator" : "local-thunk", routine, slot: slots[i] as number },
+    {
+      kind: arity > 0 ? "local-operator" : "local-thunk",
+      routine,
+      slot: slots[i] as number,
+      changes: changes[i] as number,
+    },
   ]);
   const inside = { ...c, routine, scope: scope.with(names), ...opening(c, definition, body) };
   body.act = compileBody(expression, inside, body);

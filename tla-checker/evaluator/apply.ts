@@ -75,7 +75,10 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
     }
     case "local": {
       const read = readSlot(c, meaning.routine, meaning.slot, at);
-      const { usage } = meaning;
+      const { usage, primes } = meaning;
+      if (primes !== undefined && primes !== (c.primes ?? 0)) {
+        refuse(`a prime on ${name.trim() === name ? name : "a parameter"} in a recursion`, at);
+      }
       if (usage === undefined) return read;
       return (frame) => {
         usage.reads += 1;
@@ -106,7 +109,7 @@ function readVariable(index: number, name: string, c: Context): Evaluate {
       return value;
     };
   }
-  if (!c.initial && !c.isIntermediate) return () => machine.current[index] as Value;
+  if (!c.initial && !c.isIntermediate && !c.isShifted) return () => machine.current[index] as Value;
   return () => {
     const value = machine.current[index];
     if (value === undefined) throw new EvaluationError(`${name} is read before it is assigned`);
@@ -122,7 +125,7 @@ function compileDefinition(
 ): Evaluate {
   const { name, parameters, body, scope } = definition;
   checkArity(name, parameters.length, given.length, at);
-  if (definition.isRecursive) return callRecursive(definition, given, c);
+  if (definition.isRecursive) return callRecursive(definition, given, c, at);
   const remembering = compileStateFunction(definition, c) ?? callMemoised(definition, given, c);
   if (remembering !== null) return remembering;
   const { inside, memos } = inline(parameters, body, scope, given, c);

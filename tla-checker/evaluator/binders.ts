@@ -1,5 +1,7 @@
 /** Forms that bind names: quantifiers, CHOOSE, set and function constructors. */
+import { dependence, ENABLED, STATE } from "../scopes/dependence.ts";
 import { type Frame, Routine, snapshot } from "../scopes/frames.ts";
+import type { Meaning } from "../scopes/scope.ts";
 import { boundNames, namesOf, usesOf } from "../syntax/parts.ts";
 import type { Bound, Expression, Pattern } from "../syntax/tree.ts";
 import {
@@ -141,10 +143,11 @@ export function compileFilter(
     const base = asSet(generator.set(frame), "{x \\in S : P}");
     if (!isExplicit(base)) {
       const own = snapshot(frame);
-      return filtered(base, (value) => {
+      const holds = (value: Value): boolean => {
         assign(generator, value, own);
         return truth(condition(own), what);
-      });
+      };
+      return filtered(base, pinned(holds, c));
     }
     const kept: Value[] = [];
     for (const value of base.elements()) {
@@ -153,6 +156,10 @@ export function compileFilter(
     }
     return sortedSet(kept);
   };
+}
+
+function pinned<T>(compute: (value: Value) => T, c: Context): (value: Value) => T {
+  return c.machine.pinned(compute, c.initial || c.isShifted === true);
 }
 
 export function compileMap(e: Extract<Expression, { kind: "set-map" }>, c: Context): Evaluate {
@@ -238,23 +245,33 @@ function compileLazily(
   const routine = new Routine(c.routine);
   const self = routine.allocate();
   const scope =
-    e.self === undefined
-      ? c.scope
-      : c.scope.with([[e.self, { kind: "local", routine, slot: self }]]);
+    e.self === undefined ? c.scope : c.scope.with([[e.self, selfOf(e, routine, self, c)]]);
   const { inside, all } = generators(e.bounds, { ...inScope(c, scope), routine });
   let body: Evaluate | null = null;
   return (domain, frame) => {
     body ??= compile(e.value, inside);
     const run = body;
     const outer = snapshot(frame);
-    const made: LazyFunction = new LazyFunction(domain, (argument) => {
+    const compute = (argument: Value): Value => {
       const inner = routine.frame(outer);
       inner[self] = made;
       spread(all, argument, inner);
       return run(inner);
-    });
+    };
+    const made: LazyFunction = new LazyFunction(domain, pinned(compute, c));
     return made;
   };
+}
+
+/** What the name of a recursive function means in its body: the value that is being made. */
+function selfOf(e: Expression, routine: Routine, slot: number, c: Context): Meaning {
+  const level = dependence(e, c.scope);
+  // Under ENABLED it may be another function.
+  if ((level & ENABLED) !== 0) {
+    return { kind: "lazy", expression: e, scope: c.scope, primed: c.primed, memo: null };
+  }
+  const meaning = { kind: "local", routine, slot } as const;
+  return (level & STATE) === 0 ? meaning : { ...meaning, primes: c.primes ?? 0 };
 }
 
 export function asArgument(values: readonly Value[]): Value {

@@ -4,16 +4,16 @@
  * first use: TLA+ has no order of evaluation.
  */
 
-import { dependenceOfDefinition } from "../scopes/dependence.ts";
+import { ACTION, dependence, dependenceOfDefinition, ENABLED } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { LOOPS } from "../scopes/inputs.ts";
 import { type Argument, resolve } from "../scopes/resolve.ts";
 import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
 import { baseOperators } from "../standard/index.ts";
 import { partsOf } from "../syntax/parts.ts";
-import { type Expression, type Parameter, TlaError } from "../syntax/tree.ts";
+import { type Expression, type Parameter, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
-import { bind, type Context, compile, compileArgument, frameAt, outward } from "./context.ts";
+import { type Context, compile, compileArgument, frameAt, outward, refuse } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
 
 /** An argument that was not evaluated yet. */
@@ -37,6 +37,27 @@ export class Thunk {
   }
 }
 
+/** An argument that reads a state in the making: it is evaluated again when that has changed. */
+export class ChangingThunk extends Thunk {
+  private readonly again: () => Value;
+  private readonly making: () => readonly (Value | undefined)[];
+  private last: { readonly state: readonly unknown[]; readonly value: Value } | null = null;
+
+  constructor(evaluate: Evaluate, frame: Frame, { machine, initial }: Context) {
+    super(evaluate, frame);
+    this.again = () => evaluate(frame);
+    this.making = () => (initial ? machine.current : machine.next);
+  }
+
+  override force(): Value {
+    const state = this.making();
+    if (this.last === null || this.last.state.some((value, i) => value !== state[i])) {
+      this.last = { state: [...state], value: this.again() };
+    }
+    return this.last.value;
+  }
+}
+
 interface Callable {
   readonly parent: Routine;
   readonly routine: Routine;
@@ -55,7 +76,7 @@ function callablesOf(definition: Definition, c: Context): Callable[] {
     modes = new Map();
     callables.set(c.linker, modes);
   }
-  const mode = `${c.traced} ${c.initial} ${c.isIntermediate} ${c.isShifted}`;
+  const mode = `${c.traced} ${c.initial} ${c.isIntermediate} ${c.isShifted === true}`;
   let known = modes.get(mode);
   if (known === undefined) {
     known = new Map();
@@ -69,20 +90,37 @@ function callablesOf(definition: Definition, c: Context): Callable[] {
   return list;
 }
 
+/** The arguments of a RECURSIVE operator. They are passed as values, which ENABLED cannot bind. */
+export function compileFramedArguments(
+  definition: Definition,
+  given: readonly Argument[],
+  c: Context,
+  at: Span,
+): readonly Evaluate[] {
+  const isOperator = (i: number): boolean => (definition.parameters[i] as Parameter).arity > 0;
+  const levels = given.map(({ expression, scope }) => dependence(expression, scope));
+  const own = dependenceOfDefinition(definition);
+  const operators = levels.reduce((bits, level, i) => (isOperator(i) ? bits | level : bits), 0);
+  const hasPrimes = levels.some((level) => (level & ACTION) !== 0);
+  if (((own | operators) & ENABLED && hasPrimes) || (operators & ENABLED && own & ACTION)) {
+    refuse(`passing primes to an ENABLED through the RECURSIVE operator ${definition.name}`, at);
+  }
+  return given.map((argument, i) =>
+    isOperator(i) ? operatorValue(argument, c, c.primes ?? 0) : compileArgument(argument, c),
+  );
+}
+
 /** A call of an operator that was declared RECURSIVE. */
 export function callRecursive(
   definition: Definition,
   given: readonly Argument[],
   c: Context,
+  at: Span,
 ): Evaluate {
+  const closures = compileFramedArguments(definition, given, c, at);
   const callable = callableOf(definition, c);
   const hops = outward(c.routine, callable.parent);
   const { routine, slots, isStrict } = callable;
-  const closures = given.map((argument, i) => {
-    const parameter = definition.parameters[i] as Parameter;
-    if (parameter.arity > 0) return operatorValue(argument, c);
-    return compileArgument(argument, c);
-  });
   return (frame) => {
     const inner = routine.frame(hops === 0 ? frame : frameAt(frame, hops));
     for (let i = 0; i < closures.length; i++) {
@@ -252,16 +290,23 @@ function costOf(e: Expression): number {
   return partsOf(e).reduce((sum, { expression }) => sum + costOf(expression), own);
 }
 
-/** A closure whose value is a JavaScript function of values: an operator as an argument. */
-export function operatorValue({ expression, scope }: Argument, c: Context): Evaluate {
+/**
+ * A closure whose value is a JavaScript function of values: an operator as an argument. `primes` is
+ * given if its arguments may depend on the state, so that it must not prime them.
+ */
+export function operatorValue(
+  { expression, scope }: Argument,
+  c: Context,
+  primes?: number,
+): Evaluate {
   if (expression.kind === "lambda") {
-    return asFunction(expression.parameters, expression.body, scope, c);
+    return asFunction(expression.parameters, expression.body, scope, c, primes);
   }
   if (expression.kind !== "apply" || expression.arguments.length > 0) {
     throw new TlaError("an operator is expected: a name or a LAMBDA", expression.at);
   }
   const meaning = resolve(expression, scope, c.primed);
-  if (meaning?.kind === "alias") return operatorValue(meaning, c);
+  if (meaning?.kind === "alias") return operatorValue(meaning, c, primes);
   if (meaning?.kind === "standard") return () => meaning.operator.apply as unknown as Value;
   if (meaning?.kind === "local-operator") {
     const hops = outward(c.routine, meaning.routine);
@@ -278,7 +323,7 @@ export function operatorValue({ expression, scope }: Argument, c: Context): Eval
   const given = names.map((each): Expression => {
     return { kind: "apply", instance: [], name: each, arguments: [], at };
   });
-  return asFunction(names, { ...expression, arguments: given }, scope, c);
+  return asFunction(names, { ...expression, arguments: given }, scope, c, primes);
 }
 
 /** The function of `parameters` that evaluates `body` on a frame of its own. */
@@ -287,10 +332,20 @@ function asFunction(
   body: Expression,
   scope: Scope,
   c: Context,
+  primes: number | undefined,
 ): Evaluate {
   const routine = new Routine(c.routine);
-  const { inside, slots } = bind({ ...c, routine, scope }, parameters);
-  const evaluate = compile(body, inside);
+  const slots = parameters.map(() => routine.allocate());
+  const names = parameters.map((name, i): readonly [string, Meaning] => [
+    name,
+    {
+      kind: "local",
+      routine,
+      slot: slots[i] as number,
+      ...(primes === undefined ? {} : { primes }),
+    },
+  ]);
+  const evaluate = compile(body, { ...c, routine, scope: scope.with(names) });
   return (frame) => {
     const apply = (...values: Value[]): Value => {
       const inner = routine.frame(frame);

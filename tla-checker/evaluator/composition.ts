@@ -8,6 +8,7 @@ import { run } from "../standard/index.ts";
 import type { Expression } from "../syntax/tree.ts";
 import { truth, type Value } from "../values/index.ts";
 import { type Context, compile, compileAction, refuse } from "./context.ts";
+import { mappingsAround } from "./enabled.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
 
 export function compileCompositionAction(
@@ -58,6 +59,10 @@ function compileIntermediates(e: Apply, c: Context): (frame: Frame) => readonly 
   const { machine, routine } = c;
   if (c.initial || c.primed) refuse("\\cdot in an initial predicate or under a prime", e.at);
   if (c.enabledIn) refuse("\\cdot under an ENABLED of a refinement mapping", e.at);
+  // TLA+ would choose intermediate values for the variables of that module.
+  if (mappingsAround(c.scope.instantiation).length > 0) {
+    refuse("\\cdot in a module that is instantiated with a refinement mapping", e.at);
+  }
   // The arguments of such a body are evaluated once, in the first state.
   if (routine.parent !== null) refuse("\\cdot in a RECURSIVE operator or a function", e.at);
   const found = routine.allocate();

@@ -27,6 +27,8 @@ export interface Context {
   readonly routine: Routine;
   /** Under a prime: variables are those of the next state. */
   readonly primed: boolean;
+  /** The number of primes around it. ENABLED allows more than one. */
+  readonly primes?: number;
   /** Initial states are being made: unprimed variables are assigned, and may not be yet. */
   readonly initial: boolean;
   /**
@@ -35,7 +37,7 @@ export interface Context {
   readonly traced: boolean;
   /** Under an ENABLED: the innermost instance around it whose variables it assigns. */
   readonly enabledIn?: Instantiation | null;
-  /** Under a primed ENABLED: the next state has become the current one. */
+  /** Under an ENABLED that is primed or initial: the current state is the one in the making. */
   readonly isShifted?: boolean;
   /** Right of `\cdot`: the current state is the intermediate one, so caches do not apply. */
   readonly isIntermediate?: boolean;
@@ -50,6 +52,8 @@ export interface ActionBody {
   readonly routine: Routine;
   /** The slot of what follows the application. */
   readonly after: number;
+  /** For each parameter, `FramedParameter.changes`. */
+  readonly changes: readonly number[];
   /** Fills the slots of a new frame: `from` is the frame that the arguments are evaluated in. */
   readonly enter: (inner: Frame, given: readonly Evaluate[], from: Frame) => void;
   act: CompiledAction | null;

@@ -6,17 +6,24 @@
 import { resolve } from "../scopes/resolve.ts";
 import type { Instantiation, Lazy, Meaning, Scope } from "../scopes/scope.ts";
 import type { Expression } from "../syntax/tree.ts";
-import { type Context, compile, compileAction, inScope } from "./context.ts";
+import { type Context, compile, compileAction, inScope, refuse } from "./context.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
 
 /** The count of unassigned variables never falls to 0, so that every alternative may assign. */
 const PLENTY = 2 ** 29;
 
 export function compileEnabled(action: Expression, outer: Context): Evaluate {
-  const { machine, primed } = outer;
+  const { machine, primed, initial } = outer;
+  // The variables that the outer one binds have no place in a current state.
+  if (primed && outer.enabledIn) {
+    refuse("a primed ENABLED under the ENABLED of a refinement mapping", action.at);
+  }
   const { instantiation } = outer.scope;
   const enabledIn = mappingsAround(instantiation)[0] ?? null;
-  const c = { ...outer, primed: false, enabledIn, ...(primed ? { isShifted: true } : {}) };
+  const isShifted = primed || initial || outer.isShifted === true;
+  const isSameMode = enabledIn === outer.enabledIn && isShifted === outer.isShifted;
+  const opened = (isSameMode ? outer.opened : undefined) ?? new Map();
+  const c = { ...outer, primed: false, initial: false, enabledIn, isShifted, opened };
   const act =
     action.kind === "angle-action"
       ? compileAction(action.action, c, compileMayChange(action.subscript, c))
@@ -37,7 +44,7 @@ export function compileEnabled(action: Expression, outer: Context): Evaluate {
 }
 
 /** An instance and those around it, from the inside out, without those that only rename. */
-function mappingsAround(instantiation: Instantiation | null): readonly Instantiation[] {
+export function mappingsAround(instantiation: Instantiation | null): readonly Instantiation[] {
   if (instantiation === null) return [];
   const images = [...instantiation.variables.values()].map((meaning) =>
     meaning.kind === "lazy" ? variableNamedBy(meaning.expression, meaning.scope) : meaning,

@@ -154,7 +154,7 @@ function compileOfTwoStates(e: Expression, c: Context): Evaluate {
   switch (e.kind) {
     case "prime":
       if (c.primed) throw new TlaError("a prime inside a prime", e.at);
-      return compile(e.operand, { ...c, primed: true });
+      return compile(e.operand, underPrime(c));
     case "unchanged":
       return compileUnchanged(e.operand, c);
     case "enabled":
@@ -244,10 +244,14 @@ function compileCase(e: Extract<Expression, { kind: "case" }>, c: Context): Eval
   };
 }
 
+function underPrime(c: Context): Context {
+  return { ...c, primed: true, primes: (c.primes ?? 0) + 1 };
+}
+
 /** `UNCHANGED e`: e has the same value in both states. */
 function compileUnchanged(operand: Expression, c: Context): Evaluate {
   if (c.primed) throw new TlaError("UNCHANGED inside a prime", operand.at);
   const before = compile(operand, c);
-  const after = compile(operand, { ...c, primed: true });
+  const after = compile(operand, underPrime(c));
   return (frame) => equal(before(frame), after(frame));
 }

@@ -59,6 +59,26 @@ export class Machine {
     }
   }
 
+  /**
+   * `compute`, reading the two states as they are now. A lazy value may be asked later, under
+   * ENABLED or `\cdot`. `isCurrentOpen`: whether the current state is still being assigned.
+   */
+  pinned<T>(compute: (value: Value) => T, isCurrentOpen: boolean): (value: Value) => T {
+    const first = isCurrentOpen ? this.current.slice() : this.current;
+    const second = this.next.slice();
+    return (value) => {
+      const { current, next } = this;
+      this.current = first;
+      this.next = second;
+      try {
+        return compute(value);
+      } finally {
+        this.current = current;
+        this.next = next;
+      }
+    };
+  }
+
   /** Forgets the next state, so that an action can make one. */
   clearNext(): void {
     this.next = new Array(this.variables.length).fill(undefined);

@@ -19,7 +19,8 @@ const compiled = new WeakMap<Machine, readonly Map<Definition, Evaluate | null>[
 /** The memoised value of `definition`, or null if that does not apply or does not pay. */
 export function compileStateFunction(definition: Definition, c: Context): Evaluate | null {
   const { machine, primed } = c;
-  if (definition.parameters.length > 0 || c.traced || c.initial || c.isIntermediate) return null;
+  if (definition.parameters.length > 0 || c.traced || c.initial) return null;
+  if (c.isIntermediate || c.isShifted) return null;
   // There, primed variables of an instance are not those of the model.
   if (primed && c.enabledIn) return null;
   const both = compiled.get(machine) ?? [new Map(), new Map()];

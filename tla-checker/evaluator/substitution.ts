@@ -26,7 +26,7 @@ function isCheap(e: Expression, scope: Scope): boolean {
 }
 
 /** The dependencies on values that are still being assigned; these prevent caching. */
-function changing({ initial }: Context): number {
+export function changing({ initial }: Context): number {
   return initial ? ACTION | STATE : ACTION;
 }
 

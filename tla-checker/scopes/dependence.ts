@@ -5,8 +5,9 @@
 
 import { partsOf, partsOfUnits } from "../syntax/parts.ts";
 import type { Expression } from "../syntax/tree.ts";
-import type { Apply } from "./resolve.ts";
 import type { Definition, Lazy, Meaning, Scope } from "./scope.ts";
+
+type Apply = Extract<Expression, { kind: "apply" }>;
 
 /** It reads variables. */
 export const STATE = 1;
@@ -16,6 +17,8 @@ export const ACTION = 2;
 export const LOCAL = 4;
 /** It is more than a value: a temporal formula. */
 export const TEMPORAL = 8;
+/** It has an ENABLED, so that parts of it may be evaluated with another next state. */
+export const ENABLED = 16;
 
 /** Impure standard operators, which are never cached. */
 const IMPURE = new Set(["Print", "PrintT", "TLCGet", "TLCSet", "RandomElement", "JavaTime"]);
@@ -30,8 +33,39 @@ export function withPlaceholders(scope: Scope, names: readonly string[]): Scope 
 }
 
 const known = new WeakMap<Definition | Lazy, number>();
+/** Those whose dependence is being found, or waits for one that is, with what is known so far. */
+const open: { readonly key: Definition | Lazy; bits: number }[] = [];
+/** The first of them that the current one uses. */
+let firstUsed = 0;
 
-/** What `e` depends on in `scope`: `STATE`, `ACTION`, `LOCAL` and `TEMPORAL`, added up. */
+/** `find`, once. Definitions that use each other have one dependence (Tarjan's components). */
+function remembered(key: Definition | Lazy, find: () => number): number {
+  const before = known.get(key);
+  if (before !== undefined) return before;
+  const at = open.findIndex((each) => each.key === key);
+  if (at !== -1) {
+    firstUsed = Math.min(firstUsed, at);
+    return open[at]?.bits ?? 0;
+  }
+  const own = { key, bits: 0 };
+  const [outer, index] = [firstUsed, open.push(own) - 1];
+  firstUsed = index;
+  try {
+    own.bits = find();
+  } catch (error) {
+    open.length = index;
+    throw error;
+  }
+  if (firstUsed === index) {
+    const component = open.splice(index);
+    own.bits = component.reduce((bits, each) => bits | each.bits, 0);
+    for (const each of component) known.set(each.key, own.bits);
+  }
+  firstUsed = Math.min(outer, firstUsed);
+  return own.bits;
+}
+
+/** What `e` depends on in `scope`: the bits above, added up. */
 export function dependence(e: Expression, scope: Scope): number {
   let bits = ownDependence(e, scope);
   if (e.kind === "let") return bits | dependenceOfLet(e, scope);
@@ -39,7 +73,7 @@ export function dependence(e: Expression, scope: Scope): number {
     bits |= dependence(expression, withPlaceholders(scope, bound));
   }
   // ENABLED refers to one state, whatever its action says of the next.
-  if (e.kind === "enabled") bits = (bits & ~ACTION) | STATE;
+  if (e.kind === "enabled") bits = (bits & ~ACTION) | STATE | ENABLED;
   return bits;
 }
 
@@ -71,8 +105,9 @@ function ownDependence(e: Expression, scope: Scope): number {
     case "always":
     case "eventually":
     case "leads-to":
-    case "fairness":
       return TEMPORAL;
+    case "fairness":
+      return TEMPORAL | ENABLED;
     case "at":
       return LOCAL;
     case "apply":
@@ -105,12 +140,12 @@ function dependenceOfName(e: Apply, scope: Scope): number {
     case "variable":
       return STATE;
     case "local":
+      return LOCAL;
     case "local-thunk":
     case "local-operator":
-      return LOCAL;
+      return LOCAL | (meaning.changes ?? 0);
     case "lazy": {
-      const bits = known.get(meaning) ?? dependence(meaning.expression, meaning.scope);
-      known.set(meaning, bits);
+      const bits = remembered(meaning, () => dependence(meaning.expression, meaning.scope));
       const isPrimed = meaning.primed && (bits & STATE) !== 0;
       // A variable of an instance may change under ENABLED, even if a constant stands for it.
       return bits | (isPrimed ? ACTION : 0) | (meaning.variable === undefined ? 0 : STATE);
@@ -128,15 +163,12 @@ function dependenceOfName(e: Apply, scope: Scope): number {
 
 /** What a definition depends on, its parameters apart. */
 export function dependenceOfDefinition(definition: Definition): number {
-  const before = known.get(definition);
-  if (before !== undefined) return before;
-  // A recursive definition is taken to read the state: that is always safe.
-  const least = definition.isRecursive ? STATE : 0;
-  known.set(definition, least);
-  const names = definition.parameters.map(({ name }) => name);
-  const bits = least | dependence(definition.body, withPlaceholders(definition.scope, names));
-  known.set(definition, bits);
-  return bits;
+  return remembered(definition, () => {
+    const { parameters, body, scope, isRecursive } = definition;
+    const names = parameters.map(({ name }) => name);
+    // A recursive definition is taken to read the state: that is always safe.
+    return (isRecursive ? STATE : 0) | dependence(body, withPlaceholders(scope, names));
+  });
 }
 
 /** Whether a definition is directly or indirectly recursive. */

@@ -190,6 +190,10 @@ export class Linker {
         inner === undefined ? this.load(module, at, given) : this.readInner(inner, given);
       made.isInstance = true;
       const instance = made.instance();
+      for (const [each, meaning] of [...instance.exported()]) {
+        if (meaning.kind !== "definition" && meaning.kind !== "instance") continue;
+        instance.redefine(each, { ...meaning, copy: () => instantiate(outer).own(each) });
+      }
       if (name === null || !isExtended) return instance;
       for (const [each] of [...instance.exported()]) {
         const override = this.overrides.copy(`${name}!${each}`);

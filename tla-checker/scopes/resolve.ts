@@ -1,5 +1,6 @@
 /** Name resolution, through instances and parameters. */
 import { type Expression, type Parameter, type Span, TlaError } from "../syntax/tree.ts";
+import { dependenceOfDefinition, ENABLED } from "./dependence.ts";
 import type { Lazy, Meaning, Scope } from "./scope.ts";
 
 /** An argument, in the scope where it was written. */
@@ -12,9 +13,25 @@ export type Apply = Extract<Expression, { kind: "apply" }>;
 
 /** The meaning of `I!J(x)!Op`, or of a plain name; undefined where nothing is so named. */
 export function resolve(e: Apply, scope: Scope, primed = false): Meaning | undefined {
+  const meaning = follow(e, scope, primed, (it) => it);
+  if (meaning?.kind !== "definition" || meaning.copy === undefined) return meaning;
+  const { definition } = meaning;
+  if (definition.parameters.length === 0 || definition.isRecursive) return meaning;
+  if ((dependenceOfDefinition(definition) & ENABLED) === 0) return meaning;
+  // The ENABLED in `I!Fair(I!Inc)` binds the variables of its module, but not those of an
+  // argument: they are already substituted (§17.8). So the operator gets variables of its own.
+  return follow(e, scope, primed, (it) => (it !== undefined && "copy" in it ? it.copy?.() : it));
+}
+
+function follow(
+  e: Apply,
+  scope: Scope,
+  primed: boolean,
+  take: (meaning: Meaning | undefined) => Meaning | undefined,
+): Meaning | undefined {
   let inside = scope;
   for (const step of e.instance) {
-    const meaning = inside.lookup(step.name);
+    const meaning = take(inside.lookup(step.name));
     if (meaning?.kind !== "instance") {
       throw new TlaError(`${step.name} is not an instance of a module`, step.at);
     }
@@ -27,7 +44,7 @@ export function resolve(e: Apply, scope: Scope, primed = false): Meaning | undef
     });
     inside = meaning.instantiate(meaning.scope.with(bound));
   }
-  return inside.lookup(e.name);
+  return take(inside.lookup(e.name));
 }
 
 /** The variable that an expression is another name for, or null. */

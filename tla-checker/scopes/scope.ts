@@ -56,12 +56,22 @@ export interface InstanceMeaning {
   readonly parameters: readonly Parameter[];
   /** The scope of the instance, its parameters bound in the scope that is given. */
   readonly instantiate: (parameters: Scope) => Scope;
+  /** If another INSTANCE brought it: the same in a copy of that one. */
+  readonly copy?: () => Meaning | undefined;
   readonly scope: Scope;
 }
 
 /** How often a bound name was read: see `evaluator/quantifiers.ts`. */
 export interface Usage {
   reads: number;
+}
+
+/** A parameter of an operator with its own frame. */
+export interface FramedParameter {
+  readonly routine: Routine;
+  readonly slot: number;
+  /** The bits of its argument's dependence that are about variables the body may still assign. */
+  readonly changes?: number;
 }
 
 export type Meaning =
@@ -74,15 +84,22 @@ export type Meaning =
       readonly routine: Routine;
       readonly slot: number;
       readonly usage?: Usage;
+      /** Set if it holds the value of an expression in one state: the primes around that. */
+      readonly primes?: number;
     }
   /** A parameter that may still have to be evaluated, of an operator with its own frame. */
-  | { readonly kind: "local-thunk"; readonly routine: Routine; readonly slot: number }
+  | ({ readonly kind: "local-thunk" } & FramedParameter)
   /** A parameter that is an operator, of an operator with its own frame: a JavaScript function. */
-  | { readonly kind: "local-operator"; readonly routine: Routine; readonly slot: number }
+  | ({ readonly kind: "local-operator" } & FramedParameter)
   | Lazy
   /** An operator given as an argument: a name or a LAMBDA, in the scope where it was written. */
   | { readonly kind: "alias"; readonly expression: Expression; readonly scope: Scope }
-  | { readonly kind: "definition"; readonly definition: Definition }
+  | {
+      readonly kind: "definition";
+      readonly definition: Definition;
+      /** If an INSTANCE brought it: the same in a copy of that instance. */
+      readonly copy?: () => Meaning | undefined;
+    }
   | { readonly kind: "standard"; readonly operator: StandardOperator }
   | InstanceMeaning
   /** A bound name or a parameter during static analysis. */

@@ -27,7 +27,8 @@ interface Application {
  */
 export class LazyFunction extends FunctionValue {
   private readonly arguments: SetValue;
-  private readonly compute: (argument: Value) => Value;
+  /** Dropped once all values are known: it holds a frame and a state. */
+  private compute: (argument: Value) => Value;
   private readonly known = new Map<number, Application>();
   private enumerated: EnumeratedFunction | null = null;
 
@@ -64,11 +65,12 @@ export class LazyFunction extends FunctionValue {
   }
 
   override finite(): EnumeratedFunction {
-    this.enumerated ??= functionOver(
-      this.arguments,
-      this.arguments.elements().map((argument) => this.apply(argument)),
-    );
-    return this.enumerated;
+    if (this.enumerated !== null) return this.enumerated;
+    const values = this.arguments.elements().map((argument) => this.apply(argument));
+    const enumerated = functionOver(this.arguments, values);
+    this.compute = (argument) => enumerated.apply(argument);
+    this.enumerated = enumerated;
+    return enumerated;
   }
 
   override except(argument: Value, value: Value): FunctionValue {
