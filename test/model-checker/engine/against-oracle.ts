@@ -16,16 +16,37 @@ export const least: Bounds = {
   heartbeats: false,
 };
 
+export const plain = { preVote: false, checkQuorum: false } as const;
+
+export const leases = { preVote: false, reads: 2, leaseReads: true, messages: 2 } as const;
+
+/** Without symmetry, the oracle needs half a minute for each. */
+export const LARGER: Readonly<Record<string, Partial<Bounds>>> = {
+  "window 2, batch 1": {
+    ...plain,
+    servers: 2,
+    proposals: 2,
+    log: 3,
+    window: 2,
+    batch: 1,
+    heartbeats: true,
+  },
+  "snapshots that are sent, and reported": { ...plain, heartbeats: true, snapshots: 1 },
+};
+
 export function figures(result: Pick<CheckResult, "verdict" | "distinct" | "generated" | "depth">) {
   const { verdict, distinct, generated, depth } = result;
   return { verdict, distinct, generated, depth };
 }
 
 /** A test for each change of `least`, with and without symmetry. */
-export function testAgainstOracle(scopes: Readonly<Record<string, Partial<Bounds>>>) {
+export function testAgainstOracle(
+  scopes: Readonly<Record<string, Partial<Bounds>>>,
+  symmetries = [false, true],
+) {
   for (const [name, change] of Object.entries(scopes)) {
     const bounds = { ...least, ...change };
-    for (const symmetry of [false, true]) {
+    for (const symmetry of symmetries) {
       test(`${name}, symmetry ${symmetry ? "on" : "off"}`, async () => {
         const oracle = figures(explore(clusterModel(bounds, symmetry)));
         expect(oracle.verdict).toBe("exhausted");

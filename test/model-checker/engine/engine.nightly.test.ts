@@ -1,6 +1,8 @@
 /** The comparison of `engine.slow.test.ts`, where the oracle needs minutes. */
-import { testAgainstOracle } from "./against-oracle.ts";
+import { LARGER, leases, testAgainstOracle } from "./against-oracle.ts";
 
 testAgainstOracle({
   "one voter and two learners": { servers: 1, learners: 2, log: 2, proposals: 1 },
+  "leases among three servers": leases,
 });
+testAgainstOracle(LARGER, [false]);

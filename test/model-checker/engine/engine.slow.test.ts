@@ -8,10 +8,8 @@ import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
 import { check, validateCheckOptions } from "../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { figures, least, testAgainstOracle } from "./against-oracle.ts";
+import { figures, LARGER, leases, least, plain, testAgainstOracle } from "./against-oracle.ts";
 import { verdictsOn } from "./verdicts.ts";
-
-const plain = { preVote: false, checkQuorum: false } as const;
 
 /** Small enough for the oracle, which does some thousand states a second. */
 const scopes: Readonly<Record<string, Partial<Bounds>>> = {
@@ -24,6 +22,7 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
   "a message delivered twice": { ...plain, duplications: 1 },
   "one proposal, batch 2": { ...plain, proposals: 1, log: 2 },
   "a batch of two commands": { ...plain, servers: 2, proposals: 1, commands: 2, log: 3 },
+  "leases, and a crash": { ...leases, servers: 2, crashes: 1 },
   "a lease, and a restart with other settings": {
     servers: 2,
     preVote: false,
@@ -32,15 +31,6 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
     crashes: 1,
     messages: 2,
     settings: "mixed",
-  },
-  "window 2, batch 1": {
-    ...plain,
-    servers: 2,
-    proposals: 2,
-    log: 3,
-    window: 2,
-    batch: 1,
-    heartbeats: true,
   },
   "asynchronous storage": { ...plain, messages: 2, storage: "asynchronous" },
   "asynchronous storage, crashes and duplicates": {
@@ -51,7 +41,6 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
     crashes: 1,
     duplications: 1,
   },
-  "snapshots that are sent, and reported": { ...plain, heartbeats: true, snapshots: 1 },
   "FIFO links": { network: "fifo" },
   "FIFO links with loss": { ...plain, messages: 2, network: "fifo", loss: true },
   "FIFO links, asynchronous storage, crashes": {
@@ -70,6 +59,7 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
 
 describe("the engine agrees with the oracle", () => {
   testAgainstOracle(scopes);
+  testAgainstOracle(LARGER, [true]);
 });
 
 /** These are too large for the oracle, so exact identity is the reference. */

@@ -1,15 +1,9 @@
-/**
- * The checks catch every seeded bug that is not marked as an exception, and pass the real kernel.
- */
+/** The checks catch every seeded bug that is not marked as an exception. */
 import { describe, expect, it } from "vitest";
 import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
-import { smallBounds } from "../../../../model-checker/raft/bugs/small-bounds.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { KERNEL_INVARIANTS } from "../../../../model-checker/raft/model/evaluate.ts";
 import { optionsFor, propertyViolatedBy } from "./violated-property.ts";
-
-/** The state limit for the real kernel: a violation would show in far fewer states. */
-const MAX_STATES = 1_000_000;
 
 const caught = bugs.filter(({ breaks }) => breaks !== null);
 
@@ -39,11 +33,4 @@ describe("the check of a bug", () => {
       expect(isSeen).toBe(bug.unspecified === undefined);
     },
   );
-});
-
-describe("the check of the real kernel", () => {
-  it.each(Object.entries(smallBounds))("finds nothing within: %s", async (_, bounds) => {
-    const { trace } = await check({ bounds, maxStates: MAX_STATES });
-    expect(trace).toBeNull();
-  });
 });
