@@ -137,6 +137,38 @@ describe("a recursion refuses to read a value in another state", () => {
   });
 });
 
+describe("an operator that a recursion applies may prime", () => {
+  const rest = "S \\ {i}";
+  const sum = (term: string, others = `Sum(F, ${rest})`) =>
+    `RECURSIVE Sum(_, _) Sum(F(_), S) == IF S = {} THEN 0 ELSE
+       LET i == CHOOSE j \\in S : TRUE IN ${term} + ${others}`;
+  const fold = `RECURSIVE Fold(_, _) Fold(F(_, _), S) == IF S = {} THEN 0 ELSE
+    LET i == CHOOSE j \\in S : TRUE IN F(i, Fold(F, ${rest}))`;
+  const verdict = (condition: string, ...definitions: string[]) =>
+    verdictOf(`ENABLED (x' = 1 /\\ ${condition})`, ...definitions);
+
+  it.each([
+    [sum("F(i)"), "Sum(LAMBDA k : (x + k)', 1..2) = 5"],
+    [sum("F(i)"), "\\A T \\in {{x + 1, 2}} : Sum(LAMBDA k : (x + k)', T) = 5"],
+    [fold, "Fold(LAMBDA k, total : (x + k)' + total, 1..2) = 5"],
+  ])("constants: %s %s", async (definition, condition) => {
+    expect(await verdict(condition, definition)).toBe("exhausted");
+  });
+
+  it.each([
+    [sum("F(i)"), "Sum(LAMBDA k : k', {x})"],
+    [sum("F(i + x)"), "Sum(LAMBDA k : k', {1})"],
+    [sum("F(i)", "Sum(F, (S \\ {i}) \\cap {x})"), "Sum(LAMBDA k : k', {0, 1})"],
+    [sum("(LET G(v) == F(v) IN G(x))"), "Sum(LAMBDA k : k', {1})"],
+    [sum("[<<x>> EXCEPT ![1] = F(@)][1]"), "Sum(LAMBDA k : k', {1})"],
+    [`At(G(_)) == G(x) ${sum("At(F)")}`, "Sum(LAMBDA k : k', {1})"],
+    [sum("F(i)"), "Sum(LAMBDA m : Sum(LAMBDA k : k', {m}), {x})"],
+    [fold, "Fold(LAMBDA k, total : x + total', 1..2)"],
+  ])("nothing else: %s %s", async (definition, value) => {
+    await expect(verdict(`${value} = 1`, definition)).rejects.toThrow(/a prime on/);
+  });
+});
+
 it("a recursive function is evaluated again under its own ENABLED", async () => {
   const f = "f[n \\in 0..1] == IF n = 0 THEN x' = 1 ELSE f[0] /\\ ENABLED (x' = 2 /\\ ~f[0])";
   expect(await verdictOf("ENABLED (x' = 1 /\\ f[1] = TRUE)", f)).toBe("exhausted");

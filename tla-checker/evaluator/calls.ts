@@ -4,6 +4,7 @@
  * first use: TLA+ has no order of evaluation.
  */
 
+import { constantOperands } from "../scopes/constant-operands.ts";
 import { ACTION, dependence, dependenceOfDefinition, ENABLED } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { LOOPS } from "../scopes/inputs.ts";
@@ -105,9 +106,11 @@ export function compileFramedArguments(
   if (((own | operators) & ENABLED && hasPrimes) || (operators & ENABLED && own & ACTION)) {
     refuse(`passing primes to an ENABLED through the RECURSIVE operator ${definition.name}`, at);
   }
-  return given.map((argument, i) =>
-    isOperator(i) ? operatorValue(argument, c, c.primes ?? 0) : compileArgument(argument, c),
-  );
+  return given.map((argument, i) => {
+    if (!isOperator(i)) return compileArgument(argument, c);
+    const { name } = definition.parameters[i] as Parameter;
+    return operatorValue(argument, c, constantOperands(definition, given, name));
+  });
 }
 
 /** A call of an operator that was declared RECURSIVE. */
@@ -171,7 +174,8 @@ function parameterMeaning(
   isStrict: boolean,
 ): Meaning {
   if (arity > 0) return { kind: "local-operator", routine, slot };
-  return { kind: isStrict ? "local" : "local-thunk", routine, slot };
+  if (isStrict) return { kind: "local", routine, slot, isParameter: true };
+  return { kind: "local-thunk", routine, slot };
 }
 
 export function force(value: unknown): Value {
@@ -291,22 +295,22 @@ function costOf(e: Expression): number {
 }
 
 /**
- * A closure whose value is a JavaScript function of values: an operator as an argument. `primes` is
- * given if its arguments may depend on the state, so that it must not prime them.
+ * A closure whose value is a JavaScript function of values: an operator as an argument. With
+ * `isConstant`, it may prime only the operands that are.
  */
 export function operatorValue(
   { expression, scope }: Argument,
   c: Context,
-  primes?: number,
+  isConstant?: readonly boolean[],
 ): Evaluate {
   if (expression.kind === "lambda") {
-    return asFunction(expression.parameters, expression.body, scope, c, primes);
+    return asFunction(expression.parameters, expression.body, scope, c, isConstant);
   }
   if (expression.kind !== "apply" || expression.arguments.length > 0) {
     throw new TlaError("an operator is expected: a name or a LAMBDA", expression.at);
   }
   const meaning = resolve(expression, scope, c.primed);
-  if (meaning?.kind === "alias") return operatorValue(meaning, c, primes);
+  if (meaning?.kind === "alias") return operatorValue(meaning, c, isConstant);
   if (meaning?.kind === "standard") return () => meaning.operator.apply as unknown as Value;
   if (meaning?.kind === "local-operator") {
     const hops = outward(c.routine, meaning.routine);
@@ -323,7 +327,7 @@ export function operatorValue(
   const given = names.map((each): Expression => {
     return { kind: "apply", instance: [], name: each, arguments: [], at };
   });
-  return asFunction(names, { ...expression, arguments: given }, scope, c, primes);
+  return asFunction(names, { ...expression, arguments: given }, scope, c, isConstant);
 }
 
 /** The function of `parameters` that evaluates `body` on a frame of its own. */
@@ -332,7 +336,7 @@ function asFunction(
   body: Expression,
   scope: Scope,
   c: Context,
-  primes: number | undefined,
+  isConstant: readonly boolean[] | undefined,
 ): Evaluate {
   const routine = new Routine(c.routine);
   const slots = parameters.map(() => routine.allocate());
@@ -342,7 +346,7 @@ function asFunction(
       kind: "local",
       routine,
       slot: slots[i] as number,
-      ...(primes === undefined ? {} : { primes }),
+      ...(isConstant === undefined || isConstant[i] ? {} : { primes: c.primes ?? 0 }),
     },
   ]);
   const evaluate = compile(body, { ...c, routine, scope: scope.with(names) });

@@ -74,7 +74,7 @@ export class Trail {
   }
 }
 
-/** The steps from a state at `level`. While one is looked at, the level is that of its successor. */
+/** The steps from a state at `level`. While one is looked at, the level is one more. */
 export function* stepsFrom(model: TlaModel, before: TlaState, level: number): Generator<TraceStep> {
   for (const action of model.actions) {
     const steps: TraceStep[] = [];

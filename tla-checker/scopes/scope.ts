@@ -84,6 +84,8 @@ export type Meaning =
       readonly routine: Routine;
       readonly slot: number;
       readonly usage?: Usage;
+      /** Otherwise it is a bound name, which is a constant. */
+      readonly isParameter?: boolean;
       /** Set if it holds the value of an expression in one state: the primes around that. */
       readonly primes?: number;
     }
