@@ -78,9 +78,9 @@ export function violationSentence(violation: TlaViolation): string {
   const way = counted(trace.length, "state");
   if (kind === "error") return `Error: an expression has no value, after ${way}`;
   if (loop !== undefined) return `Violated: property ${name}, by ${way} ${endingOf(loop, trace)}`;
-  if (violation.assumesMachineClosure) {
-    const seen = "It is in the states visited, but they show no fair continuation";
-    return `Violated if the fairness is machine closed: property ${name}, by ${way}. ${seen}`;
+  if (violation.mayBeUnfair) {
+    const seen = "The states visited do not show whether it can go on fairly";
+    return `Violated unless the fairness excludes it: property ${name}, by ${way}. ${seen}`;
   }
   const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
   return `Violated: ${what ?? `${kind} ${name}`}, by ${way}`;
@@ -171,8 +171,8 @@ export function findingsOf(run: AnyRun): object {
   };
 }
 
-function violationData({ kind, name, error, assumesMachineClosure }: TlaViolation): object {
-  if (error === null) return { kind, name, assumesMachineClosure };
+function violationData({ kind, name, error, mayBeUnfair }: TlaViolation): object {
+  if (error === null) return { kind, name, mayBeUnfair };
   return { kind, name, message: error.reason, at: error.at === null ? null : place(error.at) };
 }
 

@@ -91,16 +91,23 @@ describe("a search that does not end", () => {
   it("finds a violation of P => []Q early", async () => {
     const { xs, distinct, violation } = await run(endless("x = 0 => [](x < 2)"));
     expect({ xs, distinct }).toEqual({ xs: [0, 1, 2], distinct: 1025 });
-    expect(violation?.assumesMachineClosure).toBeUndefined();
+    expect(violation?.mayBeUnfair).toBeUndefined();
   });
 
-  it("says that a violation of P => []Q assumes machine closure, if it sees no fair cycle", async () => {
+  it("says that a violation of P => []Q may be unfair, if it sees no fair cycle", async () => {
     const rising = system("x' = x + 1", "WF_x(Next)", "x = 0 => [](x < 2)");
-    const finite = { trace: { length: 3 }, assumesMachineClosure: true };
+    const finite = { trace: { length: 3 }, mayBeUnfair: true };
     expect(await run(rising)).toMatchObject({ violation: finite, distinct: 16_385 });
     expect((await run(rising, "", { maxStates: 9 })).violation).toMatchObject(finite);
     const constrained = await run([...rising, "Small == x < 5"], "CONSTRAINT Small");
     expect(constrained.violation).toMatchObject(finite);
+  });
+
+  it("does not verify P => []Q where a constraint cuts off all fair violations", async () => {
+    const fairness = "WF_x(x > 0 /\\ Next) /\\ []<>(x % 2 = 0)";
+    const lines = [...system("x' = x + 1", fairness, "x = 0 => [](x < 3)"), "Small == x < 5"];
+    const { violation } = await run(lines, "CONSTRAINT Small");
+    expect(violation).toMatchObject({ trace: { length: 4 }, mayBeUnfair: true });
   });
 
   it("looks for cycles when it stops at its limit of states", async () => {

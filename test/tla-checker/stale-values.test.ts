@@ -124,49 +124,44 @@ describe("ENABLED in an instance whose two variables are both x", () => {
   });
 });
 
-describe("a recursion refuses to read a value in another state", () => {
+describe("a recursion reads an argument in the state where it is used", () => {
+  const sum = (term: string) =>
+    `RECURSIVE Sum(_, _) Sum(F(_), S) == IF S = {} THEN 0 ELSE
+       LET i == CHOOSE j \\in S : TRUE IN ${term} + Sum(F, S \\ {i})`;
+  const most = `RECURSIVE Most(_, _, _) Most(F(_), n, m) ==
+    IF n = 0 THEN m ELSE Most(F, n - 1, IF F(n) > m THEN F(n) ELSE m)`;
+  const closure = (name: string, body: string) =>
+    `${name}(F(_), v) == LET RECURSIVE R(_, _) R(n, w) == ${body} IN R(2, v)`;
+  const mutual = `At(F(_), v) == LET RECURSIVE A(_, _), B(_, _) B(n, w) == A(n - 1, w)
+    A(n, w) == IF n > 0 THEN B(n, w) ELSE F(w) IN A(2, v) + B(2, v)`;
+
+  // Here x is 0, and x' is 1.
   it.each([
-    ["RECURSIVE R(_) R(A) == A /\\ ENABLED A", "ENABLED (x' = 1 /\\ R(x' = 1))", /passing primes/],
+    ["Sum(LAMBDA k : (x + k)', 1..2) = 5", sum("F(i)")],
+    ["Sum(LAMBDA k : k', {x}) = 1", sum("F(i)")],
+    ["Sum(LAMBDA k : k' - k, x..(x + 59)) = 60", sum("F(i)")],
+    ["Sum(LAMBDA k : k', {1}) = 2", sum("F(i + x)")],
+    ["Sum(LAMBDA m : Sum(LAMBDA k : k', {m}), {x}) = 1", sum("F(i)")],
+    ["Sum(LAMBDA k : IF ENABLED (x' = 2 /\\ x' > k) THEN x' ELSE 0, 1..2) = 1", sum("F(i)")],
+    ["Most(LAMBDA k : (x + k)', 60, 0) = 61", most],
+    ["At(LAMBDA k : k', x) = 1", closure("At", "IF n = 0 THEN F(w) ELSE R(n - 1, w)")],
+    ["At(LAMBDA k : k', x) = 2", mutual],
+    ["Do(LAMBDA k : k' = 2, y) /\\ y' = 2", closure("Do", "IF n = 0 THEN F(w) ELSE R(n - 1, w)")],
+    ["~Do(LAMBDA k : UNCHANGED k, x)", closure("Do", "IF n = 0 THEN F(w) ELSE R(n - 1, w)")],
+    ["R(x' = 2) = TRUE", "RECURSIVE R(_) R(A) == ~A /\\ ENABLED A"],
     [
-      "RECURSIVE R(_, _) R(F(_), v) == F(v)",
-      "ENABLED (x' = 1 /\\ R(LAMBDA v : v' = 1, x))",
-      /a prime on v/,
+      "R(LAMBDA k : y' = k, 2) /\\ y' = 1",
+      "RECURSIVE R(_, _) R(A(_), n) == n > 0 /\\ (A(n) \\/ R(A, n - 1))",
     ],
-  ])("%s", async (definition, invariant, message) => {
-    await expect(verdictOf(invariant, definition)).rejects.toThrow(message);
+  ])("%s", async (condition, definition) => {
+    expect(await verdictOf(`ENABLED (x' = 1 /\\ ${condition})`, definition)).toBe("exhausted");
   });
 });
 
-describe("an operator that a recursion applies may prime", () => {
-  const rest = "S \\ {i}";
-  const sum = (term: string, others = `Sum(F, ${rest})`) =>
-    `RECURSIVE Sum(_, _) Sum(F(_), S) == IF S = {} THEN 0 ELSE
-       LET i == CHOOSE j \\in S : TRUE IN ${term} + ${others}`;
-  const fold = `RECURSIVE Fold(_, _) Fold(F(_, _), S) == IF S = {} THEN 0 ELSE
-    LET i == CHOOSE j \\in S : TRUE IN F(i, Fold(F, ${rest}))`;
-  const verdict = (condition: string, ...definitions: string[]) =>
-    verdictOf(`ENABLED (x' = 1 /\\ ${condition})`, ...definitions);
-
-  it.each([
-    [sum("F(i)"), "Sum(LAMBDA k : (x + k)', 1..2) = 5"],
-    [sum("F(i)"), "\\A T \\in {{x + 1, 2}} : Sum(LAMBDA k : (x + k)', T) = 5"],
-    [fold, "Fold(LAMBDA k, total : (x + k)' + total, 1..2) = 5"],
-  ])("constants: %s %s", async (definition, condition) => {
-    expect(await verdict(condition, definition)).toBe("exhausted");
-  });
-
-  it.each([
-    [sum("F(i)"), "Sum(LAMBDA k : k', {x})"],
-    [sum("F(i + x)"), "Sum(LAMBDA k : k', {1})"],
-    [sum("F(i)", "Sum(F, (S \\ {i}) \\cap {x})"), "Sum(LAMBDA k : k', {0, 1})"],
-    [sum("(LET G(v) == F(v) IN G(x))"), "Sum(LAMBDA k : k', {1})"],
-    [sum("[<<x>> EXCEPT ![1] = F(@)][1]"), "Sum(LAMBDA k : k', {1})"],
-    [`At(G(_)) == G(x) ${sum("At(F)")}`, "Sum(LAMBDA k : k', {1})"],
-    [sum("F(i)"), "Sum(LAMBDA m : Sum(LAMBDA k : k', {m}), {x})"],
-    [fold, "Fold(LAMBDA k, total : x + total', 1..2)"],
-  ])("nothing else: %s %s", async (definition, value) => {
-    await expect(verdict(`${value} = 1`, definition)).rejects.toThrow(/a prime on/);
-  });
+it("a recursive function with an ENABLED computes each value once", async () => {
+  const f =
+    "f[n \\in 0..60] == IF n = 0 \\/ ENABLED (x' = 1 /\\ x = n) THEN 1 ELSE f[n - 1] * f[n - 1]";
+  expect(await verdictOf("f[60] = 1", f)).toBe("exhausted");
 });
 
 it("a recursive function is evaluated again under its own ENABLED", async () => {

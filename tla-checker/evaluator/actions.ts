@@ -27,12 +27,15 @@ import {
   compile,
   compileAction,
   compileAll,
+  frameAt,
+  outward,
   type Probe,
   withLocation,
 } from "./context.ts";
 import { assignedBy } from "./enabled.ts";
 import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
 import { clearingCaches, compileLet, inline } from "./substitution.ts";
+import { framedOrUnrolled } from "./unrolling.ts";
 
 /** The continuation of an action. */
 type Continue = CompiledAction;
@@ -267,13 +270,16 @@ function inlineAction(
       return compileAction(meaning.expression, { ...c, scope: meaning.scope }, then);
     case "definition": {
       const { name, parameters, body, scope, isRecursive } = meaning.definition;
-      if (isRecursive) {
-        const act = compileRecursiveAction(meaning.definition, given, c, e.at, then);
-        return unlessAssigned(e, c, then, act);
-      }
       checkArity(name, parameters.length, given.length, e.at);
-      const { inside, memos } = inline(parameters, body, scope, given, c);
-      return clearingCaches(memos, compileAction(body, inside, then));
+      const inlined = (around: Context): CompiledAction => {
+        const { inside, memos } = inline(parameters, body, scope, given, around);
+        const hops = outward(around.routine, c.routine);
+        const after: Continue = hops === 0 ? then : (frame) => then(frameAt(frame, hops));
+        return clearingCaches(memos, compileAction(body, inside, after));
+      };
+      if (!isRecursive) return inlined(c);
+      const framed = () => compileRecursiveAction(meaning.definition, given, c, e.at, then);
+      return unlessAssigned(e, c, then, framedOrUnrolled(c, framed, inlined));
     }
     case "alias": {
       const { expression: operator, scope } = meaning;

@@ -13,6 +13,7 @@ import { slotOf } from "./enabled.ts";
 import type { Evaluate } from "./machine.ts";
 import { compileStateFunction } from "./state-functions.ts";
 import { clearingCaches, compileLazy, inline, readSlot } from "./substitution.ts";
+import { demandSameState, framedOrUnrolled, onFirstUse } from "./unrolling.ts";
 
 export function compileApply(e: Apply, c: Context): Evaluate {
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
@@ -45,6 +46,7 @@ function compileMeaning(
     case "alias":
       return compileAlias(meaning.expression, meaning.scope, given, c, at);
     case "local-operator": {
+      demandSameState(meaning, name, c, at);
       const operator = readSlot(c, meaning.routine, meaning.slot, at);
       const values = given.map((argument) => compileArgument(argument, c));
       return (frame) => {
@@ -75,10 +77,8 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
     }
     case "local": {
       const read = readSlot(c, meaning.routine, meaning.slot, at);
-      const { usage, primes } = meaning;
-      if (primes !== undefined && primes !== (c.primes ?? 0)) {
-        refuse(`a prime on ${name.trim() === name ? name : "a parameter"} in a recursion`, at);
-      }
+      const { usage } = meaning;
+      demandSameState(meaning, name, c, at);
       if (usage === undefined) return read;
       return (frame) => {
         usage.reads += 1;
@@ -86,6 +86,7 @@ function compileValue(meaning: ValueMeaning, name: string, c: Context, at: Span)
       };
     }
     case "local-thunk": {
+      demandSameState(meaning, name, c, at);
       const slot = readSlot(c, meaning.routine, meaning.slot, at);
       return (frame) => force(slot(frame));
     }
@@ -125,11 +126,15 @@ function compileDefinition(
 ): Evaluate {
   const { name, parameters, body, scope } = definition;
   checkArity(name, parameters.length, given.length, at);
-  if (definition.isRecursive) return callRecursive(definition, given, c, at);
-  const remembering = compileStateFunction(definition, c) ?? callMemoised(definition, given, c);
-  if (remembering !== null) return remembering;
-  const { inside, memos } = inline(parameters, body, scope, given, c);
-  return clearingCaches(memos, compile(body, inside));
+  const inlined = (around: Context): Evaluate => {
+    const { inside, memos } = inline(parameters, body, scope, given, around);
+    return clearingCaches(memos, compile(body, inside));
+  };
+  if (definition.isRecursive) {
+    const framed = (): Evaluate => callRecursive(definition, given, c, at, onFirstUse(c, inlined));
+    return framedOrUnrolled(c, framed, inlined);
+  }
+  return compileStateFunction(definition, c) ?? callMemoised(definition, given, c) ?? inlined(c);
 }
 
 /** An operator that was passed as an argument: a LAMBDA, or a name. */

@@ -1,5 +1,5 @@
 /** Forms that bind names: quantifiers, CHOOSE, set and function constructors. */
-import { dependence, ENABLED, STATE } from "../scopes/dependence.ts";
+import { ACTION, dependence, ENABLED, STATE } from "../scopes/dependence.ts";
 import { type Frame, Routine, snapshot } from "../scopes/frames.ts";
 import type { Meaning } from "../scopes/scope.ts";
 import { boundNames, namesOf, usesOf } from "../syntax/parts.ts";
@@ -266,8 +266,8 @@ function compileLazily(
 /** What the name of a recursive function means in its body: the value that is being made. */
 function selfOf(e: Expression, routine: Routine, slot: number, c: Context): Meaning {
   const level = dependence(e, c.scope);
-  // Under ENABLED it may be another function.
-  if ((level & ENABLED) !== 0) {
+  // If it reads the next state, it is another function under ENABLED.
+  if ((level & ENABLED) !== 0 && (level & ACTION) !== 0) {
     return { kind: "lazy", expression: e, scope: c.scope, primed: c.primed, memo: null };
   }
   const meaning = { kind: "local", routine, slot } as const;

@@ -4,7 +4,6 @@
  * first use: TLA+ has no order of evaluation.
  */
 
-import { constantOperands } from "../scopes/constant-operands.ts";
 import { ACTION, dependence, dependenceOfDefinition, ENABLED } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { LOOPS } from "../scopes/inputs.ts";
@@ -14,8 +13,9 @@ import { baseOperators } from "../standard/index.ts";
 import { partsOf } from "../syntax/parts.ts";
 import { type Expression, type Parameter, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
-import { type Context, compile, compileArgument, frameAt, outward, refuse } from "./context.ts";
+import { type Context, compile, compileArgument, frameAt, outward } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
+import { demandSameState, NeedsUnrolling } from "./unrolling.ts";
 
 /** An argument that was not evaluated yet. */
 export class Thunk {
@@ -67,6 +67,8 @@ interface Callable {
   readonly primed: boolean;
   readonly enabledIn: Context["enabledIn"];
   body: Evaluate | null;
+  /** What compiling the body threw. */
+  failure?: unknown;
 }
 
 const callables = new WeakMap<Context["linker"], Map<string, Map<Definition, Callable[]>>>();
@@ -104,33 +106,35 @@ export function compileFramedArguments(
   const operators = levels.reduce((bits, level, i) => (isOperator(i) ? bits | level : bits), 0);
   const hasPrimes = levels.some((level) => (level & ACTION) !== 0);
   if (((own | operators) & ENABLED && hasPrimes) || (operators & ENABLED && own & ACTION)) {
-    refuse(`passing primes to an ENABLED through the RECURSIVE operator ${definition.name}`, at);
+    throw new NeedsUnrolling(`an argument of ${definition.name}`, at);
   }
-  return given.map((argument, i) => {
-    if (!isOperator(i)) return compileArgument(argument, c);
-    const { name } = definition.parameters[i] as Parameter;
-    return operatorValue(argument, c, constantOperands(definition, given, name));
-  });
+  return given.map((argument, i) =>
+    isOperator(i) ? operatorValue(argument, c, c.primes ?? 0) : compileArgument(argument, c),
+  );
 }
 
-/** A call of an operator that was declared RECURSIVE. */
+/** A call of a RECURSIVE operator. `unrolled` serves if its body turns out to need that. */
 export function callRecursive(
   definition: Definition,
   given: readonly Argument[],
   c: Context,
   at: Span,
+  unrolled: Evaluate,
 ): Evaluate {
   const closures = compileFramedArguments(definition, given, c, at);
   const callable = callableOf(definition, c);
+  if ("failure" in callable) throw callable.failure;
   const hops = outward(c.routine, callable.parent);
   const { routine, slots, isStrict } = callable;
   return (frame) => {
+    const { body } = callable;
+    if (body === null) return unrolled(frame);
     const inner = routine.frame(hops === 0 ? frame : frameAt(frame, hops));
     for (let i = 0; i < closures.length; i++) {
       const closure = closures[i] as Evaluate;
       inner[slots[i] as number] = isStrict[i] === true ? closure(frame) : new Thunk(closure, frame);
     }
-    return (callable.body as Evaluate)(inner);
+    return body(inner);
   };
 }
 
@@ -161,21 +165,19 @@ function callableOf(definition: Definition, c: Context): Callable {
   list.push(callable);
   const names = parameters.map((parameter, i): readonly [string, Meaning] => [
     parameter.name,
-    parameterMeaning(parameter, routine, slots[i] as number, isStrict[i] === true),
+    {
+      kind: parameter.arity > 0 ? "local-operator" : isStrict[i] ? "local" : "local-thunk",
+      routine,
+      slot: slots[i] as number,
+      primes: c.primes ?? 0,
+    },
   ]);
-  callable.body = compile(body, { ...c, routine, scope: scope.with(names) });
+  try {
+    callable.body = compile(body, { ...c, routine, scope: scope.with(names) });
+  } catch (error) {
+    callable.failure = error;
+  }
   return callable;
-}
-
-function parameterMeaning(
-  { arity }: Parameter,
-  routine: Routine,
-  slot: number,
-  isStrict: boolean,
-): Meaning {
-  if (arity > 0) return { kind: "local-operator", routine, slot };
-  if (isStrict) return { kind: "local", routine, slot, isParameter: true };
-  return { kind: "local-thunk", routine, slot };
 }
 
 export function force(value: unknown): Value {
@@ -295,24 +297,25 @@ function costOf(e: Expression): number {
 }
 
 /**
- * A closure whose value is a JavaScript function of values: an operator as an argument. With
- * `isConstant`, it may prime only the operands that are.
+ * A closure whose value is a JavaScript function of values: an operator as an argument. `primes` is
+ * given if its arguments may depend on the state, so that it must not prime them.
  */
 export function operatorValue(
   { expression, scope }: Argument,
   c: Context,
-  isConstant?: readonly boolean[],
+  primes?: number,
 ): Evaluate {
   if (expression.kind === "lambda") {
-    return asFunction(expression.parameters, expression.body, scope, c, isConstant);
+    return asFunction(expression.parameters, expression.body, scope, c, primes);
   }
   if (expression.kind !== "apply" || expression.arguments.length > 0) {
     throw new TlaError("an operator is expected: a name or a LAMBDA", expression.at);
   }
   const meaning = resolve(expression, scope, c.primed);
-  if (meaning?.kind === "alias") return operatorValue(meaning, c, isConstant);
+  if (meaning?.kind === "alias") return operatorValue(meaning, c, primes);
   if (meaning?.kind === "standard") return () => meaning.operator.apply as unknown as Value;
   if (meaning?.kind === "local-operator") {
+    demandSameState(meaning, expression.name, c, expression.at);
     const hops = outward(c.routine, meaning.routine);
     return (frame) => frameAt(frame, hops)[meaning.slot] as Value;
   }
@@ -327,7 +330,7 @@ export function operatorValue(
   const given = names.map((each): Expression => {
     return { kind: "apply", instance: [], name: each, arguments: [], at };
   });
-  return asFunction(names, { ...expression, arguments: given }, scope, c, isConstant);
+  return asFunction(names, { ...expression, arguments: given }, scope, c, primes);
 }
 
 /** The function of `parameters` that evaluates `body` on a frame of its own. */
@@ -336,7 +339,7 @@ function asFunction(
   body: Expression,
   scope: Scope,
   c: Context,
-  isConstant: readonly boolean[] | undefined,
+  primes: number | undefined,
 ): Evaluate {
   const routine = new Routine(c.routine);
   const slots = parameters.map(() => routine.allocate());
@@ -346,7 +349,7 @@ function asFunction(
       kind: "local",
       routine,
       slot: slots[i] as number,
-      ...(isConstant === undefined || isConstant[i] ? {} : { primes: c.primes ?? 0 }),
+      ...(primes === undefined ? {} : { primes }),
     },
   ]);
   const evaluate = compile(body, { ...c, routine, scope: scope.with(names) });

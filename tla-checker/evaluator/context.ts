@@ -39,6 +39,8 @@ export interface Context {
   readonly enabledIn?: Instantiation | null;
   /** Under an ENABLED that is primed or initial: the current state is the one in the making. */
   readonly isShifted?: boolean;
+  /** In a recursion that is inlined: see `unrolling.ts`. */
+  readonly isUnrolled?: boolean;
   /** Right of `\cdot`: the current state is the intermediate one, so caches do not apply. */
   readonly isIntermediate?: boolean;
   /** Records the false subformula; set only to explain why a pair is not a step. */

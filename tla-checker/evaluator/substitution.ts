@@ -13,6 +13,7 @@ import { type Expression, type Parameter, type Span, TlaError } from "../syntax/
 import type { Value } from "../values/index.ts";
 import { type Context, compile, frameAt, inScope, outward } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
+import { compileKept } from "./unrolling.ts";
 
 /** Whether evaluating `e` again costs no more than caching its value. */
 function isCheap(e: Expression, scope: Scope): boolean {
@@ -54,9 +55,18 @@ export function inline(
       (dependence(argument.expression, argument.scope) & changing(c)) !== 0;
     const memo = isOnce ? null : { routine: c.routine, slot: c.routine.allocate() };
     if (memo !== null) memos.push(memo.slot);
-    return [parameter.name, argumentMeaning(parameter, argument, c.primed, memo)];
+    const meaning = argumentMeaning(parameter, argument, c.primed, memo);
+    return [parameter.name, meaning.kind === "lazy" ? withKeptSlot(meaning, c, memos) : meaning];
   });
   return { inside: inScope(c, names.length === 0 ? scope : scope.with(names)), memos };
+}
+
+/** In an unrolled recursion, adds a slot for the values that `memo` cannot hold to `memos`. */
+function withKeptSlot(lazy: Lazy, { isUnrolled, routine }: Context, memos: number[]): Lazy {
+  if (isUnrolled !== true) return lazy;
+  const slot = routine.allocate();
+  memos.push(slot);
+  return { ...lazy, kept: { routine, slot } };
 }
 
 /** `run`, after clearing the cache slots. */
@@ -88,12 +98,14 @@ const computations = new WeakMap<Lazy, Evaluate>();
 
 /** The value of an argument or a LET where it is used. */
 export function compileLazy(lazy: Lazy, c: Context): Evaluate {
-  const { expression, scope, memo } = lazy;
+  const { expression, scope, memo, kept } = lazy;
   const primed = c.primed || (lazy.primed && c.isShifted !== true);
   const isSameState = primed === lazy.primed && c.isIntermediate !== true && c.isShifted !== true;
   // Code that is shared by all calls of an operator has no frame in which the value is cached.
   if (memo === null || !isSameState || !surrounds(memo.routine, c.routine)) {
-    return compile(expression, { ...c, scope, primed });
+    const inside = { ...c, scope, primed };
+    const isKept = kept !== undefined && surrounds(kept.routine, c.routine);
+    return isKept ? compileKept(lazy, kept, inside) : compile(expression, inside);
   }
   const { routine, slot } = memo;
   const hops = outward(c.routine, routine);
@@ -138,7 +150,8 @@ function openLet(
     const isOnce = (dependence(body, scope) & changing(c)) !== 0;
     const memo = isOnce ? null : { routine: c.routine, slot: c.routine.allocate() };
     if (memo !== null) memos.push(memo.slot);
-    scope.redefine(name, { kind: "lazy", expression: body, scope, primed: c.primed, memo });
+    const lazy: Lazy = { kind: "lazy", expression: body, scope, primed: c.primed, memo };
+    scope.redefine(name, withKeptSlot(lazy, c, memos));
   }
   return { scope, memos };
 }

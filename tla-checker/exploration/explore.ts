@@ -43,11 +43,8 @@ export interface TlaViolation {
   readonly error: TlaError | null;
   /** Present if the counterexample is infinite: a lasso. */
   readonly loop?: TlaLoop;
-  /**
-   * Present if no fair continuation of the finite counterexample was seen. There is one if the
-   * fairness is machine closed, which it is in the states that were visited.
-   */
-  readonly assumesMachineClosure?: true;
+  /** Present if only states that were not visited could continue the finite trace fairly. */
+  readonly mayBeUnfair?: true;
 }
 
 /** How often an action was taken, and how many new states it found. */

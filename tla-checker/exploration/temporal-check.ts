@@ -38,7 +38,7 @@ export interface TemporalViolation {
   readonly trace: readonly TraceStep[];
   /** Absent if the trace violates the property, whatever follows. */
   readonly loop?: TlaLoop;
-  readonly assumesMachineClosure?: true;
+  readonly mayBeUnfair?: true;
 }
 
 interface TemporalGoal {
@@ -130,15 +130,14 @@ export class TemporalCheck {
     const prefix = goal.isSafety ? yield* search.prefix(negation) : null;
     if (goal.isSafety && prefix === null) return null;
     // Fairness that is not machine closed may exclude every behaviour with this prefix.
-    if (prefix === null || !(yield* search.isMachineClosed(this.fairness))) {
-      this.restsOnFairness = true;
-      const lasso = yield* this.fairLasso(negation);
-      return lasso === null ? null : this.confirmed(goal, lasso, true);
-    }
-    const isCertain = !this.isFair || graph.isWhole || (yield* this.fairLasso(negation)) !== null;
-    if (isCertain) return this.confirmed(goal, prefix, false);
-    if (!isLast && graph.expanded < FIRST_CHECK) return null;
-    return { ...this.confirmed(goal, prefix, false), assumesMachineClosure: true };
+    const isClosed = prefix !== null && (yield* search.isMachineClosed(this.fairness));
+    if (isClosed && (!this.isFair || graph.isWhole)) return this.confirmed(goal, prefix, false);
+    this.restsOnFairness = true;
+    const lasso = yield* this.fairLasso(negation);
+    if (lasso !== null) return this.confirmed(goal, isClosed ? prefix : lasso, !isClosed);
+    if (prefix === null || graph.isWhole) return null;
+    if (!isLast && !(isClosed && graph.expanded >= FIRST_CHECK)) return null;
+    return { ...this.confirmed(goal, prefix, false), mayBeUnfair: true };
   }
 
   /** A fair behaviour that satisfies `formula`, or null. */

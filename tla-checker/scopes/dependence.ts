@@ -19,8 +19,6 @@ export const LOCAL = 4;
 export const TEMPORAL = 8;
 /** It has an ENABLED, so that parts of it may be evaluated with another next state. */
 export const ENABLED = 16;
-/** It reads a local that holds the value of an argument, which may have read the state. */
-export const PARAMETER = 32;
 
 /** Impure standard operators, which are never cached. */
 const IMPURE = new Set(["Print", "PrintT", "TLCGet", "TLCSet", "RandomElement", "JavaTime"]);
@@ -111,7 +109,7 @@ function ownDependence(e: Expression, scope: Scope): number {
     case "fairness":
       return TEMPORAL | ENABLED;
     case "at":
-      return LOCAL | PARAMETER;
+      return LOCAL;
     case "apply":
       // The right side of a composition is read in another state.
       return e.name === "\\cdot" ? ACTION | STATE : dependenceOfName(e, scope);
@@ -142,12 +140,10 @@ function dependenceOfName(e: Apply, scope: Scope): number {
     case "variable":
       return STATE;
     case "local":
-      return meaning.isParameter === true || meaning.primes !== undefined
-        ? LOCAL | PARAMETER
-        : LOCAL;
+      return LOCAL;
     case "local-thunk":
     case "local-operator":
-      return LOCAL | PARAMETER | (meaning.changes ?? 0);
+      return LOCAL | (meaning.changes ?? 0);
     case "lazy": {
       const bits = remembered(meaning, () => dependence(meaning.expression, meaning.scope));
       const isPrimed = meaning.primed && (bits & STATE) !== 0;

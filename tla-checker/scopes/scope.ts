@@ -31,6 +31,8 @@ export interface Lazy {
   readonly primed: boolean;
   /** Where its value is kept once known, or null: it is evaluated at each use. */
   readonly memo: { readonly routine: Routine; readonly slot: number } | null;
+  /** In an unrolled recursion: where its values in other states are kept. */
+  readonly kept?: { readonly routine: Routine; readonly slot: number };
   /** Set if it is substituted for a variable of an instantiated module. */
   readonly variable?: InstanceVariable;
 }
@@ -72,6 +74,8 @@ export interface FramedParameter {
   readonly slot: number;
   /** The bits of its argument's dependence that are about variables the body may still assign. */
   readonly changes?: number;
+  /** The primes around the state in which its argument is evaluated. */
+  readonly primes?: number;
 }
 
 export type Meaning =
@@ -84,8 +88,6 @@ export type Meaning =
       readonly routine: Routine;
       readonly slot: number;
       readonly usage?: Usage;
-      /** Otherwise it is a bound name, which is a constant. */
-      readonly isParameter?: boolean;
       /** Set if it holds the value of an expression in one state: the primes around that. */
       readonly primes?: number;
     }

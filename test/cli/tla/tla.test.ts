@@ -204,10 +204,10 @@ describe("quorate tla check, on liveness", () => {
     const config = "SPECIFICATION Spec PROPERTY Stays CONSTRAINT Small";
     const words = ["tla", "check", written("Closed", `${units}\n${more}`, config)];
     const { code, stdout } = await quorate(words);
-    expect(stdout).toMatch(/^Violated if the fairness is machine closed: property Stays, by 3/);
+    expect(stdout).toMatch(/^Violated unless the fairness excludes it: property Stays, by 3/);
     expect(code).toBe(1);
     const { violation } = JSON.parse((await quorate([...words, "--json"])).stdout);
-    expect(violation).toEqual({ kind: "property", name: "Stays", assumesMachineClosure: true });
+    expect(violation).toEqual({ kind: "property", name: "Stays", mayBeUnfair: true });
   });
 
   it("says why a behaviour may stutter", async () => {
