@@ -149,9 +149,10 @@ describe("a recursion reads an argument in the state where it is used", () => {
     ["Do(LAMBDA k : k' = 2, y) /\\ y' = 2", closure("Do", "IF n = 0 THEN F(w) ELSE R(n - 1, w)")],
     ["~Do(LAMBDA k : UNCHANGED k, x)", closure("Do", "IF n = 0 THEN F(w) ELSE R(n - 1, w)")],
     ["R(x' = 2) = TRUE", "RECURSIVE R(_) R(A) == ~A /\\ ENABLED A"],
+    ["E(0, x)'", "RECURSIVE E(_, _) E(n, a) == n = 0 /\\ ENABLED (x' = 3 /\\ x' > a)"],
     [
-      "R(LAMBDA k : y' = k, 2) /\\ y' = 1",
-      "RECURSIVE R(_, _) R(A(_), n) == n > 0 /\\ (A(n) \\/ R(A, n - 1))",
+      "At(LAMBDA k : k', x) = 1",
+      closure("At", "LET g[k \\in 0..1] == IF k = 0 THEN F(w) ELSE g[0] IN g[1]"),
     ],
   ])("%s", async (condition, definition) => {
     expect(await verdictOf(`ENABLED (x' = 1 /\\ ${condition})`, definition)).toBe("exhausted");

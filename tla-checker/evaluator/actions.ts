@@ -279,7 +279,7 @@ function inlineAction(
       };
       if (!isRecursive) return inlined(c);
       const framed = () => compileRecursiveAction(meaning.definition, given, c, e.at, then);
-      return unlessAssigned(e, c, then, framedOrUnrolled(c, framed, inlined));
+      return unlessAssigned(e, c, then, framedOrUnrolled(meaning.definition, c, framed, inlined));
     }
     case "alias": {
       const { expression: operator, scope } = meaning;

@@ -4,7 +4,7 @@
  * what follows the application is kept in that frame.
  */
 
-import { ACTION, dependence } from "../scopes/dependence.ts";
+import { dependence } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
 import { type Argument, checkArity, resolve } from "../scopes/resolve.ts";
 import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
@@ -24,7 +24,6 @@ import {
 } from "./context.ts";
 import type { CompiledAction, Evaluate } from "./machine.ts";
 import { changing } from "./substitution.ts";
-import { NeedsUnrolling } from "./unrolling.ts";
 
 type Constructor = Extract<Expression, { kind: "function" }>;
 
@@ -93,10 +92,6 @@ export function compileRecursiveAction(
 ): CompiledAction {
   checkArity(definition.name, definition.parameters.length, given.length, at);
   const closures = compileFramedArguments(definition, given, c, at);
-  // An operator that is passed as a value can assign nothing.
-  const mayAssign = ({ expression, scope }: Argument, i: number): boolean =>
-    definition.parameters[i]?.arity !== 0 && (dependence(expression, scope) & ACTION) !== 0;
-  if (given.some(mayAssign)) throw new NeedsUnrolling(`an argument of ${definition.name}`, at);
   const open = c.opened?.get(definition);
   const changes = given.map(
     ({ expression, scope }, i) =>
@@ -131,7 +126,7 @@ function openOperator(definition: Definition, changes: readonly number[], c: Con
     },
   ]);
   const inside = { ...c, routine, scope: scope.with(names), ...opening(c, definition, body) };
-  body.act = compileBody(expression, inside, body);
+  body.act = compileBody(expression, { ...inside, unrolled: undefined }, body);
   return body;
 }
 

@@ -13,7 +13,7 @@ import { slotOf } from "./enabled.ts";
 import type { Evaluate } from "./machine.ts";
 import { compileStateFunction } from "./state-functions.ts";
 import { clearingCaches, compileLazy, inline, readSlot } from "./substitution.ts";
-import { demandSameState, framedOrUnrolled, onFirstUse } from "./unrolling.ts";
+import { demandSameState, framedOrUnrolled } from "./unrolling.ts";
 
 export function compileApply(e: Apply, c: Context): Evaluate {
   const given = e.arguments.map((expression) => ({ expression, scope: c.scope }));
@@ -131,8 +131,8 @@ function compileDefinition(
     return clearingCaches(memos, compile(body, inside));
   };
   if (definition.isRecursive) {
-    const framed = (): Evaluate => callRecursive(definition, given, c, at, onFirstUse(c, inlined));
-    return framedOrUnrolled(c, framed, inlined);
+    const framed = (unrolled: Evaluate) => callRecursive(definition, given, c, at, unrolled);
+    return framedOrUnrolled(definition, c, framed, inlined);
   }
   return compileStateFunction(definition, c) ?? callMemoised(definition, given, c) ?? inlined(c);
 }

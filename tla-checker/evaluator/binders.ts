@@ -244,10 +244,12 @@ function compileLazily(
 ): (domain: SetValue, frame: Frame) => Value {
   const routine = new Routine(c.routine);
   const self = routine.allocate();
-  const scope =
-    e.self === undefined ? c.scope : c.scope.with([[e.self, selfOf(e, routine, self, c)]]);
+  const itself = e.self === undefined ? null : ([e.self, selfOf(e, routine, self, c)] as const);
+  const scope = itself === null ? c.scope : c.scope.with([itself]);
   const { inside, all } = generators(e.bounds, { ...inScope(c, scope), routine });
-  let body: Evaluate | null = null;
+  // A recursion around it must learn now if it has to be unrolled.
+  const isUrgent = itself?.[1].kind === "local" && c.routine.parent !== null;
+  let body = isUrgent ? compile(e.value, inside) : null;
   return (domain, frame) => {
     body ??= compile(e.value, inside);
     const run = body;

@@ -104,7 +104,8 @@ export function compileFramedArguments(
   const levels = given.map(({ expression, scope }) => dependence(expression, scope));
   const own = dependenceOfDefinition(definition);
   const operators = levels.reduce((bits, level, i) => (isOperator(i) ? bits | level : bits), 0);
-  const hasPrimes = levels.some((level) => (level & ACTION) !== 0);
+  // Under the ENABLED of an instance, each level of the recursion may bind other variables.
+  const hasPrimes = c.primed || c.enabledIn || levels.some((level) => (level & ACTION) !== 0);
   if (((own | operators) & ENABLED && hasPrimes) || (operators & ENABLED && own & ACTION)) {
     throw new NeedsUnrolling(`an argument of ${definition.name}`, at);
   }
@@ -173,7 +174,7 @@ function callableOf(definition: Definition, c: Context): Callable {
     },
   ]);
   try {
-    callable.body = compile(body, { ...c, routine, scope: scope.with(names) });
+    callable.body = compile(body, { ...c, routine, scope: scope.with(names), unrolled: undefined });
   } catch (error) {
     callable.failure = error;
   }

@@ -6,7 +6,7 @@
 import type { Frame, Routine } from "../scopes/frames.ts";
 import type { Linker } from "../scopes/linker.ts";
 import type { Argument } from "../scopes/resolve.ts";
-import type { Instantiation, Meaning, Scope } from "../scopes/scope.ts";
+import type { Definition, Instantiation, Meaning, Scope } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
 import { EvaluationError, type Value } from "../values/index.ts";
 import type { CompiledAction, Evaluate, Machine } from "./machine.ts";
@@ -39,8 +39,8 @@ export interface Context {
   readonly enabledIn?: Instantiation | null;
   /** Under an ENABLED that is primed or initial: the current state is the one in the making. */
   readonly isShifted?: boolean;
-  /** In a recursion that is inlined: see `unrolling.ts`. */
-  readonly isUnrolled?: boolean;
+  /** The RECURSIVE operators that are being inlined around it: see `unrolling.ts`. */
+  readonly unrolled?: readonly Definition[] | undefined;
   /** Right of `\cdot`: the current state is the intermediate one, so caches do not apply. */
   readonly isIntermediate?: boolean;
   /** Records the false subformula; set only to explain why a pair is not a step. */

@@ -62,8 +62,8 @@ export function inline(
 }
 
 /** In an unrolled recursion, adds a slot for the values that `memo` cannot hold to `memos`. */
-function withKeptSlot(lazy: Lazy, { isUnrolled, routine }: Context, memos: number[]): Lazy {
-  if (isUnrolled !== true) return lazy;
+function withKeptSlot(lazy: Lazy, { unrolled, routine }: Context, memos: number[]): Lazy {
+  if (unrolled === undefined) return lazy;
   const slot = routine.allocate();
   memos.push(slot);
   return { ...lazy, kept: { routine, slot } };

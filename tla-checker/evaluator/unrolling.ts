@@ -4,7 +4,7 @@
  * level when it is first reached.
  */
 import { type Frame, Routine } from "../scopes/frames.ts";
-import type { FramedParameter, Lazy } from "../scopes/scope.ts";
+import type { Definition, FramedParameter, Lazy } from "../scopes/scope.ts";
 import { type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
 import { type Context, compile, frameAt, outward } from "./context.ts";
@@ -28,28 +28,34 @@ export function demandSameState(
   if (primes !== undefined && primes !== (c.primes ?? 0)) throw new NeedsUnrolling(name, at);
 }
 
-/** A call of a RECURSIVE operator: `framed` if that is exact, else `inlined`. */
+/**
+ * A call of a RECURSIVE operator: `framed` if that is exact, else `inlined`. The first is given the
+ * unrolled call, for a body that fails to compile after the call did.
+ */
 export function framedOrUnrolled<T>(
+  definition: Definition,
   c: Context,
-  framed: () => Code<T>,
+  framed: (unrolled: Code<T>) => Code<T>,
   inlined: (inside: Context) => Code<T>,
 ): Code<T> {
-  if (c.isUnrolled === true) return onFirstUse(c, inlined);
+  const isUnrolled = c.unrolled?.includes(definition) === true;
+  const inside = isUnrolled ? c : { ...c, unrolled: [...(c.unrolled ?? []), definition] };
+  if (isUnrolled) return onFirstUse(inside, inlined);
   try {
-    return framed();
+    return framed(onFirstUse(inside, inlined));
   } catch (error) {
     if (!(error instanceof NeedsUnrolling)) throw error;
     // At once, so that a recursion around this one learns that it is unrolled too.
-    return inlined({ ...c, isUnrolled: true });
+    return inlined(inside);
   }
 }
 
-/** Unrolled code on a frame of its own, compiled when it is reached. */
-export function onFirstUse<T>(c: Context, inlined: (inside: Context) => Code<T>): Code<T> {
+/** Code on a frame of its own, compiled when it is reached. */
+function onFirstUse<T>(c: Context, inlined: (inside: Context) => Code<T>): Code<T> {
   const routine = new Routine(c.routine);
   let run: Code<T> | undefined;
   return (frame) => {
-    run ??= inlined({ ...c, routine, isUnrolled: true });
+    run ??= inlined({ ...c, routine });
     return run(routine.frame(frame));
   };
 }
