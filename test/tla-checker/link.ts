@@ -12,8 +12,10 @@ const configsOf = (module: string): readonly string[] =>
   readdirSync(FOLDERS.raft).filter((name) => name.startsWith(module) && name.endsWith(".cfg"));
 
 export const INSTANCES = configsOf("RaftImplementsCore");
-/** The instances that take a minute or more. */
-export const LARGE = ["Three", "Minority", "Membership"].map((it) => `RaftImplementsCore${it}.cfg`);
+/** The instances that take about a minute, or more. */
+export const LARGE = ["Three", "Minority", "Membership", "Failover"].map(
+  (it) => `RaftImplementsCore${it}.cfg`,
+);
 export const WALKS = configsOf("RaftWalks");
 /** Enough for a walk to use all its terms. */
 export const DEPTH = 600;
