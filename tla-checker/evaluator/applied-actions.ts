@@ -6,7 +6,7 @@
 
 import { dependence } from "../scopes/dependence.ts";
 import { type Frame, Routine } from "../scopes/frames.ts";
-import { type Argument, checkArity, resolve } from "../scopes/resolve.ts";
+import { type Argument, resolve } from "../scopes/resolve.ts";
 import type { Definition, Meaning, Scope } from "../scopes/scope.ts";
 import type { Expression, Span } from "../syntax/tree.ts";
 import { asSet, EvaluationError, show } from "../values/index.ts";
@@ -90,7 +90,6 @@ export function compileRecursiveAction(
   at: Span,
   then: CompiledAction,
 ): CompiledAction {
-  checkArity(definition.name, definition.parameters.length, given.length, at);
   const closures = compileFramedArguments(definition, given, c, at);
   const open = c.opened?.get(definition);
   const changes = given.map(

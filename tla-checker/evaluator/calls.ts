@@ -13,9 +13,9 @@ import { baseOperators } from "../standard/index.ts";
 import { partsOf } from "../syntax/parts.ts";
 import { type Expression, type Parameter, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
-import { type Context, compile, compileArgument, frameAt, outward } from "./context.ts";
+import { bind, type Context, compile, compileArgument, frameAt, outward } from "./context.ts";
 import type { Evaluate } from "./machine.ts";
-import { demandSameState, NeedsUnrolling } from "./unrolling.ts";
+import { demandSameState, isSameList, NeedsUnrolling } from "./unrolling.ts";
 
 /** An argument that was not evaluated yet. */
 export class Thunk {
@@ -52,7 +52,7 @@ export class ChangingThunk extends Thunk {
 
   override force(): Value {
     const state = this.making();
-    if (this.last === null || this.last.state.some((value, i) => value !== state[i])) {
+    if (this.last === null || !isSameList(this.last.state, state)) {
       this.last = { state: [...state], value: this.again() };
     }
     return this.last.value;
@@ -343,17 +343,8 @@ function asFunction(
   primes: number | undefined,
 ): Evaluate {
   const routine = new Routine(c.routine);
-  const slots = parameters.map(() => routine.allocate());
-  const names = parameters.map((name, i): readonly [string, Meaning] => [
-    name,
-    {
-      kind: "local",
-      routine,
-      slot: slots[i] as number,
-      ...(primes === undefined ? {} : { primes }),
-    },
-  ]);
-  const evaluate = compile(body, { ...c, routine, scope: scope.with(names) });
+  const { inside, slots } = bind({ ...c, routine, scope }, parameters, primes);
+  const evaluate = compile(body, inside);
   return (frame) => {
     const apply = (...values: Value[]): Value => {
       const inner = routine.frame(frame);

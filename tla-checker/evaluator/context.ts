@@ -106,12 +106,13 @@ export function inScope(c: Context, scope: Scope): Context {
 export function bind(
   c: Context,
   names: readonly string[],
+  primes?: number,
 ): { readonly inside: Context; readonly slots: readonly number[] } {
   const { routine } = c;
   const slots = names.map(() => routine.allocate());
   const meanings = names.map((name, i): readonly [string, Meaning] => [
     name,
-    { kind: "local", routine, slot: slots[i] as number },
+    { kind: "local", routine, slot: slots[i] as number, ...(primes !== undefined && { primes }) },
   ]);
   return { inside: inScope(c, c.scope.with(meanings)), slots };
 }

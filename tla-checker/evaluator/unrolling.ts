@@ -96,6 +96,6 @@ export function compileKept(lazy: Lazy, home: NonNullable<Lazy["kept"]>, c: Cont
   };
 }
 
-function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {
+export function isSameList(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((it, i) => it === b[i]);
 }
