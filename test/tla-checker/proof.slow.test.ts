@@ -24,6 +24,15 @@ import {
 const folder = mkdtempSync(join(tmpdir(), "quorate-core-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+it("the package z3-solver names the hypotheses that a refutation needs", async () => {
+  const declared = "(declare-const a Bool)(declare-const b Bool)";
+  const text = `${declared}(assert (! a :named h0))(assert (! b :named h1))(assert (not a))`;
+  const hypotheses = new Map(Object.entries({ h0: "Needed", h1: "Other" }));
+  const solver = await openSolver("package");
+  const answer = await solver.check({ text, hypotheses, asked: [] }, 100_000).finally(solver.close);
+  expect(answer).toMatchObject({ verdict: "unsat", unsatCore: ["Needed"] });
+});
+
 describe("the core of Raft", () => {
   it("is proved to be safe for any size", async () => {
     const { root, find } = await readModules(CORE);

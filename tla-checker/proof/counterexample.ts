@@ -100,7 +100,7 @@ export async function unsatCoreIn(
   steps: number,
 ): Promise<readonly string[] | null> {
   const problems = queriesIn(UNIVERSES[0] as Universe, subject, condition, (each, obligations) =>
-    problemOf(each, obligations, { also: [within(each, obligations)] }),
+    problemOf(each, obligations, { also: [within(each, obligations)], withCore: true }),
   );
   if (problems === null) return null;
   const needed = new Set<string>();

@@ -9,7 +9,7 @@ import { type Declaration, symbolOf, type Vocabulary } from "./vocabulary.ts";
 
 export interface Problem {
   readonly text: string;
-  /** The hypotheses by their labels in the text, to read an unsat core. */
+  /** The hypotheses by their labels in the text, if an unsat core is wanted; else empty. */
   readonly hypotheses: ReadonlyMap<string, string>;
   /** The constants to read from the model, if the query is satisfiable. */
   readonly asked: readonly string[];
@@ -20,6 +20,8 @@ export interface ProblemOptions {
   readonly using?: readonly string[] | null;
   /** Omit the lemmas: a false lemma would hide the counterexample. */
   readonly withoutLemmas?: boolean;
+  /** Ask for an unsat core, which changes how Z3 searches. */
+  readonly withCore?: boolean;
   /** Further assertions. */
   readonly also?: readonly Term[];
   /** Terms to evaluate in the model, with their sorts. */
@@ -67,7 +69,7 @@ export function problemOf(
   ];
   return {
     text: lines.filter((line) => line !== "").join("\n"),
-    hypotheses: names,
+    hypotheses: options.withCore ? names : new Map(),
     asked: asked.map((_, i) => `ask${i}`),
   };
 }

@@ -75,8 +75,10 @@ async function askPackage(
   Z3.params_inc_ref(context, parameters);
   Z3.params_set_uint(context, parameters, Z3.mk_string_symbol(context, "rlimit"), steps);
   Z3.solver_set_params(context, solver, parameters);
+  // Without this option Z3's parser drops the names of hypotheses, and every core is empty.
+  const option = hypotheses.size > 0 ? "(set-option :produce-unsat-cores true)" : "";
   // Not eval_smtlib2_string: that may read its text after it was freed.
-  Z3.solver_from_string(context, solver, text);
+  Z3.solver_from_string(context, solver, option + text);
   const errorCode = Z3.get_error_code(context);
   if (errorCode !== 0) throw new Error(Z3.get_error_msg(context, errorCode));
   // Repeated, because Z3 loses an interrupt that arrives before its thread has started.
@@ -96,7 +98,7 @@ async function askPackage(
 }
 
 function unsatCoreIn(core: string, hypotheses: Problem["hypotheses"]): readonly string[] {
-  return [...core.matchAll(/\bh\d+\b/g)].map(([label]) => hypotheses.get(label) as string);
+  return [...core.matchAll(/\bh\d+\b/g)].flatMap(([label]) => hypotheses.get(label) ?? []);
 }
 
 /** Reads `ask0 -> 3` of Z3's models, and `((ask0 3))` of programs. */
