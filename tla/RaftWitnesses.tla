@@ -1,6 +1,7 @@
 ---------------------------- MODULE RaftWitnesses ----------------------------
-(* Situations that an instance of Raft.tla promises to reach. A configuration lists them after
-   _POSSIBLE, and its check fails unless each is true of some step within the bounds. *)
+(* Situations that an instance of Raft.tla promises to reach. A configuration lists them in
+   comments that begin with `_POSSIBLE:`. TLC skips those. `quorate tla check` fails unless each
+   is true of some step within the bounds. *)
 EXTENDS Raft
 
 Wins(s) == role[s] # "leader" /\ role'[s] = "leader"

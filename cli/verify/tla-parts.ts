@@ -157,7 +157,7 @@ function detailsOf(data: Checked): Partial<Outcome> {
 function boundsOf(config: string): readonly string[] {
   const sections = config.replace(/\\\*.*\n/g, "").split(/\n(?=\S)/);
   return sections
-    .filter((section) => !/^(INVARIANT|PROPERT|_POSSIBLE|CHECK_DEADLOCK)/.test(section))
+    .filter((section) => !/^(INVARIANT|PROPERT|CHECK_DEADLOCK)/.test(section))
     .map((section) => section.trim().replace(/\n\s*/, " ").replace(/\n\s*/g, "; "));
 }
 

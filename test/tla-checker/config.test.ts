@@ -101,6 +101,24 @@ describe("a name is replaced by another", () => {
   });
 });
 
+describe("witnesses", () => {
+  it.each([
+    ["follow the keyword", "_POSSIBLE A B", ["A", "B"]],
+    [
+      "stand in comments that TLC skips",
+      "\\* _POSSIBLE: A B\r\nINIT I \\*_POSSIBLE:C",
+      ["A", "B", "C"],
+    ],
+    ["that were commented out stay out", "\\* _POSSIBLE A\n(* \\* _POSSIBLE: B\n*)", []],
+  ])("%s", (_how, text, names) => {
+    expect(parse(text).witnesses.map(({ name }) => name)).toEqual(names);
+  });
+
+  it("in a comment are names", () => {
+    expect(() => parse("\\* _POSSIBLE: A, B")).toThrow("M.cfg:1:15: expected a witness, found A,");
+  });
+});
+
 describe("comments are ignored", () => {
   it.each([
     ["to the end of the line", "\\* INIT Other\nINIT I \\* J"],

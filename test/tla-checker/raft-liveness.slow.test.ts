@@ -13,7 +13,7 @@ it("every instance is counted, has witnesses, and bounds itself by guards alone"
   const configs = readdirSync(FOLDERS.raft).filter((name) => /^RaftLiveness.*\.cfg$/.test(name));
   expect(instances.map(({ config }) => config).sort()).toEqual(configs.sort());
   for (const { config, distinct } of instances) {
-    expect(read(config)).toMatch(/TermsSufficeInv.*_POSSIBLE/s);
+    expect(read(config)).toMatch(/TermsSufficeInv.*_POSSIBLE:/s);
     expect(read(config)).not.toMatch(/CONSTRAINT|SYMMETRY|VIEW/);
     expect(rowOf(config)).toContain(`| ${distinct?.toLocaleString("en-US")} |`);
   }

@@ -1,6 +1,9 @@
 /**
  * The parser of TLC's configuration files: what of a module is checked, and with which values for
  * its constants. Source: Lamport, Specifying Systems, section 14.7.1, and TLC's current keywords.
+ *
+ * TLC 1.7.4 stops at the keyword `_POSSIBLE`, so witnesses may also stand in a line comment that
+ * begins with `_POSSIBLE:`. Without the colon it is a statement that was commented out.
  */
 
 import { LARGEST } from "./literals.ts";
@@ -111,6 +114,7 @@ export function parseConfig(file: string, text: string): ModelConfig {
       config.checkDeadlock = truth(tokens.take());
     } else throw expected("a keyword such as SPECIFICATION, INVARIANT or CONSTANT", keyword);
   }
+  config.witnesses.push(...tokens.witnesses);
   return config;
 }
 
@@ -244,9 +248,12 @@ const TOKEN = new RegExp(
 );
 
 const SPACE = /\s*/y;
+const WITNESS_COMMENT = /^\\\*\s*_POSSIBLE:/;
 
 /** The tokens of a file, with one token of lookahead. */
 class Tokens {
+  /** The witnesses in the comments that were skipped so far. */
+  readonly witnesses: ConfigName[] = [];
   readonly #source: SourceText;
   #position = 0;
   #next: Token;
@@ -300,10 +307,23 @@ class Tokens {
       this.#position += SPACE.exec(text)![0].length;
       if (text.startsWith("\\*", this.#position)) {
         const end = text.indexOf("\n", this.#position);
-        this.#position = end === -1 ? text.length : end;
+        const comment = text.slice(this.#position, end === -1 ? text.length : end);
+        this.#readWitnesses(comment);
+        this.#position += comment.length;
       } else if (text.startsWith("(*", this.#position)) {
         this.#position = commentEnd(this.#source, this.#position);
       } else return;
+    }
+  }
+
+  #readWitnesses(comment: string): void {
+    const [marker] = WITNESS_COMMENT.exec(comment) ?? [];
+    if (marker === undefined) return;
+    for (const { 0: name, index } of comment.slice(marker.length).matchAll(/\S+/g)) {
+      const start = this.#position + marker.length + index;
+      const at = spanOf(this.#source, start, start + name.length);
+      if (!/^\w+$/.test(name)) throw new TlaError(`expected a witness, found ${name}`, at);
+      this.witnesses.push({ name, at });
     }
   }
 }
