@@ -45,25 +45,26 @@ export function sentenceOf({ model, result, isHidden }: TlaRun): string {
   if (violation !== null) return violationSentence(violation) + hidden;
   const gaps = gapsOf(model, result);
   if (gaps.length > 0) return `Incomplete: no violation was found, but ${gaps.join("; and ")}`;
-  if (verdict === "exhausted" && model.leftOut.length > 0) {
-    const notChecked = model.leftOut.map(leftOutText).join("; ");
-    const all = `all ${grouped(distinct)} reachable states`;
-    return `Verified except liveness: the rest holds in ${all}. Not checked: ${notChecked}`;
-  }
-  const cutOff = result.liveness?.cutOff ?? 0;
-  if (verdict === "exhausted" && cutOff > 0) {
-    const all = `everything asked for holds in all ${grouped(distinct)} reachable states`;
-    const rest = "behaviours that take one are not checked";
-    const cut = `The constraints cut off steps from ${grouped(cutOff)} of them`;
-    return `Verified within the constraints: ${all}. ${cut}: ${rest}`;
-  }
-  if (verdict === "exhausted") {
-    return `Verified: everything asked for holds in all ${grouped(distinct)} reachable states`;
-  }
+  if (verdict === "exhausted") return verifiedSentence(model, result);
   const why = STOPPED[stoppedBy ?? "interrupted"];
   const open = temporalNames(model);
   const rest = open.length === 0 ? "" : `. Not decided: ${open.join(", ")}`;
   return `${why}: no violation in the ${grouped(distinct)} states visited so far${rest}`;
+}
+
+function verifiedSentence({ leftOut }: TlaModel, { distinct, cutOff }: TlaResult): string {
+  const { initial = 0, states = 0 } = cutOff ?? {};
+  const cuts = [
+    ...(states > 0 ? [`steps from ${grouped(states)} of them`] : []),
+    ...(initial > 0 ? [counted(initial, "initial state")] : []),
+  ].join(", and ");
+  const within = cuts === "" ? "" : " within the constraints";
+  const cut = cuts === "" ? "" : `. The constraints cut off ${cuts}: what follows is not checked`;
+  const all = `all ${grouped(distinct)} reachable states${cut}`;
+  if (leftOut.length === 0) return `Verified${within}: everything asked for holds in ${all}`;
+  const notChecked = leftOut.map(leftOutText).join("; ");
+  const verified = `Verified except liveness${within && `,${within}`}`;
+  return `${verified}: the rest holds in ${all}. Not checked: ${notChecked}`;
 }
 
 /** The properties that only a search to the end confirms. */

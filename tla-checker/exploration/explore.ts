@@ -67,6 +67,8 @@ export interface TlaResult {
   readonly actions: readonly ActionCount[];
   readonly witnesses: readonly WitnessResult[];
   readonly violation: TlaViolation | null;
+  /** What the constraints excluded: initial states, and steps from this many visited states. */
+  readonly cutOff?: { readonly initial: number; readonly states: number };
   /** Present if there are temporal properties, and all hold. */
   readonly liveness?: LivenessResult;
 }
@@ -158,6 +160,9 @@ class Exploration {
   };
   private readonly taken: number[];
   private readonly found: number[];
+  private readonly cutOff = { initial: 0, states: 0 };
+  /** Whether the constraints excluded a step from the state that is being expanded. */
+  private hasLostStep = false;
   private generated = 0;
   private depth = 0;
   private position = 0;
@@ -280,7 +285,9 @@ class Exploration {
     }
     this.trail.parent += 1;
     this.trail.checked = null;
+    this.hasLostStep = false;
     this.expand(this.frontier[this.position] as TlaState);
+    if (this.hasLostStep) this.cutOff.states += 1;
     this.temporal?.graph.close();
     this.position += 1;
     return this.violation !== null;
@@ -329,6 +336,7 @@ class Exploration {
     const inside = model.isInside(null, state);
     const isNew = inside ? this.add(state) : this.addOutside(state);
     if (inside) this.options.onEdge?.(null, "Init", state);
+    else if (isNew) this.cutOff.initial += 1;
     if (isNew) {
       for (const { name, holds } of model.initialGoals) {
         if (!holds(state, null)) return this.fail("property", name);
@@ -374,6 +382,7 @@ class Exploration {
     const isNew = inside ? this.add(after) : this.addOutside(after);
     if (inside) this.options.onEdge?.(before, action.label, after);
     else this.temporal?.graph.addCutOff();
+    this.hasLostStep ||= !inside;
     if (isNew) {
       for (const { name, holds } of model.invariants) {
         if (!holds(after, before)) return this.fail("invariant", name);
@@ -431,6 +440,7 @@ class Exploration {
       seconds: this.seconds(),
       actions: this.actionCounts(),
       witnesses: this.witnesses.results(),
+      cutOff: { ...this.cutOff },
       violation,
     };
   }

@@ -25,11 +25,12 @@ import {
   orbitFingerprinting,
   permutationsIn,
 } from "./fingerprint.ts";
+import { restrictedStarts } from "./first-state.ts";
 import { GoalCompiler, isEvaluationError } from "./goals.ts";
 import { formulaContext, propertiesOf, type TlaProperties } from "./properties.ts";
 import { readsOf } from "./read-set.ts";
 import { type ActionName, splitAction } from "./split.ts";
-import { type Goal, safetyPart } from "./temporal.ts";
+import { type Formula, type Goal, safetyPart } from "./temporal.ts";
 import type { Witness } from "./witnesses.ts";
 
 /** The name of an unnamed action, as in TLC's traces. */
@@ -121,14 +122,14 @@ class ModelBuilder {
 
   assemble(): TlaModel {
     const { config } = this;
-    const { init, next, free = [] } = this.behaviour();
+    const { init, next, free = [], restrictions = [] } = this.behaviour();
     const { withoutLiveness = false } = this.options;
     const properties = propertiesOf(config, (it) => this.named(it), this.goals, withoutLiveness);
     return {
       module: this.root,
       variables: this.linker.variables,
       actions: next.flatMap((goal) => this.actions(goal)),
-      initialStates: this.initialStates(init),
+      initialStates: restrictedStarts(this.initialStates(init), restrictions, this.goals),
       assumptions: this.linker.assumptions.map((assumption) => ({
         name: assumption.name ?? `ASSUME at line ${assumption.at.line}`,
         holds: this.goals.test({ expression: assumption.body, scope: assumption.scope }, "ASSUME"),
@@ -213,6 +214,8 @@ class ModelBuilder {
     readonly init: readonly Goal[];
     readonly next: readonly Goal[];
     readonly free?: readonly string[];
+    /** The conjuncts that cannot assign a variable, but may rule out an initial state. */
+    readonly restrictions?: readonly Formula[];
   } {
     const { specification, init, next } = this.config;
     if (specification === null) {
@@ -239,7 +242,16 @@ class ModelBuilder {
     const { expression, scope } = step;
     const listed = readsOf(expression.subscript, this.goals.context(scope))?.variables ?? null;
     const free = this.linker.variables.filter((_, i) => listed !== null && !listed.includes(i));
-    return { init: part.initial, next: [{ expression: expression.action, scope }], free };
+    const negated = part.initial.filter(({ polarity }) => !polarity);
+    return {
+      init: part.initial.filter(({ polarity }) => polarity),
+      next: [{ expression: expression.action, scope }],
+      free,
+      restrictions: [
+        ...negated.map((condition): Formula => ({ kind: "state", condition })),
+        ...part.monitored,
+      ],
+    };
   }
 
   private actions({ expression, scope }: Goal): readonly TlaAction[] {

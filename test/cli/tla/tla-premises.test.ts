@@ -29,6 +29,33 @@ it("names the constraints, and is incomplete if they exclude every initial state
   expect(await below(9)).toMatch(/^0 Verified.*within the constraints: Small/s);
 });
 
+it("says in the verdict that a constraint cuts, and only then", async () => {
+  const units = tla`Init == x \in 0..1 /\ y = 0  Next == y' = (y + 1) % 3 /\ x' = x`;
+  const under = (kind: string, constraint: string) =>
+    check(`${units}  C == ${constraint}`, `INIT Init NEXT Next ${kind} C`);
+  const within = "^0 Verified within the constraints: .* cut off";
+  expect(await under("CONSTRAINT", "y < 3")).toMatch(/^0 Verified: .* 6 reachable states\n/);
+  expect(await under("CONSTRAINT", "y < 2")).toMatch(RegExp(`${within} steps from 2 of them:`));
+  expect(await under("ACTION_CONSTRAINT", "y' > y")).toMatch(RegExp(`${within} steps from 2 `));
+  expect(await under("CONSTRAINT", "x = 0")).toMatch(RegExp(`${within} 1 initial state:`));
+});
+
+it.each([
+  tla`~(x = 0 \/ [](x = 5))`,
+  "~(x = 1 => [](x = 5))",
+  tla`~\E i \in {0} : x = i \/ [](x = 5)`,
+  tla`~(y = 0 /\ (x = 0 \/ [](x = 5)))`,
+  tla`~(x = 0 /\ <>(x # 5))`,
+  "(x = 0 => [](x = 5))",
+  "(IF x = 0 THEN [](x = 5) ELSE <>(x = 1))",
+])("starts only in states that the specification's %s permits", async (conjunct) => {
+  const spec = tla`Spec == x \in 0..1 /\ y = 0 /\ [][Stay]_<<x, y>> /\ ${conjunct}`;
+  const claiming = (inv: string) =>
+    check(`${spec}\nInv == ${inv}`, "SPECIFICATION Spec INVARIANT Inv");
+  expect(await claiming("x = 0")).toMatch(/^1 Violated: invariant Inv/);
+  expect(await claiming("x = 1")).toMatch(/^0 Verified: .* 1 reachable/);
+});
+
 it("is incomplete if the subscript leaves a variable free", async () => {
   const over = (vars: string) =>
     check(tla`v == ${vars}  Spec == x = 0 /\ y = 0 /\ [][Stay]_v`, "SPECIFICATION Spec");
