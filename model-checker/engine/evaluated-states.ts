@@ -7,7 +7,7 @@ import { Tuples } from "../../tables/tuples.ts";
 import { CheckpointError } from "../search/checkpoint.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 
-/** One state for each distinct projection: its auxiliary state, then its processes. */
+/** Evaluated states with distinct projections: of each its auxiliary state, then its processes. */
 export class EvaluatedStates {
   readonly rows = new Int32List();
   private readonly projections = new Tuples();

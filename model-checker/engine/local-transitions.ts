@@ -86,6 +86,10 @@ export class LocalTransitions {
     return this.evaluator.projections;
   }
 
+  get isPairwise(): boolean {
+    return this.evaluator.isPairwise;
+  }
+
   get hasByzantineMessages(): boolean {
     return this.byzantineMessages.length > 0;
   }

@@ -9,14 +9,14 @@ export type List = number;
 /** See `assembly/index.ts`. */
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
-  expand(batch: List): void;
+  expand(batch: number): void;
   forget(): void;
-  keep(batch: List): void;
+  keep(batch: number): void;
   listSteps(): void;
   identify(): bigint;
   ownerOf(low: number): number;
   ownerAt(thread: number): number;
-  newList(): List;
+  newBatch(): number;
   extend(list: List, count: number): number;
 }
 

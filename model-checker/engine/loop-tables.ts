@@ -33,6 +33,8 @@ export interface LoopTables {
   };
   /** By process: the id of all that properties see of it. */
   readonly projections: Column;
+  /** Whether no property sees more than two processes, or one process and the history. */
+  readonly isPairwise: boolean;
   /** The signatures that each Byzantine message quotes. */
   readonly quotes: readonly (readonly number[])[];
   onPacket(process: number, packet: number): number;

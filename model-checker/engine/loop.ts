@@ -43,7 +43,8 @@ export interface Findings {
 
 /** Successors whose keys are being looked up. */
 interface Batch extends Omit<Findings, "pieces" | "parents" | "ordinals"> {
-  readonly list: List;
+  /** Of the batch in the loop's memory. */
+  readonly address: number;
 }
 
 /** In place of Infinity: sums with it still fit 32 bits. */
@@ -58,7 +59,7 @@ export class Loop {
   private readonly owners: readonly { lows: List; highs: List; answers: List }[];
   /** The oldest comes first. */
   private readonly batches: Batch[] = [];
-  private readonly spare: List[] = [];
+  private readonly spare: number[] = [];
 
   /** Each key belongs to one of `threads` owners. */
   constructor(plan: Plan, threads = 1) {
@@ -81,21 +82,21 @@ export class Loop {
    */
   expand(pieces: readonly Int32Array[]): readonly Keys[] {
     this.give(pieces);
-    return this.expandInto(this.spare.pop() ?? this.memory.exports.newList());
+    return this.expandInto(this.spare.pop() ?? this.memory.exports.newBatch());
   }
 
   /** Expands the last batch again, after its `UNKNOWN` entries were supplied. */
   expandAgain(): readonly Keys[] {
     this.memory.exports.forget();
-    return this.expandInto((this.batches.pop() as Batch).list);
+    return this.expandInto((this.batches.pop() as Batch).address);
   }
 
-  private expandInto(list: List): readonly Keys[] {
+  private expandInto(address: number): readonly Keys[] {
     const { memory } = this;
-    memory.exports.expand(list);
+    memory.exports.expand(address);
     const [expanded = 0, generated = 0, mostUnsent = 0, congested = 0] = this.take("counts");
     const evaluationQueue = [...this.take("evaluationQueue")];
-    this.batches.push({ list, expanded, generated, mostUnsent, congested, evaluationQueue });
+    this.batches.push({ address, expanded, generated, mostUnsent, congested, evaluationQueue });
     return this.owners.map(({ lows, highs }) => {
       const keys = new Int32Array(2 * memory.lengthOf(lows));
       keys.set(memory.take(lows));
@@ -106,11 +107,11 @@ export class Loop {
 
   /** Ends the oldest batch. `isNew` says of each of its keys whether it is new, by owner. */
   keep(isNew: readonly Uint8Array[]): Findings {
-    const { list, evaluationQueue, ...counts } = this.batches.shift() as Batch;
+    const { address, evaluationQueue, ...counts } = this.batches.shift() as Batch;
     for (const [i, { answers }] of this.owners.entries())
       this.memory.fill(answers, [isNew[i] ?? []]);
-    this.memory.exports.keep(list);
-    this.spare.push(list);
+    this.memory.exports.keep(address);
+    this.spare.push(address);
     return {
       ...counts,
       pieces: this.takePieces(),
@@ -211,7 +212,7 @@ export class Loop {
 }
 
 /** The constants of `assembly/host.ts`. */
-function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
+function settingsOf({ transitions, rules, moves, initial, group, exact, isReduced }: Plan) {
   const capacity = Math.min(rules.capacity, UNBOUNDED);
   // A loss waits until room may be short. On FIFO links it cannot: it lets the next message arrive.
   const waitsUntil = isReduced && !rules.isFifo ? capacity - moves.mostSent : 0;
@@ -226,6 +227,7 @@ function settingsOf({ rules, moves, initial, group, exact, isReduced }: Plan) {
     mayRepeat: Number(rules.mayRepeat),
     isDropping: Number(moves.isDropping),
     isExact: Number(exact),
+    isPairwise: Number(transitions.isPairwise),
   };
 }
 

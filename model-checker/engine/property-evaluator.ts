@@ -156,6 +156,11 @@ export class PropertyEvaluator {
     return this.properties[index]?.property.over === "step";
   }
 
+  /** Whether no property sees more than two processes, or one process and the history. */
+  get isPairwise(): boolean {
+    return [this.overQuorum, this.overAll, this.overProcesses].every((it) => it.length === 0);
+  }
+
   /** Whether some property sees processes whole. */
   get seesProcesses(): boolean {
     return this.overProcesses.length > 0;

@@ -85,6 +85,16 @@ export async function runToEnd(
   }
 }
 
+type Extent = Pick<Searching, "distinct" | "queue">;
+
+/**
+ * Whether a search will likely end before a precomputation pays. Most have found half of their
+ * states when the queue is longest. One that has found three times as many has a long tail.
+ */
+function isNearEnd({ distinct, queue }: Extent, widest: Extent): boolean {
+  return queue < 0.9 * widest.queue && distinct < 3 * widest.distinct;
+}
+
 /** A search in progress. */
 export class ProtocolSearch implements Searching {
   private task: Task;
@@ -99,6 +109,8 @@ export class ProtocolSearch implements Searching {
   /** Threads to use once all local transitions are known, and from how many states on. */
   private readonly threads: number;
   private readonly threadsFrom: number;
+  /** The search when its queue was longest. */
+  private widest: Extent = { distinct: 0, queue: 0 };
   private isClosed = false;
   private coordinator: Coordinator | null = null;
   private readonly checkpoint: Checkpoint | null;
@@ -219,10 +231,9 @@ export class ProtocolSearch implements Searching {
     const count = Math.ceil(states * share);
     if (this.isClosed && this.threads > 1) return this.expandInParallel(count);
     if (closureBuilder === null || search.isViolated) return search.expandSome(count, lastDepth);
-    const many = this.isReducing ? this.manyStates : this.threadsFrom;
-    const isCheap = closureBuilder.calls * this.statesPerCall < search.distinct;
-    const isLargeEnough = search.distinct > many && (isCheap || this.checkpoint !== null);
-    if (!this.isAtOnce && !isLargeEnough) return search.expandSome(count, lastDepth);
+    if (!this.isAtOnce && !this.canAfford(closureBuilder.calls)) {
+      return search.expandSome(count, lastDepth);
+    }
     this.isSpeculative = true;
     const closure = closureBuilder.advance(SLICE * share);
     if (closure === undefined) return true;
@@ -236,6 +247,15 @@ export class ProtocolSearch implements Searching {
     }
     this.key = searchKeyOf(this.task, this.bounds);
     return this.checkpoint.isUsed ? this.load(this.checkpoint, this.key) : true;
+  }
+
+  /** Whether the states so far pay for more than `calls` precomputed calls. */
+  private canAfford(calls: number): boolean {
+    const { distinct, queue } = this.search;
+    if (queue >= this.widest.queue) this.widest = { distinct, queue };
+    if (distinct <= (this.isReducing ? this.manyStates : this.threadsFrom)) return false;
+    if (this.checkpoint !== null) return true;
+    return calls * this.statesPerCall < distinct && !isNearEnd(this.search, this.widest);
   }
 
   /** Resumes from the checkpoint. */

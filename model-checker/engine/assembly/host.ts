@@ -16,6 +16,8 @@ export declare const losesAbove: i32;
 /** Whether some messages are `DROPPED`. */
 export declare const isDropping: bool;
 export declare const isExact: bool;
+/** No property sees more than two processes, or one process and the history. */
+export declare const isPairwise: bool;
 
 /** See `LoopTables`. After each call, the columns cover every id that its result leads to. */
 export declare function onPacket(process: i32, packet: i32): i32;

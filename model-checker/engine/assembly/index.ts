@@ -1,12 +1,12 @@
 /**
- * The inner loop of the search, in AssemblyScript. It expands a batch of states into successors and
- * their keys. The host looks the keys up, and gets back the states that are new.
+ * The inner loop of the search, in AssemblyScript. It expands a batch of states into the keys of
+ * their successors. The host looks the keys up, and only the new states get a record.
  */
 import { EMPTY_SET, LOSS, NONE, PIECE } from "../layout.ts";
 import { evaluationQueue, forgetSteps, queueState, queueStep } from "./evaluation-queue.ts";
 import { threads } from "./host.ts";
-import { keyOf } from "./keys.ts";
-import { allocate, hashOf, List } from "./lists.ts";
+import { keyOf, SuccessorKeys } from "./keys.ts";
+import { List, RecentKeys } from "./lists.ts";
 import { Move } from "./memo.ts";
 import { isPruned } from "./partial-order-reduction.ts";
 import { State } from "./state.ts";
@@ -36,52 +36,68 @@ class Owner {
   answers: List = new List();
 }
 
-/** A successor whose key is being looked up. Its record follows in memory. */
+/** A successor whose key is being looked up. */
 @unmanaged
 class Successor {
+  /** How many states of the batch precede its parent, and where the parent's record begins. */
   parent: i32;
+  parentAt: i32;
   ordinal: i32;
   generated: i32;
+  /** See `Step`. */
+  slot: i32;
+  removed: i32;
+  auxiliary: i32;
   owner: Owner;
   /** The index of its key in the owner's lists. */
   place: i32;
-
-  @inline get state(): State {
-    return changetype<State>(changetype<usize>(this) + offsetof<Successor>());
-  }
 }
-const LABEL = i32(offsetof<Successor>() / 4);
+const SUCCESSOR_LENGTH = i32(offsetof<Successor>() / 4);
 
+/** Consecutive state records, and their successors. */
+@unmanaged
+class Batch {
+  states: List = new List();
+  successors: List = new List();
+}
+
+const keys = new SuccessorKeys();
 const steps = new Steps();
 const owners = new List();
 while (owners.length < threads) owners.push(changetype<i32>(new Owner()));
 
-/** A cache of 2^RECENT_BITS keys that were sent to their owners, and need no second look-up. */
-const RECENT_BITS = 13;
-const recent = allocate(8 << RECENT_BITS);
+/** Keys that were sent to their owners, and need no second look-up. */
+const recent = new RecentKeys(13);
 
-/** Puts the successors of all states of `input` into `batch`, and their keys to the owners. */
-export function expand(batch: List): void {
+/** Puts the states of `input` and their successors into `batch`, and the keys to the owners. */
+export function expand(batch: Batch): void {
   let parent = 0;
   let generated = 0;
   let congested = 0;
-  batch.length = 0;
+  batch.states.length = batch.successors.length = 0;
+  memory.copy(batch.states.extend(input.length), input.start, 4 * usize(input.length));
   for (let at = 0; at < input.length; parent++) {
     const state = changetype<State>(input.address(at));
     steps.find(state);
+    keys.begin(state);
     congested += i32(steps.isCongested);
     for (let ordinal = 0; ordinal < steps.count; ordinal++) {
       const step = steps.at(ordinal);
       generated++;
       const triggered = step.slot === LOSS ? EMPTY_SET : Move.of(step.slot).triggered;
       if (triggered !== EMPTY_SET) queueStep(triggered, parent, ordinal, generated);
-      if (isPruned(state, step)) continue;
-      const next = changetype<Successor>(batch.reserve(LABEL + roomFor(state, step)));
+      if (isStutter(state, step) || isPruned(state, step)) continue;
+      const key = keys.after(step);
+      if (!recent.add(key)) continue;
+      const next = changetype<Successor>(batch.successors.extend(SUCCESSOR_LENGTH));
       next.parent = parent;
+      next.parentAt = at;
       next.ordinal = ordinal;
       next.generated = generated;
-      next.state.follow(state, step.slot, step.removed, step.auxiliary);
-      if (sendToOwner(next)) batch.length += LABEL + next.state.length;
+      next.slot = step.slot;
+      next.removed = step.removed;
+      next.auxiliary = step.auxiliary;
+      sendToOwner(next, key);
     }
     at += state.length;
   }
@@ -91,48 +107,44 @@ export function expand(batch: List): void {
   counts.push(congested);
 }
 
-/** An upper bound on the length of the successor's record. */
-function roomFor(state: State, step: Step): i32 {
-  return state.length + (step.slot === LOSS ? 0 : Move.of(step.slot).sentCount);
+/** Whether `step` changes nothing, like most deliveries on a duplicating network. */
+function isStutter(state: State, step: Step): bool {
+  // A loss removes a packet, so any other step has a move.
+  if (step.removed !== NONE || step.auxiliary !== state.auxiliary) return false;
+  const move = Move.of(step.slot);
+  return move.sentCount === 0 && move.to === state.process(move.actor);
 }
 
-/** Sends the key of `successor` to its owner. False if the cache already has it. */
-function sendToOwner(successor: Successor): bool {
-  const key = keyOf(successor.state);
-  const cached = recent + 8 * usize(hashOf(key, RECENT_BITS));
-  if (load<i64>(cached) === key) return false;
-  store<i64>(cached, key);
+function sendToOwner(successor: Successor, key: i64): void {
   const owner = ownerAt(ownerOf(i32(key)));
   successor.owner = owner;
   successor.place = owner.lows.length;
   owner.lows.push(i32(key));
   owner.highs.push(i32(key >> 32));
-  return true;
 }
 
 /** Clears the caches: the host discarded the last batch, and will expand it again. */
 export function forget(): void {
-  memory.fill(recent, 0, 8 << RECENT_BITS);
+  recent.clear();
   forgetSteps();
 }
 
 /** Puts the new successors of `batch` into `output`, and queues them for evaluation. */
-export function keep(batch: List): void {
+export function keep(batch: Batch): void {
   let pieceStart = 0;
-  for (let at = 0; at < batch.length; ) {
-    const successor = changetype<Successor>(batch.address(at));
-    const state = successor.state;
-    const length = state.length;
-    at += LABEL + length;
-    if (successor.owner.answers.at(successor.place) === 0) continue;
-    if (output.length > pieceStart && output.length + length > pieceStart + PIECE) {
+  for (let at = 0; at < batch.successors.length; at += SUCCESSOR_LENGTH) {
+    const next = changetype<Successor>(batch.successors.address(at));
+    if (next.owner.answers.at(next.place) === 0) continue;
+    const from = changetype<State>(batch.states.address(next.parentAt));
+    const state = from.successorIn(output, next.slot, next.removed, next.auxiliary);
+    if (output.length > pieceStart && output.length + state.length > pieceStart + PIECE) {
       pieceStart = output.length;
       ends.push(pieceStart);
     }
-    memory.copy(output.extend(length), changetype<usize>(state), 4 * length);
-    parents.push(successor.parent);
-    ordinals.push(successor.ordinal);
-    queueState(state, successor.parent, successor.ordinal, successor.generated);
+    output.length += state.length;
+    parents.push(next.parent);
+    ordinals.push(next.ordinal);
+    queueState(state, from, next.parent, next.ordinal, next.generated);
   }
   if (output.length > 0) ends.push(output.length);
 }
@@ -143,8 +155,7 @@ export function listSteps(): void {
   steps.find(state);
   for (let ordinal = 0; ordinal < steps.count; ordinal++) {
     const step = steps.at(ordinal);
-    const next = changetype<State>(output.reserve(roomFor(state, step)));
-    next.follow(state, step.slot, step.removed, step.auxiliary);
+    const next = state.successorIn(output, step.slot, step.removed, step.auxiliary);
     output.length += next.length;
     ends.push(output.length);
     removals.push(step.removed === NONE ? NONE : state.packet(step.removed));
@@ -166,9 +177,9 @@ export function ownerAt(thread: i32): Owner {
   return changetype<Owner>(owners.at(thread));
 }
 
-/** An empty list for the host. */
-export function newList(): List {
-  return new List();
+/** An empty batch for the host. */
+export function newBatch(): Batch {
+  return new Batch();
 }
 
 /** Lets the host add `count` numbers to a list. */

@@ -121,7 +121,32 @@ export class PairCache {
   }
 }
 
-function pairKey(a: i32, b: i32): u64 {
+/** A cache of keys other than 0. A key displaces the one that has the same hash. */
+@unmanaged
+export class RecentKeys {
+  private bits: i32;
+  private start: usize;
+
+  constructor(bits: i32) {
+    this.bits = bits;
+    this.start = allocate(8 << bits);
+  }
+
+  /** Adds `key`. False if it was there. */
+  @inline add(key: u64): bool {
+    const address = this.start + 8 * usize(hashOf(key, this.bits));
+    if (load<u64>(address) === key) return false;
+    store<u64>(address, key);
+    return true;
+  }
+
+  clear(): void {
+    memory.fill(this.start, 0, 8 << this.bits);
+  }
+}
+
+/** Two ids as one key, which is not 0. */
+export function pairKey(a: i32, b: i32): u64 {
   return (u64(u32(a + 1)) << 32) | u64(u32(b));
 }
 

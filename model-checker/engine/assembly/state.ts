@@ -2,6 +2,7 @@
 import { DROPPED, HEAD, LOSS, NONE } from "../layout.ts";
 import { links, ranks, receivers, sent } from "./columns.ts";
 import { isDropping, isFifo, isSet, processCount } from "./host.ts";
+import { List } from "./lists.ts";
 import { Move, memo } from "./memo.ts";
 
 /** The head of a record, in the order of `../layout.ts`. Processes and packets follow. */
@@ -47,8 +48,18 @@ export class State {
     return false;
   }
 
-  /** Writes the successor of `parent` under `slot`. The packet at index `removed` is consumed. */
-  @inline follow(parent: State, slot: i32, removed: i32, auxiliary: i32): void {
+  /**
+   * Writes the successor under `slot` beyond the end of `list`, whose length stays. The packet at
+   * index `removed` is consumed.
+   */
+  successorIn(list: List, slot: i32, removed: i32, auxiliary: i32): State {
+    const mostAdded = slot === LOSS ? 0 : Move.of(slot).sentCount;
+    const next = changetype<State>(list.reserve(this.length + mostAdded));
+    next.follow(this, slot, removed, auxiliary);
+    return next;
+  }
+
+  @inline private follow(parent: State, slot: i32, removed: i32, auxiliary: i32): void {
     this.last = slot;
     this.added = 0;
     this.countBefore = parent.count;

@@ -25,6 +25,7 @@ export interface PlanData extends Pick<Plan, "rules" | "group" | "isReduced" | "
   readonly packetKeys: Column;
   readonly packets: Pick<LoopTables["network"], "receivers" | "links" | "ranks" | "signatures">;
   readonly projections: Column;
+  readonly isPairwise: boolean;
   readonly quotes: LoopTables["quotes"];
 }
 
@@ -37,6 +38,7 @@ export function dataOf({ transitions, moves, rules, group, isReduced, initial }:
     packetKeys: components.keys,
     packets: { receivers, links, ranks, signatures },
     projections: transitions.projections,
+    isPairwise: transitions.isPairwise,
     quotes: transitions.quotes,
     rules,
     group,
@@ -118,6 +120,7 @@ export function planFrom(data: PlanData): ThreadPlan {
       network,
       auxiliary: new AuxiliaryReplica(),
       projections: data.projections,
+      isPairwise: data.isPairwise,
       quotes: data.quotes,
       onPacket: unmet,
       own: unmet,
