@@ -25,7 +25,7 @@ export const PROGRESS = "Progress";
 /** The statement of Progress. */
 export const PROGRESS_RULE =
   "From every reachable state, if faults stop (no crash, no loss, no duplicate, no partition, no " +
-  "election timeout under a leader of the highest term), there is a way to a state in which one " +
+  "election timeout while heartbeats are answered), there is a way to a state in which one " +
   "leader is followed by all, every log is its log and committed, changes of the members, " +
   "transfers and reads have ended, and a new command is committed (§3.9).";
 

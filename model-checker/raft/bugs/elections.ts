@@ -172,6 +172,16 @@ export const elections: readonly Bug[] = [
     breaks: "Conformance To The Specification",
   },
   {
+    name: "stale-leader-not-told",
+    about: "a stale leader gets no answer, so a server in a later term never follows again",
+    find: `    send(t, { kind: "heartbeat-response", ...reply, context: [] });
+`,
+    replace: ``,
+    harms: "liveness",
+    within: "quorum checks, no pre-votes",
+    breaks: "Progress",
+  },
+  {
     name: "tell-term-before-durable",
     about: "a stale leader is told of a term that is not stored yet",
     find: `send(t, { kind: "heartbeat-response", ...reply,`,

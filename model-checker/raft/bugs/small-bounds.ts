@@ -72,6 +72,7 @@ const all = {
     heartbeats: true,
     batch: 2,
   },
+  "quorum checks, no pre-votes": { ...plain, log: 1, messages: 5, checkQuorum: true },
   "quorum checks of five": {
     ...plain,
     servers: 5,

@@ -64,7 +64,7 @@ export class Goals {
   }
 
   /** Whether the server at `position` is a member of the configuration of process `leader`. */
-  isMember(position: number, leader: number): boolean {
+  private isMember(position: number, leader: number): boolean {
     return this.summaryOf(leader).members[position] === true;
   }
 

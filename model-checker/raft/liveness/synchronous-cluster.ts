@@ -1,7 +1,7 @@
 /**
  * The cluster in a synchronous period, as after the global stabilization time (GST): no faults,
- * messages and disks are faster than timers, and the leader of the highest term sends its
- * heartbeats in time. It restricts which of the engine's local transitions a state may take.
+ * messages and disks are faster than timers, and every leader sends its heartbeats in time. It
+ * restricts which of the engine's local transitions a state may take.
  */
 import { lastIndex, lastTerm, type Message } from "../../../kernel/index.ts";
 import { reliesOnLease } from "../../../spec/index.ts";
@@ -16,6 +16,7 @@ import { passesElectionTimer } from "../model/clocks.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../model/process.ts";
 import { stepProcess } from "../model/step-process.ts";
+import { isInContact } from "./contact.ts";
 import { Goals } from "./goals.ts";
 import { recoveryBounds, recoveryProtocol } from "./recovery-protocol.ts";
 
@@ -187,6 +188,8 @@ export class SynchronousCluster {
     // The order in which timers started is unknown here, so elections wait until no lease is left.
     const isLeasing =
       this.bounds.clocks === "bounded" && all.some(({ state }) => reliesOnLease(state.role));
+    const isLeader = (process: number): boolean => goals.isLeader(process);
+    const isLeaderless = all.every(({ state }) => state.role.kind !== "leader");
     const [elections, others, last]: [Edge[], Edge[], Edge[]] = [[], [], []];
     for (const server of order) {
       for (const slot of transitions.own(idAt(server))) {
@@ -195,10 +198,10 @@ export class SynchronousCluster {
         if (event.kind === "propose" && !isQuiescent) continue;
         if (!passesElectionTimer(event)) others.push(edge);
         else if (isLeasing) continue;
-        else if (leader === NONE) elections.push(edge);
-        // The heartbeats of the leader keep the election timers of its members from firing.
-        else if (server === leader && goals.isLeader(this.targetOf(slot))) others.push(edge);
-        else if (!goals.isMember(server, idAt(leader))) last.push(edge);
+        else if (isLeaderless) elections.push(edge);
+        // A leader's timer only makes it look at who answered.
+        else if ([idAt(server), this.targetOf(slot)].every(isLeader)) others.push(edge);
+        else if (!isInContact(all[server] as Up, all)) last.push(edge);
       }
     }
     return [...elections, ...others, ...last];

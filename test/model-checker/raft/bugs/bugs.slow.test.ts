@@ -26,6 +26,8 @@ describe("the check of a bug", () => {
         ...(await optionsFor(bug)),
         conform: true,
         fair: false,
+        // A cluster may be stuck before the step that the specification forbids.
+        ...(bug.unspecified === undefined && { progress: false }),
       });
       const isSeen = conformance !== null && conformance.conforming < conformance.transitions;
       // A kernel that stops takes no step that could be compared.

@@ -2,7 +2,7 @@
  * The oracle for Progress (AG EF): builds the whole graph of fault-free continuations, then
  * computes backward reachability from the goals. States are stored whole, as text.
  */
-import { configurationOf, isMember } from "../../../../kernel/index.ts";
+import { configurationOf, isMember, isQuorum } from "../../../../kernel/index.ts";
 import { recoveryBounds } from "../../../../model-checker/raft/liveness/recovery-protocol.ts";
 import type { Bounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { clusterModel } from "../../../../model-checker/raft/model/cluster-model.ts";
@@ -117,7 +117,7 @@ function waysOn(world: World): readonly World[] {
   return chosen.flatMap((action) => {
     const outcome = perform(world, action);
     if ("refused" in outcome || outcome.broken !== null) return [];
-    return endsItsRule(world, action, outcome.world) ? [] : [outcome.world];
+    return isHeldBack(world, action, outcome.world) ? [] : [outcome.world];
   });
 }
 
@@ -127,10 +127,7 @@ function timersOf(world: World, action: Action): readonly Action[] {
     const isDue = holds(world, quiescence) && !hasNew(state);
     return isDue ? [{ ...action, command: NEW_COMMAND }] : [];
   }
-  const leader = leaderIn(world);
-  const isElectionTimer = action.kind === "timeout" || action.kind === "minimum-timeout";
-  if (!isElectionTimer || leader === undefined || action.server === leader.id) return [action];
-  return isMemberFor(leader, action.server) ? [] : [action];
+  return [action];
 }
 
 function hasNew({ log, currentTerm }: Up["state"]): boolean {
@@ -138,13 +135,21 @@ function hasNew({ log, currentTerm }: Up["state"]): boolean {
   return encode(log).includes(`"payload":${command},"term":${currentTerm}`);
 }
 
-/** Whether a timeout of the leader of the highest term ends its leadership. */
-function endsItsRule(before: World, action: Action, after: World): boolean {
-  const leader = leaderIn(before);
-  if (action.kind !== "timeout" || action.server !== leader?.id) return false;
-  return !runningIn(after).some(
-    ({ id, state }) => id === leader.id && state.role.kind === "leader",
-  );
+/** Whether heartbeats, or the answers to them, keep this timeout from happening. */
+function isHeldBack(before: World, action: Action, after: World): boolean {
+  if (action.kind !== "timeout" && action.kind !== "minimum-timeout") return false;
+  const leadersIn = (world: World) =>
+    runningIn(world).filter((it) => it.state.role.kind === "leader");
+  const leads = (world: World) => leadersIn(world).some(({ id }) => id === action.server);
+  if (leads(before) && leads(after)) return false;
+  return leadersIn(before).some((leader) => {
+    const { id, state } = leader;
+    const reached = runningIn(before).flatMap((it) =>
+      it.state.currentTerm > state.currentTerm ? [] : [it.id],
+    );
+    if (id === action.server) return isQuorum(configurationOf(state), reached);
+    return reached.includes(action.server) && isMemberFor(leader, action.server);
+  });
 }
 
 /** The starts from which no way leads to the goals. */

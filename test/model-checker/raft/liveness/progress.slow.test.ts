@@ -121,6 +121,22 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
       { ...plain, servers: 3, terms: 2, log: 3, messages: 3, proposals: 1 },
     ],
   ];
+  test("no timer does the work of the answer to a stale leader", async () => {
+    const kernel = await kernelWith(bugNamed("stale-leader-not-told"));
+    const bounds = { ...least, servers: 3, terms: 2, preVote: false, checkQuorum: true };
+    const actions = [
+      "timeout n1",
+      "deliver n1 n2 request-vote",
+      "deliver n2 n1 request-vote-response",
+      "deliver n1 n2 append-entries",
+      "deliver n1 n3 request-vote",
+      "timeout n3",
+    ];
+    const world = worldAfter({ ...bounds, messages: 9 }, actions);
+    expect(missingGoals(world)).toBeNull();
+    expect(missingGoals({ ...world, kernel })).toContain("Leader Followed");
+  });
+
   test.each(beyond)("%s, with %s: all modes of the engine agree", async (name, _, change) => {
     const kernel = await kernelWith(bugNamed(name));
     const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
