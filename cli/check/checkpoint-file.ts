@@ -22,6 +22,7 @@ import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/r
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { type Checkpoint, CheckpointError } from "../../model-checker/search/checkpoint.ts";
+import { VERSION } from "../../shell/version.ts";
 
 /** How each file begins. */
 const MAGIC = "quorate search 2\n";
@@ -33,6 +34,8 @@ const IMPLIED_IN_1: SearchParameters = {
   "--properties": "all",
   witnesses: "none",
 };
+/** The version of the releases whose files do not name one. */
+const UNNAMED_RELEASE = "0.1.0";
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 
@@ -49,6 +52,7 @@ export function searchParameters(
     String(bounds[name] ?? defaultBounds[name]),
   ]);
   return {
+    release: VERSION,
     version: version(),
     ...Object.fromEntries(flags),
     "--bug": bug ?? "none",
@@ -111,8 +115,19 @@ export class CheckpointFile implements Checkpoint {
     this.isVersion1 = isVersion1;
     // The sources of version 1 differ from ours, but not in their properties of states. All else
     // is in the digest of the local transitions, which the engine compares when it resumes.
-    const migration = isVersion1 ? { ...IMPLIED_IN_1, version: this.parameters["version"] } : {};
-    const saved: SearchParameters = { ...JSON.parse(this.block().toString()), ...migration };
+    const stored: SearchParameters = JSON.parse(this.block().toString());
+    const { release = UNNAMED_RELEASE } = stored;
+    const isEarlier = release.localeCompare(VERSION, "en", { numeric: true }) < 0;
+    // Version 2 of an earlier release holds the verdicts of other properties: it begins anew.
+    const later = isVersion1 ? IMPLIED_IN_1 : { ...this.parameters, ...stored };
+    const migration = isEarlier && {
+      ...later,
+      release: VERSION,
+      version: this.parameters["version"],
+    };
+    const saved: Partial<SearchParameters> = { ...stored, ...migration };
+    this.isDiscarded = isEarlier && !isVersion1;
+    this.isUsed = !this.isDiscarded;
     if (saved["version"] !== this.parameters["version"]) {
       const why = "was written by another version of quorate. Delete it to begin anew";
       throw new CheckpointError(`${file} ${why}`);

@@ -5,6 +5,7 @@ import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type * as ModelChecker from "quorate/model-checker";
+import { quoted } from "../../cli/common/shell-quote.ts";
 import {
   type Checkout,
   clientFlags,
@@ -44,6 +45,8 @@ export const SEARCH = [
   "--threads=1",
 ];
 export const SIMULATE = ["simulate", "--bug=log-not-written"];
+export const REGISTER = ["check", input("register.mjs")];
+export const LEASE_PROMISE = 1500;
 
 function mapFiles(
   from: string,
@@ -153,6 +156,49 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
     writeFileSync(at("Counter.hints.json"), JSON.stringify({ "Next/Bounded": ["TypeOK"] }));
     await output(checkout, ["tla", "prove", at("Counter.tla"), "--save-hints"]);
   }
+  if (!commands.includes("quorate verify")) return;
+  await writeRestoredServer(checkout, at);
+  await writeLeasePromise(checkout, at("promised"));
+  const endToEnd = [...STALE_READ, "--properties=end-to-end", "--commands=2"];
+  const files = ["--from", input("stale-read.txt"), "--trace", at("end-to-end-trace")];
+  await output(checkout, [...endToEnd, ...files], 1);
+  await save("end-to-end-trace", ["replay", at("end-to-end-trace")], 1);
+  const search = [...REGISTER, "--unbounded", "--certificate", at("certificate"), "--json"];
+  const { boxes } = JSON.parse(await output(checkout, search));
+  writeFileSync(at("certificate-search.json"), JSON.stringify({ boxes }));
+  const script = join(checkout.root, "test/model-checker/raft/adapter/seeded-adapter.ts");
+  const adapter = [
+    process.execPath,
+    "--conditions=quorate-source",
+    script,
+    "missing-entry-matches",
+  ];
+  const checked = ["check", "--adapter", adapter.map(quoted).join(" ")];
+  await output(checkout, [...checked, "--trace", at("adapter-trace")], 1);
+  await save("adapter-trace", ["replay", at("adapter-trace")], 1);
+  const shard = ["--only=canaries/transfer-late", "--shard=1/1", "--out", at("shards")];
+  await output(checkout, ["verify", ...shard]);
+}
+
+/** A server that began from the backup: its cluster has an identity, its sessions are skipped. */
+async function writeRestoredServer(checkout: Checkout, at: (name: string) => string) {
+  const port = await freePort();
+  const flags = ["--cluster=next", "--data-dir", at("restored"), "--members", memberAt("n1", port)];
+  await output(checkout, ["restore", at("backup"), "--id=n1", ...flags]);
+  await using _server = await serve(checkout, "n1", port, flags);
+  await output(checkout, ["list", ...clientFlags(port)]);
+  await output(checkout, ["snapshot", ...clientFlags(port)]);
+  let clusterId: unknown;
+  while (clusterId === undefined) ({ clusterId } = JSON.parse(await request(port, "/v1/status")));
+  writeFileSync(at("cluster-id.json"), JSON.stringify(clusterId));
+}
+
+async function writeLeasePromise(checkout: Checkout, directory: string) {
+  await using storage = await storageAt(checkout, directory);
+  await storage.run(storage.load);
+  const vote = { currentTerm: 1, votedFor: null, leasePromise: LEASE_PROMISE };
+  const log = { snapshot: null, replaceFrom: 1, entries: [], lastIndex: 0, lastTerm: 0 };
+  await storage.run(storage.write({ kind: "persist", ...vote, ...log }));
 }
 
 /** One server that is killed, started again and stopped. */

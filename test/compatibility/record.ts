@@ -9,7 +9,7 @@ import { checkoutAt } from "./checkout.ts";
 import { cloneAndBuild, git, REPOSITORY } from "./clone.ts";
 import { pack, writeFixtures } from "./fixtures.ts";
 import { jsonFacts } from "./json.ts";
-import { pinned, RELEASES_FOLDER } from "./releases.ts";
+import { pinned, RELEASES_FOLDER, versionConflict } from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts, routeFacts } from "./surface.ts";
 import { typeFacts } from "./types.ts";
 
@@ -20,6 +20,14 @@ if (revision === undefined) {
 }
 
 const commit = git(REPOSITORY, "rev-parse", "--verify", `${revision}^{commit}`);
+const release = commit.slice(0, 7);
+const { version } = JSON.parse(git(REPOSITORY, "show", `${commit}:package.json`));
+const conflict = versionConflict(release, version);
+if (conflict !== null) {
+  console.error(`${release} cannot be a release: ${conflict}`);
+  process.exit(2);
+}
+
 using temporary = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
 const root = resolve(given ?? temporary.path);
 if (given === undefined) cloneAndBuild(commit, root);
@@ -27,7 +35,6 @@ if (git(root, "rev-parse", "HEAD") !== commit || git(root, "status", "--porcelai
   throw new Error(`${root} is not a clean checkout of ${revision}`);
 }
 
-const release = commit.slice(0, 7);
 const folder = join(RELEASES_FOLDER, release);
 const checkout = checkoutAt(root);
 const sections = {
@@ -39,6 +46,7 @@ const sections = {
   json: () => jsonFacts(checkout, pinned(release, "commands")),
 };
 mkdirSync(folder, { recursive: true });
+writeFileSync(join(folder, "version.txt"), `${version}\n`);
 for (const [section, factsOf] of Object.entries(sections)) {
   const file = join(folder, `${section}.txt`);
   if (existsSync(file)) continue;

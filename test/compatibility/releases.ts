@@ -14,6 +14,13 @@ export function pinned(release: string, section: string): string[] {
   return linesOf(join(RELEASES_FOLDER, release, `${section}.txt`));
 }
 
+/** Why `release` cannot be pinned as `version`, or null. Operators tell releases by it. */
+export function versionConflict(release: string, version: string): string | null {
+  const owners = RELEASES.filter((it) => pinned(it, "version").includes(version));
+  if (owners.length === 0 || owners.includes(release)) return null;
+  return `${version} is the version of ${owners.join(", ")}: raise it in package.json`;
+}
+
 export const KNOWN_BREAKS = linesOf(join(import.meta.dirname, "known-breaks.txt"));
 
 export function knownBreaks(release: string, section: string): string[] {

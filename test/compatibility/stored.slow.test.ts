@@ -16,12 +16,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { PRODUCT } from "../tools/tidy.ts";
-import { checkoutAt, clientFlags, freePort, memberAt, output, serve } from "./checkout.ts";
+import { checkoutAt, clientFlags, freePort, memberAt, output, serve, urlOf } from "./checkout.ts";
 import {
   ITEMS,
   increment,
+  LEASE_PROMISE,
   PEER,
   QUARANTINE_REASON,
+  REGISTER,
   SEARCH,
   SIMULATE,
   searchWithCheckpoint,
@@ -58,6 +60,13 @@ async function expectAudited(at: At, journal: string): Promise<void> {
   const { steps, committed, elections } = counts;
   const report = await json(["audit", at(journal), "--threads=1"]);
   expect(report).toMatchObject({ verdict, servers, counts: { steps, committed, elections } });
+}
+
+async function expectReplayed(at: At, trace: string): Promise<void> {
+  const { violation, property, steps } = read(at(`${trace}.json`));
+  const actions = steps.map(({ action }: { action: string }) => ({ action }));
+  const replayed = await json(["replay", at(trace)], 1);
+  expect(replayed).toMatchObject({ violation, property, steps: actions });
 }
 
 const FORMATS: Record<string, (at: At) => Promise<void>> = {
@@ -107,14 +116,35 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
   },
   "journal of one server": (at) => expectAudited(at, "journal"),
   "journal of a cluster": (at) => expectAudited(at, "cluster-journal"),
-  trace: async (at) => {
-    const { violation, property, steps } = read(at("trace.json"));
-    const actions = steps.map(({ action }: { action: string }) => ({ action }));
-    expect(await json(["replay", at("trace")], 1)).toMatchObject({
-      violation,
-      property,
-      steps: actions,
-    });
+  trace: (at) => expectReplayed(at, "trace"),
+  "end-to-end trace": (at) => expectReplayed(at, "end-to-end-trace"),
+  "adapter's trace": async (at) => {
+    const replayed = await json(["replay", at("adapter-trace")], 1);
+    expect(replayed).toMatchObject(read(at("adapter-trace.json")));
+  },
+  certificate: async (at) => {
+    const { boxes } = read(at("certificate-search.json"));
+    const checked = await json([...REGISTER, "--verify-certificate", at("certificate")]);
+    expect(checked).toMatchObject({ verdict: "accepted", boxes });
+  },
+  shard: async (at) => {
+    // It is read and its checksum is right, but it is about other code.
+    const file = at("shards/shard-1-of-1.json");
+    const { stderr } = await today.run(["verify", "--merge", file, "--out", at("report")]);
+    expect(stderr).toContain(`the shards do not match: the version is ${read(file).version} in`);
+  },
+  "restored server": async (at) => {
+    const port = await freePort();
+    const members = ["--members", memberAt("n1", port)];
+    const flags = ["--cluster=next", "--data-dir", at("restored"), ...members];
+    await using _server = await serve(today, "n1", port, flags);
+    await expectKeys(port);
+    const status = await (await fetch(`${urlOf(port)}/v1/status`)).json();
+    expect(status).toMatchObject({ clusterId: read(at("cluster-id.json")) });
+  },
+  "lease promise": async (at) => {
+    await using storage = await storageAt(today, at("promised"));
+    expect(await storage.run(storage.load)).toMatchObject({ leasePromise: LEASE_PROMISE });
   },
   "peer protocol": async (at) => {
     const recorded = read(at("peer-protocol.json"));
@@ -153,9 +183,26 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
   },
 };
 
+const SINCE_BA2E03A = [
+  "end-to-end trace",
+  "adapter's trace",
+  "certificate",
+  "shard",
+  "restored server",
+  "lease promise",
+];
+
 /** The formats that came after a release. */
 const ABSENT: Record<string, string[]> = {
-  beb1454: ["peers.json", "condemned", "checkpoint", "simulator token", "proof hints"],
+  beb1454: [
+    "peers.json",
+    "condemned",
+    "checkpoint",
+    "simulator token",
+    "proof hints",
+    ...SINCE_BA2E03A,
+  ],
+  "1d4cac2": SINCE_BA2E03A,
 };
 
 describe.each(RELEASES)("of release %s", (release) => {

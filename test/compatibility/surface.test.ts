@@ -1,6 +1,7 @@
 /** A program written against a release keeps working: the quick part. */
 import { describe, expect, it } from "vitest";
-import { KNOWN_BREAKS, lostFacts, RELEASES } from "./releases.ts";
+import { VERSION } from "../../shell/version.ts";
+import { KNOWN_BREAKS, lostFacts, RELEASES, versionConflict } from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts } from "./surface.ts";
 import { expectSuperset, today } from "./today.ts";
 
@@ -15,6 +16,17 @@ describe("of every release, the working tree keeps", () => {
 
   it("the names of scopes and bugs, and the value of defaultBounds", async () => {
     expectSuperset("names", await nameFacts(today));
+  });
+});
+
+describe("a version", () => {
+  it("of the working tree belongs to no release", () => {
+    expect(versionConflict("the working tree", VERSION)).toBeNull();
+  });
+
+  it("that a release used is refused for any other commit", () => {
+    expect(versionConflict("c3b730c", "0.1.0")).toContain("1d4cac2, ba2e03a, beb1454");
+    expect(versionConflict("ba2e03a", "0.1.0")).toBeNull();
   });
 });
 

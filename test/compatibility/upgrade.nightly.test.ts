@@ -11,6 +11,7 @@ import { cloneAndBuild } from "./clone.ts";
 import { RELEASES } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
+const WITHOUT_IDENTITY = ["beb1454", "1d4cac2"];
 const running = new Map<string, ServerProcess>();
 
 afterEach(async () => {
@@ -19,7 +20,7 @@ afterEach(async () => {
   await cleanUp();
 });
 
-it.each(RELEASES)("a cluster of %s is upgraded under load, and gets an id", async (release) => {
+it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async (release) => {
   const [root, folder] = [newFolder(), newFolder()];
   cloneAndBuild(release, root);
   const earlier = [join(root, "dist/cli/main.js")];
@@ -57,7 +58,8 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and gets an id", asyn
   const load = new Load(urls.slice(0, 3), 4, { staying: 3, restMs: 10 });
   await isWell(IDS);
   for (const id of IDS) {
-    expect((await statusOf("n1"))["clusterId"]).toBeUndefined();
+    if (WITHOUT_IDENTITY.includes(release))
+      expect((await statusOf("n1"))["clusterId"]).toBeUndefined();
     await run(id);
     await isWell(IDS);
   }

@@ -9,9 +9,9 @@ const about = searchParameters({ bounds: defaultBounds }, null);
 const blocks = [Int32Array.of(1, -2, 3), new Int32Array(0), new Int32Array(100_000).fill(7)];
 
 /** A file that keeps a search. */
-function kept(name: string): string {
+function kept(name: string, parameters = about): string {
   const path = file(name);
-  const target = new CheckpointFile(path, about);
+  const target = new CheckpointFile(path, parameters);
   expect(target.isUsed).toBe(false);
   for (const block of blocks) target.write(block);
   expect(existsSync(path)).toBe(false);
@@ -52,6 +52,15 @@ test("another search is refused, and so is another version", () => {
     () => new CheckpointFile(path, searchParameters({ bounds: defaultBounds }, "figure-8")),
   ).toThrow("--bug is none there, and figure-8 here");
   expect(() => new CheckpointFile(path, { ...about, version: "1" })).toThrow("another version");
+});
+
+test("the search of an earlier release begins anew, and that of a later one is refused", () => {
+  const earlier = kept("earlier.search", { ...about, release: "0.1.0", version: "1" });
+  const source = new CheckpointFile(earlier, about);
+  expect(source.isUsed).toBe(false);
+  expect(source.finish({ verdict: "exhausted", stoppedBy: null })).toContain("began anew");
+  const later = kept("later.search", { ...about, release: "0.100.0", version: "1" });
+  expect(() => new CheckpointFile(later, about)).toThrow("another version");
 });
 
 test("a file that is damaged, cut off or no search is refused", () => {
