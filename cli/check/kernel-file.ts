@@ -58,8 +58,9 @@ export function kernelFileData(given: KernelFile | undefined): object {
   return given === undefined ? {} : { kernel: { file: given.file, exports: given.exports } };
 }
 
-/** Rethrows `error`. A kernel that is not pure, deterministic or symmetric is the user's error. */
+/** Rethrows `error`. A kernel that is not pure is the user's error, also one in `kernel/`. */
 export function blameKernelFile(file: string | undefined, error: unknown): never {
-  const isOfKernel = file !== undefined && error instanceof ProtocolError;
-  throw isOfKernel ? new UsageError(`${file}: ${error.message}`) : error;
+  throw error instanceof ProtocolError
+    ? new UsageError(`${file ?? "kernel/"}: ${error.message}`)
+    : error;
 }

@@ -71,8 +71,14 @@ export function reportLines(result: CheckResult, style: ReportStyle): readonly s
     `${paintVerdict(sentence, code, style.paint)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
+    ...asymmetryLines(result),
     ...reachLines(result, style),
   ];
+}
+
+/** Why the search ran again without symmetry. */
+export function asymmetryLines({ asymmetry }: Pick<CheckResult, "asymmetry">): readonly string[] {
+  return asymmetry === undefined ? [] : ["", `Searched without symmetry: ${asymmetry}.`];
 }
 
 /** What an exhausted search reached, what it missed, and where its bounds stopped it. */

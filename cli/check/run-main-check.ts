@@ -1,31 +1,64 @@
-/** `quorate check` without arguments: both searches of the scope `default`. */
+/** `quorate check` without arguments: both searches of the scope `default`, and the verifier. */
 import { check } from "../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../model-checker/raft/check/check-unbounded.ts";
+import { conformanceFor } from "../../model-checker/raft/check/setup.ts";
+import { verifyCertificate } from "../../model-checker/raft/check/verify-cluster-certificate.ts";
+import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import { printReport } from "../common/report.ts";
 import { checkReport, type Settings } from "./run-check.ts";
-import { unboundedReport } from "./run-unbounded.ts";
+import { unboundedReport, verifierReport } from "./run-unbounded.ts";
 
 /**
  * The bounded search goes first, since its counterexamples are shortest. The exit code is 0 only if
- * both verify. JSON has the fields of the first, and the second as `unbounded`.
+ * both searches verify and the certificate is accepted. JSON has the fields of the first search,
+ * the second as `unbounded`, and the verifier's as `certificate`.
  */
 export async function runMainCheck(
-  settings: Settings,
-  searches = { check, checkUnbounded },
+  given: Settings,
+  checks = { check, checkUnbounded, verifyCertificate },
 ): Promise<void> {
-  // A signal that comes too late to stop the first search must still prevent the second.
-  const interruption = onInterruption();
-  const bounded = await checkReport(searches.check, settings).finally(interruption.dispose);
-  if (process.exitCode === EXIT.ok) process.exitCode = interruption.exitCode() ?? EXIT.ok;
-  if (process.exitCode !== EXIT.ok) return printReport(settings, bounded);
-  // A closed pipe ends this process with the code that is set then. Half the work is no success.
-  process.exitCode = undefined;
-  const unbounded = await unboundedReport(null, settings, searches.checkUnbounded);
+  // All three share the compiled actions of the specification.
+  const conform = (await conformanceFor(given.options)) ?? false;
+  const settings = { ...given, options: { ...given.options, conform } };
+  const bounded = await stage(() => checkReport(checks.check, settings));
+  if (!goesOn()) return printReport(settings, bounded);
+  const unbounded = await stage(() => unboundedReport(null, settings, checks.checkUnbounded));
+  const options = { ...settings.options, symmetry: unbounded.symmetry };
+  const certificate = unbounded.certificate as Certificate;
+  const verifier = goesOn()
+    ? await verifierReport(certificate, { ...settings, options }, checks.verifyCertificate)
+    : null;
+  const isVerified = Number(process.exitCode) === EXIT.ok;
   printReport(settings, {
-    data: () => ({ ...(bounded.data() as object), unbounded: unbounded.data() }),
-    verdict: Number(process.exitCode) === EXIT.ok ? bounded.verdict : unbounded.verdict,
-    lines: (paint) => [...bounded.lines(paint), "", ...unbounded.lines(paint)],
+    data: () => ({
+      ...(bounded.data() as object),
+      unbounded: unbounded.data(),
+      ...(verifier && { certificate: verifier.data() }),
+    }),
+    verdict: (isVerified ? bounded : (verifier ?? unbounded)).verdict,
+    lines: (paint) => [
+      ...bounded.lines(paint),
+      "",
+      ...unbounded.lines(paint),
+      ...(verifier === null ? [] : ["", `${verifier.verdict}.`, verifier.figures]),
+    ],
   });
+}
+
+/** A signal that comes too late to stop `work` must still prevent what follows. */
+async function stage<T>(work: () => Promise<T>): Promise<T> {
+  const interruption = onInterruption();
+  const result = await work().finally(interruption.dispose);
+  if (process.exitCode === EXIT.ok) process.exitCode = interruption.exitCode() ?? EXIT.ok;
+  return result;
+}
+
+/** Whether all is well so far. Then the exit code is unset: a part of the work is no success. */
+function goesOn(): boolean {
+  if (process.exitCode !== EXIT.ok) return false;
+  // A closed pipe ends this process with the code that is set then.
+  process.exitCode = undefined;
+  return true;
 }

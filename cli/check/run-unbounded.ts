@@ -17,6 +17,7 @@ import { type Paint, screen } from "../common/terminal.ts";
 import { assertWritable } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
 import { kernelFileData, kernelFileLines } from "./kernel-file.ts";
+import { asymmetryLines } from "./report.ts";
 import { counterexampleReport, type Settings, shrinkAndSave } from "./run-check.ts";
 import { bugLines } from "./seeded-bugs.ts";
 import { saveCertificate, type UnboundedMode } from "./unbounded-flags.ts";
@@ -32,8 +33,17 @@ import {
 export async function runUnbounded(mode: UnboundedMode, given: Settings): Promise<void> {
   // A scope may ask for progress too, which only the bounded search decides.
   const settings = { ...given, options: { ...given.options, progress: false, fair: false } };
-  if (mode.kind === "verify") return runVerifier(mode.certificate, settings);
-  printReport(settings, await unboundedReport(mode.certificateFile, settings));
+  const report =
+    mode.kind === "verify"
+      ? verifierReport(mode.certificate, settings)
+      : unboundedReport(mode.certificateFile, settings);
+  printReport(settings, await report);
+}
+
+/** A report of the search, with what a verifier needs. */
+export interface SearchReport extends Report {
+  readonly certificate: Certificate | null;
+  readonly symmetry: boolean;
 }
 
 /** Runs the search with progress, and sets the exit code. */
@@ -41,7 +51,7 @@ export async function unboundedReport(
   certificateFile: string | null,
   settings: Settings,
   search = checkUnbounded,
-): Promise<Report> {
+): Promise<SearchReport> {
   const { traceFile, svgFile, bug } = settings;
   for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
   const { result, signalCode } = await interruptible(search, settings);
@@ -58,6 +68,8 @@ export async function unboundedReport(
   const { certificate, ...data } = result;
   const saved = saveCertificate(certificateFile, certificate);
   return {
+    certificate,
+    symmetry: result.symmetry,
     data: () => ({
       bug: bug?.name ?? null,
       ...kernelFileData(settings.kernelFile),
@@ -66,7 +78,8 @@ export async function unboundedReport(
     }),
     verdict: verdict.sentence,
     lines(paint) {
-      const head = headLines(verdict, trace?.bounds ?? result.bounds, settings, paint);
+      const bounds = trace?.bounds ?? result.bounds;
+      const head = [...headLines(verdict, bounds, settings, paint), ...asymmetryLines(result)];
       const figures = ["", unboundedFigures(result), ...saved];
       if (shrunk === null) return [...head, ...coverageLines(result, settings), ...figures];
       return [...head, ...counterexampleReport(shrunk, figures, settings)];
@@ -74,15 +87,21 @@ export async function unboundedReport(
   };
 }
 
-async function runVerifier(certificate: Certificate, settings: Settings): Promise<void> {
-  const verify = (options: CheckOptions) => verifyCertificate(options, certificate);
+/** Runs the verifier with progress, and sets the exit code. `figures` is its shortest report. */
+export async function verifierReport(
+  certificate: Certificate,
+  settings: Settings,
+  verifier = verifyCertificate,
+): Promise<Report & { readonly figures: string }> {
+  const verify = (options: CheckOptions) => verifier(options, certificate);
   const { result, signalCode } = await interruptible(verify, settings);
   const bounds = lifted(settings.options.bounds);
   const verdict = certificateVerdict(result, bounds.crashes > 0);
   process.exitCode = signalCode ?? verdict.exitCode;
   const { properties: selection = "all", conform } = settings.options;
   const about = { bounds, selection, conformance: Boolean(conform) };
-  printReport(settings, {
+  return {
+    figures: certificateFigures(result),
     data: () => ({
       bug: settings.bug?.name ?? null,
       ...kernelFileData(settings.kernelFile),
@@ -96,7 +115,7 @@ async function runVerifier(certificate: Certificate, settings: Settings): Promis
       ...(result.verdict === "accepted" ? [checkedLine(about)] : []),
       certificateFigures(result),
     ],
-  });
+  };
 }
 
 function interruptible<Result extends { readonly stoppedBy: StopReason | null }>(

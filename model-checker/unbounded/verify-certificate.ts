@@ -12,7 +12,7 @@
 import type { Packet, Protocol, ProtocolBounds, ProtocolEvent } from "../protocol/protocol.ts";
 import { countOf, crashStep, kindOf, signed, symmetriesOf } from "../protocol/reference-model.ts";
 import { renamed } from "../protocol/symmetry.ts";
-import { encode } from "../search/canonical.ts";
+import { encode, isEqual } from "../search/canonical.ts";
 import { Interned } from "../search/interned.ts";
 import type { Certificate, CertificateBox } from "./certificate-format.ts";
 import { memo } from "./memo.ts";
@@ -74,6 +74,8 @@ class Verifier {
   private readonly forged: readonly (Packet<unknown> & { readonly quoted: readonly string[] })[];
   private readonly values = new Interned<unknown>();
   private readonly properties: StateProperties;
+  /** The id that `idOf` gave last. */
+  private latest = -1;
 
   constructor(protocol: Any, bounds: ProtocolBounds, certificate: Certificate, symmetry: boolean) {
     const { byzantine = [] } = bounds;
@@ -224,7 +226,13 @@ class Verifier {
     sent: readonly number[],
     violated: string | null,
   ): Step {
-    return this.unique(this.values.intern(change), this.values.intern(next), sent.join(), violated);
+    return this.unique(this.values.intern(change), this.idOf(next), sent.join(), violated);
+  }
+
+  /** Most deliveries leave the state as it is, and a comparison is cheaper than an encoding. */
+  private idOf(state: unknown): number {
+    if (!isEqual(state, this.values.values[this.latest])) this.latest = this.values.intern(state);
+    return this.latest;
   }
 
   private readonly unique = memo(

@@ -11,14 +11,13 @@ import { CONFORMANCE, firstNonconformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
 import { KERNEL_THROWS, propertyOfKey, violatedProperty } from "../model/cluster-protocol.ts";
 import { violationOf } from "../model/evaluate.ts";
-import { realKernel } from "../model/kernel.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import { type PropertySelection, selectedProperties } from "../model/property-selection.ts";
 import { isHeld, lifted, raftPartitioning, unboundedCluster } from "../model/unbounded-cluster.ts";
 import { type Action, perform, serverActionOf, type WorldStep } from "../model/world.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
-import { KernelContract } from "./kernel-contract.ts";
+import { AsymmetryError } from "./kernel-contract.ts";
 import { BEYOND_A_THROW } from "./property-results.ts";
 import type { CheckRequest } from "./result.ts";
 import { type Claim, claimOf } from "./unbounded-claim.ts";
@@ -33,6 +32,8 @@ export interface UnboundedResult extends UnboundedOutcome {
   /** Whether every local transition was compared with `tla/Raft.tla`. */
   readonly conformance: boolean;
   readonly symmetry: boolean;
+  /** Present if symmetry was turned off for the kernel: a call that depends on server names. */
+  readonly asymmetry?: string;
   /** The situations that had to be reached by a concrete run. */
   readonly witnesses: readonly string[];
   /** After `violated`: a run within finite bounds, which `replay` accepts. */
@@ -45,13 +46,31 @@ export interface UnboundedResult extends UnboundedOutcome {
  * @throws RangeError for options that make no sense, or that need the bounded search.
  */
 export async function checkUnbounded(request: CheckRequest): Promise<UnboundedResult> {
-  const claim = await claimOf(request);
-  const { options, bounds, start, protocol } = claim;
+  const claim = await claimOf(request, request?.symmetry ?? true);
+  const withoutSymmetry = async (breach: Error): Promise<UnboundedResult> => {
+    if (!(breach instanceof AsymmetryError)) throw breach;
+    const result = await checkUnbounded({ ...request, symmetry: false });
+    return { ...result, asymmetry: breach.message };
+  };
+  const { contract, options } = claim;
+  let result: UnboundedResult;
+  try {
+    result = await search(claim);
+  } catch (error) {
+    return withoutSymmetry((await contract.test(options)).breach ?? (error as Error));
+  }
+  // A violation is confirmed by a run. A false alarm may come from a breach, too.
+  if (result.verdict === "violated" || result.verdict === "limit") return result;
+  const { breach, stoppedBy, seconds } = await contract.test(options, result.seconds);
+  if (breach !== null) return withoutSymmetry(breach);
+  const stopped = stoppedBy && ({ verdict: "limit", stoppedBy, certificate: null } as const);
+  return { ...result, ...stopped, seconds: result.seconds + seconds };
+}
+
+async function search(claim: Claim): Promise<UnboundedResult> {
+  const { options, bounds, start, contract, protocol } = claim;
   const { symmetry = true, properties: selection = "all", witnesses = [] } = options;
-  const { kernel } = start.world;
-  const contract = kernel === realKernel ? null : new KernelContract();
-  const recorded = contract?.recording(protocol as AnyProtocol) ?? protocol;
-  const cluster = unboundedCluster(recorded as typeof protocol, kernel, bounds) as AnyProtocol;
+  const cluster = unboundedCluster(protocol, contract.world.kernel, bounds) as AnyProtocol;
   const task = planOf(cluster, { network: "unordered-duplicating" }, { symmetry });
   // As in the bounded search, a start after a prefix sees too little to demand every situation.
   const situations = options.from === undefined ? Object.keys(protocol.sometimes ?? {}) : witnesses;
@@ -71,9 +90,6 @@ export async function checkUnbounded(request: CheckRequest): Promise<UnboundedRe
   );
   const result = { ...outcome, ...common, alarm: outcome.alarm && violatedProperty(outcome.alarm) };
   if (outcome.verdict !== "verified") return result;
-  const breach = (await contract?.breach(start.world, symmetry)) ?? null;
-  if (breach !== null && !symmetry) throw breach;
-  if (breach !== null) return checkUnbounded({ ...request, symmetry: false });
   const mayThrow =
     selection === "end-to-end" && !task.transitions.evaluator.unreached().includes(KERNEL_THROWS);
   const unreached = [...new Set(outcome.unreached.map(propertyOfKey))];

@@ -20,10 +20,11 @@ import type { PossibleEvent } from "../model/possible-events.ts";
 import type { PropertySelection } from "../model/property-selection.ts";
 import { type Action, perform, serverActionOf } from "../model/world.ts";
 import type { Start } from "../trace/prefix.ts";
+import { replay } from "../trace/replay.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
 import { optionsOf } from "./check-options.ts";
-import { KernelContract } from "./kernel-contract.ts";
+import { AsymmetryError, KernelContract } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";
@@ -36,7 +37,7 @@ export { validateCheckOptions, validateProperties } from "./check-options.ts";
 /**
  * Visits every state within the bounds and evaluates every property of `spec/`. Throws `RangeError`
  * for options that are invalid or cannot be checked exhaustively, and `ProtocolError` for a kernel
- * that is not deterministic. One that depends on server names is checked without symmetry.
+ * that is not pure. One that depends on server names is checked without symmetry.
  */
 export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);
@@ -51,28 +52,45 @@ export async function check(request: CheckRequest): Promise<CheckResult> {
   }
 }
 
-/** A counterexample is replayed, but `exhausted` is worth only as much as the kernel's contract. */
+/** Only a counterexample that replays needs no premise. All else rests on the kernel's contract. */
 async function guardedSearch(
   start: Start,
   options: CheckOptions,
   conformance: Conformance | null,
 ): Promise<CheckResult> {
-  const { checkpoint: _, ...others } = options;
-  const contract = start.world.kernel === realKernel ? null : new KernelContract();
-  const result = await searchFrom(start, options, conformance, contract);
-  if (contract === null || result.verdict !== "exhausted") return result;
-  const breach = await contract.breach(start.world, result.symmetry);
-  if (breach === null) return result;
-  if (!result.symmetry) throw breach;
-  return guardedSearch(start, { ...others, symmetry: false }, conformance);
+  const { checkpoint, ...others } = options;
+  const { kernel } = start.world;
+  const contract = new KernelContract(start.world, options.symmetry ?? true);
+  // Either way the contract is tested. A kernel that is expected to keep it is called less often.
+  const shared = { ...options, sharesOrbits: kernel === realKernel };
+  const withoutSymmetry = async (breach: Error): Promise<CheckResult> => {
+    if (!(breach instanceof AsymmetryError)) throw breach;
+    const result = await guardedSearch(start, { ...others, symmetry: false }, conformance);
+    return { ...result, asymmetry: breach.message };
+  };
+  let result: CheckResult;
+  try {
+    result = await searchFrom({ ...start, world: contract.world }, shared, conformance);
+  } catch (error) {
+    if (error instanceof CheckpointError) throw error;
+    return withoutSymmetry((await contract.test(options)).breach ?? (error as Error));
+  }
+  const { trace, verdict } = result;
+  if (verdict === "limit" || (trace && replay(trace, kernel, conformance).ok)) return result;
+  // The test is not saved, so under a time limit a resumed search might never end.
+  const limits = checkpoint ? { ...options, maxSeconds: Number.POSITIVE_INFINITY } : options;
+  const { breach, stoppedBy, seconds } = await contract.test(limits, result.seconds);
+  if (breach !== null) return withoutSymmetry(breach);
+  const stopped =
+    stoppedBy && ({ verdict: "limit", stoppedBy, cutOff: null, trace: null } as const);
+  return { ...result, ...stopped, seconds: result.seconds + seconds };
 }
 
 /** Searches from `start`. */
 async function searchFrom(
   start: Start,
-  options: CheckOptions,
+  options: CheckOptions & { readonly sharesOrbits: boolean },
   conformance: Conformance | null,
-  contract: KernelContract | null,
 ): Promise<CheckResult> {
   const { bounds, symmetry = true, exact = false, progress = false, fair = false } = options;
   if ((progress !== false || fair) && options.checkpoint !== undefined) {
@@ -83,9 +101,8 @@ async function searchFrom(
   const fairCheck = fair ? new FairProgressCheck(world.kernel, bounds, options.maxStates) : null;
   const { properties: selection = "all", witnesses = [] } = options;
   const checks = { ...options, conformance, progressCheck, fairCheck, safety: progress !== "only" };
-  const cluster = clusterProtocol(world, checks) as AnyProtocol;
-  const protocol = contract?.recording(cluster) ?? cluster;
-  const tuned = { ...options, ...CALLS, overApproximates: true, sharesOrbits: contract === null };
+  const protocol = clusterProtocol(world, checks) as AnyProtocol;
+  const tuned = { ...options, ...CALLS, overApproximates: true };
   const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
   const isFull = (): boolean => (progressCheck?.isFull || fairCheck?.isFull) ?? false;
@@ -98,7 +115,7 @@ async function searchFrom(
     if (!search.isReduced) throw new Error("engine and world differ on a violation");
     // The counterexample needs room for dropped dead messages. Only the full search can decide.
     const { checkpoint: _, ...others } = options;
-    return searchFrom(start, { ...others, reduce: false }, conformance, contract);
+    return searchFrom(start, { ...others, reduce: false }, conformance);
   }
   const missed = new Set(search.unreached());
   const reached = Object.keys(protocol.sometimes ?? {}).filter((name) => !missed.has(name));

@@ -1,61 +1,171 @@
 /**
- * The search calls a kernel once for equal arguments, and under one naming of the servers. For a
- * user's kernel that is an assumption, so the contract checks of `checkProtocol` test it.
+ * A search calls a kernel once for equal arguments, and under one naming of the servers. That is
+ * sound only if the kernel is pure and treats interchangeable servers alike. So every call of the
+ * search is repeated under every permutation, whoever wrote the kernel.
  */
-import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
 import { ProtocolError } from "../../protocol/plain-data.ts";
-import type { ProtocolEvent } from "../../protocol/protocol.ts";
-import { symmetriesOf } from "../../protocol/reference-model.ts";
-import { reactionText } from "../../protocol-check/checked-protocol.ts";
-import { ContractChecks } from "../../protocol-check/contract-checks.ts";
-import { clusterProtocol, networkBounds } from "../model/cluster-protocol.ts";
+import type { NamePermutation } from "../../protocol/symmetry.ts";
+import { encode, isEqual } from "../../search/canonical.ts";
+import { type Limits, Run } from "../../search/run-search.ts";
+import type { StopReason } from "../../search/verdict.ts";
+import type { Kernel } from "../model/kernel.ts";
+import { permutations, renamed } from "../model/symmetry.ts";
 import type { World } from "../model/world.ts";
+import {
+  canonicalEffects,
+  KernelCalls,
+  type Result,
+  resultOf,
+  type Subject,
+  subjectText,
+} from "./kernel-calls.ts";
 
-interface Call {
-  readonly name: string;
-  readonly process: unknown;
-  readonly event: ProtocolEvent<unknown, unknown>;
+/** The kernel depends on the names of servers. A search without symmetry is still sound. */
+export class AsymmetryError extends ProtocolError {}
+
+/** Neither is set if the kernel keeps its contract. */
+export interface ContractResult {
+  readonly breach: ProtocolError | null;
+  readonly stoppedBy: StopReason | null;
+  readonly seconds: number;
 }
 
-/** Records the steps of a search, and repeats them afterwards. */
-export class KernelContract {
-  private readonly calls: Call[] = [];
+const CHANGES = "it changes what it is given";
+const IMPURE =
+  "it is not deterministic. It uses randomness, a clock, or a variable outside of its arguments";
+const NO_COUNTS = { distinct: 0, generated: 0, depth: 0, queue: 0 };
 
-  /** `protocol`, whose steps are recorded. */
-  recording(protocol: AnyProtocol): AnyProtocol {
-    return {
-      ...protocol,
-      step: (name, process, event) => {
-        this.calls.push({ name, process, event });
-        return protocol.step(name, process, event);
-      },
-    };
+type Fields = Readonly<Record<string, unknown>>;
+
+export class KernelContract {
+  /** The given world with a kernel that records its calls. The search must use this one. */
+  readonly world: World;
+  private readonly kernel: Kernel;
+  private readonly calls: KernelCalls;
+  /** The identity comes first. */
+  private readonly group: readonly NamePermutation[];
+  /** By permutation and id: the id of the image of an event, or of a list of effects. */
+  private readonly images: number[][];
+  /** By the least text of an orbit of subjects: the events that were tested there. */
+  private readonly tested = new Map<string, Set<number>>();
+
+  constructor(world: World, symmetry: boolean) {
+    this.kernel = world.kernel;
+    this.calls = new KernelCalls(world.kernel);
+    this.world = { ...world, kernel: this.calls.kernel };
+    this.group = symmetry ? permutations(world.bounds).map(({ names }) => names) : [new Map()];
+    this.images = this.group.map(() => []);
   }
 
-  /** The first step that is not deterministic or, with `symmetry`, depends on names; or null. */
-  async breach(world: World, symmetry: boolean): Promise<ProtocolError | null> {
-    // Under this selection a step that throws has a result, too.
-    const protocol = clusterProtocol(world, { properties: "end-to-end" }) as AnyProtocol;
-    const [, ...permutations] = symmetriesOf(protocol, networkBounds(world.bounds), symmetry);
-    const contracts = new ContractChecks(protocol, permutations);
-    const isFifo = world.bounds.network === "fifo";
+  /** Repeats the recorded calls, within the time that a search of `seconds` has left. */
+  async test({ maxSeconds, signal }: Limits, seconds = 0): Promise<ContractResult> {
+    const left = (maxSeconds ?? Number.POSITIVE_INFINITY) - seconds;
+    const run = new Run({ maxSeconds: left, ...(signal && { signal }) });
+    // A clock that the kernel reads must have moved.
+    await new Promise((resolve) => setTimeout(resolve, 2));
     try {
-      for (const call of this.calls) {
-        contracts.invoke(
-          {
-            title: "the kernel's step",
-            call: ({ name, process, event }: Call) => protocol.step(name, process, event),
-            validate: () => {},
-            textOf: (result, rename) => reactionText(result, rename, isFifo),
-          },
-          call,
-        );
-      }
-      await contracts.recheck();
-      return null;
+      const ended = await run.finish(this.repetitions(), NO_COUNTS);
+      const stoppedBy = "stoppedBy" in ended ? ended.stoppedBy : null;
+      return { breach: null, stoppedBy, seconds: run.seconds };
     } catch (error) {
-      if (error instanceof ProtocolError) return error;
-      throw error;
+      if (!(error instanceof ProtocolError)) throw error;
+      return { breach: error, stoppedBy: null, seconds: run.seconds };
     }
   }
+
+  private *repetitions(): Generator<void, void> {
+    const { subjects, values, texts, error } = this.calls;
+    if (error !== null) throw new ProtocolError(`the kernel returns no valid result: ${error}`);
+    // In another order: else a variable outside of the kernel could take the same values again.
+    for (const subject of [...subjects.values()].reverse()) {
+      const { name, config, state, text } = subject;
+      if (subjectText(name, config, state) !== text) {
+        throw new ProtocolError(`the kernel's ${name}: ${CHANGES}, such as ${text}`);
+      }
+      const calls = this.untested(subject);
+      if (calls.length > 0) for (const r of this.group.keys()) this.repeat(subject, calls, r);
+      yield;
+    }
+    const changed = texts.find((text, id) => encode(values[id]) !== text);
+    if (changed !== undefined)
+      throw new ProtocolError(`the kernel: ${CHANGES}, such as ${changed}`);
+  }
+
+  /** The places of the calls of `subject` that are no images of calls which were tested. */
+  private untested({ name, config, state, text, events }: Subject): readonly number[] {
+    const imageOfId = (names: NamePermutation): string => renamed(config?.id ?? "", names);
+    const [leastId] = this.group.map(imageOfId).sort();
+    let [least, toLeast]: [string | null, number] = [null, 0];
+    for (const [r, names] of this.group.entries()) {
+      if (imageOfId(names) !== leastId) continue;
+      const image =
+        r === 0 ? text : subjectText(name, renamed(config, names), renamed(state, names));
+      if (least === null || image < least) [least, toLeast] = [image, r];
+    }
+    const tested = this.tested.get(least as string) ?? new Set();
+    this.tested.set(least as string, tested);
+    return [...events.keys()].filter(
+      (at) => tested.size < tested.add(this.image(events[at] as number, toLeast)).size,
+    );
+  }
+
+  /** @throws ProtocolError unless permutation `r` maps each result to that of the mapped call. */
+  private repeat(subject: Subject, calls: readonly number[], r: number): void {
+    const { name, events, effects, nextStates } = subject;
+    const { values } = this.calls;
+    const rename = <T>(value: T): T =>
+      r === 0 ? value : renamed(value, this.group[r] as NamePermutation);
+    const [config, state] = [rename(subject.config), rename(subject.state)];
+    for (const at of calls) {
+      const event = values[this.image(events[at] as number, r)];
+      const found = resultOf(this.kernel, name, config, state, event);
+      const expected = {
+        state: imageOf(nextStates[at] ?? null, subject.state, state, rename),
+        effects: values[this.image(effects[at] as number, r, true)] as Result["effects"],
+      };
+      const isSame =
+        isEqual(found.state, expected.state) &&
+        isEqual(canonicalEffects(found.effects), expected.effects);
+      if (!isSame) throw this.breach(subject, events[at] as number, r);
+    }
+    if (isEqual(state, rename(subject.state))) return;
+    throw new ProtocolError(`the kernel's ${name}: ${CHANGES}, such as ${subject.text}`);
+  }
+
+  private image(id: number, r: number, isEffects = false): number {
+    if (r === 0) return id;
+    const images = this.images[r] as number[];
+    const known = images[id];
+    if (known !== undefined) return known;
+    const value = renamed(this.calls.values[id], this.group[r] as NamePermutation);
+    images[id] = this.calls.idOf(isEffects ? canonicalEffects(value as Result["effects"]) : value);
+    return images[id];
+  }
+
+  private breach({ name, config }: Subject, event: number, r: number): ProtocolError {
+    const server = config === null ? "" : ` of ${config.id}`;
+    const given = name === "recover" ? "" : `, called with ${this.calls.texts[event]}`;
+    const call = `the kernel's ${name}${server}${given}`;
+    if (r === 0) return new ProtocolError(`${call}: ${IMPURE}`);
+    const moved = [...(this.group[r] as NamePermutation)].filter(([from, to]) => from !== to);
+    const names = moved.map(([from]) => from).join(" and ");
+    return new AsymmetryError(`${call}, has another result when ${names} exchange their names`);
+  }
+}
+
+/** `rename(next)`, given the image of the state `before` it, with which it shares most fields. */
+function imageOf(
+  next: object | null,
+  before: object,
+  image: object,
+  rename: <T>(value: T) => T,
+): object | null {
+  if (next === before) return image;
+  if (next === null) return null;
+  const result: Record<string, unknown> = {};
+  for (const key in next) {
+    const field = (next as Fields)[key];
+    result[key] = field === (before as Fields)[key] ? (image as Fields)[key] : rename(field);
+  }
+  return result;
 }

@@ -36,6 +36,8 @@ export interface CheckResult {
   readonly peakMemoryBytes: number;
   readonly exact: boolean;
   readonly symmetry: boolean;
+  /** Present if symmetry was turned off for the kernel: a call that depends on server names. */
+  readonly asymmetry?: string;
   /** Whether the bisimulation quotient was searched. The counts are then of reduced states. */
   readonly isReduced: boolean;
   readonly bounds: Bounds;

@@ -4,6 +4,7 @@ import type { Bounds } from "../model/bounds.ts";
 import { type ClusterProtocol, clusterProtocol } from "../model/cluster-protocol.ts";
 import type { Start } from "../trace/prefix.ts";
 import { optionsOf } from "./check-options.ts";
+import { KernelContract } from "./kernel-contract.ts";
 import type { CheckOptions, CheckRequest } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";
 
@@ -14,13 +15,15 @@ export interface Claim {
   readonly bounds: Bounds;
   readonly start: Start;
   readonly conformance: Conformance | null;
+  /** Records what `protocol` asks of the kernel. */
+  readonly contract: KernelContract;
   readonly protocol: ClusterProtocol;
 }
 
 const BOUNDED_ONLY = ["progress", "fair", "exact", "checkpoint", "spill"] as const;
 
 /** @throws RangeError if `request` makes no sense, or needs the bounded search. */
-export async function claimOf(request: CheckRequest): Promise<Claim> {
+export async function claimOf(request: CheckRequest, symmetry: boolean): Promise<Claim> {
   const options = optionsOf(request);
   const other = BOUNDED_ONLY.find((name) => options[name]);
   if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
@@ -28,6 +31,7 @@ export async function claimOf(request: CheckRequest): Promise<Claim> {
   const bounds: Bounds = { ...options.bounds, network: "unordered" };
   const conformance = await conformanceFor({ ...options, bounds });
   const start = startFor({ ...options, bounds }, conformance);
-  const protocol = clusterProtocol(start.world, { conformance, properties, witnesses });
-  return { options, bounds, start, conformance, protocol };
+  const contract = new KernelContract(start.world, symmetry);
+  const protocol = clusterProtocol(contract.world, { conformance, properties, witnesses });
+  return { options, bounds, start, conformance, contract, protocol };
 }

@@ -1,11 +1,9 @@
-/** Checks a certificate of `checkUnbounded` with the real kernel, without the search. */
+/** Checks a certificate of `checkUnbounded` with the kernel itself, without the search. */
 import type { Protocol } from "../../protocol/protocol.ts";
 import type { Certificate } from "../../unbounded/certificate-format.ts";
 import { type CertificateResult, runVerification } from "../../unbounded/run-verification.ts";
 import { KERNEL_THROWS } from "../model/cluster-protocol.ts";
-import { realKernel } from "../model/kernel.ts";
 import { unboundedCluster } from "../model/unbounded-cluster.ts";
-import { KernelContract } from "./kernel-contract.ts";
 import type { CheckRequest } from "./result.ts";
 import { claimOf } from "./unbounded-claim.ts";
 
@@ -19,7 +17,8 @@ export async function verifyCertificate(
   request: CheckRequest,
   certificate: Certificate,
 ): Promise<CertificateResult> {
-  const { options, bounds, start, protocol } = await claimOf(request);
+  const symmetry = request?.symmetry !== false && usesSymmetry(certificate);
+  const { options, bounds, start, contract, protocol } = await claimOf(request, symmetry);
   if (start.violation !== null) {
     const reason = `the prefix violates "${start.violation}"`;
     return { verdict: "rejected", reason, stoppedBy: null, boxes: 0, steps: 0, seconds: 0 };
@@ -30,17 +29,22 @@ export async function verifyCertificate(
   if (throwing?.over === "step") {
     always["the kernel does not throw"] = { over: "step", holds: (it) => !throwing.holds(it) };
   }
-  const { kernel } = start.world;
-  const contract = kernel === realKernel ? null : new KernelContract();
-  const recorded = (contract?.recording(protocol as Any) ?? protocol) as typeof protocol;
-  const cluster = unboundedCluster({ ...recorded, always }, kernel, bounds) as Any;
+  const cluster = unboundedCluster({ ...protocol, always }, contract.world.kernel, bounds) as Any;
   const network = { network: "unordered-duplicating" } as const;
   const result = await runVerification(cluster, network, certificate, options);
-  if (result.verdict !== "accepted" || contract === null) return result;
-  // Another kernel may tell servers apart, and then a permutation of a box proves nothing.
-  const breach = await contract.breach(
-    start.world,
-    certificate.permutations.flat().some(([from, to]) => from !== to),
-  );
-  return breach === null ? result : { ...result, verdict: "rejected", reason: breach.message };
+  if (result.verdict !== "accepted") return result;
+  const { breach, stoppedBy, seconds } = await contract.test(options, result.seconds);
+  const tested = { ...result, seconds: result.seconds + seconds };
+  if (breach !== null) return { ...tested, verdict: "rejected", reason: breach.message };
+  return stoppedBy === null ? tested : { ...tested, verdict: "limit", stoppedBy };
+}
+
+/** A permutation of a box proves nothing about a kernel that tells servers apart. */
+function usesSymmetry(certificate: Certificate): boolean {
+  try {
+    return certificate.permutations.some((it) => [...it].some(([from, to]) => from !== to));
+  } catch {
+    // The verifier says what is wrong with it.
+    return true;
+  }
 }

@@ -3,6 +3,7 @@ import { expect, it, vi } from "vitest";
 import { runMainCheck } from "../../../cli/check/run-main-check.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../model-checker/raft/check/check-unbounded.ts";
+import { verifyCertificate } from "../../../model-checker/raft/check/verify-cluster-certificate.ts";
 import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
 import { moduleOf, quorateProcess } from "../run.ts";
 
@@ -22,6 +23,7 @@ async function runWith(one: object, two: object, interrupted: number) {
   const searches = {
     check: ending({ ...first, ...one }),
     checkUnbounded: ending({ ...second, ...two }),
+    verifyCertificate,
   };
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   try {
@@ -38,6 +40,7 @@ it.each([
   [{ verdict: "inconclusive", alarm: "Election Safety" }, 3, "Inconclusive"],
   [{ verdict: "limit", stoppedBy: "memory" }, 3, "Stopped"],
   [{ unreached: ["stale leader"] }, 1, "Incomplete"],
+  [{ certificate: { ...second.certificate, boxes: [] } }, 1, "Rejected"],
   [{ verdict: "limit", stoppedBy: "interrupted" }, 130, "Interrupted"],
 ])("gives the verdict of a second search that ends with %j", async (result, code, word) => {
   expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({
@@ -58,7 +61,7 @@ it.each([
   });
 });
 
-it("the command runs both searches of the scope default", async () => {
+it("the command runs both searches of the scope default, and the verifier", async () => {
   const scopes = new URL("../../../model-checker/raft/model/scopes.ts", import.meta.url);
   const preload = moduleOf(`import { scopeNamed } from "${scopes}";
     const scope = scopeNamed("default");
@@ -67,5 +70,9 @@ it("the command runs both searches of the scope default", async () => {
   const { code, stdout, stderr } = await quorateProcess(["check", "--json"], { preload });
   expect([code, stderr]).toEqual([0, ""]);
   const unbounded = { verdict: "verified", bounds: { servers: 1 } };
-  expect(JSON.parse(stdout)).toMatchObject({ verdict: "exhausted", unbounded });
+  expect(JSON.parse(stdout)).toMatchObject({
+    verdict: "exhausted",
+    unbounded,
+    certificate: { verdict: "accepted" },
+  });
 });

@@ -1,0 +1,132 @@
+/** No check trusts a kernel to be symmetric or pure, not even the one of this package. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { checkScope, countTwice } from "../../../../cli/verify/scope-checks.ts";
+import { recover, step } from "../../../../kernel/index.ts";
+import { check } from "../../../../model-checker/raft/check/check.ts";
+import { checkUnbounded } from "../../../../model-checker/raft/check/check-unbounded.ts";
+import { KernelContract } from "../../../../model-checker/raft/check/kernel-contract.ts";
+import { verifyCertificate } from "../../../../model-checker/raft/check/verify-cluster-certificate.ts";
+import { kernelConfigOf } from "../../../../model-checker/raft/model/bounds.ts";
+import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
+import type { Up } from "../../../../model-checker/raft/model/process.ts";
+import { basic } from "../../../../model-checker/raft/model/scopes/scope.ts";
+import { initialWorld } from "../../../../model-checker/raft/model/world.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** As an edit of `kernel/` would. */
+const edit = (changed: Kernel["step"]) => vi.spyOn(realKernel, "step").mockImplementation(changed);
+
+const bounds = { ...basic, servers: 2, terms: 1, log: 1, proposals: 0, crashes: 0, messages: 2 };
+const scope = { name: "narrow", about: "", bounds };
+
+/** Safe, but not symmetric: the server `id` resets each timer twice. */
+const resetsTwice =
+  (id: string): Kernel["step"] =>
+  (config, state, event) => {
+    const result = step(config, state, event);
+    const resets = result.effects.filter(({ kind }) => kind === "reset-timer");
+    return config.id === id ? { ...result, effects: [...result.effects, ...resets] } : result;
+  };
+
+const failsAsLeader =
+  (id: string): Kernel["step"] =>
+  (config, state, event) => {
+    const result = step(config, state, event);
+    if (config.id === id && result.state.role.kind === "leader") throw new Error("not this one");
+    return result;
+  };
+
+describe("the kernel of this package", () => {
+  it("keeps the symmetry reduction as it is", async () => {
+    for (const result of [await check({ bounds }), await checkUnbounded({ bounds })]) {
+      expect(result.symmetry).toBe(true);
+      expect(result).not.toHaveProperty("asymmetry");
+    }
+  });
+
+  it.each(["n1", "n2"])("passes no check if it fails only as %s", async (id) => {
+    const { certificate } = await checkUnbounded({ bounds });
+    edit(failsAsLeader(id));
+    expect((await check({ bounds })).verdict).toBe("violated");
+    expect((await checkUnbounded({ bounds })).verdict).toBe("violated");
+    expect((await verifyCertificate({ bounds }, certificate!)).verdict).toBe("rejected");
+  });
+
+  it("is searched and counted without symmetry if it safely tells servers apart", async () => {
+    edit(resetsTwice("n2"));
+    const { distinct } = await check({ bounds, symmetry: false });
+    const asymmetry = expect.stringContaining("n1 and n2 exchange their names");
+    expect(await check({ bounds })).toMatchObject({ verdict: "exhausted", distinct, asymmetry });
+    expect(await checkUnbounded({ bounds })).toMatchObject({ verdict: "verified", asymmetry });
+    expect((await countTwice(scope, null)).figures).toEqual({ engine: distinct, second: distinct });
+    expect((await checkScope(scope, null)).findings["Searched without symmetry"]).toHaveLength(1);
+  });
+
+  it("is refused if it counts its calls", async () => {
+    let calls = 0;
+    edit((config, state, event) => {
+      const result = step(config, state, event);
+      const reset = { kind: "reset-timer", timer: "election" } as const;
+      return ++calls === 3 ? { ...result, effects: [...result.effects, reset] } : result;
+    });
+    await expect(check({ bounds, symmetry: false })).rejects.toThrow("not deterministic");
+  });
+});
+
+describe("the contract", () => {
+  const five = { ...bounds, servers: 5 };
+
+  /** The breach that shows after n1 alone has recovered, and got these proposals. */
+  async function breachOf(changes: Partial<Kernel>, commands: readonly string[] = ["a"]) {
+    const contract = new KernelContract(initialWorld(five, { ...realKernel, ...changes }), true);
+    const { kernel, processes } = contract.world;
+    const [config, { state, durable }] = [kernelConfigOf(five, "n1"), processes[0] as Up];
+    kernel.recover(config, durable);
+    for (const command of commands) kernel.step(config, state, { kind: "propose", command });
+    return (await contract.test({})).breach?.message ?? null;
+  }
+
+  it("holds for the real kernel", async () => {
+    expect(await breachOf({})).toBeNull();
+  });
+
+  it("is tested on every call, under every name", async () => {
+    const commands = Array.from({ length: 50 }, (_, i) => `${i}`);
+    const once: Kernel["step"] = (config, state, event) =>
+      config.id === "n4" && event.kind === "propose" && event.command === "37"
+        ? { state, effects: [] }
+        : step(config, state, event);
+    expect(await breachOf({ step: once }, commands)).toContain('"command":"37"');
+  });
+
+  it("is broken by a choice of the first of equal peers", async () => {
+    const first: Kernel["step"] = (config, state) => {
+      const votedFor = ["n1", "n2"].find((id) => id !== config.id) ?? null;
+      return { state: { ...state, votedFor }, effects: [] };
+    };
+    expect(await breachOf({ step: first })).toContain("exchange their names");
+  });
+
+  it("is broken by a recovery that depends on the name", async () => {
+    const named: Kernel["recover"] = (config, durable) =>
+      recover(config, config.id === "n5" ? { ...durable, currentTerm: 1 } : durable);
+    expect(await breachOf({ recover: named })).toContain("the kernel's recover of n1");
+  });
+
+  it("is broken by a step that changes its state", async () => {
+    const writes: Kernel["step"] = (_, state) => {
+      return { state: Object.assign(state, { currentTerm: 1 }), effects: [] };
+    };
+    expect(await breachOf({ step: writes })).toContain("it changes what it is given");
+  });
+
+  it("says that it was interrupted, and not that it holds", async () => {
+    const contract = new KernelContract(initialWorld(five), true);
+    const [config, { durable }] = [kernelConfigOf(five, "n1"), contract.world.processes[0] as Up];
+    contract.world.kernel.recover(config, durable);
+    // A run looks at its limits only now and then.
+    vi.spyOn(performance, "now").mockReturnValueOnce(0).mockReturnValue(1000);
+    expect((await contract.test({ signal: AbortSignal.abort() })).stoppedBy).toBe("interrupted");
+  });
+});
