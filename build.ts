@@ -6,7 +6,7 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync 
 import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
-import { BUILT_FROM, bundledHashes } from "./cli/verify/subject.ts";
+import { writeBuildRecord } from "./cli/common/build-record.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -93,13 +93,27 @@ async function writeExplorer(): Promise<void> {
   writeFileSync("dist/explorer/index.html.gz", gzipSync(await buildPage(), { level: 9 }));
 }
 
+/** The record vouches for the kernel that importers load, which an earlier `tsc` wrote. */
+function assertKernelCompiled(): void {
+  const plain = (file: string, loader: "ts" | "js"): string =>
+    transformSync(readFileSync(file, "utf8"), { loader, minifyWhitespace: true })
+      .code.replaceAll(/\.[jt]s"/g, '"')
+      .replaceAll(/export\{\};|\n/g, "");
+  for (const file of globSync("{kernel,state-machine}/**/*.ts", { exclude: ["**/*.d.ts"] })) {
+    const compiled = `dist/${file.replace(/ts$/, "js")}`;
+    if (plain(file, "ts") === plain(compiled, "js")) continue;
+    throw new Error(`${compiled} is not compiled from ${file}: npm run build`);
+  }
+}
+
+assertKernelCompiled();
 const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
 const names = [...(await bundleCommand()), ...parsers];
-writeFileSync(BUILT_FROM, JSON.stringify(bundledHashes()));
 const licences = names.map((name) => {
   const [file] = globSync(`node_modules/${name}/LICENSE*`);
   return `${name}\n\n${readFileSync(file ?? `node_modules/${name}/LICENSE`, "utf8")}`;
 });
 writeFileSync("dist/LICENSES.txt", licences.join(`\n${"-".repeat(80)}\n\n`));
+writeBuildRecord();

@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { transform } from "esbuild";
 import { bugs } from "../model-checker/raft/bugs/index.ts";
 import { kernelSources } from "../model-checker/raft/bugs/load.ts";
-import { withBug } from "../model-checker/raft/bugs/patch.ts";
+import { UnfitBugError, withBug } from "../model-checker/raft/bugs/patch.ts";
 import { readSpecification } from "../model-checker/raft/conformance/conformance.ts";
 import { type Packed, packed } from "./model/packed.ts";
 import { rules } from "./model/rules.ts";
@@ -102,9 +102,22 @@ async function mapped<T, R>(
 /** The modules that export the parts of a `Kernel`. */
 export const entries: readonly string[] = ["kernel/index.ts", "state-machine/sessions.ts"];
 
+/** The sources with each seeded bug that fits them: a reworded kernel must still build. */
+const patched = new Map(
+  bugs.flatMap((bug) => {
+    try {
+      return [[bug.name, withBug(sources, bug)] as const];
+    } catch (error) {
+      if (!(error instanceof UnfitBugError)) throw error;
+      process.stderr.write(`The explorer lacks the seeded bug ${bug.name}: it no longer fits.\n`);
+      return [];
+    }
+  }),
+);
+
 /** The sources of the entries and of all that they import, with or without a bug. */
 function importedSources(): readonly (readonly [string, string])[] {
-  const variants = [sources, ...bugs.map((bug) => withBug(sources, bug))];
+  const variants = [sources, ...patched.values()];
   const paths = new Set(entries);
   for (const path of paths) {
     const text = [...new Set(variants.map((it) => it.get(path)))].join();
@@ -120,9 +133,9 @@ export const modules: Readonly<Record<string, string>> = await mapped(importedSo
 
 /** The patch of each seeded bug. */
 export const patches: Readonly<Record<string, readonly Splice[]>> = await mapped(
-  bugs.map((bug) => [bug.name, bug] as const),
-  async (bug) => {
-    const changed = [...withBug(sources, bug)].filter(([path, text]) => text !== sources.get(path));
+  patched,
+  async (variant) => {
+    const changed = [...variant].filter(([path, text]) => text !== sources.get(path));
     const splices = changed.map(async ([path, text]) => {
       return spliceOf(path, modules[path] as string, await compiled(text));
     });

@@ -3,6 +3,7 @@ import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { namedModels } from "../../linearizability/index.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
 import {
   countFlag,
   optional,
@@ -44,11 +45,11 @@ lost, no message that nobody sent. Names the first step that violates one of the
 journals with --journal.`;
 
 export const command = Command.make("audit", parameters, ({ views, ...input }) =>
-  work(async (canColor) =>
-    views
-      ? (await import("./run-view-audit.ts")).runViewAudit(input, canColor)
-      : runAudit({ ...input, canColor }),
-  ),
+  work(async (canColor) => {
+    if (views) return (await import("./run-view-audit.ts")).runViewAudit(input, canColor);
+    assertFreshBuild();
+    return runAudit({ ...input, canColor });
+  }),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

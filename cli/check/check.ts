@@ -22,6 +22,7 @@ import { type Prefix, parsePrefix, startAfter } from "../../model-checker/raft/t
 import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { SpillStore } from "../../model-checker/search/spill-store.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
   boundFlags,
@@ -330,8 +331,9 @@ async function run({ scope, adapter, ...given }: Given, canColor: boolean): Prom
     return mode === null ? runProtocolCheck(settings) : runUnboundedProtocol(mode, settings);
   }
   const input = { ...given, scope: Option.fromNullishOr(named) };
-  if (input.bug === "") printBugs(input.json);
-  else if (mode !== null) await runUnbounded(mode, await settingsFor(input, canColor));
+  if (input.bug === "") return printBugs(input.json);
+  assertFreshBuild();
+  if (mode !== null) await runUnbounded(mode, await settingsFor(input, canColor));
   else if (input.canaries) await runCanaries({ ...input, tasks: canaryTasks(input) });
   else if (input.all) await runAll(input, canColor);
   else if (isMainCheck(input)) await runMainCheck(await settingsFor(input, canColor));
@@ -345,7 +347,7 @@ export const command = Command.make("check", parameters, (input) =>
     "Model-check the kernel, or your own protocol: every state within bounds",
   ),
   Command.withExamples([
-    { command: "quorate check", description: "The main check: bounded, then --unbounded" },
+    { command: "quorate check", description: "The main check: both searches, and the certificate" },
     {
       command: "quorate check --unbounded --certificate invariant.json",
       description: "Only for any number of messages and crashes, and save the invariant",

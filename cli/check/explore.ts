@@ -12,6 +12,7 @@ import { OWN } from "../../explorer/protocols/own.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { positional, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
@@ -132,6 +133,7 @@ async function explore({ run: given, noOpen, port, out }: Input): Promise<void> 
   const wanted = portOf(port);
   const run = Option.getOrUndefined(given);
   const modules = await modulesOf(run);
+  if (modules === null) assertFreshBuild();
   const link =
     run === undefined ? "" : `#${modules === null ? linkFor(run) : (modules.address ?? OWN)}`;
   const page = await pageText();

@@ -22,6 +22,7 @@ import {
   type TraceSyntaxError,
 } from "../../model-checker/raft/trace/trace.ts";
 import { counted } from "../../text/format.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { outputFlags, positional, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
@@ -119,6 +120,7 @@ async function run(input: Input, canColor: boolean): Promise<void> {
     if (input.kernel !== undefined) throw new UsageError("--kernel does not go with an adapter");
     return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input, canColor);
   }
+  assertFreshBuild();
   const trace = readTrace(file, text);
   const own = input.kernel === undefined ? null : await loadKernelFile(input.kernel, trace.bug);
   const outcome = replay(

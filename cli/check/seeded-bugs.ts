@@ -2,6 +2,7 @@
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import { bugGroups, bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { kernelSources, kernelWith, switchableKernel } from "../../model-checker/raft/bugs/load.ts";
+import { UnfitBugError } from "../../model-checker/raft/bugs/patch.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import type { PropertySelection } from "../../model-checker/raft/model/property-selection.ts";
 import { UsageError } from "../common/exit-codes.ts";
@@ -18,14 +19,22 @@ export function bugGiven(name: string): Bug {
   }
 }
 
-/** The kernel with the bug of that name, or the real one for `undefined`. */
+/**
+ * The kernel with the bug of that name, or the real one for `undefined`.
+ * @throws UsageError if the sources were changed where they must be patched.
+ */
 export async function kernelFor(
   name: string | undefined,
   properties?: PropertySelection,
 ): Promise<Kernel> {
-  if (name !== undefined) return kernelWith(bugGiven(name));
-  // Only a kernel that is loaded from its sources can turn its assertions off.
-  return properties === "end-to-end" ? switchableKernel(kernelSources(), "real") : realKernel;
+  try {
+    if (name !== undefined) return await kernelWith(bugGiven(name));
+    // Only a kernel that is loaded from its sources can turn its assertions off.
+    if (properties === "end-to-end") return await switchableKernel(kernelSources(), "real");
+    return realKernel;
+  } catch (error) {
+    throw error instanceof UnfitBugError ? new UsageError(error.message) : error;
+  }
 }
 
 /** Prints every bug in a line, or all as JSON. */

@@ -1,9 +1,11 @@
 /** `quorate simulate`: deterministic simulation of clusters, with fault injection. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
+import { assertFreshBuild } from "../common/build-record.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
+import { HOSTS } from "../common/package-files.ts";
 import { printLines } from "../common/terminal.ts";
 import { answerRequests } from "../common/workers.ts";
 import { runSimulation } from "./run-simulation.ts";
@@ -33,6 +35,7 @@ async function run(input: Input, canColor: boolean): Promise<void> {
   const { minutes = 1, bug = null, replay, json, quiet } = input;
   const seed = input.seed ?? Math.floor(Math.random() * 1e9);
   if (!Number.isSafeInteger(seed)) throw new UsageError(`--seed: ${seed} is not a whole number`);
+  if (!input.worker) assertFreshBuild(HOSTS);
   const bugs = await bugsOf(bug).catch((error: Error) => {
     throw new UsageError(`--bug: ${error.message}`);
   });

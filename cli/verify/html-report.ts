@@ -1,8 +1,11 @@
 /** The report as one HTML page, without scripts or other files. */
+
 import { counted } from "../../text/format.ts";
 import { escaped } from "../audit/html-report.ts";
 import { duration } from "../common/progress.ts";
+import { ownKernelSentence } from "./own-kernel.ts";
 import { type ListedPart, type Report, type ReportedPart, tallyOf, worstOf } from "./report.ts";
+import { subjectSentences } from "./subject.ts";
 
 const STYLE = `:root{color-scheme:light dark;--good:#146c2e;--bad:#b42318;--open:#805400;
 --line:#d4d4d4;--box:#f4f4f4;--dim:#555;--page:#fff;--text:#1a1a1a;--link:#0b57b0}
@@ -50,7 +53,8 @@ function folded(title: string, html: string): string {
   return `<details><summary>${escaped(title)}</summary>${html}</details>`;
 }
 
-function introduction({ bug, leftOut, parts, plan, version, runs }: Report): readonly string[] {
+function introduction(report: Report): readonly string[] {
+  const { bug, kernel, leftOut, parts, plan, version, runs } = report;
   const [date] = runs.map(({ started }) => started.slice(0, 10)).sort();
   const all = parts.length + leftOut.length;
   return [
@@ -58,6 +62,11 @@ function introduction({ bug, leftOut, parts, plan, version, runs }: Report): rea
       ? ""
       : `<p><strong>This is not the released kernel.</strong> It has the seeded bug ` +
         `${code(bug.name)}: ${escaped(bug.about)}.</p>`,
+    kernel === null
+      ? ""
+      : `<p><strong>This is not the released kernel.</strong> ` +
+        `${escaped(ownKernelSentence(kernel))}</p>`,
+    `<p>${escaped(subjectSentences(report).join(" "))}</p>`,
     `<p>This report is about the Raft kernel of quorate ${escaped(version)}, checked on ` +
       `${escaped(date ?? "")}. Each <em>part</em> is one claim with its bounds. It says nothing ` +
       'beyond them, and <a href="#not-covered">some things no part covers</a>.</p>',
@@ -116,8 +125,8 @@ function subject({ version, command, hashes, runs }: Report): readonly string[] 
       ["SHA-256", ofFiles.join("")],
     ]),
     `<p class="dim">A hash is that of ${code("sha256sum FILES | sha256sum")}, with the files in ` +
-      "byte order, in the folder of the package. An installed package has spec/ only compiled: " +
-      "that hash is recorded by the build. This page is not signed.</p>",
+      "byte order, in the folder of the package. An installed package has most sources only " +
+      "compiled: their hashes are recorded by the build. This page is not signed.</p>",
   ];
 }
 

@@ -5,7 +5,7 @@ export interface Link {
   readonly shows: string;
   readonly limits: string;
   readonly assumptions: readonly string[];
-  /** Whether `--bug` changes what its parts check. */
+  /** Whether `--bug` or `--kernel` changes what its parts check. */
   readonly hasBug: boolean;
   /** The page that explains it, from the folder of the package. */
   readonly page: string;
@@ -16,7 +16,8 @@ export const FINGERPRINTS = "No two states share a 64-bit fingerprint.";
 const MODEL = "The model of a cluster and the properties of spec/ say what is meant.";
 export const CONFORMANCE =
   "Our TLA+ checker evaluates Raft.tla as TLC would, and the refinement mapping is right.";
-const SYMMETRY = "The kernel and the properties treat interchangeable servers alike.";
+const SYMMETRY =
+  "The model and the properties treat interchangeable servers alike. (The kernel is checked.)";
 const FAIR_SCHEDULE =
   "Faults stop, messages arrive and writes complete. Timers fire, but only while nothing is in " +
   "flight, and no member times out under a leader. Servers send what RaftLiveness.tla prescribes.";

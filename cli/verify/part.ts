@@ -1,8 +1,9 @@
 /** A part of `quorate verify`: one claim, and the check that decides it. */
 import * as Schema from "effect/Schema";
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { quoted } from "../common/shell-quote.ts";
 import type { LinkName } from "./links.ts";
+import { type Variant, variantArguments } from "./variant.ts";
 
 /** Only `passed` supports a claim. */
 export const RESULTS = [
@@ -81,14 +82,15 @@ export function resultOf(code: Printed<unknown>["code"], isAsClaimed: boolean): 
   return code === EXIT.ok && isAsClaimed ? "passed" : "failed";
 }
 
-export function bugArguments(bug: Bug | null): readonly string[] {
-  return bug === null ? [] : ["--bug", bug.name];
-}
-
 /** A part whose work is `compute`, in a process of its own. */
-export function computed(claim: Claim, bug: Bug | null, compute: () => Promise<Outcome>): Part {
+export function computed(claim: Claim, variant: Variant, compute: () => Promise<Outcome>): Part {
   const run: Part["run"] = async ({ quorate }) => {
-    const { code, data } = await quorate(["verify", "--compute", claim.id, ...bugArguments(bug)]);
+    const { code, data } = await quorate([
+      "verify",
+      "--compute",
+      claim.id,
+      ...variantArguments(variant),
+    ]);
     if (code !== EXIT.ok) throw new Crash(`its process ended with code ${code}`, "");
     return Schema.decodeUnknownSync(Outcome)(data);
   };
@@ -96,5 +98,5 @@ export function computed(claim: Claim, bug: Bug | null, compute: () => Promise<O
 }
 
 export function commandOf(args: readonly string[]): string {
-  return ["npx quorate", ...args].join(" ");
+  return ["npx quorate", ...args.map(quoted)].join(" ");
 }

@@ -9,6 +9,7 @@ import { schedulesPart } from "./schedules-part.ts";
 import { canariesPart, scopePart, secondCountPart, seededBugPart } from "./scope-parts.ts";
 import { tlaParts } from "./tla-parts.ts";
 import { unboundedPart } from "./unbounded-part.ts";
+import { bugOf, type Variant, variantOf } from "./variant.ts";
 
 /** The scopes that the unbounded search is known to decide: `docs/unbounded.md`. */
 export const UNBOUNDED_SCOPES: readonly string[] = `
@@ -27,6 +28,8 @@ const CONFORMING = ["smoke", "default"];
 export interface Request {
   readonly plan: "quick" | "full";
   readonly bug: Bug | null;
+  /** The file of `--kernel`. */
+  readonly kernel?: string | undefined;
   /** Ids and kinds of parts. None: all. */
   readonly only: readonly string[];
 }
@@ -40,16 +43,21 @@ export interface Plan extends Request {
 }
 
 /** The full plan, in the order of the chain. */
-export function allParts(bug: Bug | null): readonly Part[] {
+export function allParts(variant: Variant): readonly Part[] {
+  const bug = bugOf(variant);
   const named = (name: string): Scope => scopeNamed(name) as Scope;
   return [
     ...tlaParts(),
     ...(bug === null ? [] : [seededBugPart(scopeOf(bug), bug)]),
-    ...scopes.map((scope) => scopePart(scope, bug)),
+    ...scopes.map((scope) => scopePart(scope, variant)),
     ...scopes.map(canariesPart),
-    ...UNBOUNDED_SCOPES.map((name) => unboundedPart(named(name), bug, CONFORMING.includes(name))),
-    secondCountPart(named("default"), bug),
-    ...[50, 2000].flatMap((runs) => [3, 5, 7].map((voters) => schedulesPart(voters, runs, bug))),
+    ...UNBOUNDED_SCOPES.map((name) =>
+      unboundedPart(named(name), variant, CONFORMING.includes(name)),
+    ),
+    secondCountPart(named("default"), variant),
+    ...[50, 2000].flatMap((runs) =>
+      [3, 5, 7].map((voters) => schedulesPart(voters, runs, variant)),
+    ),
   ];
 }
 
@@ -59,7 +67,7 @@ export function isQuick({ id }: Pick<Part, "id">): boolean {
 
 /** @throws UsageError if `only` names no part of the plan. */
 export function planOf(request: Request): Plan {
-  const all = allParts(request.bug);
+  const all = allParts(variantOf(request.bug, request.kernel));
   const parts = request.plan === "full" ? all : all.filter(isQuick);
   const only = [...new Set(request.only)].sort();
   const isNamed = ({ id }: Part, name: string): boolean => id === name || id.startsWith(`${name}/`);

@@ -2,8 +2,8 @@
 import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { LINKS, type Link, type LinkName, NOT_COVERED } from "./links.ts";
+import type { OwnKernel } from "./own-kernel.ts";
 import {
-  bugArguments,
   type Claim,
   commandOf,
   type Outcome,
@@ -12,9 +12,10 @@ import {
   RESULTS,
   type Result,
 } from "./part.ts";
-import { isQuick, type Plan } from "./plan.ts";
+import { isQuick, type Plan, type Request } from "./plan.ts";
 import type { Run } from "./shards.ts";
 import type { Subject } from "./subject.ts";
+import { variantArguments, variantOf } from "./variant.ts";
 
 export const EXIT_CODES = {
   verified: EXIT.ok,
@@ -39,6 +40,7 @@ export interface Report extends Subject {
   readonly summary: string;
   readonly plan: Plan["plan"];
   readonly bug: { readonly name: string; readonly about: string } | null;
+  readonly kernel: OwnKernel | null;
   /** Repeats all of it. */
   readonly command: string;
   readonly runs: readonly Pick<Run, "index" | "count" | "started" | "seconds" | "environment">[];
@@ -49,15 +51,20 @@ export interface Report extends Subject {
   readonly notCovered: readonly string[];
 }
 
-function verifyCommand({ plan, bug, only }: Pick<Plan, "plan" | "bug" | "only">): string {
+function verifyCommand({ plan, bug, kernel, only }: Request): string {
   const selection = only.flatMap((name) => ["--only", name]);
   const full = plan === "full" ? ["--full"] : [];
-  return commandOf(["verify", ...full, ...selection, ...bugArguments(bug)]);
+  return commandOf(["verify", ...full, ...selection, ...variantArguments(variantOf(bug, kernel))]);
 }
 
-function listed(part: Part, { bug }: Plan): ListedPart {
+function listed(part: Part, { bug, kernel }: Plan): ListedPart {
   const { id, link, claim, bounds, assumptions, details } = part;
-  const command = verifyCommand({ plan: isQuick(part) ? "quick" : "full", bug, only: [id] });
+  const command = verifyCommand({
+    plan: isQuick(part) ? "quick" : "full",
+    bug,
+    kernel,
+    only: [id],
+  });
   return { id, link, claim, bounds, assumptions, command, details };
 }
 
@@ -69,13 +76,19 @@ export function reportOf(plan: Plan, subject: Subject, runs: readonly Run[]): Re
     ...listed(part, plan),
     ...(finished.find(({ id }) => id === part.id) ?? skipped),
   }));
+  const kernel = runs[0]?.kernel ?? null;
   return {
     format: "quorate verify report 1",
     ...verdictOf(parts, plan),
     plan: plan.plan,
     bug: plan.bug && { name: plan.bug.name, about: plan.bug.about },
     command: verifyCommand(plan),
+    kernel,
     ...subject,
+    hashes: {
+      ...subject.hashes,
+      ...(kernel && { [`${kernel.file} and its imports`]: kernel.hash }),
+    },
     runs: runs.map(({ index, count, started, seconds, environment }) => {
       return { index, count, started, seconds, environment };
     }),
@@ -101,7 +114,8 @@ export function tallyOf(parts: readonly HasResult[]): string {
 
 function verdictOf(parts: readonly HasResult[], plan: Plan): Pick<Report, "verdict" | "summary"> {
   const worst = worstOf(parts);
-  const all = `the ${counted(parts.length, "part")} of the ${plan.plan} plan`;
+  const whose = plan.kernel === undefined ? "" : ` for ${plan.kernel}`;
+  const all = `the ${counted(parts.length, "part")} of the ${plan.plan} plan${whose}`;
   const tally = `of ${all}, ${tallyOf(parts)}`;
   if (worst === "failed") return { verdict: "failed", summary: `Failed: ${tally}` };
   if (worst !== "passed") return { verdict: "incomplete", summary: `Incomplete: ${tally}` };

@@ -12,13 +12,15 @@ import { canRewrite, rewrite } from "../common/terminal.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { reportPage } from "./html-report.ts";
 import { LINKS } from "./links.ts";
+import { type OwnKernel, ownKernelOf } from "./own-kernel.ts";
 import type { Part } from "./part.ts";
 import { costOf, type Plan, partsOfShard, type Shard } from "./plan.ts";
 import { EXIT_CODES, type Report, reportOf, tallyOf, worstOf } from "./report.ts";
 import { type RunOptions, runParts } from "./run-parts.ts";
 import { currentEnvironment, type Run, readShards, SHARD_FORMAT, shardText } from "./shards.ts";
-import { currentSubject } from "./subject.ts";
+import { currentSubject, type Subject } from "./subject.ts";
 import { partLine, reportLines } from "./text-report.ts";
+import { kernelOf } from "./variant.ts";
 
 export const DEFAULT_FOLDER = "quorate-report";
 const REPORT_FILES = ["report.json", "report.html"];
@@ -74,13 +76,16 @@ async function runOf(
   shard: Shard,
   folder: string,
   { jobs, maxSeconds, quiet }: Settings,
-): Promise<{ readonly run: Run; readonly signalCode: number | null }> {
+): Promise<{ readonly run: Run; readonly subject: Subject; readonly signalCode: number | null }> {
   const subject = currentSubject();
+  const kernel = plan.kernel === undefined ? undefined : await ownKernelOf(plan.kernel);
+  // A bug that no longer fits is refused here, and not by every part.
+  if (plan.bug !== null) await kernelOf(plan.bug);
   const parts = partsOfShard(plan, shard);
   const fit = Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_JOB[plan.plan]));
-  // A bug can make a state space infinite.
+  // A change of the kernel can make a state space infinite.
   const usualLimit = (part: Part): number =>
-    plan.bug !== null && LINKS[part.link].hasBug
+    (plan.bug ?? kernel) !== undefined && LINKS[part.link].hasBug
       ? 120 + 5 * costOf(part)
       : Number.POSITIVE_INFINITY;
   const started = new Date();
@@ -96,14 +101,14 @@ async function runOf(
     signal: AbortSignal.any([signal, exited.signal]),
     ...progressOf(parts.length, quiet),
   }).finally(dispose);
-  if (!isDeepStrictEqual(currentSubject(), subject)) {
-    throw new UsageError("the files of the package changed while they were checked: run it again");
-  }
+  await assertUnchanged(subject, kernel);
   const run: Run = {
     format: SHARD_FORMAT,
-    ...subject,
+    version: subject.version,
+    hashes: subject.hashes,
     plan: plan.plan,
     bug: plan.bug?.name ?? null,
+    ...(kernel && { kernel }),
     only: plan.only,
     ...shard,
     started: started.toISOString().replace(/\.\d+/, ""),
@@ -111,7 +116,14 @@ async function runOf(
     environment: currentEnvironment(),
     parts: finished,
   };
-  return { run, signalCode: exitCode() };
+  return { run, subject, signalCode: exitCode() };
+}
+
+async function assertUnchanged({ hashes }: Subject, kernel: OwnKernel | undefined): Promise<void> {
+  const isSame =
+    isDeepStrictEqual(currentSubject().hashes, hashes) &&
+    isDeepStrictEqual(kernel && (await ownKernelOf(kernel.file)), kernel);
+  if (!isSame) throw new UsageError("the files changed while they were checked: run it again");
 }
 
 function publish(report: Report, files: readonly string[], settings: Settings): void {
@@ -133,8 +145,13 @@ export async function runPlan(plan: Plan, settings: Settings): Promise<void> {
   const files = out === null ? [] : prepared(out, REPORT_FILES);
   const folder = out ?? mkdtempSync(join(tmpdir(), "quorate-verify-"));
   try {
-    const { run, signalCode } = await runOf(plan, { index: 1, count: 1 }, folder, settings);
-    publish(reportOf(plan, { version: run.version, hashes: run.hashes }, [run]), files, settings);
+    const { run, subject, signalCode } = await runOf(
+      plan,
+      { index: 1, count: 1 },
+      folder,
+      settings,
+    );
+    publish(reportOf(plan, subject, [run]), files, settings);
     if (signalCode !== null) process.exitCode = signalCode;
   } finally {
     if (out === null) rmSync(folder, { recursive: true, force: true });

@@ -1,15 +1,15 @@
 /** The part that takes random schedules of clusters too large to search. */
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import { counted } from "../../text/format.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
+import { bugOf, kernelOf, type Variant } from "./variant.ts";
 
 const SEED = 20140522;
 const TACTICS = 150;
 /** Runs that never get this far test little. */
 const WITNESSES = ["leader elected", "command committed", "conflicting suffix truncated"];
 
-export function schedulesPart(voters: number, runs: number, bug: Bug | null): Part {
+export function schedulesPart(voters: number, runs: number, variant: Variant): Part {
   const claim: Claim = {
     id: `schedules/${voters}-voters-${runs}-runs`,
     link: "schedules",
@@ -24,19 +24,18 @@ export function schedulesPart(voters: number, runs: number, bug: Bug | null): Pa
     assumptions: [],
     details: [],
   };
-  return { ...computed(claim, bug, () => sample(voters, runs, bug)), needs: "fast-check" };
+  return { ...computed(claim, variant, () => sample(voters, runs, variant)), needs: "fast-check" };
 }
 
-async function sample(voters: number, runs: number, bug: Bug | null): Promise<Outcome> {
+async function sample(voters: number, runs: number, variant: Variant): Promise<Outcome> {
   const { fuzzKernel } = await import("../../model-checker/raft/testing/index.ts");
-  const { kernelFor } = await import("../check/seeded-bugs.ts");
-  const kernel = await kernelFor(bug?.name);
+  const kernel = await kernelOf(variant);
   const found = fuzzKernel(kernel, { runs, seed: SEED, servers: [voters], tactics: TACTICS });
   const { violation, steps, reached } = found;
   const figures = { runs: found.runs, steps };
   if (violation !== null) {
     const length = counted(violation.trace.actions.length, "action");
-    const output = violation.traceText(bug?.name);
+    const output = violation.traceText(bugOf(variant)?.name);
     return outcome("failed", `Violated: ${violation.property}, by ${length}.`, { figures, output });
   }
   const more = { findings: { Reached: reached }, figures };

@@ -1,8 +1,11 @@
 /** The work of the parts of the explicit-state search, each on one thread. */
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { exactCount } from "../../model-checker/protocol/exact-count.ts";
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
-import { checkCanary } from "../../model-checker/raft/bugs/canary.ts";
+import {
+  type Canary,
+  judgeCanary,
+  verdictOfCanaries,
+} from "../../model-checker/raft/bugs/canary.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
@@ -13,14 +16,15 @@ import {
 } from "../../model-checker/raft/model/cluster-protocol.ts";
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { initialWorld } from "../../model-checker/raft/model/world.ts";
+import { startAfter } from "../../model-checker/raft/trace/prefix.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { shrink } from "../../model-checker/raft/trace/shrink.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { counted } from "../../text/format.ts";
 import { conformanceOf } from "../check/run-check.ts";
-import { kernelFor } from "../check/seeded-bugs.ts";
 import { grouped, statesText } from "../common/progress.ts";
 import { type Outcome, outcome } from "./part.ts";
+import { bugOf, kernelOf, type Variant } from "./variant.ts";
 
 /** Every scope looks for these, so that scopes can be compared. Only its witnesses are required. */
 export const COMMON_SITUATIONS = {
@@ -32,18 +36,24 @@ export const COMMON_SITUATIONS = {
 } as const;
 
 /** Without the bisimulation quotient, so that a count is one of real states. */
-async function optionsOf(scope: Scope, bug: Bug | null): Promise<CheckOptions> {
-  return { ...scopeOptions(scope), kernel: await kernelFor(bug?.name), threads: 1, reduce: false };
+async function optionsOf(scope: Scope, variant: Variant): Promise<CheckOptions> {
+  return { ...scopeOptions(scope), kernel: await kernelOf(variant), threads: 1, reduce: false };
 }
 
-export async function checkScope(scope: Scope, bug: Bug | null): Promise<Outcome> {
-  const options = await optionsOf(scope, bug);
+export async function checkScope(scope: Scope, variant: Variant): Promise<Outcome> {
+  const options = await optionsOf(scope, variant);
+  const { from, bounds, kernel } = options;
+  const start = from && startAfter(from, bounds, kernel, null);
+  if (start !== undefined && "fault" in start) {
+    const where = `line ${start.line}: ${start.fault}`;
+    return outcome("inconclusive", `The prefix does not run with this kernel, at ${where}.`);
+  }
   const { witnesses: required = [] } = scope;
   const optional: string[] = Object.values(COMMON_SITUATIONS).filter(
     (it) => !required.includes(it),
   );
   const result = await check({ ...options, witnesses: [...required, ...optional] });
-  if (result.verdict !== "exhausted") return unfinished(result, options, bug);
+  if (result.verdict !== "exhausted") return unfinished(result, options, variant);
   const { distinct, unreached, conformance, properties, cutOff } = result;
   const missed = unreached.filter((name) => !optional.includes(name));
   const always = properties.filter(({ kind }) => kind === "always").map(({ name }) => name);
@@ -58,6 +68,7 @@ export async function checkScope(scope: Scope, bug: Bug | null): Promise<Outcome
         .filter(([, states]) => states > 0)
         .map(([bound, states]) => `${bound}: ${grouped(states)}`),
       Properties: always,
+      ...(result.asymmetry && { "Searched without symmetry": [result.asymmetry] }),
     },
     figures: { states: distinct, expectedCollisions: result.expectedCollisions },
   };
@@ -69,7 +80,7 @@ export async function checkScope(scope: Scope, bug: Bug | null): Promise<Outcome
 async function unfinished(
   { trace, stoppedBy, distinct }: CheckResult,
   { kernel }: CheckOptions,
-  bug: Bug | null,
+  variant: Variant,
 ): Promise<Outcome> {
   if (trace === null) {
     return outcome("inconclusive", `Met a limit (${stoppedBy}) after ${statesText(distinct)}.`);
@@ -79,6 +90,7 @@ async function unfinished(
   const replayed = replay(traceOf(short), kernel, conformance);
   if (!replayed.ok) throw new Error(`the counterexample does not replay: ${replayed.why}`);
   const length = counted(short.schedule.length, "action");
+  const bug = bugOf(variant);
   const why = replayed.explanation?.sentence ?? "";
   return outcome("failed", `Violated: ${short.property}, by ${length}. ${why}`.trim(), {
     output: formatTrace(traceOf(bug === null ? short : { ...short, bug: bug.name })),
@@ -87,33 +99,41 @@ async function unfinished(
 
 export async function checkCanaries(scope: Scope): Promise<Outcome> {
   const options = await optionsOf(scope, null);
-  const { canaries = [] } = scope;
-  const [caught, missed, undecided]: [string[], string[], string[]] = [[], [], []];
-  for (const bug of canaries) {
-    const { trace, prefix, verdict } = await checkCanary(options, bug);
-    // A violation within the prefix says nothing about the search.
-    if (trace !== null && trace.schedule.length > prefix) caught.push(`${bug}: ${trace.property}`);
-    else (verdict === "limit" ? undecided : missed).push(bug);
-  }
-  const isOpen = undecided.length > 0 || canaries.length === 0;
-  const result = missed.length > 0 ? "failed" : isOpen ? "inconclusive" : "passed";
-  return outcome(result, `Caught ${caught.length} of ${canaries.length}.`, {
-    findings: { Caught: caught, "Not caught": missed, "Stopped at a limit": undecided },
-    figures: { canaries: canaries.length, caught: caught.length },
+  const all: (Canary & { readonly name: string })[] = [];
+  for (const name of scope.canaries ?? [])
+    all.push({ name, ...(await judgeCanary(options, name)) });
+  const named = (status: Canary["status"]): string[] =>
+    all.filter((it) => it.status === status).map(({ name }) => name);
+  const caught = all.flatMap((it) =>
+    it.status === "caught" ? [`${it.name}: ${it.result.trace?.property}`] : [],
+  );
+  const unfit = named("unfit");
+  const misfits = unfit.length === 0 ? "" : ` No longer fit the sources: ${unfit.join(", ")}.`;
+  return outcome(verdictOfCanaries(all), `Caught ${caught.length} of ${all.length}.${misfits}`, {
+    findings: {
+      Caught: caught,
+      "Not caught": named("missed"),
+      "Stopped at a limit": named("stopped"),
+      "No longer fit": all.flatMap((it) => (it.status === "unfit" ? [it.why] : [])),
+    },
+    figures: { canaries: all.length, caught: caught.length },
   });
 }
 
 /** For a scope without a prefix. */
 export async function countTwice(
   scope: Scope,
-  bug: Bug | null,
+  variant: Variant,
   count = exactCount,
 ): Promise<Outcome> {
-  const options = { ...(await optionsOf(scope, bug)), conform: false };
+  const options = { ...(await optionsOf(scope, variant)), conform: false };
   const engine = await check(options);
-  if (engine.verdict !== "exhausted") return unfinished(engine, options, bug);
+  if (engine.verdict !== "exhausted") return unfinished(engine, options, variant);
   const protocol = clusterProtocol(initialWorld(scope.bounds, options.kernel)) as AnyProtocol;
-  const { distinct, violated } = count(protocol, networkBounds(scope.bounds));
+  // The engine has tested whether the kernel is symmetric, on the steps of the same states.
+  const { symmetry = [], ...plain } = protocol;
+  const reduced = engine.symmetry ? { ...plain, symmetry } : plain;
+  const { distinct, violated } = count(reduced, networkBounds(scope.bounds));
   const more = { figures: { engine: engine.distinct, second: distinct } };
   if (violated !== null) {
     const summary = `Only the second search finds a violation, of ${violatedProperty(violated)}.`;

@@ -5,7 +5,8 @@ import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counted } from "../../text/format.ts";
 import { CONFORMANCE } from "./links.ts";
-import { bugArguments, type Claim, commandOf, computed, type Part } from "./part.ts";
+import { type Claim, commandOf, computed, type Part } from "./part.ts";
+import { type Variant, variantArguments } from "./variant.ts";
 
 /** Only the process of a part needs the model checker. */
 const checks = () => import("./scope-checks.ts");
@@ -38,10 +39,10 @@ function scopeClaim(scope: Scope): Omit<Claim, "id" | "details"> {
   };
 }
 
-export function scopePart(scope: Scope, bug: Bug | null): Part {
-  const details = [commandOf(["check", scope.name, "--no-reduce", ...bugArguments(bug)])];
+export function scopePart(scope: Scope, variant: Variant): Part {
+  const details = [commandOf(["check", scope.name, "--no-reduce", ...variantArguments(variant)])];
   const claim = { id: `scope/${scope.name}`, ...scopeClaim(scope), details };
-  return computed(claim, bug, async () => (await checks()).checkScope(scope, bug));
+  return computed(claim, variant, async () => (await checks()).checkScope(scope, variant));
 }
 
 /** The small bounds that are known to show `bug`, which the scopes of a plan may miss. */
@@ -49,7 +50,7 @@ export function seededBugPart(scope: Scope, bug: Bug): Part {
   const claim = {
     id: `seeded-bug/${bug.name}`,
     ...scopeClaim({ ...scope, about: "the seeded bug, in bounds that were chosen to show it" }),
-    details: [commandOf(["check", ...bugArguments(bug)])],
+    details: [commandOf(["check", ...variantArguments(bug)])],
   };
   return computed(claim, bug, async () => (await checks()).checkScope(scope, bug));
 }
@@ -70,7 +71,7 @@ export function canariesPart(scope: Scope): Part {
   return computed(claim, null, async () => (await checks()).checkCanaries(scope));
 }
 
-export function secondCountPart(scope: Scope, bug: Bug | null): Part {
+export function secondCountPart(scope: Scope, variant: Variant): Part {
   const claim: Claim = {
     id: `second-count/${scope.name}`,
     link: "second-count",
@@ -81,5 +82,5 @@ export function secondCountPart(scope: Scope, bug: Bug | null): Part {
     assumptions: [],
     details: [],
   };
-  return computed(claim, bug, async () => (await checks()).countTwice(scope, bug));
+  return computed(claim, variant, async () => (await checks()).countTwice(scope, variant));
 }

@@ -4,12 +4,16 @@ import * as Schema from "effect/Schema";
 import { encode } from "../../model-checker/search/canonical.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
 import { UsageError } from "../common/exit-codes.ts";
+import { sha256 } from "../common/package-files.ts";
 import { readUserFile } from "../common/user-files.ts";
+import { OwnKernel } from "./own-kernel.ts";
 import { Outcome } from "./part.ts";
 import { type Plan, partsOfShard, planOf } from "./plan.ts";
-import { installedVersion, type Subject, sha256 } from "./subject.ts";
+import { installedVersion, type Subject } from "./subject.ts";
 
-export const SHARD_FORMAT = "quorate verify shard 1";
+export const SHARD_FORMAT = "quorate verify shard 2";
+/** Version 1 has no `kernel`. */
+const SHARD_FORMATS = ["quorate verify shard 1", SHARD_FORMAT] as const;
 export const MAX_SHARDS = 256;
 
 const Strings = Schema.Record(Schema.String, Schema.String);
@@ -17,11 +21,12 @@ const Position = Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: MAX_SH
 
 /** A run without `--shard` is shard 1 of 1. */
 const Run = Schema.Struct({
-  format: Schema.Literal(SHARD_FORMAT),
+  format: Schema.Literals(SHARD_FORMATS),
   version: Schema.String,
   hashes: Strings,
   plan: Schema.Literals(["quick", "full"]),
   bug: Schema.NullOr(Schema.String),
+  kernel: Schema.optionalKey(OwnKernel),
   only: Schema.Array(Schema.String),
   index: Position,
   count: Position,
@@ -54,7 +59,7 @@ function readShard(file: string): Run {
   const text = readUserFile(file, "--merge");
   try {
     const { checksum, ...run } = JSON.parse(text);
-    if (run.format !== SHARD_FORMAT) throw new Error(`its format is not "${SHARD_FORMAT}"`);
+    if (!SHARD_FORMATS.includes(run.format)) throw new Error(`its format is not "${SHARD_FORMAT}"`);
     if (checksum !== sha256(encode(run))) throw new Error("it was altered: its checksum is wrong");
     return Schema.decodeUnknownSync(Run)(run);
   } catch (error) {
@@ -64,14 +69,20 @@ function readShard(file: string): Run {
 
 type Facts = Readonly<Record<string, string>>;
 
-function subjectFacts({ version, hashes }: Subject): Facts {
+function subjectFacts({ version, hashes }: Pick<Subject, "version" | "hashes">): Facts {
   const named = Object.entries(hashes).map(([files, hash]) => [`the hash of ${files}`, hash]);
   return { "the version": version, ...Object.fromEntries(named) };
 }
 
-function planFacts({ plan, bug, only, count }: Run): Facts {
+function planFacts({ plan, bug, kernel, only, count }: Run): Facts {
   const selection = only.join(" ") || "none";
-  return { "the plan": plan, "--bug": bug ?? "none", "--only": selection, "N of I/N": `${count}` };
+  return {
+    "the plan": plan,
+    "--bug": bug ?? "none",
+    "--kernel": kernel ? `${kernel.file} with the hash ${kernel.hash}` : "none",
+    "--only": selection,
+    "N of I/N": `${count}`,
+  };
 }
 
 function assertSame(file: string, own: Facts, other: string, theirs: Facts): void {
@@ -97,7 +108,7 @@ export function readShards(
     if (run.index > run.count) throw new UsageError(`${file} is shard ${run.index}/${run.count}`);
   }
   const bug = first.bug === null ? null : bugGiven(first.bug);
-  const plan = planOf({ plan: first.plan, bug, only: first.only });
+  const plan = planOf({ plan: first.plan, bug, kernel: first.kernel?.file, only: first.only });
   const runs = Array.from({ length: first.count }, (_, at) => {
     const name = `shard ${at + 1}/${first.count}`;
     const [shard, twin] = shards.filter(({ run }) => run.index === at + 1);

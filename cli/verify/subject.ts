@@ -1,65 +1,59 @@
-/** What a report is about: the version of the package, and hashes of its files. */
-import { createHash } from "node:crypto";
-import { globSync, readFileSync, statSync } from "node:fs";
+/** What a report is about: the version and commit of the package, and hashes of its files. */
+import { readFileSync } from "node:fs";
 import { findPackageJSON } from "node:module";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { VERSION } from "../../shell/version.ts";
-import { UsageError } from "../common/exit-codes.ts";
-
-export const ROOT: string = fileURLToPath(
-  new URL(".", import.meta.resolve("quorate/package.json")),
-);
-
-/** The build records in this file the hashes of the sources that it bundled into the command. */
-export const BUILT_FROM = "dist/cli/built-from.json";
-const BUNDLED = ["kernel/*.ts", "state-machine/*.ts", "spec/*.ts"];
-const TLA = "tla/*";
-const BUNDLE = "dist/{cli,tree-sitter}/*";
-const CHECKERS = "{cli,model-checker,tla-checker,tables,text}/**/*.ts";
+import {
+  type BuildRecord,
+  changedSince,
+  freshBuild,
+  IS_BUILT,
+  readBuildRecord,
+  SOURCES,
+} from "../common/build-record.ts";
+import { type Commit, commitAt, commitWith } from "../common/commit.ts";
+import { BUILD, DATA, type Hashes, hashesOf, KERNEL, ROOT } from "../common/package-files.ts";
 
 export interface Subject {
   readonly version: string;
-  /** SHA-256, by the pattern of the files. */
-  readonly hashes: Readonly<Record<string, string>>;
-}
-
-export function sha256(data: string | Uint8Array): string {
-  return createHash("sha256").update(data).digest("hex");
-}
-
-/** As `sha256sum PATTERN | sha256sum` in the C locale. Null if no file matches. */
-function hashOf(pattern: string, root: string): string | null {
-  const paths = globSync(pattern, { cwd: root })
-    .filter((path) => statSync(join(root, path)).isFile())
-    .map((path) => path.replaceAll("\\", "/"));
-  const lines = paths.sort().map((path) => `${sha256(readFileSync(join(root, path)))}  ${path}\n`);
-  return lines.length === 0 ? null : sha256(lines.join(""));
-}
-
-function hashesOf(patterns: readonly string[], root: string): Subject["hashes"] {
-  const pairs = patterns.map((pattern) => [pattern, hashOf(pattern, root)]);
-  return Object.fromEntries(pairs.filter(([, hash]) => hash !== null));
-}
-
-export function bundledHashes(root = ROOT): Subject["hashes"] {
-  return hashesOf(BUNDLED, root);
+  /** Null if neither a repository nor the build knows one. */
+  readonly commit: Commit | null;
+  /** Whether `dist/`, which importers load, is built from these sources, and so is hashed. */
+  readonly coversBuild: boolean;
+  readonly hashes: Hashes;
 }
 
 /**
  * The files that this process checks, and checks with.
- * @throws UsageError if it runs a bundle of other sources than those that a reader would see.
+ * @throws UsageError if it runs a bundle, and a source or a built file has changed since.
  */
-export function currentSubject(root = ROOT, isBuilt = import.meta.url.endsWith(".js")): Subject {
-  if (!isBuilt) return { version: VERSION, hashes: hashesOf([...BUNDLED, TLA, CHECKERS], root) };
-  const built: Subject["hashes"] = JSON.parse(readFileSync(join(root, BUILT_FROM), "utf8"));
-  const stale = Object.entries(bundledHashes(root)).find(([files, hash]) => built[files] !== hash);
-  if (stale !== undefined) {
-    throw new UsageError(
-      `${stale[0]} changed since the command was built: npm run build, or install it again`,
-    );
-  }
-  return { version: VERSION, hashes: { ...built, ...hashesOf([TLA, BUNDLE], root) } };
+export function currentSubject(root = ROOT, isBuilt = IS_BUILT): Subject {
+  const built = [...SOURCES, ...BUILD];
+  const record = isBuilt ? freshBuild(built, root) : readBuildRecord(root);
+  const coversBuild =
+    record !== null && (isBuilt || changedSince(record, built, root).length === 0);
+  // An installed package has the other sources only compiled.
+  const present = hashesOf([...(isBuilt ? KERNEL : SOURCES), ...DATA], root);
+  const hashes = { ...(coversBuild && record.hashes), ...present };
+  const commit = commitAt(root) ?? recordedCommit(record, present);
+  return { version: VERSION, commit, coversBuild, hashes };
+}
+
+function recordedCommit(record: BuildRecord | null, present: Hashes): Commit | null {
+  if (record === null || record.commit === null) return null;
+  const changed = Object.keys(present).filter((it) => present[it] !== record.hashes[it]);
+  return commitWith(record.commit.id, [...record.commit.changed, ...changed]);
+}
+
+/** Which code the report is about, in sentences. */
+export function subjectSentences({ version, commit, coversBuild }: Subject): readonly string[] {
+  const { changed = [] } = commit ?? {};
+  const more = changed.length > 3 ? `, and ${changed.length - 3} more` : "";
+  const state = commit?.differs
+    ? `but the tree differs from it: ${changed.slice(0, 3).join(", ")}${more}`
+    : "unchanged";
+  const origin = commit === null ? "of no known commit" : `commit ${commit.id}, ${state}`;
+  const uncovered = "Importers load dist/, which is not built from these sources and not covered.";
+  return [`This is quorate ${version}, ${origin}.`, ...(coversBuild ? [] : [uncovered])];
 }
 
 /** The version of an optional peer dependency, or null if it is not installed. */

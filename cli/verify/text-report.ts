@@ -3,8 +3,10 @@ import { counted } from "../../text/format.ts";
 import { paintVerdict } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
+import { ownKernelSentence } from "./own-kernel.ts";
 import { EXIT_CODES, type Report, tallyOf } from "./report.ts";
 import type { Finished } from "./run-parts.ts";
+import { subjectSentences } from "./subject.ts";
 
 export function partLine({ id, result, summary }: Finished): string {
   return `${result.padEnd(7)}  ${id}: ${summary}`;
@@ -26,12 +28,15 @@ export function reportLines(report: Report, paint: Paint): readonly string[] {
   ]);
   return [
     ...(bug === null ? [] : [`The kernel has the bug ${bug.name}: ${bug.about}.`, ""]),
+    ...(report.kernel === null ? [] : [ownKernelSentence(report.kernel), ""]),
     paintVerdict(summary, EXIT_CODES[verdict], paint),
     "",
     ...tableLines(rows, { words: 3, isIndented: true }),
     ...(shown.length === 0 ? [] : ["", ...partLines]),
+    "",
+    ...subjectSentences(report),
     ...(leftOut.length === 0
       ? []
-      : ["", `This plan leaves out ${counted(leftOut.length, "part")}, which --full runs.`]),
+      : [`This plan leaves out ${counted(leftOut.length, "part")}, which --full runs.`]),
   ];
 }

@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { counted } from "../../text/format.ts";
+import { ROOT } from "../common/package-files.ts";
 import { grouped, statesText } from "../common/progress.ts";
 import { FINGERPRINTS, TLA_CHECKER } from "./links.ts";
 import { type Claim, commandOf, type Outcome, outcome, type Part, resultOf } from "./part.ts";
-import { ROOT } from "./subject.ts";
 
 const WALKS = { seed: 1, walks: 20, depth: 600 };
 /** A proof of an invariant that lacks one of these does not show the claim. */

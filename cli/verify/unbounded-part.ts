@@ -1,23 +1,28 @@
 /** The part that finds an inductive invariant in one process, and verifies it in another. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import type { UnboundedResult } from "../../model-checker/raft/check/check-unbounded.ts";
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";
+import { sha256 } from "../common/package-files.ts";
 import { grouped } from "../common/progress.ts";
 import { CONFORMANCE } from "./links.ts";
-import { bugArguments, commandOf, outcome, type Part, resultOf } from "./part.ts";
+import { commandOf, outcome, type Part, resultOf } from "./part.ts";
 import { clockAssumptions, scopeBounds } from "./scope-parts.ts";
-import { sha256 } from "./subject.ts";
+import { type Variant, variantArguments } from "./variant.ts";
 
 const HELD_SENDS = "A reply that waits for a write may leave whenever the disk holds that write.";
 
-export function unboundedPart(scope: Scope, bug: Bug | null, conforms: boolean): Part {
+export function unboundedPart(scope: Scope, variant: Variant, conforms: boolean): Part {
   const { name, bounds } = scope;
-  const check = ["check", name, conforms ? "--conform" : "--no-conform", ...bugArguments(bug)];
+  const check = [
+    "check",
+    name,
+    conforms ? "--conform" : "--no-conform",
+    ...variantArguments(variant),
+  ];
   const search = (file: string) => [...check, "--unbounded", "--certificate", file];
   const verify = (file: string) => [...check, "--verify-certificate", file];
   const faults = bounds.crashes > 0 ? "duplicates, losses and crashes" : "duplicates and losses";

@@ -2,7 +2,10 @@
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
+import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
+import { kernelFlag } from "../check/kernel-file.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
   countFlag,
@@ -16,14 +19,17 @@ import {
 import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
 import { printLines } from "../common/terminal.ts";
+import { outcome } from "./part.ts";
 import { allParts, partsOfShard, planOf, type Shard } from "./plan.ts";
 import { DEFAULT_FOLDER, runMerge, runPlan, runShard } from "./run-verify.ts";
 import { MAX_SHARDS } from "./shards.ts";
+import { type Variant, variantOf } from "./variant.ts";
 
 const parameters = {
   files: positional("file", "With --merge: the files of all shards").pipe(Argument.variadic()),
   full: switchFlag("full", "Run every part, for hours, and not the quick plan"),
   bug: textFlag("bug", "NAME", "Put a seeded bug into the kernel, and see the report fail"),
+  kernel: kernelFlag,
   only: Flag.String("only").pipe(
     Flag.withMetavar("PART"),
     Flag.withDescription("Run this part, or kind of parts, and skip the others (repeatable)"),
@@ -50,7 +56,7 @@ function shardOf(text: string): Shard {
 }
 
 function merge(given: Given, canColor: boolean): void {
-  const names = ["full", "bug", "only", "list", "shard", "jobs", "maxSeconds"] as const;
+  const names = ["full", "bug", "kernel", "only", "list", "shard", "jobs", "maxSeconds"] as const;
   const others = names.filter((name) => [given[name]].flat().some(Boolean)).map(flagOf);
   if (others.length > 0) {
     throw new UsageError(`--merge takes the plan from the shards: leave out ${others.join(", ")}`);
@@ -60,18 +66,29 @@ function merge(given: Given, canColor: boolean): void {
   runMerge([first, ...rest], { ...given, canColor });
 }
 
+async function compute(id: string, variant: Variant): Promise<void> {
+  assertFreshBuild();
+  const work = allParts(variant).find((part) => part.id === id)?.compute;
+  if (work === undefined) throw new UsageError(`cannot compute the part ${id}`);
+  const result = await work().catch((error) => {
+    if (!(error instanceof ProtocolError)) throw error;
+    return outcome("failed", `The kernel breaks its contract: ${error.message}.`);
+  });
+  process.stdout.write(JSON.stringify(result));
+}
+
 async function run(given: Given, canColor: boolean): Promise<void> {
   if (given.merge) return merge(given, canColor);
   if (given.files.length > 0) {
     throw new UsageError(`only --merge takes files, such as "${given.files[0]}"`);
   }
   const bug = given.bug === undefined ? null : bugGiven(given.bug);
-  if (given.compute !== undefined) {
-    const compute = allParts(bug).find(({ id }) => id === given.compute)?.compute;
-    if (compute === undefined) throw new UsageError(`cannot compute the part ${given.compute}`);
-    return void process.stdout.write(JSON.stringify(await compute()));
+  const { kernel } = given;
+  if (bug !== null && kernel !== undefined) {
+    throw new UsageError(`--kernel does not go with the seeded bug ${bug.name}`);
   }
-  const plan = planOf({ plan: given.full ? "full" : "quick", bug, only: given.only });
+  if (given.compute !== undefined) return compute(given.compute, variantOf(bug, kernel));
+  const plan = planOf({ plan: given.full ? "full" : "quick", bug, kernel, only: given.only });
   const shard = given.shard === undefined ? null : shardOf(given.shard);
   if (given.list) {
     const ids = (shard === null ? plan.selected : partsOfShard(plan, shard)).map(({ id }) => id);
@@ -94,6 +111,7 @@ export const command = Command.make("verify", parameters, (input) =>
   Command.withExamples([
     { command: "quorate verify", description: "The quick plan, in some minutes" },
     { command: "quorate verify --bug vote-twice", description: "See the report fail" },
+    { command: "quorate verify --kernel mine/index.ts", description: "For a changed kernel" },
     { command: "quorate verify --only scope/default", description: "Repeat one part" },
     { command: "quorate verify --full --shard 3/16", description: "On one of 16 machines" },
     { command: "quorate verify --merge shard-*.json", description: "Then on any of them" },

@@ -11,7 +11,7 @@ export function kernelWith(bug: string | null): Kernel {
   const known = loaded.get(bug);
   if (known !== undefined) return known;
   const changes = patches[bug];
-  if (changes === undefined) throw new RangeError(`there is no bug "${bug}"`);
+  if (changes === undefined) throw new RangeError(`there is no bug "${bug}" for this kernel`);
   const changed = changes.map((it) => [it.path, spliced(modules[it.path] as string, it)]);
   const kernel = kernelOf({ ...modules, ...Object.fromEntries(changed) });
   loaded.set(bug, kernel);

@@ -24,6 +24,7 @@ const DEPENDENCIES = Object.keys(
 const LEFT_OUT = ["node_modules", "dist", ".git", "coverage"];
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
+const copy = join(folder, "sources");
 const project = join(folder, "project");
 const installed = join(project, "node_modules/quorate");
 let exported: readonly string[] = [];
@@ -57,7 +58,6 @@ function compile(...how: readonly string[]): string {
 }
 
 beforeAll(() => {
-  const copy = join(folder, "sources");
   cpSync(ROOT, copy, { recursive: true, filter: (from) => !LEFT_OUT.includes(basename(from)) });
   symlinkSync(MODULES, join(copy, "node_modules"));
   run(copy, "npm", "run", "build");
@@ -173,5 +173,45 @@ describe("the package", () => {
       .filter(({ to }) => !/^[a-z]+:/.test(to))
       .filter(({ page, to }) => !existsSync(join(installed, dirname(page), to)));
     expect(dead).toEqual([]);
+  });
+});
+
+describe("a built clone whose kernel was edited since", () => {
+  const quorate = (...args: string[]) => run(copy, process.execPath, "dist/cli/main.js", ...args);
+  const edit = (path: string, find: string, replace: string): void => {
+    const text = readFileSync(join(copy, path), "utf8");
+    expect(text).toContain(find);
+    writeFileSync(join(copy, path), text.replace(find, replace));
+  };
+  beforeAll(() => {
+    writeFileSync(join(copy, "a.txt"), "timeout n1\n");
+    edit("kernel/commit.ts", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
+  });
+
+  it.each([
+    "check",
+    "check smoke --unbounded",
+    "check smoke --canaries",
+    "replay a.txt",
+    "explore --out a.html",
+    "simulate",
+    "verify --only canaries",
+    "audit .",
+  ])("refuses %s, and says how to go on", (words) => {
+    expect(() => quorate(...words.split(" "))).toThrow(/kernel\/\*\.ts changed .*npm run build/);
+  });
+
+  it("runs commands that do not judge the kernel", () => {
+    expect(quorate("check", "--bug")).toContain("vote-twice");
+    const protocol = join(ROOT, "test/compatibility/inputs/register.mjs");
+    expect(quorate("check", protocol, "--unbounded")).toMatch(/^Verified/);
+  });
+
+  it("builds again, though seeded bugs no longer fit, but not around an old dist/kernel", () => {
+    const build = () => run(copy, process.execPath, "build.ts");
+    expect(build).toThrow("dist/kernel/commit.js is not compiled from kernel/commit.ts");
+    edit("dist/kernel/commit.js", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
+    build();
+    expect(quorate("replay", "a.txt")).toMatch(/^Replayed/);
   });
 });

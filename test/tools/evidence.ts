@@ -4,10 +4,10 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { hashesOf, KERNEL, ROOT } from "../../cli/common/package-files.ts";
 import type { Report, ReportedPart } from "../../cli/verify/report.ts";
 import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
 import { scopeBounds } from "../../cli/verify/scope-parts.ts";
-import { bundledHashes } from "../../cli/verify/subject.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
 import { shipped } from "../../model-checker/raft/model/scopes/scope.ts";
 
@@ -73,7 +73,10 @@ function chainRows({ links, parts, leftOut }: Report) {
 
 /** `page` with what `report` shows. A scope that it did not pass keeps its row. */
 export function renewed(page: string, report: Report) {
-  const isOurs = Object.entries(bundledHashes()).every(([it, hash]) => report.hashes[it] === hash);
+  const hashes = hashesOf([...KERNEL, "spec/*.ts"], ROOT);
+  const isOurs =
+    report.kernel === null &&
+    Object.entries(hashes).every(([it, hash]) => report.hashes[it] === hash);
   if (!isOurs || report.bug !== null) throw new Error("the report is about another kernel");
   const old = publishedRows(page);
   const rows = scopes.flatMap((it) => matrixRow(report, it) ?? old.get(it.name) ?? []);

@@ -4,7 +4,7 @@ import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import type { Kernel } from "../model/kernel.ts";
 import type { Patch } from "./bug.ts";
-import { type Sources, withBug } from "./patch.ts";
+import { type Sources, UnfitBugError, withBug } from "./patch.ts";
 
 const FOLDERS = ["kernel", "state-machine"];
 const INDEX = "kernel/index.ts";
@@ -26,19 +26,22 @@ const SWITCHABLE_ASSERTIONS: Patch = {
 export function kernelSources(): Sources {
   const root = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
   const paths = FOLDERS.flatMap((folder) =>
-    readdirSync(`${root}${folder}`)
+    readdirSync(`${root}${folder}`, { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".ts"))
-      .map((name) => `${folder}/${name}`),
+      .map((name) => `${folder}/${name.replaceAll("\\", "/")}`),
   );
   return new Map(paths.map((path) => [path, readFileSync(root + path, "utf8")]));
 }
 
 /**
  * The kernel with `bug` in it.
- * @throws Error where the bug does not fit the sources.
+ * @throws UnfitBugError where the bug does not fit the sources.
  */
-export function kernelWith(bug: Patch): Promise<Kernel> {
-  return switchableKernel(withBug(kernelSources(), bug), bug.name);
+export async function kernelWith(bug: Patch): Promise<Kernel> {
+  const sources = withBug(kernelSources(), bug);
+  return switchableKernel(sources, bug.name).catch((error: Error) => {
+    throw new UnfitBugError(bug.name, error.message);
+  });
 }
 
 /** The kernel that `sources` are, which can also run `withoutAssertions`. */

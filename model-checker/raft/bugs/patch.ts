@@ -7,9 +7,18 @@ export type Sources = ReadonlyMap<string, string>;
 const EXPORT = /^export (?:function\*?|const|class) (\w+)/gm;
 const IMPORT = /^import \{([^}]*)\}/gm;
 
+/** The sources were changed where a seeded bug patches them. */
+export class UnfitBugError extends Error {
+  override readonly name = "UnfitBugError";
+
+  constructor(bug: string, why: string) {
+    super(`the seeded bug ${bug} no longer fits the sources: ${why}`);
+  }
+}
+
 /**
  * The sources with `bug` in them. Imports are added as needed.
- * @throws Error where a text to find does not occur in the sources exactly once.
+ * @throws UnfitBugError where a text to find does not occur in the sources exactly once.
  */
 export function withBug(sources: Sources, bug: Patch): Sources {
   const result = new Map(sources);
@@ -24,7 +33,7 @@ export function withBug(sources: Sources, bug: Patch): Sources {
     if (path === undefined || others.length > 0) {
       const where =
         path === undefined ? "nowhere" : `${matches.length} times: ${matches.join(", ")}`;
-      throw new Error(`bug ${bug.name}: this text stands ${where}\n${find}`);
+      throw new UnfitBugError(bug.name, `this text stands ${where}\n${find}`);
     }
     const text = (result.get(path) as string).replace(find, () => replace);
     result.set(path, importsFor(replace, path, text, sources) + text);

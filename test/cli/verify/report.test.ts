@@ -1,20 +1,12 @@
 /** The verdict of `quorate verify`, its hashes, its merge, and the page that is made from it. */
 import { execSync } from "node:child_process";
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { ROOT } from "../../../cli/common/package-files.ts";
 import { reportPage } from "../../../cli/verify/html-report.ts";
 import { outcome } from "../../../cli/verify/part.ts";
 import { type Run, shardText } from "../../../cli/verify/shards.ts";
-import { BUILT_FROM, bundledHashes, currentSubject, ROOT } from "../../../cli/verify/subject.ts";
 import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
 import { PAGE, publish, publishedRows, renewed } from "../../tools/evidence.ts";
 import { file, quorate } from "../run.ts";
@@ -60,19 +52,9 @@ describe("the hashes", () => {
       expect(printed).toBe(`${subject.hashes[files]}  -\n`);
     }
   });
-
-  it("of a build include spec/ where it is absent, and refuse a kernel that has changed", () => {
-    const root = file("built");
-    for (const it of ["kernel", "spec"])
-      cpSync(join(ROOT, it), join(root, it), { recursive: true });
-    mkdirSync(join(root, "dist/cli"), { recursive: true });
-    writeFileSync(join(root, BUILT_FROM), JSON.stringify(bundledHashes(root)));
-    rmSync(join(root, "spec"), { recursive: true });
-    expect(currentSubject(root, true).hashes["spec/*.ts"]).toBe(subject.hashes["spec/*.ts"]);
-    appendFileSync(join(root, "kernel/step.ts"), "\n");
-    expect(() => currentSubject(root, true)).toThrow("kernel/*.ts changed since the command");
-  });
 });
+
+const OWN = { file: "a.ts", exports: ["step"], files: ["a.ts"] };
 
 describe("--merge", () => {
   const [one, two] = [1, 2].map((index) => runWith(quick, {}, index, 2)) as [Run, Run];
@@ -101,6 +83,7 @@ describe("--merge", () => {
     ["is no valid shard", [one, shardText(two).slice(0, 500)]],
     ["is no valid shard", [one, "null"]],
     ["is no valid shard", [one, { ...two, parts: [{ ...two.parts[0]!, result: "ok" as never }] }]],
+    ["--kernel is a.ts with the hash 1", [one, { ...two, kernel: { ...OWN, hash: "1" } }]],
     ["its format is not", [JSON.stringify(reportWith(quick))]],
     ["the plan is full", [one, runWith(planWith({ plan: "full" }), {}, 2, 2)]],
     ["--bug is vote-twice", [one, runWith(withBug, {}, 2, 2)]],

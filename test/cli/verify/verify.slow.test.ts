@@ -2,11 +2,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
+import { ROOT } from "../../../cli/common/package-files.ts";
 import type { Report } from "../../../cli/verify/report.ts";
-import { ROOT } from "../../../cli/verify/subject.ts";
 import { hasChromium, launchChromium } from "../../tools/chromium.ts";
 import { file, moduleOf, quorate, quorateProcess } from "../run.ts";
 
@@ -62,6 +62,24 @@ it("fails with a seeded bug, with counterexamples that replay, on a page that fi
   } finally {
     await browser.close();
   }
+});
+
+it("checks a kernel from a file in each kind of part, and hashes what the file imports", async () => {
+  const out = file("own");
+  const source = pathToFileURL(join(ROOT, "kernel/index.ts")).pathname;
+  const helper = file(
+    "forgetful.mjs",
+    `import { step as real } from "${source}";
+    export const step = (config, state, event) => real(config, { ...state, votedFor: null }, event);`,
+  );
+  const kernel = file("own kernel.mjs", 'export { step } from "./forgetful.mjs";');
+  const parts = only("scope/default", "unbounded", "second-count", "schedules/3-voters-50-runs");
+  const ran = await quorateProcess(["verify", "--kernel", kernel, ...parts, "--out", out]);
+  expect([ran.code, ran.stdout]).toEqual([1, expect.stringMatching(/Failed: .* 4 failed/)]);
+  const report = reportIn(out);
+  expect(report.command).toContain(`--kernel '${kernel}'`);
+  expect(report.kernel?.files).toContain(relative(".", helper));
+  expect(report.hashes[`${kernel} and its imports`]).toBe(report.kernel?.hash);
 });
 
 /** Runs `code` in the process of a part, in place of its work. */

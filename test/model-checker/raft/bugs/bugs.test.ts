@@ -71,7 +71,7 @@ describe("putting a bug into the sources", () => {
     ["number", "3 times: kernel/a.ts, kernel/b.ts, kernel/b.ts"],
   ])("refuses a text that stands %s", (find, where) => {
     expect(() => withBug(few, { name: "x", find, replace: "" })).toThrow(
-      `bug x: this text stands ${where}\n${find}`,
+      `bug x no longer fits the sources: this text stands ${where}\n${find}`,
     );
   });
 

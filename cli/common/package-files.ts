@@ -1,0 +1,57 @@
+/** The files of this package by their purpose, and their hashes. */
+import { createHash } from "node:crypto";
+import { globSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { UsageError } from "./exit-codes.ts";
+
+export const ROOT: string = fileURLToPath(
+  new URL(".", import.meta.resolve("quorate/package.json")),
+);
+
+/** The code that is checked. An installed package has these sources too. */
+export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machine}/**/*.ts"];
+/** The properties, and the programs that check them. */
+export const CHECKERS = ["spec/*.ts", "{cli,model-checker,tla-checker,tables,text}/**/*.ts"];
+/** The other sources that the command or an importer can load. */
+export const HOSTS = ["{compat,shell,simulator,service,linearizability,spec}/**/*.ts"];
+/** What is read as it is. `package.json` says which files an import loads. */
+export const DATA = ["tla/*", "package.json"];
+/** The build: the command, the kernel that importers load, and all of its code. */
+export const BUILD = [
+  "dist/{cli,tree-sitter}/*.{js,gz,wasm}",
+  "dist/{kernel,state-machine}/*.js",
+  "dist/**/*.{js,gz,wasm}",
+];
+
+/** SHA-256, by the pattern of the files. */
+export type Hashes = Readonly<Record<string, string>>;
+
+export function sha256(data: string | Uint8Array): string {
+  return createHash("sha256").update(data).digest("hex");
+}
+
+/** As `sha256sum PATHS | sha256sum` in the C locale. */
+export function hashOfFiles(paths: readonly string[], root: string): string {
+  const lineOf = (path: string): string =>
+    `${sha256(readFileSync(resolve(root, path)))}  ${path}\n`;
+  return sha256(paths.toSorted().map(lineOf).join(""));
+}
+
+/** Null if no file matches. */
+export function hashOf(pattern: string, root: string): string | null {
+  const paths = globSync(pattern, { cwd: root })
+    .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile())
+    .map((path) => path.replaceAll("\\", "/"));
+  return paths.length === 0 ? null : hashOfFiles(paths, root);
+}
+
+/** @throws UsageError if a pattern matches no file: its hash would vouch for nothing. */
+export function hashesOf(patterns: readonly string[], root: string): Hashes {
+  const pairs = patterns.map((pattern) => {
+    const hash = hashOf(pattern, root);
+    if (hash === null) throw new UsageError(`no file matches ${pattern} in ${root}`);
+    return [pattern, hash];
+  });
+  return Object.fromEntries(pairs);
+}
