@@ -8,8 +8,9 @@ export class CutOffCounter {
   private readonly task: Task;
   private readonly rules: CutOffRules;
   private readonly statesByMask: Float64Array;
-  private readonly ofProcess = new PairTable();
-  private readonly ofAuxiliary = new Map<number, number>();
+  private readonly ofInputs: number[] = [];
+  private readonly ofDelivery = new PairTable();
+  private readonly ofAuxiliary: number[] = [];
 
   constructor(task: Task, rules: CutOffRules) {
     this.task = task;
@@ -20,18 +21,26 @@ export class CutOffCounter {
   /** Counts the states whose records are consecutive in `records`. */
   add(records: Int32Array): void {
     const { receivers, ranks } = this.task.transitions.network;
+    const { ofInputs, ofDelivery, ofAuxiliary } = this;
+    const processCount = this.task.initial.length;
     for (let at = 0; at < records.length; ) {
-      const packets = at + HEAD + this.task.initial.length;
+      const packets = at + HEAD + processCount;
       const end = packets + (records[at + COUNT] as number);
       let mask = 0;
-      for (let i = at + HEAD; i < packets; i++) mask |= this.limiting(records[i] as number, NONE);
+      for (let i = at + HEAD; i < packets; i++) {
+        const process = records[i] as number;
+        mask |= ofInputs[process] ?? this.limitingInputs(process);
+      }
       for (let i = packets; i < end; i++) {
         const packet = records[i] as number;
         const receiver = receivers.data[packet] as number;
         if (receiver === NONE || ranks.data[packet] !== 0) continue;
-        mask |= this.limiting(records[at + HEAD + receiver] as number, packet);
+        const process = records[at + HEAD + receiver] as number;
+        const known = ofDelivery.get(process, packet, UNKNOWN);
+        mask |= known === UNKNOWN ? this.limitingDelivery(process, packet) : known;
       }
-      mask &= this.binding(records[at + AUXILIARY] as number);
+      const auxiliary = records[at + AUXILIARY] as number;
+      mask &= ofAuxiliary[auxiliary] ?? this.binding(auxiliary);
       this.statesByMask[mask] = (this.statesByMask[mask] as number) + 1;
       at = end;
     }
@@ -50,28 +59,37 @@ export class CutOffCounter {
     for (const [bit, states] of counts.entries()) this.statesByMask[1 << bit] = states;
   }
 
-  /** The bounds that limit the delivery of `packet`, or for `NONE` the inputs of the process. */
-  private limiting(id: number, packet: number): number {
-    const known = this.ofProcess.get(id, packet + 1, UNKNOWN);
+  /** As with moves, one local state stands for its orbit if `onDemand` shares them. */
+  private limitingInputs(id: number): number {
+    const { onDemand, transitions } = this.task;
+    const representative = onDemand?.orbits.of(id).representative ?? id;
+    const { process } = transitions.processes.valueOf(representative);
+    const mask = this.ofInputs[representative] ?? this.maskOf(this.rules.limitingInputs(process));
+    this.ofInputs[representative] = this.ofInputs[id] = mask;
+    return mask;
+  }
+
+  private limitingDelivery(id: number, packet: number): number {
+    const known = this.ofDelivery.get(id, packet, UNKNOWN);
     if (known !== UNKNOWN) return known;
-    const { processes, network } = this.task.transitions;
+    const {
+      processes,
+      network: { components },
+    } = this.task.transitions;
+    const { representative = id, inverse = 0 } = this.task.onDemand?.orbits.of(id) ?? {};
     const { process } = processes.valueOf(id);
-    const mask = this.maskOf(
-      packet === NONE
-        ? this.rules.limitingInputs(process)
-        : this.rules.limitingDelivery(process, network.components.valueOf(packet).message),
-    );
-    this.ofProcess.add(id, packet + 1, mask);
+    const mask =
+      representative === id
+        ? this.maskOf(this.rules.limitingDelivery(process, components.valueOf(packet).message))
+        : this.limitingDelivery(representative, components.image(packet, inverse));
+    this.ofDelivery.add(id, packet, mask);
     return mask;
   }
 
   private binding(id: number): number {
-    const known = this.ofAuxiliary.get(id);
-    if (known !== undefined) return known;
     const auxiliary = this.task.transitions.auxiliary.components.valueOf(id);
-    const mask = this.maskOf(this.rules.binding(auxiliary));
-    this.ofAuxiliary.set(id, mask);
-    return mask;
+    this.ofAuxiliary[id] = this.maskOf(this.rules.binding(auxiliary));
+    return this.ofAuxiliary[id];
   }
 
   private maskOf(names: readonly string[]): number {

@@ -2,6 +2,11 @@
 import { type Checkpoint, readBlocks, writeBlocks } from "../search/checkpoint.ts";
 import type { Block, SpilledBlock, SpillStore } from "../search/spill-store.ts";
 
+/** A checkpoint shares no buffer with the search, which reuses them. */
+function* copiesOf(pieces: Iterable<Block>): Iterable<Block> {
+  for (const piece of pieces) yield piece.slice();
+}
+
 /** A FIFO queue of pieces, one depth at a time. */
 export class Frontier {
   /** How many numbers are left of this depth. */
@@ -42,13 +47,13 @@ export class Frontier {
 
   save(to: Checkpoint): void {
     for (const pieces of [this.level.toReversed(), this.next]) {
-      writeBlocks(to, this.store.readAll(pieces));
+      writeBlocks(to, copiesOf(this.store.readAll(pieces)));
     }
   }
 
   load(from: Checkpoint): void {
-    this.add(readBlocks(from));
+    this.add(copiesOf(readBlocks(from)));
     this.deepen();
-    this.add(readBlocks(from));
+    this.add(copiesOf(readBlocks(from)));
   }
 }

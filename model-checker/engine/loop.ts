@@ -7,6 +7,7 @@ import type { Block } from "../search/spill-store.ts";
 import { AUXILIARY, HEAD, LAST, UNKNOWN, WIDTH } from "./layout.ts";
 import { type List, LoopMemory } from "./loop-memory.ts";
 import type { Column } from "./loop-tables.ts";
+import { PiecePool } from "./piece-pool.ts";
 import { Orbits } from "./symmetry-reduction.ts";
 import { type Plan, packetsIn } from "./task.ts";
 
@@ -56,9 +57,10 @@ export class Loop {
   private readonly memory: LoopMemory;
   private readonly columns: readonly (readonly [List, Column])[];
   private readonly cells: List;
-  private readonly owners: readonly { lows: List; highs: List; answers: List }[];
+  private readonly owners: readonly { keys: List; answers: List }[];
   /** The oldest comes first. */
   private readonly batches: Batch[] = [];
+  private readonly pool = new PiecePool();
   private readonly spare: number[] = [];
 
   /** Each key belongs to one of `threads` owners. */
@@ -71,17 +73,18 @@ export class Loop {
     this.columns = columns.map(([name, column]) => [memory.list(name), column]);
     this.cells = memory.list("cells");
     this.owners = Array.from({ length: threads }, (_, thread) => {
-      const [lows = 0, highs = 0, answers = 0] = memory.read(memory.exports.ownerAt(thread), 3);
-      return { lows, highs, answers };
+      const [keys = 0, answers = 0] = memory.read(memory.exports.ownerAt(thread), 2);
+      return { keys, answers };
     });
   }
 
   /**
    * Begins a batch: the keys of the successors of these states, by owner. Applies the partial-order
-   * reduction.
+   * reduction. The keys are valid until the loop runs again, and the pieces are overwritten later.
    */
-  expand(pieces: readonly Int32Array[]): readonly Keys[] {
+  expand(pieces: readonly Block[]): readonly Keys[] {
     this.give(pieces);
+    for (const piece of pieces) this.pool.release(piece);
     return this.expandInto(this.spare.pop() ?? this.memory.exports.newBatch());
   }
 
@@ -97,15 +100,13 @@ export class Loop {
     const [expanded = 0, generated = 0, mostUnsent = 0, congested = 0] = this.take("counts");
     const evaluationQueue = [...this.take("evaluationQueue")];
     this.batches.push({ address, expanded, generated, mostUnsent, congested, evaluationQueue });
-    return this.owners.map(({ lows, highs }) => {
-      const keys = new Int32Array(2 * memory.lengthOf(lows));
-      keys.set(memory.take(lows));
-      keys.set(memory.take(highs), keys.length / 2);
-      return keys;
-    });
+    return this.owners.map(({ keys }) => memory.take(keys));
   }
 
-  /** Ends the oldest batch. `isNew` says of each of its keys whether it is new, by owner. */
+  /**
+   * Ends the oldest batch. `isNew` says of each of its keys whether it is new, by owner. The
+   * parents and ordinals are valid until the loop runs again.
+   */
   keep(isNew: readonly Uint8Array[]): Findings {
     const { address, evaluationQueue, ...counts } = this.batches.shift() as Batch;
     for (const [i, { answers }] of this.owners.entries())
@@ -114,9 +115,9 @@ export class Loop {
     this.spare.push(address);
     return {
       ...counts,
-      pieces: this.takePieces(),
-      parents: this.take("parents").slice(),
-      ordinals: this.take("ordinals").slice(),
+      pieces: this.takePieces().map((piece) => this.pool.copyOf(piece)),
+      parents: this.take("parents"),
+      ordinals: this.take("ordinals"),
       evaluationQueue: [...evaluationQueue, ...this.take("evaluationQueue")],
     };
   }
@@ -127,7 +128,7 @@ export class Loop {
     this.memory.exports.listSteps();
     const removals = this.take("removals");
     return this.takePieces().map((next, i) => {
-      return { slot: next[LAST] as number, removed: removals[i] as number, next };
+      return { slot: next[LAST] as number, removed: removals[i] as number, next: next.slice() };
     });
   }
 
@@ -153,7 +154,7 @@ export class Loop {
 
   private takePieces(): readonly Block[] {
     const [output, ends] = [this.take("output"), this.take("ends")];
-    return [...ends].map((end, i) => output.slice(ends[i - 1] ?? 0, end));
+    return [...ends].map((end, i) => output.subarray(ends[i - 1] ?? 0, end));
   }
 
   /** Copies what is new in the tables. */

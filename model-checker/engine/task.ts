@@ -6,6 +6,7 @@ import { AUXILIARY, DROPPED, HEAD, NONE } from "./layout.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 import type { LoopTables } from "./loop-tables.ts";
 import type { Moves } from "./moves.ts";
+import type { SymmetricTransitions } from "./symmetric-transitions.ts";
 
 /** How the network treats messages. */
 export interface NetworkRules {
@@ -52,6 +53,7 @@ export interface Plan {
 /** A plan with what only the coordinator needs. */
 export interface Task extends Plan {
   readonly transitions: LocalTransitions;
+  readonly onDemand?: SymmetricTransitions;
   /** The packets of the initial state. */
   readonly packets: readonly number[];
   /** Null: cut-off steps are not counted. */

@@ -28,12 +28,13 @@ export const removals = new List();
 /** The counters of `expand`: see `Findings`. */
 export const counts = new List();
 
-/** The keys that one thread has to look up, as two 32-bit halves, and whether each is new. */
+/** The keys that one thread has to look up, and whether each is new. */
 @unmanaged
 class Owner {
-  lows: List = new List();
-  highs: List = new List();
+  /** All low 32-bit halves. At the end of a batch, the high halves are moved behind them. */
+  keys: List = new List();
   answers: List = new List();
+  highs: List = new List();
 }
 
 /** A successor whose key is being looked up. */
@@ -75,7 +76,7 @@ export function expand(batch: Batch): void {
   let generated = 0;
   let congested = 0;
   batch.states.length = batch.successors.length = 0;
-  memory.copy(batch.states.extend(input.length), input.start, 4 * usize(input.length));
+  batch.states.append(input);
   for (let at = 0; at < input.length; parent++) {
     const state = changetype<State>(input.address(at));
     steps.find(state);
@@ -101,6 +102,11 @@ export function expand(batch: Batch): void {
     }
     at += state.length;
   }
+  for (let thread = 0; thread < threads; thread++) {
+    const owner = ownerAt(thread);
+    owner.keys.append(owner.highs);
+    owner.highs.length = 0;
+  }
   counts.push(parent);
   counts.push(generated);
   counts.push(steps.mostUnsent);
@@ -118,8 +124,8 @@ function isStutter(state: State, step: Step): bool {
 function sendToOwner(successor: Successor, key: i64): void {
   const owner = ownerAt(ownerOf(i32(key)));
   successor.owner = owner;
-  successor.place = owner.lows.length;
-  owner.lows.push(i32(key));
+  successor.place = owner.keys.length;
+  owner.keys.push(i32(key));
   owner.highs.push(i32(key >> 32));
 }
 

@@ -7,10 +7,15 @@ import { Move, memo } from "./memo.ts";
 import { State } from "./state.ts";
 import { Step } from "./steps.ts";
 
+/** Signatures by position: for `keyOf`, and of the parent in `SuccessorKeys`. */
+const ofState = allocate(4 * processCount);
+const ofParent = allocate(4 * processCount);
+
 /** The least fingerprint under the permutations that sort the processes, or the exact identity. */
 export function keyOf(state: State): i64 {
   if (groupSize === 1 && !isExact) return fingerprintOf(state, 0);
-  const ranking = rankingOf(state, NONE, NONE);
+  readSignatures(state, ofState);
+  const ranking = rankingOf(ofState);
   if (isExact) return identity(changetype<usize>(state), state.length, ranking);
   const permutations = memo.permutations(ranking);
   let least = i64.MAX_VALUE;
@@ -19,6 +24,9 @@ export function keyOf(state: State): i64 {
   }
   return least;
 }
+
+/** An identity is no sum, and the other two change packets that the move does not name. */
+const isIncremental = !isExact && !isFifo && !isDropping;
 
 /** The fingerprint of a parent under one permutation. */
 @unmanaged
@@ -39,30 +47,44 @@ export class SuccessorKeys {
   private serial: i64 = 0;
   /** By permutation; computed on demand. */
   private sums: usize = allocate(offsetof<Sum>() * groupSize);
+  /** The permutations that sort the processes of the parent, as an offset into `lists`. */
+  private permutations: i32 = 0;
   private scratch: List = new List();
 
   @inline begin(parent: State): void {
     this.parent = parent;
     this.serial++;
+    if (groupSize === 1 || !isIncremental) return;
+    readSignatures(parent, ofParent);
+    this.permutations = memo.permutations(rankingOf(ofParent));
   }
 
   /** `keyOf` the successor under `step`. */
   @inline after(step: Step): i64 {
-    // An identity is no sum, and the other two change packets that the move does not name.
-    if (isExact || isFifo || isDropping)
+    if (!isIncremental) {
       return keyOf(this.parent.successorIn(this.scratch, step.slot, step.removed, step.auxiliary));
+    }
     return groupSize === 1 ? this.fingerprintAfter(step, 0) : this.leastAfter(step);
   }
 
-  private leastAfter(step: Step): i64 {
-    const actor = step.slot === LOSS ? NONE : Move.of(step.slot).actor;
-    const to = step.slot === LOSS ? NONE : Move.of(step.slot).to;
-    const permutations = memo.permutations(rankingOf(this.parent, actor, to));
+  @inline private leastAfter(step: Step): i64 {
+    const permutations = step.slot === LOSS ? this.permutations : this.sorting(Move.of(step.slot));
     let least = i64.MAX_VALUE;
     for (let i = permutations + 1, last = permutations + lists.at(permutations); i <= last; i++) {
       least = min(least, this.fingerprintAfter(step, lists.at(i)));
     }
     return least;
+  }
+
+  /** The permutations that sort the processes after `move`. */
+  @inline private sorting(move: Move): i32 {
+    if (move.to === this.parent.process(move.actor)) return this.permutations;
+    const own = at(ofParent, move.actor);
+    const before = load<i32>(own);
+    store<i32>(own, memo.signature(move.to));
+    const ranking = rankingOf(ofParent);
+    store<i32>(own, before);
+    return memo.permutations(ranking);
   }
 
   /** Mirrors `State.follow`. */
@@ -99,16 +121,23 @@ class Pair {
   otherWeight: i32;
 }
 
-/**
- * How the signatures of the processes compare, in one number: see `Orbits`. The process at position
- * `actor`, unless that is `NONE`, counts as being in the local state `to`.
- */
-function rankingOf(state: State, actor: i32, to: i32): i32 {
+function readSignatures(state: State, signatures: usize): void {
+  for (let i = 0; i < processCount; i++)
+    store<i32>(at(signatures, i), memo.signature(state.process(i)));
+}
+
+function at(signatures: usize, position: i32): usize {
+  return signatures + 4 * usize(position);
+}
+
+/** How the signatures of the processes compare, in one number: see `Orbits`. */
+function rankingOf(signatures: usize): i32 {
   let ranking = 0;
-  for (let i = 0; i < pairs.length; i += i32(offsetof<Pair>() / 4)) {
-    const pair = changetype<Pair>(pairs.address(i));
-    const one = memo.signature(select(to, state.process(pair.one), pair.one === actor));
-    const other = memo.signature(select(to, state.process(pair.other), pair.other === actor));
+  const end = pairs.start + 4 * usize(pairs.length);
+  for (let row = pairs.start; row < end; row += offsetof<Pair>()) {
+    const pair = changetype<Pair>(row);
+    const one = load<i32>(at(signatures, pair.one));
+    const other = load<i32>(at(signatures, pair.other));
     ranking += i32(one > other) * pair.oneWeight + i32(other > one) * pair.otherWeight;
   }
   return ranking;

@@ -53,6 +53,10 @@ export class List {
     return this.start + 4 * usize(this.length);
   }
 
+  append(other: List): void {
+    memory.copy(this.extend(other.length), other.start, 4 * usize(other.length));
+  }
+
   /** Adds `value` until there are `length` numbers. */
   padTo(length: i32, value: i32): void {
     while (this.length < length) this.push(value);

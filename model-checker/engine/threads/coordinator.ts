@@ -58,7 +58,7 @@ export class Coordinator {
 
   private search: Search | null = null;
   /** This thread's dispatched batches, and how many rounds since had nothing to dispatch. */
-  private readonly own: (readonly Int32Array[])[] = [];
+  private readonly own: (readonly Block[])[] = [];
   private idle = 0;
   private isEnding = false;
   private received: readonly KeyExchange[] = [];

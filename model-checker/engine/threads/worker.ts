@@ -42,12 +42,13 @@ export class SearchWorker {
       received.map((it) => it.keys),
     );
     return keys.map((it, owner) => {
-      return { kind: "exchange", keys: it, answers: isNew[owner] ?? new Uint8Array(0) };
+      return { kind: "exchange", keys: it.slice(), answers: isNew[owner] ?? new Uint8Array(0) };
     });
   }
 
   /** The new states among the successors of two rounds ago. */
   keep(received: readonly KeyExchange[]): Findings {
-    return this.loop.keep(received.map((it) => it.answers));
+    const found = this.loop.keep(received.map((it) => it.answers));
+    return { ...found, parents: found.parents.slice(), ordinals: found.ordinals.slice() };
   }
 }

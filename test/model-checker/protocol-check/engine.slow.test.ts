@@ -112,21 +112,32 @@ const counters = (most: number): Protocol<number, "hurry", string, string, reado
   },
 });
 
+/** With only a property over pairs, each thread leaves out the states whose pairs it has met. */
+const pairwise: ReturnType<typeof counters> = {
+  ...counters(0),
+  view: (name, count) => (name < "c" ? 0 : count),
+  always: { "c and d do not both end": { over: "pair", holds: (one, other) => one + other < 18 } },
+};
+
 test.each([
-  ["exhausted", 99],
-  ["violated", 30],
-])("threads and disks change no result of a large search: %s", async (verdict, most) => {
-  const options = { reduce: false, symmetry: false } as const;
-  const alone = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
-  expect(alone.verdict).toBe(verdict);
-  const spill = tmpdir();
-  for (const way of [{ threads: 1, spill }, { threads: 2 }, { threads: 3, spill }]) {
-    const shared = { ...options, ...way, threadsFrom: 0 };
-    const together = await checkProtocol(counters(most), MERGED, shared);
-    expect({ ...together, seconds: 0 }).toEqual({ ...alone, seconds: 0 });
-  }
-  expect(alone.distinct).toBeGreaterThan(50_000);
-});
+  ["exhausted", "all", counters(99)],
+  ["violated", "all", counters(30)],
+  ["violated", "pairs", pairwise],
+])(
+  "threads and disks change no result of a large search: %s, over %s",
+  async (verdict, _, protocol) => {
+    const options = { reduce: false, symmetry: false } as const;
+    const alone = await checkProtocol(protocol, MERGED, { ...options, threads: 1 });
+    expect(alone.verdict).toBe(verdict);
+    const spill = tmpdir();
+    for (const way of [{ threads: 1, spill }, { threads: 2 }, { threads: 3, spill }]) {
+      const shared = { ...options, ...way, threadsFrom: 0 };
+      const together = await checkProtocol(protocol, MERGED, shared);
+      expect({ ...together, seconds: 0 }).toEqual({ ...alone, seconds: 0 });
+    }
+    expect(alone.distinct).toBeGreaterThan(50_000);
+  },
+);
 
 /** Ten counters from 0 to 3. The history counts the ticks of `a`, `b`, `c`, and of all others. */
 const tallies: Protocol<number, never, string, string, Readonly<Record<string, number>>> = {
@@ -164,14 +175,14 @@ class Kept implements Checkpoint {
 }
 
 test.each([
-  ["exhausted", 99, 0],
-  ["exhausted", 99, 20_000],
-  ["violated", 34, 0],
+  ["exhausted", counters(99), 0],
+  ["exhausted", { ...pairwise, always: {}, sometimes: pairwise.always }, 20_000],
+  ["violated", counters(34), 0],
 ])(
   "a search that is resumed repeatedly has the same result: %s",
-  async (verdict, most, threadsFrom) => {
+  async (verdict, protocol, threadsFrom) => {
     const options = { symmetry: false, reduce: false, threadsFrom } as const;
-    const whole = await checkProtocol(counters(most), MERGED, { ...options, threads: 1 });
+    const whole = await checkProtocol(protocol, MERGED, { ...options, threads: 1 });
     expect(whole.verdict).toBe(verdict);
     const checkpoint = new Kept();
     let stops = 0;
@@ -179,7 +190,7 @@ test.each([
       // Other threads may go on with it, with a disk or without.
       const disk = stops % 2 === 0 ? { spill: tmpdir() } : {};
       const limits = { threads: 1 + (stops % 3), maxStates, checkpoint, ...disk };
-      const part = await checkProtocol(counters(most), MERGED, { ...options, ...limits });
+      const part = await checkProtocol(protocol, MERGED, { ...options, ...limits });
       if (part.verdict === "limit") {
         stops += 1;
         continue;

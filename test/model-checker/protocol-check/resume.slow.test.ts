@@ -59,6 +59,12 @@ test("a property that a saved state violates is refused, also after two stops", 
   await expect(resumed(stricter, blocks)).rejects.toThrow('one of its states violates "rule"');
 });
 
+test("a property over pairs is evaluated again on every pair of the saved states", async () => {
+  const never = (a: number, b: number) =>
+    counters({ over: "pair", holds: (one, other) => one !== a || other !== b });
+  await expect(resumed(never(7, 12), await kept(never(99, 99)))).rejects.toThrow('violates "rule"');
+});
+
 test("a property that only a later state violates gives its counterexample", async () => {
   const { violation } = await resumed(counters(never(24, 24)), await kept(healthy));
   expect(violation?.steps).toHaveLength(48);
