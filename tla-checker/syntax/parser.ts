@@ -75,9 +75,16 @@ function parseExpression(treeOf: TreeOf, file: string, text: string): Expression
   return unit.body;
 }
 
+/** The lexer goes back often, and each time it copies its chunk. No surrogate pair is split. */
+function chunkOf(text: string, start: number): string {
+  const last = start + 255;
+  return text.slice(start, last + ((text.codePointAt(last) ?? 0) > 0xffff ? 2 : 1));
+}
+
 function syntaxTree(parser: Parser, language: Language, source: SourceText): SyntaxNode {
   assertShallow(source);
-  const tree = parser.parse(grammarText(source));
+  const text = grammarText(source);
+  const tree = parser.parse((start) => chunkOf(text, start));
   if (tree === null) throw new Error("the parser has no language");
   const cursor = tree.walk();
   try {
