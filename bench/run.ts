@@ -23,10 +23,9 @@ import { type SearchCost, searchCosts } from "./searches.ts";
 import { type SessionCost, sessionCosts, sessionCounts } from "./sessions.ts";
 import { type ToolFigures, toolFigures } from "./spin.ts";
 import { type TlaFigures, tlaFigures } from "./tla.ts";
+import { PARTICIPANTS } from "./two-phase-commit.ts";
 
 const MAX_STATES = 10_000_000;
-/** Of two-phase commit: 1.7 million states. */
-const PARTICIPANTS = 8;
 
 interface Report {
   readonly steps: readonly StepCost[];

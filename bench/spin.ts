@@ -7,8 +7,9 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { checkProtocol, type Protocol, toAll } from "../model-checker/index.ts";
+import { checkProtocol } from "../model-checker/index.ts";
 import { timedRun } from "./measure.ts";
+import { EVERY_STATE, NETWORK, twoPhaseCommit } from "./two-phase-commit.ts";
 
 export interface ToolFigures {
   readonly tool: string;
@@ -18,73 +19,42 @@ export interface ToolFigures {
   readonly processorSeconds: number;
 }
 
-interface Process {
-  readonly state: "working" | "prepared" | "committed" | "aborted";
-  readonly votes?: Readonly<Record<string, true>>;
-}
-type Message = "prepared" | "committed" | "aborted";
-
-/** `examples/protocols/two-phase-commit.ts` with any number of participants. */
-function twoPhaseCommit(count: number): Protocol<Process, Message> {
-  const names = Array.from({ length: count }, (_, i) => `p${i + 1}`);
-  const start = { state: "working" } as const;
-  return {
-    processes: {
-      manager: { ...start, votes: {} },
-      ...Object.fromEntries(names.map((name) => [name, start])),
-    },
-    inputs(name, { state, votes = {} }) {
-      if (state !== "working") return [];
-      if (name !== "manager") return ["prepared", "aborted"];
-      return Object.keys(votes).length === count ? ["committed", "aborted"] : ["aborted"];
-    },
-    step(name, process, event) {
-      if (event.kind === "input") {
-        const state = event.input as Message;
-        const told = state === "prepared" ? ["manager"] : name === "manager" ? names : [];
-        return { next: { ...process, state }, sent: toAll(told, state) };
-      }
-      if (event.message !== "prepared") return { next: { state: event.message } };
-      if (process.state !== "working") return { next: process };
-      return { next: { ...process, votes: { ...process.votes, [event.from]: true } } };
-    },
-    always: {
-      "all decide alike": {
-        over: "pair",
-        holds: (one, other) =>
-          !["committed aborted", "aborted committed"].includes(`${one.state} ${other.state}`),
-      },
-    },
-  };
-}
-
 /** The engine, then each tool that is there. */
 export async function toolFigures(participants: number): Promise<readonly ToolFigures[]> {
-  const options = { reduce: false, symmetry: false, threads: 1 };
   const before = process.cpuUsage();
-  const found = await checkProtocol(
-    twoPhaseCommit(participants),
-    { network: "unordered-duplicating" },
-    options,
-  );
+  const found = await checkProtocol(twoPhaseCommit(participants), NETWORK, EVERY_STATE);
   const { user, system } = process.cpuUsage(before);
   const { distinct, seconds } = found;
   const own = { tool: "quorate", distinct, seconds, processorSeconds: (user + system) / 1e6 };
+  const others = [spinFigures(participants), inScratch((cwd) => tlc(participants, cwd))];
+  const figures = [own, ...others].filter((it) => it !== null);
+  for (const it of figures) {
+    if (it.distinct === distinct) continue;
+    throw new Error(`${it.tool} finds ${it.distinct} states, not ${distinct}`);
+  }
+  return figures;
+}
+
+/** Null if Spin is not installed. The time of its compiler does not count. */
+export function spinFigures(participants: number): ToolFigures | null {
+  return inScratch((cwd) => spin(participants, cwd));
+}
+
+function inScratch<T>(work: (cwd: string) => T): T {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   try {
-    const others = [spin(participants, scratch), tlc(participants, scratch)];
-    const figures = [own, ...others].filter((it) => it !== null);
-    for (const it of figures) {
-      if (it.distinct === distinct) continue;
-      throw new Error(`${it.tool} finds ${it.distinct} states, not ${distinct}`);
-    }
-    return figures;
+    return work(scratch);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-/** Without partial order reduction, which would leave states out. */
+/**
+ * Without partial-order reduction, which would leave states out. The other flags are the fastest
+ * that we know: no checks of bounds, no fairness, no masking of states, and the faster hash.
+ */
+const SPIN_FLAGS = ["SAFETY", "NOREDUCE", "NOBOUNDCHECK", "NOFAIR", "NOCOMP", "SFH"];
+
 function spin(participants: number, cwd: string): ToolFigures | null {
   const model = fileURLToPath(new URL("two-phase-commit.pml", import.meta.url));
   try {
@@ -93,8 +63,11 @@ function spin(participants: number, cwd: string): ToolFigures | null {
     return null;
   }
   execFileSync("spin", [`-DN=${participants}`, "-a", model], { cwd });
-  execFileSync("gcc", ["-O2", "-DSAFETY", "-DNOREDUCE", "-o", "pan", "pan.c"], { cwd });
-  return timed("Spin", /(\d+) states, stored/g, cwd, ["./pan", "-m100000"]);
+  execFileSync("gcc", ["-O2", "-w", ...SPIN_FLAGS.map((it) => `-D${it}`), "-o", "pan", "pan.c"], {
+    cwd,
+  });
+  // A stack and a hash table that fit the model.
+  return timed("Spin", /(\d+) states, stored/g, cwd, ["./pan", "-m100", "-w22"]);
 }
 
 function tlc(participants: number, cwd: string): ToolFigures | null {
