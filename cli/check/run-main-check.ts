@@ -19,13 +19,14 @@ export async function runMainCheck(
   given: Settings,
   checks = { check, checkUnbounded, verifyCertificate },
 ): Promise<void> {
-  // All three share the compiled actions of the specification.
+  // Both searches share the compiled actions of the specification.
   const conform = (await conformanceFor(given.options)) ?? false;
   const settings = { ...given, options: { ...given.options, conform } };
   const bounded = await stage(() => checkReport(checks.check, settings));
   if (!goesOn()) return printReport(settings, bounded);
   const unbounded = await stage(() => unboundedReport(null, settings, checks.checkUnbounded));
-  const options = { ...settings.options, symmetry: unbounded.symmetry };
+  // The certificate is the evidence for safety. The search has compared its steps with Raft.tla.
+  const options = { ...settings.options, symmetry: unbounded.symmetry, conform: false };
   const certificate = unbounded.certificate as Certificate;
   const verifier = goesOn()
     ? await verifierReport(certificate, { ...settings, options }, checks.verifyCertificate)

@@ -27,15 +27,18 @@ export interface Subject {
  * @throws UsageError if it runs a bundle, and a source or a built file has changed since.
  */
 export function currentSubject(root = ROOT, isBuilt = IS_BUILT): Subject {
-  const built = [...SOURCES, ...BUILD];
-  const record = isBuilt ? freshBuild(built, root) : readBuildRecord(root);
-  const coversBuild =
-    record !== null && (isBuilt || changedSince(record, built, root).length === 0);
+  const record = isBuilt ? freshBuild([...SOURCES, ...BUILD], root) : readBuildRecord(root);
   // An installed package has the other sources only compiled.
   const present = hashesOf([...(isBuilt ? KERNEL : SOURCES), ...DATA], root);
+  const coversBuild = record !== null && (isBuilt || isBuildOf(present, record, root));
   const hashes = { ...(coversBuild && record.hashes), ...present };
   const commit = commitAt(root) ?? recordedCommit(record, present);
   return { version: VERSION, commit, coversBuild, hashes };
+}
+
+function isBuildOf(sources: Hashes, record: BuildRecord, root: string): boolean {
+  const isSame = SOURCES.every((pattern) => sources[pattern] === record.hashes[pattern]);
+  return isSame && changedSince(record, BUILD, root).length === 0;
 }
 
 function recordedCommit(record: BuildRecord | null, present: Hashes): Commit | null {

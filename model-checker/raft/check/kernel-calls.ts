@@ -86,6 +86,7 @@ export class KernelCalls {
   private readonly given: Kernel;
   private readonly ids = new Map<string, number>();
   private readonly subjectsByState = new WeakMap<object, Subject[]>();
+  private readonly idsByReason = new Map<string, number>();
   private readonly idsByMessage = new WeakMap<object, number>();
 
   constructor(kernel: Kernel) {
@@ -132,7 +133,7 @@ export class KernelCalls {
 
   private record(subject: Subject, before: object, result: Result): void {
     try {
-      subject.effects.push(this.idOf(canonicalEffects(result.effects)));
+      subject.effects.push(this.effectsId(canonicalEffects(result.effects)));
       subject.nextStates.push(result.state === before ? subject.state : result.state);
     } catch (error) {
       this.error ??= (error as Error).message;
@@ -148,6 +149,17 @@ export class KernelCalls {
     this.subjects.set(text, subject);
     this.subjectsByState.set(state, [...known, subject]);
     return subject;
+  }
+
+  /** Most calls are ignored, and a comparison is cheaper than an encoding. */
+  private effectsId(effects: readonly Effect[]): number {
+    const [first] = effects;
+    if (first?.kind !== "ignored") return this.idOf(effects);
+    const known = this.idsByReason.get(first.reason);
+    if (known !== undefined && isEqual(this.values[known], effects)) return known;
+    const id = this.idOf(effects);
+    this.idsByReason.set(first.reason, id);
+    return id;
   }
 
   /** A search delivers one message object to many states. */
