@@ -4,6 +4,7 @@
  * kernel's state and messages. Or it must be a stuttering step: no specified variable changes, and
  * no action for the event is enabled.
  */
+
 import {
   type Configuration,
   initialDurable,
@@ -33,6 +34,7 @@ import {
   type Value,
 } from "../../../tla-checker/values/index.ts";
 import { NIL, valueOfPlain } from "../../../tla-checker/values/plain.ts";
+import { isEqual } from "../../search/canonical.ts";
 import {
   type Bounds,
   bootstrapConfiguration,
@@ -227,7 +229,9 @@ class SpecificationConformance implements Conformance {
     const from = this.stateOf(before, finiteSet(arrived));
     const sentValues = prescribed.map((message) => this.messageValue(message));
     const after = beforeSends(step);
-    const to = this.stateOf(after, finiteSet([...arrived, ...sentValues]));
+    // Most deliveries change nothing, and a comparison is cheaper than the refinement mapping.
+    const mapped = isEqual(after, before) ? before : after;
+    const to = this.stateOf(mapped, finiteSet([...arrived, ...sentValues]));
     const given = argumentsOf(event, before.id);
     const actions = actionsFor(event);
     const taken = actions.find((action) => this.checker.isStep(action, given, from, this.open(to)));
