@@ -36,6 +36,8 @@ WithoutFirstLeader == {[voters |-> Server \ {FirstLeader}, learners |-> {}]}
 
 AllVote == {[voters |-> Server, learners |-> {}]}
 
+AllJoin == AllVote \cup {[voters |-> Voters, learners |-> Server \ Voters]}
+
 -------------------------------------------------------------------------------
 (* Witnesses, beside those of RaftWitnesses.tla. *)
 
@@ -77,5 +79,17 @@ LacksCompactedEntry ==
 RejectsEntries == ~DebugNoRejectionInv
 
 HandsOver == ~DebugNoHandOverInv
+
+(* A quorum keeps a leader in office while one of its peers is in a higher term. *)
+LeadsBesideHigherTerm ==
+    \E l \in Server : /\ IsStalled /\ role[l] = "leader" /\ IsInContact(l)
+                      /\ \E t \in PeersOf(l) : currentTerm[t] > currentTerm[l]
+
+(* The winner is no voter of its own configuration, which it has yet to commit [4.2.2]. *)
+ElectsRemovedServer == \E s \in Server : Wins(s) /\ s \notin VotersOf(ConfigurationOf(log[s]))
+
+(* A server that waits to be added, and knows no configuration, grants a vote [4.1]. *)
+VotesBeforeJoining ==
+    \E s \in Server : votedFor[s] # Nil /\ ConfigurationOf(log[s]) = NoConfiguration
 
 ===============================================================================

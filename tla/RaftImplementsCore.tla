@@ -7,7 +7,7 @@
    a server can be several steps of the core. A leader that learns of an acknowledgement may
    commit, leave the joint configuration, and commit again. Then core takes these steps one by one
    before the next event: ahead holds those that are still to come. *)
-EXTENDS RaftDetours, RaftWitnesses
+EXTENDS RaftDetours, RaftFeatures, RaftWitnesses
 
 VARIABLES core, ahead
 

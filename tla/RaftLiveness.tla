@@ -6,7 +6,7 @@
    2. Messages arrive, unless a fault loses them.
    3. Writes complete, and a server finishes a step that it has begun.
    4. Timers fire, but only when no message is in flight and no write is in progress [3.9].
-   5. A member that can reach the leader of the highest term does not time out.
+   5. A server does not time out while it hears a leader, nor a leader while a quorum answers.
    6. A server sends what SendsAfter says: Raft.tla only permits these messages.
 
    A timer that fires against 4 or 5 is a fault. README.md says what is left out, and
@@ -190,15 +190,16 @@ IsQuiet == network = {} /\ IsIdle /\ \A s \in Server : pending[s] = <<>>
 
 Reachable(s) == {t \in Server : IsUp(t) /\ SameSide(s, t)}
 
-LeadsHighestTerm(l, servers) ==
-    role[l] = "leader" /\ \A t \in servers : currentTerm[t] <= currentTerm[l]
+(* The servers that accept the heartbeats of l. *)
+Accepting(l) == {t \in Reachable(l) : currentTerm[t] <= currentTerm[l]}
 
 (* The heartbeats of a leader keep the election timer of s from firing; or s is that leader, and
-   the answers of a quorum keep it in office. *)
+   the answers of a quorum keep it in office. No timer knows that another server has a higher
+   term: only a message can tell the leader. *)
 IsInContact(s) ==
-    \E l \in Reachable(s) :
-      /\ LeadsHighestTerm(l, Reachable(s))
-      /\ IF l = s THEN IsQuorum(ConfigurationOf(log[s]), Reachable(s)) ELSE s \in PeersOf(l)
+    \E l \in Server :
+      /\ role[l] = "leader" /\ s \in Accepting(l)
+      /\ IF l = s THEN IsQuorum(ConfigurationOf(log[s]), Accepting(s)) ELSE s \in PeersOf(l)
 
 (* Without PreVote, each lost election takes a term. So that terms stay finite, a candidate does
    not try again before a follower. This is a bound: with PreVote there is none. *)
@@ -366,6 +367,9 @@ ReadAnsweredProp ==
 RejectsForAReasonProp ==
     [][\A s \in Server : OwnReads(s, reading[s]) \cap ReadsThatAre("rejected")' # {} =>
          currentTerm'[s] > currentTerm[s] \/ role'[s] # role[s] \/ GiveUpReads(s)]_liveVars
+
+LeadsHighestTerm(l, servers) ==
+    role[l] = "leader" /\ \A t \in servers : currentTerm[t] <= currentTerm[l]
 
 (* It has stored the whole log of the leader, and knows that all of it is committed. *)
 IsCaughtUp(s) ==

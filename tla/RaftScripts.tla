@@ -10,10 +10,18 @@ Acknowledges(s, leader, index) ==
               term |-> currentTerm[leader], matchIndex |-> index]
     IN  m \notin messages \cup Outbox(s) /\ m \in (messages \cup Outbox(s))'
 
+Replies(s, kind) ==
+    \E m \in (messages \cup Outbox(s))' \ (messages \cup Outbox(s)) : m.from = s /\ m.kind = kind
+
 (* Whether a step of Next is the event e: <<kind, server, arguments...>>. *)
 IsEvent(e) ==
     LET s == e[2] IN
     CASE e[1] = "campaign" -> Timeout(s)
+      [] e[1] = "pre-campaign" -> PreVoteTimeout(s)
+      [] e[1] = "ask" -> SendPreVoteRequest(s, e[3])
+      [] e[1] = "reply" -> Replies(s, e[3])
+      [] e[1] = "count pre-vote" -> role[s] = "pre-candidate" /\ role'[s] = "candidate"
+      [] e[1] = "lose contact" -> MinimumElectionTimeout(s)
       [] e[1] = "vote" -> /\ votedFor'[s] = e[3] /\ currentTerm'[s] = currentTerm[e[3]]
                           /\ (votedFor[s] # e[3] \/ currentTerm[s] # currentTerm[e[3]])
                           /\ HandleRequestVoteRequest
@@ -22,10 +30,18 @@ IsEvent(e) ==
       [] e[1] = "count" -> /\ votesGranted'[s] # votesGranted[s] /\ role'[s] # "follower"
                            /\ HandleRequestVoteResponse
       [] e[1] = "command" -> ClientRequest(s, CHOOSE v \in Value : TRUE)
+      [] e[1] = "batch" -> \E vs \in Batches : ClientBatch(s, vs)
+      [] e[1] = "read" -> LET q == CHOOSE it \in Query : IsNew(it)
+                          IN  Read(s, q) \/ ReadAtFollower(s, q)
+      [] e[1] = "heartbeat" -> Heartbeat(s, e[3])
+      [] e[1] = "confirm" -> /\ reading'[s] # reading[s] /\ role'[s] = "leader"
+                             /\ HandleHeartbeatResponse
+      [] e[1] = "transfer" -> TransferLeadership(s, e[3])
       [] e[1] = "change" -> ProposeConfiguration(s, e[3], {})
       [] e[1] = "send" -> AppendEntries(s, e[3], e[4], e[5], commitIndex[s])
       [] e[1] = "accept" -> Acknowledges(s, e[3], e[4])
       [] e[1] = "match" -> matchIndex'[s][e[3]] > matchIndex[s][e[3]]
+      [] e[1] = "commit" -> commitIndex'[s] = LastIndex(log[s]) /\ commitIndex'[s] > commitIndex[s]
       [] e[1] = "snapshot" -> SnapshotTaken(s, e[3])
       [] e[1] = "send snapshot" -> SendInstallSnapshot(s, e[3])
       [] e[1] = "write" -> Persisted(s)
@@ -44,6 +60,17 @@ Campaigns(s, voter) == Does(s, "campaign") \o GetsVote(s, voter)
 Delivers(s, t, prev, last) == << <<"send", s, t, prev, last>>, <<"accept", t, s, last>> >>
 
 Replicates(s, t, prev, last) == Delivers(s, t, prev, last) \o DoesWith(s, "match", t)
+
+Installs(s, t, index) == DoesWith(s, "send snapshot", t) \o << <<"accept", t, s, index>> >>
+
+GetsPreVote(s, voter) ==
+    Does(s, "pre-campaign") \o DoesWith(s, "ask", voter)
+    \o DoesWith(voter, "reply", "pre-vote-response") \o Does(s, "count pre-vote")
+
+(* A leader takes a read, and t acknowledges its round. *)
+ReadsWith(s, t) ==
+    Does(s, "read") \o DoesWith(s, "heartbeat", t)
+    \o DoesWith(t, "reply", "heartbeat-response") \o Does(s, "confirm")
 
 S1 == FirstLeader
 S2 == CHOOSE s \in Server \ {S1} : TRUE
@@ -106,7 +133,34 @@ FirstDisk == {S1}
 CompactionScript ==
     Campaigns(S1, S2) \o Does(S1, "command")
     \o Campaigns(S2, S3) \o Does(S2, "command") \o Replicates(S2, S3, 0, 2)
-    \o DoesWith(S2, "snapshot", 1) \o DoesWith(S2, "send snapshot", S1)
-    \o << <<"accept", S1, S2, 1>> >> \o Delivers(S2, S1, 1, 2)
+    \o DoesWith(S2, "snapshot", 1) \o Installs(S2, S1, 1) \o Delivers(S2, S1, 1, 2)
     \o Campaigns(S1, S3) \o Replicates(S1, S3, 2, 3)
+
+(* S1 adds two servers. Its snapshots bring S2 the founding configuration, and S3 the joint one,
+   with which S3 restarts. S2 compacts the final one, is elected by it, and sends it to S3. *)
+JoinScript ==
+    Does(S1, "campaign") \o DoesWith(S1, "change", Server)
+    \o DoesWith(S1, "snapshot", 1) \o Installs(S1, S2, 1) \o Replicates(S1, S2, 1, 2)
+    \o DoesWith(S1, "snapshot", 2) \o Installs(S1, S3, 2)
+    \o Does(S3, "crash") \o Does(S3, "restart")
+    \o Replicates(S1, S2, 2, 3) \o << <<"send", S1, S2, 3, 3>>, <<"commit", S2>> >>
+    \o DoesWith(S2, "snapshot", 3) \o Campaigns(S2, S3) \o Installs(S2, S3, 3)
+
+(* For Targets. *)
+AllServers == {[voters |-> Server, learners |-> {}]}
+
+FirstAndFourth == {[voters |-> {S1, S4}, learners |-> {}]}
+
+(* S1 has a slow disk, sends its learner S4 a snapshot, and gets a lease. While S2 is down, S3 is a
+   pre-candidate, a read waits at S4 and a batch waits for the disk, S1 starts to replace S2 and S3
+   by S4, and to hand over. S2 then commits in term 2, and only S4 acknowledges a read of S1. *)
+AllFeaturesScript ==
+    GetsPreVote(S1, S2) \o Does(S1, "write") \o GetsVote(S1, S2) \o Does(S1, "write")
+    \o Replicates(S1, S2, 0, 1) \o DoesWith(S1, "snapshot", 1) \o Does(S1, "write")
+    \o Installs(S1, S4, 1) \o ReadsWith(S1, S2)
+    \o Does(S2, "crash") \o Does(S3, "pre-campaign") \o Does(S4, "read") \o Does(S1, "batch")
+    \o DoesWith(S1, "change", {S1, S4}) \o DoesWith(S1, "transfer", S4)
+    \o Does(S2, "restart") \o Does(S2, "lose contact")
+    \o GetsPreVote(S2, S3) \o GetsVote(S2, S3) \o Replicates(S2, S3, 0, 2)
+    \o ReadsWith(S1, S4)
 ===============================================================================

@@ -94,6 +94,31 @@ CommitsAheadOfDisk ==
 
 InstallsSnapshot == \E s \in Server : BaseIndex(log'[s]) > commitIndex[s]
 
+(* Snapshots and membership changes. *)
+
+Compacts(s) == BaseIndex(log[s]) < BaseIndex(log'[s]) /\ BaseIndex(log'[s]) <= commitIndex[s]
+
+CompactsJointConfiguration == \E s \in Server : Compacts(s) /\ IsJoint(log'[s].base.configuration)
+
+(* The snapshot must not carry the configuration that is in force. *)
+CompactsBeforeChange ==
+    \E s \in Server : Compacts(s) /\ log'[s].base.configuration # ConfigurationOf(log[s])
+
+InstallsChange ==
+    \E s \in Server : /\ BaseIndex(log'[s]) > commitIndex[s]
+                      /\ ConfigurationOf(log'[s]) \notin {Founding, ConfigurationOf(log[s])}
+
+(* Only its snapshot tells the server of a change. *)
+HasCompactedChange(s) ==
+    /\ ConfigurationIndex(log[s], LastIndex(log[s])) = BaseIndex(log[s])
+    /\ ConfigurationOf(log[s]) \notin {Founding, NoConfiguration}
+
+RestartsWithCompactedChange == \E s \in Server : ~IsUp(s) /\ IsUp(s)' /\ HasCompactedChange(s)
+
+ElectsWithCompactedChange == \E s \in Server : Wins(s) /\ HasCompactedChange(s)
+
+(* Votes. *)
+
 VotesInKnownTerm ==
     \E s \in Server : currentTerm'[s] = currentTerm[s] /\ votedFor[s] = Nil /\ votedFor'[s] # Nil
 ===============================================================================

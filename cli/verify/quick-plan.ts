@@ -14,6 +14,8 @@ export const QUICK_PLAN: Readonly<Record<string, number>> = {
   "liveness/RaftLivenessReads": 10,
   "liveness/RaftLivenessCatchUp": 15,
   "liveness/RaftLivenessJoint": 10,
+  "liveness/RaftLivenessHigherTerm": 5,
+  "liveness/RaftLivenessRemoval": 5,
   "scope/default": 45,
   "canaries/default": 25,
   "scope/figure-8": 20,

@@ -6,6 +6,6 @@ import { BROKEN_LINK, loadLink, WEAKENINGS } from "./link.ts";
 describe("a published instance of the link is violated if", () => {
   it.each(WEAKENINGS.filter(({ nightly }) => !nightly))("$name", async (bug) => {
     const { violation } = await explore(await loadLink(bug.config, bug));
-    expect(violation?.name).toMatch(BROKEN_LINK);
+    expect(violation?.name).toMatch(bug.violates ?? BROKEN_LINK);
   });
 });

@@ -16,7 +16,7 @@ it.each(WALKS)("the link holds in many random walks of %s", async (config) => {
 describe("a published instance of the link is violated if", () => {
   it.each(WEAKENINGS.filter(({ nightly }) => nightly))("$name", async (bug) => {
     const { violation } = await explore(await loadLink(bug.config, bug));
-    expect(violation?.name).toMatch(BROKEN_LINK);
+    expect(violation?.name).toMatch(bug.violates ?? BROKEN_LINK);
   });
 });
 

@@ -1,14 +1,27 @@
 /** Raft.tla refines RaftCore.tla in the situations that the proof is about. */
+
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../tla-checker/index.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
 import { DEPTH, expectExhausted, INSTANCES, LARGE, loadLink, read, rowOf, WALKS } from "./link.ts";
+import { exploreEdited, substitute } from "./raft.ts";
 
 const witnessesOf = (config: string): readonly string[] =>
   parseConfig(config, read(config)).witnesses.map(({ name }) => name);
 
 describe("the link holds, and every witness is reached", () => {
   it.each(INSTANCES.filter((it) => !LARGE.includes(it)))("in all states of %s", expectExhausted);
+
+  // The nightly test takes the longer detours.
+  it("one event away from the run in which all features meet", async () => {
+    const config = "RaftImplementsCoreAllFeatures.cfg";
+    const { verdict, violation } = await exploreEdited(
+      { module: "RaftImplementsCore.tla", config },
+      (folder) => substitute(join(folder, config), "MaxDetour = 2", "MaxDetour = 1"),
+    );
+    expect([verdict, violation?.name]).toEqual(["exhausted", undefined]);
+  });
 
   // The seed is fixed, because a few walks may miss a witness. The nightly test draws its seed.
   it.each(WALKS)("in random walks of %s", async (config) => {

@@ -13,7 +13,7 @@ const configsOf = (module: string): readonly string[] =>
 
 export const INSTANCES = configsOf("RaftImplementsCore");
 /** The instances that take about a minute, or more. */
-export const LARGE = ["Three", "Minority", "Membership", "Failover"].map(
+export const LARGE = ["Three", "Minority", "Membership", "Failover", "AllFeatures"].map(
   (it) => `RaftImplementsCore${it}.cfg`,
 );
 export const WALKS = configsOf("RaftWalks");
@@ -29,6 +29,8 @@ interface LinkWeakening {
   readonly old: string;
   readonly new: string;
   readonly config: string;
+  /** An invariant of Raft.tla that it violates, where the core cannot see the bug at once. */
+  readonly violates?: string;
   /** Random walks that notice it too. */
   readonly walks?: string;
   readonly nightly?: boolean;

@@ -21,7 +21,8 @@ it("every instance is counted, has witnesses, and bounds itself by guards alone"
 
 it("each of the five properties is violated by an edit of Raft.tla", () => {
   const bugs = weakened.filter(({ weakening }) => weakening.module === "Raft.tla");
-  expect(new Set(bugs.map(({ violated }) => violated)).size).toBe(5);
+  const properties = bugs.filter(({ verdict }) => verdict === "property");
+  expect(new Set(properties.map(({ violated }) => violated)).size).toBe(5);
 });
 
 it.each(weakened)("$weakening.name: the edit has one place, and a row", ({ weakening }) => {

@@ -48,7 +48,7 @@ async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-tlc-"));
   const { folder, module, config } = pathsOf(prepared(model, scratch));
   const dump = join(scratch, "graph.dot");
-  const options = ["-workers", "1", "-metadir", scratch, "-noGenerateSpecTE", "-config", config];
+  const options = ["-workers", "1", "-metadir", scratch, "-config", config];
   if (model.hasGraph) options.push("-dump", "dot,actionlabels", dump);
   // Where there is no cycle to find, a search for one in each partial graph is lost time.
   if (model.verdict === "ok") options.push("-lncheck", "final");
@@ -65,12 +65,11 @@ async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
   }
 }
 
-/** A model with a weakening runs in a copy of its folder. */
+/** A model runs in a copy of its folder: newer releases of TLC write a trace beside the module. */
 function prepared(model: TlaCase, scratch: string): TlaCase {
-  if (model.weakening === undefined) return model;
-  const folder = join(scratch, "weakened");
+  const folder = join(scratch, "model");
   cpSync(model.folder, folder, { recursive: true });
-  weaken(folder, model.weakening);
+  if (model.weakening !== undefined) weaken(folder, model.weakening);
   return { ...model, folder };
 }
 
