@@ -93,8 +93,10 @@ interface Instance extends Pick<Claim, "link" | "claim"> {
   /** The name of the configuration, without `.cfg`. */
   readonly config: string;
   readonly isSimulated?: boolean;
-  /** The distinct states that TLC counted. */
+  /** The distinct states that are recorded for it. */
   readonly expected?: number;
+  /** Whether TLC counted them. */
+  readonly isConfirmed?: boolean;
   /** The properties that the claim names: each must be reported to hold. */
   readonly properties?: readonly string[];
 }
@@ -121,14 +123,15 @@ function instancePart(instance: Instance): Part {
       const where = isSimulated
         ? `${counted(data.walks ?? 0, "random walk")} of ${grouped(data.steps)} steps in all`
         : `all ${statesText(data.distinct)}`;
-      const tlc = instance.expected === undefined ? "" : ", as many as TLC counted";
+      const tlc = instance.isConfirmed ? ", as many as TLC counted" : "";
       const summary = problem ?? `No violation in ${where}${tlc}.`;
       return outcome(resultOf(code, isFinished && problem === null), summary, detailsOf(data));
     },
   };
 }
 
-function problemOf(data: Checked, { expected, properties = [] }: Instance): string | null {
+function problemOf(data: Checked, instance: Instance): string | null {
+  const { expected, isConfirmed, properties = [] } = instance;
   const { violation, stoppedBy, gaps = [], leftOut, distinct } = data;
   if (violation?.kind === "witness") return `Not reached: witness ${violation.name}.`;
   if (violation !== null) return `Violated: ${violation.kind} ${violation.name}.`;
@@ -138,7 +141,8 @@ function problemOf(data: Checked, { expected, properties = [] }: Instance): stri
   const open = properties.filter((name) => !held.includes(name));
   if (open.length > 0) return `Not checked: ${open.join("; ")}.`;
   if (expected === undefined || distinct === expected) return null;
-  return `Counted ${statesText(distinct)}, but TLC counted ${grouped(expected)}.`;
+  const source = isConfirmed ? "TLC counted" : "the record has";
+  return `Counted ${statesText(distinct)}, but ${source} ${grouped(expected)}.`;
 }
 
 function detailsOf(data: Checked): Partial<Outcome> {
@@ -173,23 +177,28 @@ function configsOf(module: string): readonly string[] {
   return files.flatMap((name) => /^(.*)\.cfg$/.exec(name)?.[1] ?? []).sort();
 }
 
-/** What TLC counted, by the name of the configuration. */
-function countsIn(file: string): readonly { config: string; expected: number }[] {
-  const counts: readonly { config: string; distinct: number }[] = JSON.parse(read(file));
-  return counts.map(({ config, distinct }) => {
-    return { config: config.replace(/\.cfg$/, ""), expected: distinct };
+/** The recorded counts, by the name of the configuration. They are TLC's unless `tlc` is false. */
+function countsIn(
+  file: string,
+): readonly { config: string; expected: number; isConfirmed: boolean }[] {
+  const counts: readonly { config: string; distinct: number; tlc?: boolean }[] = JSON.parse(
+    read(file),
+  );
+  return counts.map(({ config, distinct, tlc = true }) => {
+    return { config: config.replace(/\.cfg$/, ""), expected: distinct, isConfirmed: tlc };
   });
 }
 
 /** A claim names only the temporal properties that its configuration lists. */
 function livenessInstances(): readonly Instance[] {
-  return countsIn("livenessCounts.json").map(({ config, expected }) => {
+  return countsIn("livenessCounts.json").map((counts) => {
+    const { config } = counts;
     const words = read(`${config}.cfg`).split(/\s+/);
     const properties = Object.keys(LIVENESS).filter((name) => words.includes(name));
     const shown = properties.map((name) => LIVENESS[name]).join(", and ");
     const claim = `In every fair behaviour of RaftLiveness.tla, ${shown}. ${aboutOf(config)}`;
     const module = existsSync(join(ROOT, "tla", `${config}.tla`)) ? config : "MCRaftLiveness";
-    return { link: "liveness", claim, module, config, expected, properties };
+    return { link: "liveness", claim, module, ...counts, properties };
   });
 }
 
@@ -208,9 +217,9 @@ export function tlaParts(): readonly Part[] {
       return { link: "refinement", claim, module, config, isSimulated };
     }),
   );
-  const ofSpecification = countsIn("counts.json").map(({ config, expected }): Instance => {
-    const claim = `Raft.tla keeps the properties of this instance. ${aboutOf(config)}`;
-    return { link: "specification", claim, module: "MCRaft", config, expected };
+  const ofSpecification = countsIn("counts.json").map((counts): Instance => {
+    const claim = `Raft.tla keeps the properties of this instance. ${aboutOf(counts.config)}`;
+    return { link: "specification", claim, module: "MCRaft", ...counts };
   });
   const instances = [...ofProof, ...ofRefinement, ...ofSpecification, ...livenessInstances()];
   return [proofPart(), ...instances.map(instancePart)];

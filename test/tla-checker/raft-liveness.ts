@@ -8,7 +8,7 @@ import { exploreEdited } from "./raft.ts";
 export function testLiveness(isNightly: boolean): void {
   const instances = livenessCases().filter(({ nightly = false }) => nightly === isNightly);
   it.each(instances)(
-    "$config holds, reaches its witnesses, and has TLC's counts",
+    "$config holds, reaches its witnesses, and has the recorded counts",
     async (model) => {
       const { module, config } = pathsOf(model);
       const result = await explore(await loadFile(module, config));
