@@ -1,10 +1,14 @@
 /** `--kernel FILE`: a changed kernel, loaded from a user's module. */
+import { join, resolve, sep } from "node:path";
 import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { misspelledExport } from "../../model-checker/raft/model/misspelled-export.ts";
+import { changedSince, readBuildRecord } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { textFlag } from "../common/flags.ts";
+import { KERNEL, ROOT } from "../common/package-files.ts";
 import { readUserFile } from "../common/user-files.ts";
+import { importsOf } from "./imports-of.ts";
 import { importUserModule } from "./user-modules.ts";
 
 export const kernelFlag = textFlag(
@@ -26,6 +30,7 @@ export interface KernelFile {
 export async function loadKernelFile(file: string, bug: string | undefined): Promise<KernelFile> {
   if (bug !== undefined) throw new UsageError(`--kernel does not go with the seeded bug ${bug}`);
   readUserFile(file, "--kernel");
+  await assertNoStaleImport(file);
   const module = await importUserModule(file).catch((error) => {
     throw new UsageError(`${file} does not load: ${error?.message ?? error}`);
   });
@@ -46,6 +51,17 @@ export async function loadKernelFile(file: string, bug: string | undefined): Pro
   if (typo !== null) throw new UsageError(`${file}: ${typo}`);
   const own = Object.fromEntries(exports.map((name) => [name, given[name]]));
   return { file, exports, kernel: { ...realKernel, ...own } };
+}
+
+/** The command may run from the sources while `file` imports the kernel of an earlier build. */
+async function assertNoStaleImport(file: string): Promise<void> {
+  const record = readBuildRecord(ROOT);
+  const [stale] = record === null ? [] : changedSince(record, KERNEL, ROOT);
+  if (stale === undefined) return;
+  // If it does not load either, that says more.
+  const imports = await importsOf(file).catch(() => []);
+  if (!imports.some((path) => resolve(path).startsWith(join(ROOT, "dist", sep)))) return;
+  throw new UsageError(`${file} imports dist/, and ${stale} changed since: run "npm run build"`);
 }
 
 /** The lines that precede a report: they say whose code it is about. */

@@ -201,6 +201,12 @@ describe("a built clone whose kernel was edited since", () => {
     expect(() => quorate(...words.split(" "))).toThrow(/kernel\/\*\.ts changed .*npm run build/);
   });
 
+  it("refuses a kernel file that imports the old build, also when run from the sources", () => {
+    writeFileSync(join(copy, "mine.ts"), 'export { step } from "quorate/kernel";');
+    const words = ["cli/main.ts", "replay", "a.txt", "--kernel", "mine.ts"];
+    expect(() => run(copy, process.execPath, ...words)).toThrow("mine.ts imports dist/");
+  });
+
   it("runs commands that do not judge the kernel", () => {
     expect(quorate("check", "--bug")).toContain("vote-twice");
     const protocol = join(ROOT, "test/compatibility/inputs/register.mjs");
