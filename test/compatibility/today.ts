@@ -7,13 +7,14 @@ import { knownBreaks, lostFacts, pinned, RELEASES } from "./releases.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-/** Runs commands in this process, except a simulation: it starts its own script as workers. */
+const startsItsScript = (args: readonly string[]): boolean =>
+  ["simulate", "verify"].includes(args[0] ?? "") &&
+  !args.some((it) => ["--help", "--replay", "--merge"].includes(it));
+
+/** Runs commands in this process, except those that start their own script as workers. */
 export const today: Checkout = {
   root,
-  run: (args) =>
-    args[0] === "simulate" && !args.includes("--help") && !args.includes("--replay")
-      ? checkoutAt(root).run(args)
-      : quorate(args),
+  run: (args) => (startsItsScript(args) ? checkoutAt(root).run(args) : quorate(args)),
 };
 
 /** Expects `facts` to include those of every release, except for exactly the known breaks. */
