@@ -125,7 +125,7 @@ describe("a violation says which command, and what is wrong", () => {
     );
   });
 
-  it("a machine thin an idle clusterores nothing", () => {
+  it("a machine that restores nothing", () => {
     const wrap: typeof withSessions = (machine, options) => {
       const inner = withSessions(machine, options);
       return { ...inner, restore: () => inner.restore("") };

@@ -78,7 +78,7 @@ describe("settings of a server", () => {
     expect(() => readServe(odd, {}, null)).toThrow("--log-format: xml: expected text or json");
   });
 
-  it("thin an idle clusterore a backup are those of a bootstrap member", () => {
+  it("that restore a backup are those of a bootstrap member", () => {
     const place = { id: "n2", "data-dir": "d", members: MEMBERS };
     expect(readIdentity(place, {})).toMatchObject({ id: "n2", dataDir: "d" });
     expect(() => readIdentity({ ...place, id: "n9" }, {})).toThrow("members: n9 is not among them");

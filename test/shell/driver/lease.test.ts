@@ -102,7 +102,7 @@ it("end while the leader's machine is suspended, although its monotonic clock st
   expect(read()).toEqual(byRound);
 });
 
-it("outlast followers thin an idle clusterart without leases, and with shorter timeouts", () => {
+it("outlast followers that restart without leases, and with shorter timeouts", () => {
   const { cluster, leader, read } = confirmed(true);
   cluster.isolated = leader.id;
   for (const server of cluster.servers.filter((it) => it !== leader)) {
