@@ -1,5 +1,7 @@
 import { join } from "node:path";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type ViteUserConfig } from "vitest/config";
+import type { ProjectConfig } from "vitest/node";
+import { filesNamed, type Tier, testFiles, tierOf } from "./test/tools/tiers.ts";
 
 const SLOW = "test/**/*.slow.test.ts";
 const NIGHTLY = "test/**/*.nightly.test.ts";
@@ -12,42 +14,61 @@ if (process.env["NODE_V8_COVERAGE"] === undefined) {
   process.env["NODE_COMPILE_CACHE"] ??= join(import.meta.dirname, "node_modules/.cache/node");
 }
 
-/** Ends what hangs. Far beyond what a test takes: none may fail because a machine is busy. */
-function givingUpAfter(minutes: number): { testTimeout: number; hookTimeout: number } {
-  return { testTimeout: minutes * 60_000, hookTimeout: minutes * 60_000 };
+/** Node runs the sources itself and keeps every position: V8's coverage then maps exactly. */
+const NATIVE = { viteModuleRunner: false };
+
+/** A project inherits nothing: if it had a `maxWorkers` of its own, the flag would be ignored. */
+function project(name: string, minutes: number, own: ProjectConfig): { test: ProjectConfig } {
+  return {
+    test: {
+      name,
+      allowOnly: false,
+      // Ends what hangs. Far beyond what a test takes: none may fail because a machine is busy.
+      testTimeout: minutes * 60_000,
+      hookTimeout: minutes * 60_000,
+      setupFiles: ["test/tools/setup.ts"],
+      // Examples import the package by its name: here that means its sources.
+      execArgv: ["--conditions=quorate-source"],
+      experimental: NATIVE,
+      ...own,
+    },
+  };
 }
 
 /**
- * The name of a test file says when it runs: `a.test.ts` in `npm test`, `a.slow.test.ts` in
- * `npm run test:all`, `a.nightly.test.ts` in `npm run test:nightly`.
+ * The configuration for a command line. The slow and the nightly project are empty, but for the
+ * files that `words` name. With `--project`, which chooses among them, all are whole.
  */
-export default defineConfig({
-  test: {
-    watch: false,
-    allowOnly: false,
-    // One a core: by default one core is left idle.
-    maxWorkers: "100%",
-    ...givingUpAfter(10),
-    slowTestThreshold: 60_000,
-    setupFiles: ["test/tools/setup.ts"],
-    // Examples import the package by its name: here that means its sources.
-    execArgv: ["--conditions=quorate-source"],
-    // Node runs the sources itself and keeps every position: V8's coverage then maps exactly.
-    experimental: { viteModuleRunner: false },
-    projects: [
-      // These share processes: to start one and load its modules takes longer than most files.
-      {
-        extends: true,
-        test: {
-          name: "quick",
+export function configFor(words: readonly string[]): ViteUserConfig {
+  const files = testFiles();
+  const named = words.flatMap((word) => filesNamed(word, [], files));
+  const isWhole = words.some((word) => /^--project(?:=|$)/.test(word));
+  const asked = (tier: Tier, all: string): string[] =>
+    isWhole ? [all] : named.filter((file) => tierOf(file) === tier);
+  return {
+    test: {
+      watch: false,
+      allowOnly: false,
+      // One a core: by default one core is left idle.
+      maxWorkers: "100%",
+      slowTestThreshold: 60_000,
+      experimental: NATIVE,
+      projects: [
+        // These share processes: to start one and load its modules takes longer than most files.
+        project("quick", 10, {
           include: ["test/**/*.test.ts"],
           exclude: [TLA, SLOW, NIGHTLY],
           isolate: false,
-        },
-      },
-      { extends: true, test: { name: "tla", include: [TLA], exclude: [SLOW, NIGHTLY] } },
-      { extends: true, test: { name: "slow", include: [SLOW], ...givingUpAfter(30) } },
-      { extends: true, test: { name: "nightly", include: [NIGHTLY], ...givingUpAfter(180) } },
-    ],
-  },
-});
+        }),
+        project("tla", 10, { include: [TLA], exclude: [SLOW, NIGHTLY] }),
+        project("slow", 30, { include: asked("slow", SLOW) }),
+        project("nightly", 180, { include: asked("nightly", NIGHTLY) }),
+      ],
+    },
+  };
+}
+
+// `npm test` chooses its files itself, among all.
+export default defineConfig(({ mode }) =>
+  configFor(mode === "all" ? ["--project"] : process.argv.slice(2)),
+);

@@ -20,20 +20,25 @@ export interface Finished {
   readonly stdout: string;
 }
 
-/** Runs a command of this project in its root folder, to its end. What it prints is shown. */
-export function finish(text: string, variables: NodeJS.ProcessEnv = {}): Promise<Finished> {
+/** Runs a command of this project in its root folder, to its end. `show` gets what it prints. */
+export function finish(
+  text: string,
+  variables: NodeJS.ProcessEnv,
+  show: (piece: string) => void,
+): Promise<Finished> {
   const path = `${join(ROOT, "node_modules/.bin")}${delimiter}${process.env["PATH"] ?? ""}`;
   const [program = "", ...words] = text.split(" ");
   return new Promise((resolve) => {
     const env = { ...process.env, PATH: path, ...variables };
-    const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "inherit"] });
+    const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"] });
     let stdout = "";
     child.stdout.setEncoding("utf8").on("data", (piece: string) => {
-      process.stdout.write(piece);
+      show(piece);
       stdout += piece;
     });
+    child.stderr.setEncoding("utf8").on("data", show);
     child.on("error", (error) => {
-      console.error(error.message);
+      show(`${error.message}\n`);
       resolve({ code: 1, stdout });
     });
     child.on("close", (code) => resolve({ code: code ?? 1, stdout }));

@@ -2,16 +2,44 @@
 import { globSync, readFileSync } from "node:fs";
 import { join, matchesGlob } from "node:path";
 import { describe, expect, test } from "vitest";
-import config from "../../vitest.config.ts";
+import { configFor } from "../../vitest.config.ts";
 import { outcomeOfCommand, ROOT } from "./outcome.ts";
 import { type FileReport, outcomeOfTests } from "./run-tests.ts";
 import { sampled } from "./seed.ts";
+import { filesNamed } from "./tiers.ts";
+
+interface Project {
+  readonly test: { readonly include: string[]; readonly exclude?: string[] };
+}
+const projectsFor = (words: readonly string[]) =>
+  configFor(words).test?.projects as unknown as readonly Project[];
+
+describe("slow and nightly tests are asked for by name", () => {
+  const SLOW = "test/kernel/runtimes/runtimes.slow.test.ts";
+  const NIGHTLY = "test/kernel/runtimes/runtimes.nightly.test.ts";
+
+  test.each([
+    ["run", []],
+    ["run test/kernel", []],
+    ["run test/kernel/runtimes -t slow", []],
+    [`run test/kernel ${SLOW}`, [SLOW]],
+    [`run ./${NIGHTLY}:12`, [NIGHTLY]],
+    ["run runtimes.slow", [SLOW]],
+    ["run --project slow test/kernel", ["test/**/*.slow.test.ts", "test/**/*.nightly.test.ts"]],
+  ])("vitest %s", (line, expected) => {
+    const notQuick = projectsFor(line.split(" ")).slice(2);
+    expect(notQuick.flatMap((project) => project.test.include)).toEqual(expected);
+  });
+
+  test("a folder has the files of the command's tiers, and a file is itself", () => {
+    expect(filesNamed("test/kernel/", ["slow"])).toEqual([SLOW]);
+    expect(filesNamed("test/kernel/runtimes", ["quick"])).toEqual([]);
+    expect(filesNamed(join(ROOT, NIGHTLY), ["quick"])).toEqual([NIGHTLY]);
+  });
+});
 
 describe("every test runs in one of the tiers", () => {
-  interface Project {
-    readonly test: { readonly include: string[]; readonly exclude?: string[] };
-  }
-  const projects = config.test?.projects as unknown as readonly Project[];
+  const projects = projectsFor(["--project"]);
 
   function projectsOf(path: string): number {
     const isIn = (globs: readonly string[] = []): boolean =>

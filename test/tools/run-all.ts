@@ -3,21 +3,27 @@
  * says `N passed, N failed`; the exit code is 1 if anything failed or nothing ran.
  */
 import { randomInt } from "node:crypto";
-import { parseArgs } from "node:util";
+import { join } from "node:path";
+import { inspect, parseArgs } from "node:util";
 import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
+import { filesNamed, type Tier } from "./tiers.ts";
 
-/** One thing to run. It prints its progress; test files that it ran are added to `files`. */
+/** One thing to run. It gives `show` its progress; test files that it ran are added to `files`. */
 interface Step {
   readonly name: string;
-  readonly run: (files: FileReport[]) => Promise<Outcome>;
+  readonly run: (files: FileReport[], show: (piece: string) => void) => Promise<Outcome>;
+  /** Steps that run meanwhile, one after the other, so that no core is idle. */
+  readonly beside?: readonly Step[];
 }
 
-const SLOWEST = 10;
-const HOW = `npm test [-- --seed N]       minutes: before every commit
+const HOW = `npm test                     minutes: before every commit
 npm run test:all             half an hour: what npm test leaves out
 npm run test:nightly         hours: everything, with *.nightly.test.ts
 
+After --:
+  FILE       only this test file, whatever its tier
+  FOLDER     only the command's test files in this folder
   --seed N   draw the same samples as a run that printed this seed
 `;
 
@@ -25,28 +31,49 @@ npm run test:nightly         hours: everything, with *.nightly.test.ts
 function command(name: string, text: string, seed?: string): Step {
   const again = `${seed === undefined ? "" : `QUORATE_SEED=${seed} `}npx ${text}`;
   const variables = seed === undefined ? {} : { QUORATE_SEED: seed };
-  return { name, run: async () => outcomeOfCommand(again, await finish(text, variables)) };
+  return {
+    name,
+    run: async (_, show) => outcomeOfCommand(again, await finish(text, variables, show)),
+  };
 }
 
-/** Test files by their names: see `vitest.config.ts`. */
-function tests(name: string, ...projects: readonly string[]): Step {
+function tests(name: string, paths: readonly string[]): Step {
   return {
     name,
     run: async (files) => {
-      const ran = await runTests(projects);
+      const ran = await runTests(paths);
       files.push(...ran.files);
       return ran.outcome;
     },
   };
 }
 
+/** Where the longest files are. One of them that began last would leave the other cores idle. */
+const FIRST = /\/(?:raft\/(?:scopes|testing|bugs)|prover|tla-checker|tla)\//;
+
+function filesOf(tier: Tier): readonly string[] {
+  const files = filesNamed("test/", [tier]);
+  return files.toSorted((a, b) => Number(FIRST.test(b)) - Number(FIRST.test(a)));
+}
+
+/** With the compiler's record of the last run, it checks only what a change can have affected. */
+function types(name: string, folder: string): Step {
+  const record = join("node_modules/.cache/types", folder, "tsconfig.tsbuildinfo");
+  const config = join(folder, "tsconfig.json");
+  return command(name, `tsc -p ${config} --incremental --tsBuildInfoFile ${record}`);
+}
+
 const quick: readonly Step[] = [
-  command("types", "tsc -p tsconfig.json"),
-  command("types of the kernel alone", "tsc -p kernel/tsconfig.json"),
-  command("types of the explorer", "tsc -p explorer/tsconfig.json"),
-  command("lint", "biome check --error-on-warnings ."),
-  tests("tests", "quick", "tla"),
-  command("exhaustive check", "node cli/main.ts check"),
+  {
+    ...tests("tests", filesOf("quick")),
+    beside: [
+      types("types", "."),
+      types("types of the kernel alone", "kernel"),
+      types("types of the explorer", "explorer"),
+      command("lint", "biome check --error-on-warnings ."),
+      command("exhaustive check", "node cli/main.ts check"),
+    ],
+  },
 ];
 /** The tests of kernel and spec, and runs of clusters: only these reach what must be reachable. */
 const COVERING = [
@@ -65,57 +92,89 @@ const slow: readonly Step[] = [
     // A fixed seed, so that the coverage is reproducible.
     "1",
   ),
-  tests("slow tests", "slow"),
+  tests("slow tests", filesOf("slow")),
 ];
-const TIERS: Readonly<Record<string, readonly Step[]>> = {
-  quick,
-  all: slow,
-  nightly: [
-    ...quick,
-    ...slow,
-    command("coverage of the product", "npm run coverage"),
-    tests("nightly tests", "nightly"),
-    command("every scope", "node cli/main.ts check --all"),
-  ],
-};
+const nightly: readonly Step[] = [
+  ...quick,
+  ...slow,
+  command("coverage of the product", "npm run coverage"),
+  tests("nightly tests", filesOf("nightly")),
+  command("every scope", "node cli/main.ts check --all"),
+];
+/** What each command runs if it is given no path, and the tiers that it looks at in a folder. */
+const COMMANDS = new Map<string, { steps: readonly Step[]; tiers: readonly Tier[] }>([
+  ["quick", { steps: quick, tiers: ["quick"] }],
+  ["all", { steps: slow, tiers: ["slow"] }],
+  ["nightly", { steps: nightly, tiers: ["quick", "slow", "nightly"] }],
+]);
+
+/** @throws if a path names no test file: a typo must not pass. */
+function stepsFor(words: readonly string[]): readonly Step[] {
+  const [first = "", ...paths] = words;
+  const chosen = COMMANDS.get(first);
+  if (chosen === undefined) return stepsFor(["quick", ...words]);
+  if (paths.length === 0) return chosen.steps;
+  const files = paths.flatMap((path) => {
+    const named = filesNamed(path, chosen.tiers);
+    if (named.length === 0) throw new Error(`${path} names no ${chosen.tiers.join(" or ")} test`);
+    return named;
+  });
+  return [tests("tests", [...new Set(files)])];
+}
 
 /** Runs a step; one that throws has failed. */
-async function runStep({ name, run }: Step, files: FileReport[]): Promise<Outcome> {
-  console.log(`\n--- ${name}`);
+async function runStep(
+  { name, run }: Step,
+  files: FileReport[],
+  show: (piece: string) => void,
+): Promise<Outcome> {
+  show(`\n--- ${name}\n`);
   const started = performance.now();
-  const outcome = await run(files).catch((error: unknown): Outcome => {
-    console.error(error);
+  const outcome = await run(files, show).catch((error: unknown): Outcome => {
+    show(`${inspect(error)}\n`);
     return { passed: 0, failed: 1, again: [] };
   });
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
-  console.log(`--- ${name}: ${outcome.failed > 0 ? "FAILED" : "ok"}, ${seconds} s`);
+  show(`--- ${name}: ${outcome.failed > 0 ? "FAILED" : "ok"}, ${seconds} s\n`);
   return outcome;
 }
 
-function printSlowest(files: readonly FileReport[]): void {
-  const slowest = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST);
-  if (slowest.length > 0) console.log("\nThe slowest test files:");
-  for (const { file, seconds } of slowest)
+/** Runs steps in order. What runs beside a step is shown after it. */
+async function runSteps(
+  steps: readonly Step[],
+  files: FileReport[],
+  show: (piece: string) => void,
+): Promise<readonly Outcome[]> {
+  const outcomes: Outcome[] = [];
+  for (const step of steps) {
+    const held: string[] = [];
+    const beside = runSteps(step.beside ?? [], files, (piece) => held.push(piece));
+    outcomes.push(await runStep(step, files, show), ...(await beside));
+    show(held.join(""));
+  }
+  return outcomes;
+}
+
+/** The slowest come last, where the eye falls. */
+function printSeconds(files: readonly FileReport[]): void {
+  if (files.length > 0) console.log("\nThe seconds of each test file:");
+  for (const { file, seconds } of files.toSorted((a, b) => a.seconds - b.seconds))
     console.log(`${seconds.toFixed(1).padStart(7)} s  ${file}`);
 }
 
 async function main(): Promise<number> {
   const options = { seed: { type: "string" }, help: { type: "boolean" } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const steps = TIERS[positionals[0] ?? "quick"];
   const seed = Number(values.seed ?? process.env["QUORATE_SEED"] ?? randomInt(2 ** 31));
   if (values.help) console.log(HOW);
   if (values.help) return 0;
-  if (steps === undefined || positionals.length > 1 || !Number.isSafeInteger(seed)) {
-    console.error(HOW);
-    return 2;
-  }
+  if (!Number.isSafeInteger(seed)) throw new Error("the seed must be a whole number");
+  const steps = stepsFor(positionals);
   process.env["QUORATE_SEED"] = String(seed);
   console.log(`seed ${seed}: --seed ${seed} draws the same samples`);
   const files: FileReport[] = [];
-  const outcomes: Outcome[] = [];
-  for (const step of steps) outcomes.push(await runStep(step, files));
-  printSlowest(files);
+  const outcomes = await runSteps(steps, files, (piece) => process.stdout.write(piece));
+  printSeconds(files);
   const again = outcomes.flatMap((outcome) => outcome.again);
   if (again.length > 0) console.log(["\nAgain what failed:", ...again].join("\n"));
   const sum = (key: "passed" | "failed"): number => outcomes.reduce((n, it) => n + it[key], 0);

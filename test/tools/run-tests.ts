@@ -1,7 +1,8 @@
 /** Runs test files with Vitest, and reports the results. */
+import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { createVitest, type TestCase, type TestModule } from "vitest/node";
-import type { Outcome } from "./outcome.ts";
+import { type Outcome, ROOT } from "./outcome.ts";
 
 /** A test that did not pass. */
 export interface Failure {
@@ -28,18 +29,15 @@ export interface TestRun {
   readonly files: readonly FileReport[];
 }
 
-/**
- * Runs the tests of the projects of `vitest.config.ts` that are named. Vitest prints how far it
- * is, and what failed.
- */
-export async function runTests(projects: readonly string[]): Promise<TestRun> {
-  const vitest = await createVitest("test", { project: [...projects], silent: "passed-only" });
+/** Runs test files of any tier. Vitest prints how far it is, and what failed. */
+export async function runTests(paths: readonly string[]): Promise<TestRun> {
+  const vitest = await createVitest("test", { root: ROOT, mode: "all", silent: "passed-only" });
   try {
     await vitest.standalone();
-    const chosen = await vitest.globTestSpecifications();
+    const chosen = paths.flatMap((path) => vitest.getModuleSpecifications(join(ROOT, path)));
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications(chosen, true);
     const files = testModules.map(reportOf);
-    const missing = chosen.length - files.length;
+    const missing = paths.length - files.length;
     const errors = unhandledErrors.map((error) => `outside of tests: ${inOneLine(error)}`);
     if (missing > 0) errors.push(`${missing} test files did not run`);
     return { files, outcome: outcomeOfTests(files, errors) };
