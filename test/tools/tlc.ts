@@ -36,6 +36,9 @@ const VERDICTS: Readonly<Record<number, readonly TlaCase["verdict"][]>> = {
   14: ["assertion"],
 };
 
+/** How TLC 1.7.4 names itself. Its graphs lack the arguments of actions, so they are not compared. */
+const STABLE_RELEASE = "TLC2 Version 2.19 of 08 August 2024";
+
 interface Ran {
   readonly code: number;
   readonly output: string;
@@ -58,7 +61,8 @@ async function runTlc(jar: string, model: TlaCase): Promise<Ran> {
     const { code, output } = await finish(java, folder);
     const seconds = (performance.now() - started) / 1000;
     const isDumped = code === 0 && model.hasGraph && existsSync(dump);
-    const graph = isDumped ? await graphOfDot(readFileSync(dump, "utf8")) : null;
+    const isLabelled = isDumped && !output.includes(STABLE_RELEASE);
+    const graph = isLabelled ? await graphOfDot(readFileSync(dump, "utf8")) : null;
     return { code, output, seconds, graph };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
