@@ -21,7 +21,8 @@ CONSTANTS
     Targets,              \* what operators may ask the members to be: [voters, learners]
     Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch",
                           \*   "inquiry": whether a learner is still a member, without PreVote,
-                          \*   "promise": of followers, for a lease; older leaders ask for none}
+                          \*   "promise": of followers, for a lease; older leaders ask for none;
+                          \*   "longer": for a promise that may be longer than the stored one}
     Query,                \* the names of reads that clients may ask for, each once
     PreVoteEnabled,       \* ask whether an election could be won first [9.6]
     LeaseReads,           \* leaders answer reads by their clock where CheckQuorum is on
@@ -32,7 +33,7 @@ CONSTANTS
 
 ASSUME Nil \notin Server
 ASSUME (Voters \cup OutgoingVoters \cup Learners) \subseteq Server
-ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise"}
+ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise", "longer"}
 ASSUME LeaseReads \in BOOLEAN /\ ClocksBounded \in BOOLEAN
 ASSUME PreVoteEnabled \in BOOLEAN /\ CheckQuorumEnabled \in BOOLEAN
 
@@ -246,12 +247,14 @@ HasLeader(s) == role[s] = "leader" \/ leaderContact[s]
 
 (* A change of term, vote, promise or log starts one write, and the messages of the step wait
    for it; without a change they wait for the last write in progress, if any [3.8]. The
-   early ones promise nothing, and leave at once [9.6, 10.2.1]. *)
-Write(s, promised, held, early) ==
+   early ones promise nothing, and leave at once [9.6, 10.2.1]. A promise that becomes longer
+   is a change too, although no variable holds its duration. *)
+WriteAll(s, promised, isLonger, held, early) ==
     LET changed == \/ currentTerm'[s] # currentTerm[s]
                    \/ votedFor'[s] # votedFor[s]
                    \/ log'[s] # log[s]
                    \/ promised # IsPromised(s)
+                   \/ isLonger
         write == [currentTerm |-> currentTerm'[s], votedFor |-> votedFor'[s],
                   promised |-> promised, log |-> log'[s], messages |-> held]
         last == Len(pending[s])
@@ -265,6 +268,8 @@ Write(s, promised, held, early) ==
                   /\ messages' = messages \cup held \cup early
                   /\ UNCHANGED pending
         /\ UNCHANGED durable
+
+Write(s, promised, held, early) == WriteAll(s, promised, FALSE, held, early)
 
 PersistAndSend(s, held, early) == Write(s, IsPromised(s), held, early)
 
@@ -1032,9 +1037,10 @@ HandleHeartbeatRequest ==
       /\ commitIndex' = [commitIndex EXCEPT ![s] = Max(@, m.leaderCommit)]
       /\ UNCHANGED log
       /\ RecordHistory(s)
-      /\ Write(s, m.lease \/ IsPromised(s),
-               {[kind |-> "heartbeat-response", from |-> s, to |-> m.from,
-                 term |-> m.term, context |-> m.context]}, {})
+      /\ \E isLonger \in {FALSE, "longer" \in Requests /\ m.lease /\ IsPromised(s)} :
+           WriteAll(s, m.lease \/ IsPromised(s), isLonger,
+                    {[kind |-> "heartbeat-response", from |-> s, to |-> m.from,
+                      term |-> m.term, context |-> m.context]}, {})
 
 (* A member has heard the leader for the round that is running [6.4]. *)
 AcknowledgeReads(s, from) ==

@@ -129,7 +129,7 @@ function constantsOf(
     Server: names(servers),
     Value: { kind: "set", elements: [] },
     Targets: { kind: "set", elements: [] },
-    Requests: names(["inquiry", "promise"]),
+    Requests: names(["inquiry", "promise", "longer"]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
     Voters: names(bootstrap.voters),
