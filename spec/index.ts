@@ -22,6 +22,7 @@ import {
 import { exactlyOnce } from "./sessions.ts";
 import { snapshotInvariants } from "./snapshot-invariants.ts";
 import { snapshotsAreCommitted } from "./snapshots.ts";
+import { staleMessagesChangeNothing } from "./stale-messages.ts";
 import { stateInvariants } from "./state-invariants.ts";
 import { stepInvariants } from "./step-invariants.ts";
 import { transferInvariants } from "./transfer-invariants.ts";
@@ -62,6 +63,7 @@ export const always: readonly Always[] = [
   exactlyOnce,
   ...stateInvariants,
   ...stepInvariants,
+  staleMessagesChangeNothing,
   ...snapshotInvariants,
   ...flowInvariants,
   ...messageInvariants,

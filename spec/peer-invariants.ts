@@ -59,13 +59,10 @@ export const peerInvariants: readonly Always[] = [
         if (isVoter(configurationOf(after), id)) return true;
         const was = peersOf(before).find((it) => it.id === id);
         const isNew = event.kind === "election-timeout" || was === undefined;
-        // A search keeps no rounds where nothing reads them.
-        const kept = was?.roundEnd ?? (roundEnd && lastIndex(after.log));
-        const end = isNew ? lastIndex(after.log) : kept;
+        const end = (isNew ? undefined : was.roundEnd) ?? lastIndex(after.log);
         return (
           roundEnd === end ||
-          fail`${SERVER} ends the round of ${id} at index ${roundEnd ?? "none"}, not
-            ${end ?? "none"}`
+          fail`${SERVER} ends the round of ${id} at index ${roundEnd ?? "none"}, not ${end}`
         );
       }),
   ),

@@ -230,3 +230,16 @@ export type Sometimes = Named & { readonly kind: "sometimes"; readonly needs: Ne
 
 /** A safety or reachability property. */
 export type Property = Always | Sometimes;
+
+/** A situation that shows in a state of the cluster, not in a step of one server. */
+export interface SituationOver<Over extends keyof Views> extends Named {
+  readonly over: Over;
+  readonly reached: (...view: Views[Over]) => boolean;
+}
+
+/** Something that a check can be required to reach. */
+export type Situation =
+  | Sometimes
+  | SituationOver<"server">
+  | SituationOver<"pair">
+  | SituationOver<"server-history">;

@@ -68,6 +68,23 @@ function pendingAt({ role }: State, id: ServerId): readonly ReadName[] {
   return role.kind === "leader" ? [...(role.reads.round?.reads ?? []), ...role.reads.waiting] : [];
 }
 
+/** The least and the most that a server may name as the index of its own client's `read`. */
+function indexesFor(step: KernelStep, read: string): readonly [number, number] | null {
+  const { config, before, after } = step;
+  if (before.role.kind === "leader") {
+    const { round } = before.role.reads;
+    const isInRound = round?.reads.some((name) => isSame(name, { origin: config.id, read }));
+    return [round && isInRound ? round.index : after.commitIndex, after.commitIndex];
+  }
+  const answer = received(step);
+  const isAnswer = answer?.kind === "read-index-response" && answer.read === read;
+  return isAnswer ? [answer.index, answer.index] : null;
+}
+
+function isHeartbeat(effect: Effect): boolean {
+  return effect.kind === "send" && effect.message.kind === "heartbeat-request";
+}
+
 function startsLeaseTimer(effect: Effect): boolean {
   return effect.kind === "reset-timer" && effect.timer === "lease";
 }
@@ -96,12 +113,31 @@ export const readsInvariants: readonly Always[] = [
   ),
   invariant(
     "step",
+    "A Read Waits For Its Index",
+    "A leader answers a read at its commit index of when the read's round began, or a later one. " +
+      "A follower answers the read that its leader names, at the leader's index (thesis §6.4).",
+    (fail, step) =>
+      step.effects.every((effect) => {
+        if (effect.kind !== "read-ready") return true;
+        const { read, index } = effect;
+        const range = indexesFor(step, read);
+        if (range === null) return fail`${SERVER} answers read ${read} without its leader`;
+        const nearest = Math.max(range[0], Math.min(index, range[1]));
+        return (
+          index === nearest ||
+          fail`${SERVER} answers read ${read} at index ${index}, not ${nearest}`
+        );
+      }),
+  ),
+  invariant(
+    "step",
     "A Lease Starts With Its Round",
     "The lease timer starts when a round begins, before its heartbeats leave. Only a round that " +
       "began with the timer gives a lease (thesis §6.4.1).",
     (fail, { before, after, effects }) => {
       const [was, is] = [readsOf(before), readsOf(after)];
-      const isStarted = effects.some(startsLeaseTimer);
+      const first = effects.find((it) => startsLeaseTimer(it) || isHeartbeat(it));
+      const isStarted = first !== undefined && startsLeaseTimer(first);
       const isNewRound = is?.round?.givesLease === true && is.round.context !== was?.round?.context;
       const isNewLease = is?.lease === true && was?.lease !== true;
       return (

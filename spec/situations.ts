@@ -4,19 +4,12 @@
  * command, since a cluster that replicates only no-ops has nothing to lose.
  */
 import { baseIndex, configurationOf, type Entry, hasEntry, type State } from "../kernel/index.ts";
+import { meetings } from "./features.ts";
 import { committedBy, entriesOf, entryAt, payloadText } from "./logs.ts";
-import type { KernelStep, Named, Sometimes, Views } from "./property.ts";
+import type { KernelStep, Situation } from "./property.ts";
 import { sometimes } from "./sometimes.ts";
+import { staleArrivals } from "./stale-messages.ts";
 import { isIgnored, received, sometimesStep } from "./steps.ts";
-
-/** A situation that shows in a state of the cluster, not in a step of one server. */
-export interface SituationOver<Over extends keyof Views> extends Named {
-  readonly over: Over;
-  readonly reached: (...view: Views[Over]) => boolean;
-}
-
-/** Something that a check can be required to reach. */
-export type Situation = Sometimes | SituationOver<"pair"> | SituationOver<"server-history">;
 
 function inStep(name: string, rule: string, reached: (step: KernelStep) => boolean): Situation {
   return sometimesStep(name, rule, {}, reached);
@@ -126,6 +119,14 @@ const ofCommands: readonly Situation[] = [
       event.kind === "snapshot-taken" &&
       commandsOf(before).some(({ index }) => index <= baseIndex(after.log)),
   ),
+  inStep(
+    "snapshot behind the commit index",
+    "A server compacts its log while it has committed more than the snapshot covers (§5.1).",
+    ({ event, before, after }) =>
+      event.kind === "snapshot-taken" &&
+      baseIndex(before.log) < baseIndex(after.log) &&
+      baseIndex(after.log) < after.commitIndex,
+  ),
 ];
 
 const ofMessages: readonly Situation[] = [
@@ -156,4 +157,10 @@ const ofMessages: readonly Situation[] = [
 ];
 
 /** All that can be a witness, every `sometimes` property included. */
-export const situations: readonly Situation[] = [...sometimes, ...ofCommands, ...ofMessages];
+export const situations: readonly Situation[] = [
+  ...sometimes,
+  ...ofCommands,
+  ...ofMessages,
+  ...staleArrivals,
+  ...meetings,
+];

@@ -88,6 +88,10 @@ export const snapshotInvariants: readonly Always[] = [
       const { snapshot } = message;
       const isNews = snapshot.lastIndex > before.commitIndex;
       const isKnown = knows(spanOf(before), snapshot.lastIndex, snapshot.lastTerm);
+      const loaded = effects.find((it) => it.kind === "install-snapshot")?.snapshot ?? snapshot;
+      if (!sameSpan({ base: loaded, entries: [] }, { base: snapshot, entries: [] })) {
+        return fail`${SERVER} tells its host to load another snapshot than that of ${message.from}`;
+      }
       const expected = installs ? { base: snapshot, entries: [] } : spanOf(before);
       return (
         ((!installs || (isNews && !isKnown)) && sameSpan(spanOf(after), expected)) ||

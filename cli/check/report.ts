@@ -3,7 +3,8 @@
 import { BEYOND_A_THROW } from "../../model-checker/raft/check/property-results.ts";
 import type { CheckResult, CheckStopReason } from "../../model-checker/raft/check/result.ts";
 import { isExercisable } from "../../model-checker/raft/conformance/contract.ts";
-import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
+import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
@@ -71,14 +72,26 @@ export function reportLines(result: CheckResult, style: ReportStyle): readonly s
     `${paintVerdict(sentence, code, style.paint)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
-    ...asymmetryLines(result),
+    ...(result.verdict === "violated" ? [] : omissionLines(result.bounds, style.screen)),
+    ...reductionLines(result),
     ...reachLines(result, style),
   ];
 }
 
-/** Why the search ran again without symmetry. */
-export function asymmetryLines({ asymmetry }: Pick<CheckResult, "asymmetry">): readonly string[] {
-  return asymmetry === undefined ? [] : ["", `Searched without symmetry: ${asymmetry}.`];
+/** Why the search ran again without a reduction. */
+export function reductionLines({
+  asymmetry,
+  unpruned,
+}: Pick<CheckResult, "asymmetry" | "unpruned">): readonly string[] {
+  return [
+    ...(asymmetry === undefined ? [] : ["", `Searched without symmetry: ${asymmetry}.`]),
+    ...(unpruned === undefined ? [] : ["", `Searched without pruning: ${unpruned}.`]),
+  ];
+}
+
+/** What a verdict without a violation says nothing about. */
+export function omissionLines(bounds: Bounds, { width }: Screen): readonly string[] {
+  return omissionPhrases(bounds).flatMap((phrase) => wrapped(phrase, 2, width, 2));
 }
 
 /** What an exhausted search reached, what it missed, and where its bounds stopped it. */

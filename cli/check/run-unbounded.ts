@@ -17,7 +17,7 @@ import { type Paint, screen } from "../common/terminal.ts";
 import { assertWritable } from "../common/user-files.ts";
 import { withProgress } from "../common/with-progress.ts";
 import { kernelFileData, kernelFileLines } from "./kernel-file.ts";
-import { asymmetryLines } from "./report.ts";
+import { omissionLines, reductionLines } from "./report.ts";
 import { counterexampleReport, type Settings, shrinkAndSave } from "./run-check.ts";
 import { bugLines } from "./seeded-bugs.ts";
 import { saveCertificate, type UnboundedMode } from "./unbounded-flags.ts";
@@ -79,7 +79,11 @@ export async function unboundedReport(
     verdict: verdict.sentence,
     lines(paint) {
       const bounds = trace?.bounds ?? result.bounds;
-      const head = [...headLines(verdict, bounds, settings, paint), ...asymmetryLines(result)];
+      const head = [
+        ...headLines(verdict, bounds, settings, paint),
+        ...(trace === null ? omissionLines(bounds, screen(settings.canColor)) : []),
+        ...reductionLines(result),
+      ];
       const figures = ["", unboundedFigures(result), ...saved];
       if (shrunk === null) return [...head, ...coverageLines(result, settings), ...figures];
       return [...head, ...counterexampleReport(shrunk, figures, settings)];

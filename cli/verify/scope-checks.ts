@@ -69,6 +69,7 @@ export async function checkScope(scope: Scope, variant: Variant): Promise<Outcom
         .map(([bound, states]) => `${bound}: ${grouped(states)}`),
       Properties: always,
       ...(result.asymmetry && { "Searched without symmetry": [result.asymmetry] }),
+      ...(result.unpruned && { "Searched without pruning": [result.unpruned] }),
     },
     figures: { states: distinct, expectedCollisions: result.expectedCollisions },
   };
@@ -129,7 +130,9 @@ export async function countTwice(
   const options = { ...(await optionsOf(scope, variant)), conform: false };
   const engine = await check(options);
   if (engine.verdict !== "exhausted") return unfinished(engine, options, variant);
-  const protocol = clusterProtocol(initialWorld(scope.bounds, options.kernel)) as AnyProtocol;
+  const protocol = clusterProtocol(initialWorld(scope.bounds, options.kernel), {
+    prune: engine.unpruned === undefined,
+  }) as AnyProtocol;
   // The engine has tested whether the kernel is symmetric, on the steps of the same states.
   const { symmetry = [], ...plain } = protocol;
   const reduced = engine.symmetry ? { ...plain, symmetry } : plain;

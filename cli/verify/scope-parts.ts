@@ -2,7 +2,7 @@
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
-import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
+import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counted } from "../../text/format.ts";
 import { CONFORMANCE } from "./links.ts";
 import { type Claim, commandOf, computed, type Part } from "./part.ts";
@@ -14,7 +14,7 @@ const checks = () => import("./scope-checks.ts");
 /** The bounds of `scope` in words, with its prefix. */
 export function scopeBounds({ bounds: own, prefix }: Scope, bounds: Bounds = own): string[] {
   const start = prefix && `only runs that begin with: ${prefix.join("; ")}`;
-  return [...boundsPhrases(bounds), ...(start ? [start] : [])];
+  return [...boundsPhrases(bounds), ...(start ? [start] : []), ...omissionPhrases(bounds)];
 }
 
 export function clockAssumptions({ bounds }: Scope): readonly string[] {

@@ -187,7 +187,7 @@ export class Situations {
     await check({ bounds, kernel, maxStates, conform: recorder, reduce: false, threads: 1 });
     const situations = [...found, ...withOutOfScopeEvents(found, bounds)].flatMap((step) => {
       const callIndexes: number[] = [];
-      runStep(calls.recorder(callIndexes), step, bounds);
+      runStep(calls.recorder(callIndexes), step);
       return callIndexes.map((call): Situation => ({ step, call }));
     });
     return new Situations(bounds, situations);
@@ -222,7 +222,7 @@ export class Situations {
 
   /** The violation, if any, when `kernel` takes `step`. */
   async violationIn(kernel: Kernel, step: ServerStep): Promise<string | null> {
-    const { process, steps, serverSteps, broken } = runStep(kernel, step, this.#bounds);
+    const { process, steps, serverSteps, broken } = runStep(kernel, step);
     if (broken !== null) return KERNEL_INVARIANTS;
     if (process.kind === "up" && !isPlain(process.state.log)) return "Equal Logs Are Equal Data";
     const view = viewOf(step.config, process);
@@ -237,6 +237,6 @@ export class Situations {
 }
 
 /** One step, as the specification counts: a write that it begins completes later. */
-function runStep(kernel: Kernel, { config, before, event }: ServerStep, { changes }: Bounds) {
-  return stepProcess(kernel, config, before, event, { changes, storage: "asynchronous" });
+function runStep(kernel: Kernel, { config, before, event }: ServerStep) {
+  return stepProcess(kernel, config, before, event, { storage: "asynchronous" });
 }

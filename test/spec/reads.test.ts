@@ -84,6 +84,18 @@ const badSteps: readonly (readonly [string, KernelStep])[] = [
     "Reads Are Confirmed By A Quorum",
     tampered(receiptOf(running, { ...confirmation, term: 0 }), {}, [answer]),
   ],
+  ["A Read Waits For Its Index", tampered(stepOf(follower, read), {}, [answer])],
+  [
+    "A Read Waits For Its Index",
+    tampered(receiptOf(running, confirmation), {}, [{ ...answer, index: 0 }]),
+  ],
+  [
+    "A Read Waits For Its Index",
+    tampered(receiptOf(follower, message("read-index-response", { read: "r1", index: 7 })), {}, [
+      answer,
+    ]),
+  ],
+  ["A Lease Starts With Its Round", { ...begun, effects: begun.effects.toReversed() }],
   [
     "A Lease Starts With Its Round",
     { ...begun, effects: begun.effects.filter(({ kind }) => kind !== "reset-timer") },

@@ -10,6 +10,8 @@ import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
 import { scopeBounds } from "../../cli/verify/scope-parts.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
 import { shipped } from "../../model-checker/raft/model/scopes/scope.ts";
+import { features, meetingsOf } from "../../spec/features.ts";
+import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
 
 export const PAGE = new URL("../../docs/evidence.md", import.meta.url);
 
@@ -36,6 +38,19 @@ export function settingsOf({ preVote, checkQuorum, window, batch }: Bounds) {
   return differences.filter(Boolean).join(", ") || "shipped";
 }
 
+/** The witnesses, with those of a kind of stale message as one, and all pairs of features as one. */
+function condensed(witnesses: readonly string[]) {
+  const pairs = witnesses.filter((it) => meetingsOf(...features).includes(it));
+  const stale = messageKinds.filter((kind) =>
+    staleInEveryRole([kind]).every((it) => witnesses.includes(it)),
+  );
+  return [
+    ...witnesses.filter((it) => ![...pairs, ...staleInEveryRole(stale)].includes(it)),
+    ...(stale.length > 0 ? [`stale in every role: ${stale.join(", ")}`] : []),
+    ...(pairs.length > 0 ? [`${pairs.length} pairs of features`] : []),
+  ];
+}
+
 /** Null unless the report has the scope and its canaries, and both passed in today's bounds. */
 export function matrixRow({ parts }: Report, scope: Scope) {
   const { name, bounds, prefix, isLong } = scope;
@@ -56,7 +71,7 @@ export function matrixRow({ parts }: Report, scope: Scope) {
     sizes.join("/") + (prefix ? ", prefix" : ""),
     settingsOf(bounds),
     ...columns.map((it) => (reached.includes(it) ? "✓" : "")),
-    reached.filter((it) => !columns.includes(it)).join("; "),
+    condensed(reached.filter((it) => !columns.includes(it))).join("; "),
     caught.join(", "),
   ]);
 }

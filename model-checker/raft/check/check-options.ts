@@ -20,6 +20,7 @@ const OPTIONS: Readonly<Record<keyof CheckOptions | keyof Scope, true>> = {
   conform: true,
   progress: true,
   fair: true,
+  prune: true,
   name: true,
   about: true,
   prefix: true,

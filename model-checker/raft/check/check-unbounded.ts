@@ -11,13 +11,14 @@ import { CONFORMANCE, firstNonconformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
 import { KERNEL_THROWS, propertyOfKey, violatedProperty } from "../model/cluster-protocol.ts";
 import { violationOf } from "../model/evaluate.ts";
+import { featuresOff } from "../model/omissions.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import { type PropertySelection, selectedProperties } from "../model/property-selection.ts";
 import { isHeld, lifted, raftPartitioning, unboundedCluster } from "../model/unbounded-cluster.ts";
 import { type Action, perform, serverActionOf, type WorldStep } from "../model/world.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
-import { AsymmetryError } from "./kernel-contract.ts";
+import { ReductionError } from "./kernel-contract.ts";
 import { BEYOND_A_THROW } from "./property-results.ts";
 import type { CheckRequest } from "./result.ts";
 import { type Claim, claimOf } from "./unbounded-claim.ts";
@@ -34,6 +35,10 @@ export interface UnboundedResult extends UnboundedOutcome {
   readonly symmetry: boolean;
   /** Present if symmetry was turned off for the kernel: a call that depends on server names. */
   readonly asymmetry?: string;
+  /** Present if pruning was turned off for the kernel: a call that reads what it leaves out. */
+  readonly unpruned?: string;
+  /** The features that the bounds turn off, such as `snapshots`. Every check sets it. */
+  readonly featuresOff?: readonly string[];
   /** The situations that had to be reached by a concrete run. */
   readonly witnesses: readonly string[];
   /** After `violated`: a run within finite bounds, which `replay` accepts. */
@@ -47,22 +52,22 @@ export interface UnboundedResult extends UnboundedOutcome {
  */
 export async function checkUnbounded(request: CheckRequest): Promise<UnboundedResult> {
   const claim = await claimOf(request, request?.symmetry ?? true);
-  const withoutSymmetry = async (breach: Error): Promise<UnboundedResult> => {
-    if (!(breach instanceof AsymmetryError)) throw breach;
-    const result = await checkUnbounded({ ...request, symmetry: false });
-    return { ...result, asymmetry: breach.message };
+  const withoutReduction = async (breach: Error): Promise<UnboundedResult> => {
+    if (!(breach instanceof ReductionError)) throw breach;
+    const result = await checkUnbounded({ ...request, ...breach.without });
+    return { ...result, ...breach.note };
   };
   const { contract, options } = claim;
   let result: UnboundedResult;
   try {
     result = await search(claim);
   } catch (error) {
-    return withoutSymmetry((await contract.test(options)).breach ?? (error as Error));
+    return withoutReduction((await contract.test(options)).breach ?? (error as Error));
   }
   // A violation is confirmed by a run. A false alarm may come from a breach, too.
   if (result.verdict === "violated" || result.verdict === "limit") return result;
   const { breach, stoppedBy, seconds } = await contract.test(options, result.seconds);
-  if (breach !== null) return withoutSymmetry(breach);
+  if (breach !== null) return withoutReduction(breach);
   const stopped = stoppedBy && ({ verdict: "limit", stoppedBy, certificate: null } as const);
   return { ...result, ...stopped, seconds: result.seconds + seconds };
 }
@@ -75,7 +80,12 @@ async function search(claim: Claim): Promise<UnboundedResult> {
   // As in the bounded search, a start after a prefix sees too little to demand every situation.
   const situations = options.from === undefined ? Object.keys(protocol.sometimes ?? {}) : witnesses;
   const about = { bounds: lifted(bounds), prefix: start.schedule.length, selection, witnesses };
-  const common = { ...about, conformance: claim.conformance !== null, symmetry };
+  const common = {
+    ...about,
+    conformance: claim.conformance !== null,
+    symmetry,
+    featuresOff: featuresOff(about.bounds),
+  };
   if (start.violation !== null) return { ...violatedAtOnce(claim, start.violation), ...common };
   const outcome = await decide(
     {

@@ -16,6 +16,7 @@ import { ProgressCheck } from "../liveness/progress-check.ts";
 import { clusterProtocol, networkBounds, violatedProperty } from "../model/cluster-protocol.ts";
 import { cutOffRules } from "../model/cut-off-rules.ts";
 import { realKernel } from "../model/kernel.ts";
+import { featuresOff } from "../model/omissions.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import type { PropertySelection } from "../model/property-selection.ts";
 import { type Action, perform, serverActionOf } from "../model/world.ts";
@@ -24,7 +25,7 @@ import { replay } from "../trace/replay.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
 import { optionsOf } from "./check-options.ts";
-import { AsymmetryError, KernelContract } from "./kernel-contract.ts";
+import { KernelContract, ReductionError } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";
@@ -60,27 +61,27 @@ async function guardedSearch(
 ): Promise<CheckResult> {
   const { checkpoint, ...others } = options;
   const { kernel } = start.world;
-  const contract = new KernelContract(start.world, options.symmetry ?? true);
+  const contract = new KernelContract(start.world, options.symmetry ?? true, options.prune);
   // Either way the contract is tested. A kernel that is expected to keep it is called less often.
   const shared = { ...options, sharesOrbits: kernel === realKernel };
-  const withoutSymmetry = async (breach: Error): Promise<CheckResult> => {
-    if (!(breach instanceof AsymmetryError)) throw breach;
-    const result = await guardedSearch(start, { ...others, symmetry: false }, conformance);
-    return { ...result, asymmetry: breach.message };
+  const withoutReduction = async (breach: Error): Promise<CheckResult> => {
+    if (!(breach instanceof ReductionError)) throw breach;
+    const result = await guardedSearch(start, { ...others, ...breach.without }, conformance);
+    return { ...result, ...breach.note };
   };
   let result: CheckResult;
   try {
     result = await searchFrom({ ...start, world: contract.world }, shared, conformance);
   } catch (error) {
     if (error instanceof CheckpointError) throw error;
-    return withoutSymmetry((await contract.test(options)).breach ?? (error as Error));
+    return withoutReduction((await contract.test(options)).breach ?? (error as Error));
   }
   const { trace, verdict } = result;
   if (verdict === "limit" || (trace && replay(trace, kernel, conformance).ok)) return result;
   // The test is not saved, so under a time limit a resumed search might never end.
   const limits = checkpoint ? { ...options, maxSeconds: Number.POSITIVE_INFINITY } : options;
   const { breach, stoppedBy, seconds } = await contract.test(limits, result.seconds);
-  if (breach !== null) return withoutSymmetry(breach);
+  if (breach !== null) return withoutReduction(breach);
   const stopped =
     stoppedBy && ({ verdict: "limit", stoppedBy, cutOff: null, trace: null } as const);
   return { ...result, ...stopped, seconds: result.seconds + seconds };
@@ -144,6 +145,7 @@ async function searchFrom(
     symmetry,
     isReduced: search.isReduced,
     bounds,
+    featuresOff: featuresOff(bounds),
     prefix: start.schedule.length,
     selection,
     properties,

@@ -1,14 +1,17 @@
 /**
  * A search calls a kernel once for equal arguments, and under one naming of the servers. That is
  * sound only if the kernel is pure and treats interchangeable servers alike. So every call of the
- * search is repeated under every permutation, whoever wrote the kernel.
+ * search is repeated under every permutation, whoever wrote the kernel. A leader's step is also
+ * repeated from the states that the search merged with its own: see `pruning.ts`.
  */
+import type { KernelConfig, State } from "../../../kernel/index.ts";
 import { ProtocolError } from "../../protocol/plain-data.ts";
 import type { NamePermutation } from "../../protocol/symmetry.ts";
 import { encode, isEqual } from "../../search/canonical.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import type { StopReason } from "../../search/verdict.ts";
 import type { Kernel } from "../model/kernel.ts";
+import { mergedCounts, prunedState, type Silence, statesLike } from "../model/pruning.ts";
 import { permutations, renamed } from "../model/symmetry.ts";
 import type { World } from "../model/world.ts";
 import {
@@ -20,8 +23,19 @@ import {
   subjectText,
 } from "./kernel-calls.ts";
 
-/** The kernel depends on the names of servers. A search without symmetry is still sound. */
-export class AsymmetryError extends ProtocolError {}
+/** The kernel breaks the premise of a reduction. A search without that reduction is still sound. */
+export class ReductionError extends ProtocolError {
+  /** The option that turns the reduction off. */
+  readonly without: { readonly symmetry: false } | { readonly prune: false };
+  /** What the result of that search says of it. */
+  readonly note: { readonly asymmetry: string } | { readonly unpruned: string };
+
+  constructor(reduction: "symmetry" | "prune", message: string) {
+    super(message);
+    this.without = reduction === "symmetry" ? { symmetry: false } : { prune: false };
+    this.note = reduction === "symmetry" ? { asymmetry: message } : { unpruned: message };
+  }
+}
 
 /** Neither is set if the kernel keeps its contract. */
 export interface ContractResult {
@@ -33,6 +47,8 @@ export interface ContractResult {
 const CHANGES = "it changes what it is given";
 const IMPURE =
   "it is not deterministic. It uses randomness, a clock, or a variable outside of its arguments";
+/** Up to so many pairs of a permutation and a merged state, a call is repeated for each pair. */
+const MOST_PAIRS = 64;
 const NO_COUNTS = { distinct: 0, generated: 0, depth: 0, queue: 0 };
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -48,8 +64,10 @@ export class KernelContract {
   private readonly images: number[][];
   /** By the least text of an orbit of subjects: the events that were tested there. */
   private readonly tested = new Map<string, Set<number>>();
+  private readonly prune: boolean;
 
-  constructor(world: World, symmetry: boolean) {
+  constructor(world: World, symmetry: boolean, prune = true) {
+    this.prune = prune;
     this.kernel = world.kernel;
     this.calls = new KernelCalls(world.kernel);
     this.world = { ...world, kernel: this.calls.kernel };
@@ -116,6 +134,9 @@ export class KernelContract {
     const rename = <T>(value: T): T =>
       r === 0 ? value : renamed(value, this.group[r] as NamePermutation);
     const [config, state] = [rename(subject.config), rename(subject.state)];
+    const merged =
+      this.prune && name === "step" ? mergedCounts(config as KernelConfig, this.world.bounds) : [];
+    const others = merged.length === 0 ? [] : this.share(statesLike(state as State, merged), r);
     for (const at of calls) {
       const event = values[this.image(events[at] as number, r)];
       const found = resultOf(this.kernel, name, config, state, event);
@@ -127,9 +148,20 @@ export class KernelContract {
         isEqual(found.state, expected.state) &&
         isEqual(canonicalEffects(found.effects), expected.effects);
       if (!isSame) throw this.breach(subject, events[at] as number, r);
+      const isAlike = (other: State): boolean =>
+        isSamePruned(resultOf(this.kernel, name, config, other, event), found, merged);
+      if (others.every(isAlike)) continue;
+      const call = this.callText(subject, events[at] as number);
+      throw new ReductionError("prune", `${call}, depends on how long a peer was silent`);
     }
     if (isEqual(state, rename(subject.state))) return;
     throw new ProtocolError(`the kernel's ${name}: ${CHANGES}, such as ${subject.text}`);
+  }
+
+  /** The merged states for permutation `r`. If pairs are many, the identity alone gets them all. */
+  private share(states: readonly State[], r: number): readonly State[] {
+    const isAll = r === 0 || states.length * this.group.length <= MOST_PAIRS;
+    return isAll ? states : states.filter((_, at) => at === r % states.length);
   }
 
   private image(id: number, r: number, isEffects = false): number {
@@ -142,15 +174,26 @@ export class KernelContract {
     return images[id];
   }
 
-  private breach({ name, config }: Subject, event: number, r: number): ProtocolError {
+  private callText({ name, config }: Subject, event: number): string {
     const server = config === null ? "" : ` of ${config.id}`;
     const given = name === "recover" ? "" : `, called with ${this.calls.texts[event]}`;
-    const call = `the kernel's ${name}${server}${given}`;
+    return `the kernel's ${name}${server}${given}`;
+  }
+
+  private breach(subject: Subject, event: number, r: number): ProtocolError {
+    const call = this.callText(subject, event);
     if (r === 0) return new ProtocolError(`${call}: ${IMPURE}`);
     const moved = [...(this.group[r] as NamePermutation)].filter(([from, to]) => from !== to);
     const names = moved.map(([from]) => from).join(" and ");
-    return new AsymmetryError(`${call}, has another result when ${names} exchange their names`);
+    const why = `${call}, has another result when ${names} exchange their names`;
+    return new ReductionError("symmetry", why);
   }
+}
+
+/** Whether two steps have the same effects, and states that the search merges. */
+function isSamePruned(one: Result, other: Result, merged: readonly Silence[]): boolean {
+  const kept = ({ state }: Result): State | null => state && prunedState(state as State, merged);
+  return isEqual(one.effects, other.effects) && isEqual(kept(one), kept(other));
 }
 
 /** `rename(next)`, given the image of the state `before` it, with which it shares most fields. */

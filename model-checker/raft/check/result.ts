@@ -38,6 +38,10 @@ export interface CheckResult {
   readonly symmetry: boolean;
   /** Present if symmetry was turned off for the kernel: a call that depends on server names. */
   readonly asymmetry?: string;
+  /** Present if pruning was turned off for the kernel: a call that reads what it leaves out. */
+  readonly unpruned?: string;
+  /** The features that the bounds turn off, such as `snapshots`. Every check sets it. */
+  readonly featuresOff?: readonly string[];
   /** Whether the bisimulation quotient was searched. The counts are then of reduced states. */
   readonly isReduced: boolean;
   readonly bounds: Bounds;
@@ -100,6 +104,11 @@ export interface CheckOptions {
   readonly fair?: boolean;
   /** Symmetry reduction over server names. On unless false. */
   readonly symmetry?: boolean;
+  /**
+   * Whether states count as one that differ only in how long a leader's peers were silent, where
+   * the kernel is seen to ignore that: see `docs/reductions.md`. On unless false.
+   */
+  readonly prune?: boolean;
   /**
    * Search the bisimulation quotient once there are many states: see `docs/reductions.md`. If
    * false, all states are visited and counted. On unless false; `at once`: from the start.

@@ -27,11 +27,11 @@ export async function claimOf(request: CheckRequest, symmetry: boolean): Promise
   const options = optionsOf(request);
   const other = BOUNDED_ONLY.find((name) => options[name]);
   if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
-  const { properties, witnesses } = options;
+  const { properties, witnesses, prune } = options;
   const bounds: Bounds = { ...options.bounds, network: "unordered" };
   const conformance = await conformanceFor({ ...options, bounds });
   const start = startFor({ ...options, bounds }, conformance);
-  const contract = new KernelContract(start.world, symmetry);
-  const protocol = clusterProtocol(contract.world, { conformance, properties, witnesses });
+  const contract = new KernelContract(start.world, symmetry, prune);
+  const protocol = clusterProtocol(contract.world, { conformance, properties, witnesses, prune });
   return { options, bounds, start, conformance, contract, protocol };
 }

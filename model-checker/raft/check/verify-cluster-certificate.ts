@@ -17,6 +17,14 @@ export async function verifyCertificate(
   request: CheckRequest,
   certificate: Certificate,
 ): Promise<CertificateResult> {
+  const result = await verify(request, certificate);
+  if (result.verdict !== "rejected" || request.prune !== undefined) return result;
+  // A certificate does not say whether its search pruned. Either kind proves the claim.
+  const unpruned = await verify({ ...request, prune: false }, certificate);
+  return unpruned.verdict === "rejected" ? result : unpruned;
+}
+
+async function verify(request: CheckRequest, certificate: Certificate): Promise<CertificateResult> {
   const symmetry = request?.symmetry !== false && usesSymmetry(certificate);
   const { options, bounds, start, contract, protocol } = await claimOf(request, symmetry);
   if (start.violation !== null) {

@@ -7,6 +7,7 @@ import type { Model } from "../../search/reference-search.ts";
 import type { Bounds } from "./bounds.ts";
 import { canonicalWorld } from "./canonical-world.ts";
 import { violationOf } from "./evaluate.ts";
+import { prunedWorld } from "./pruning.ts";
 import { permutations } from "./symmetry.ts";
 import {
   type Action,
@@ -25,15 +26,16 @@ export interface Visit {
 }
 
 /**
- * The model of all behaviours within `bounds`, from `first` on. With `symmetry`, states that differ
- * only by the names of servers count as one, by trying every permutation that fixes `first`.
+ * The model of all behaviours within `bounds`, from `first` on, pruned as a search prunes them.
+ * With `symmetry`, states that differ only by the names of servers count as one, by trying every
+ * permutation that fixes `first`.
  */
 export function clusterModel(
   bounds: Bounds,
   symmetry: boolean,
   first = initialWorld(bounds),
 ): Model<Visit, Action> {
-  const group = symmetry ? symmetriesOf(first) : permutations(bounds).slice(0, 1);
+  const group = symmetry ? symmetriesOf(prunedWorld(first)) : permutations(bounds).slice(0, 1);
   const quiet = environmentStep(first);
   return {
     initial: [{ world: first, violation: violationOf(quiet) }],
@@ -45,7 +47,8 @@ export function clusterModel(
       }
     },
     encode: ({ world }) => {
-      const texts = group.map(({ names }) => canonicalWorld(renamedWorld(world, names)));
+      const kept = prunedWorld(world);
+      const texts = group.map(({ names }) => canonicalWorld(renamedWorld(kept, names)));
       return texts.sort()[0] ?? "";
     },
     violation: ({ violation }) => violation,

@@ -42,6 +42,7 @@ import type { Kernel } from "./kernel.ts";
 import { exceeds, type PossibleEvent, possibleEvents } from "./possible-events.ts";
 import type { Process, ServerEvent } from "./process.ts";
 import { type PropertySelection, selectedProperties } from "./property-selection.ts";
+import { pruned } from "./pruning.ts";
 import { type ServerOutcome, stepProcess, viewOf } from "./step-process.ts";
 import { renamed, symmetrySetsOf } from "./symmetry.ts";
 import type { World } from "./world.ts";
@@ -87,6 +88,8 @@ export interface ClusterChecks {
   /** Whether to evaluate the safety properties. Default: true. */
   readonly safety?: boolean;
   readonly properties?: PropertySelection | undefined;
+  /** Whether to keep one state for all that differ as `pruning.ts` says. Default: true. */
+  readonly prune?: boolean | undefined;
   /** Names of situations to look for, whatever the bounds. */
   readonly witnesses?: readonly string[] | undefined;
 }
@@ -113,14 +116,15 @@ export function clusterProtocol(
   checks: ClusterChecks = {},
 ): ClusterProtocol {
   const { conformance = null, progressCheck = null, fairCheck = null, safety = true } = checks;
-  const { properties, witnesses = [] } = checks;
+  const { properties, witnesses = [], prune = true } = checks;
   const isEndToEnd = properties === "end-to-end";
   const names = serverNames(bounds);
   const configs = new Map(names.map((name) => [name, kernelConfigOf(bounds, name)]));
   const configOf = (id: ServerId) => configs.get(id) ?? kernelConfigOf(bounds, id);
   const viewOfProcess = (process: Process): ServerView => viewOf(configOf(process.id), process);
+  const kept = (it: Process): Process => (prune ? pruned(it, configOf(it.id), bounds) : it);
   return {
-    processes: Object.fromEntries(processes.map((process) => [process.id, process])),
+    processes: Object.fromEntries(processes.map((process) => [process.id, kept(process)])),
     packets: network.messages.map((message) => ({ from: message.from, to: message.to, message })),
     inputs: (_name, process) => possibleEvents(kernel, process, bounds, null),
     step(name, process, event) {
@@ -134,7 +138,7 @@ export function clusterProtocol(
       }
       if (outcome.broken !== null && safety) throw new Error(outcome.broken);
       return {
-        next: outcome.process,
+        next: kept(outcome.process),
         sent: outcome.sent.map((message) => ({ to: message.to, message })),
         seen: [...cost, ...outcome.observations],
         detail: detailOf(outcome, conformance),
@@ -320,6 +324,9 @@ function sometimesOf(
   property: Situation,
   viewOfProcess: (process: Process) => ServerView,
 ): ClusterProperty {
+  if (property.over === "server") {
+    return { over: "process", holds: (process) => property.reached(viewOfProcess(process)) };
+  }
   if (property.over === "pair") {
     return { over: "pair", holds: (one, other) => property.reached(one.log, other.log) };
   }

@@ -1,28 +1,31 @@
 /**
  * The local events that are enabled at one server within the bounds. World and engine enumerate
- * this one list, in a fixed order.
+ * this one list, in a fixed order. An event that a correct kernel ignores or rejects is left out
+ * only if the kernel under test is seen to do so.
  */
 import {
   baseIndex,
   configurationOf,
   type Event,
+  isVoter,
   type KernelConfig,
   lastIndex,
   mayCampaign,
-  otherVoters,
-  type Peer,
+  type Request,
+  type ServerId,
   type SnapshotTransfer,
   type State,
   type Timer,
 } from "../../../kernel/index.ts";
 import { allTimers, awaitedTransfers, isAmong, neededTimers } from "../../../spec/index.ts";
+import { isEqual } from "../../search/canonical.ts";
 import {
-  asksWhoAnswered,
   type Bounds,
   batchAt,
   commandAt,
   kernelConfigOf,
   readNamed,
+  serverNames,
   targetOf,
 } from "./bounds.ts";
 import { type Budget, limitOf } from "./environment.ts";
@@ -78,82 +81,104 @@ export function possibleEvents(
     const others = bounds.settings === "mixed" ? [free({ kind: "restart-other" })] : [];
     return [free({ kind: "restart" }), ...others];
   }
+  const config = settingsOf(kernelConfigOf(bounds, process.id), process);
+  const matters: Matters = (event) => !isWithoutEffect(kernel, config, process.state, event);
   return [
-    ...timers(kernel, process, bounds),
-    ...requests(process, { bounds, budget }),
-    ...reports(kernel, process, bounds),
+    ...timers(config, process, bounds, matters),
+    ...requests(process, { bounds, budget }, matters),
+    ...snapshots(process.state, bounds, matters),
+    ...reports(process, bounds, matters),
     ...(process.stream.length > 0 ? [free({ kind: "flush" })] : []),
     ...(bounds.crashes > 0 ? [paid({ kind: "crash" }, "crashes")] : []),
   ];
 }
 
-/**
- * The timers that may run out. One that the server needs must run: it was started, and did not run
- * out since. Any other may still run from earlier, and then the kernel must ignore it.
- */
-function timers(kernel: Kernel, process: Up, bounds: Bounds): readonly PossibleEvent[] {
-  const { state, host, id } = process;
-  const config = settingsOf(kernelConfigOf(bounds, id), process);
-  const needed = neededTimers(config, state);
-  const isPossible = (timer: Timer): boolean => {
-    const event = { kind: `${timer}-timeout` } as const;
-    if (!needed.includes(timer)) return !isIgnored(kernel, config, state, event);
-    if (!host.timers.includes(timer)) return false;
-    if (timer === "election") return mayTimeOut(kernel, config, state, bounds);
-    return timer !== "heartbeat" || bounds.heartbeats;
-  };
-  return allTimers.filter(isPossible).map((timer) => free({ kind: `${timer}-timeout` }));
-}
+/** Whether the kernel under test does more with an event than to ignore or reject it. */
+type Matters = (event: Event) => boolean;
 
-/** Whether the kernel under test does nothing. */
-function isIgnored(kernel: Kernel, config: KernelConfig, state: State, event: Event): boolean {
+const REQUESTS: readonly Event["kind"][] = [
+  "propose",
+  "propose-batch",
+  "propose-configuration",
+  "read",
+  "transfer-leadership",
+  "campaign",
+] satisfies readonly Request[];
+
+/** Whether the kernel keeps its state, and only rejects the request or ignores the other event. */
+function isWithoutEffect(
+  kernel: Kernel,
+  config: KernelConfig,
+  state: State,
+  event: Event,
+): boolean {
   try {
-    const after = kernel.step(config, state, event);
-    return after.state === state && after.effects.every(({ kind }) => kind === "ignored");
+    const { state: after, effects } = kernel.step(config, state, event);
+    const [first, ...more] = effects;
+    const isRefused = REQUESTS.includes(event.kind)
+      ? first?.kind === "reject" && first.request === event.kind && more.length === 0
+      : effects.every(({ kind }) => kind === "ignored");
+    return isRefused && isEqual(after, state);
   } catch {
     // Let it happen, so that it is reported.
     return false;
   }
 }
 
-/** Whether an election timeout would change anything within the bounds. */
-function mayTimeOut(kernel: Kernel, config: KernelConfig, state: State, bounds: Bounds): boolean {
-  const { role, currentTerm } = state;
-  if (role.kind === "leader") {
-    return config.checkQuorum || role.transferTo !== null || asksWhoAnswered(bounds);
-  }
-  if (mayCampaign(state, config.id)) return currentTerm < bounds.terms;
-  if (role.kind === "follower" && role.reads.length > 0) return true;
-  const timeout = { kind: "election-timeout" } as const;
-  // Such a server forgets its leader, which changes nothing else. Whatever more it does is a bug.
-  return !isIgnored(kernel, config, { ...state, leaderId: null }, timeout);
+/**
+ * The timers that may run out. One that the server needs must run: it was started, and did not run
+ * out since. Any other may still run from earlier, and then the kernel must ignore it.
+ */
+function timers(
+  config: KernelConfig,
+  { state, host }: Up,
+  bounds: Bounds,
+  matters: Matters,
+): readonly PossibleEvent[] {
+  const needed = neededTimers(config, state);
+  const isPossible = (timer: Timer): boolean => {
+    if (!needed.includes(timer)) return matters({ kind: `${timer}-timeout` });
+    if (!host.timers.includes(timer)) return false;
+    if (timer === "heartbeat") return bounds.heartbeats;
+    return timer !== "election" || !wouldCampaign(state, config.id) || hasTermLeft(state, bounds);
+  };
+  return allTimers.filter(isPossible).map((timer) => free({ kind: `${timer}-timeout` }));
 }
 
-function requests({ state, id }: Up, limits: Limits): readonly PossibleEvent[] {
-  const { bounds } = limits;
-  const { role } = state;
-  const result: PossibleEvent[] =
-    role.kind === "leader" ? [...requestsToLeader(state, id, limits)] : [];
-  if (mayRead(state)) {
-    result.push(
-      ...numbered(limits, "reads", (n): ServerEvent => ({ kind: "read", read: readNamed(n) })),
-    );
-  }
-  const isAble = role.kind !== "leader" && state.currentTerm < bounds.terms;
-  if (bounds.campaigns > 0 && isAble && mayCampaign(state, id)) {
-    result.push(paid({ kind: "campaign" }, "campaigns"));
-  }
-  if (bounds.snapshots > 0 && state.commitIndex > baseIndex(state.log)) {
-    result.push(paid({ kind: "snapshot-taken", lastIndex: state.commitIndex }, "snapshots"));
-  }
-  return result;
+function wouldCampaign(state: State, id: ServerId): boolean {
+  return state.role.kind !== "leader" && mayCampaign(state, id);
 }
 
-function requestsToLeader(state: State, id: string, limits: Limits): readonly PossibleEvent[] {
+function hasTermLeft({ currentTerm }: State, { terms }: Bounds): boolean {
+  return currentTerm < terms;
+}
+
+/** The requests of clients and operators. They may ask any server for anything. */
+function requests({ state, id }: Up, limits: Limits, matters: Matters): readonly PossibleEvent[] {
   const { bounds } = limits;
-  const mayTransfer =
-    bounds.transfers > 0 && state.role.kind === "leader" && state.role.transferTo === null;
-  const targets = mayTransfer ? otherVoters(configurationOf(state), id) : [];
+  const { role, leaderId } = state;
+  const isLeader = role.kind === "leader";
+  // Where a correct kernel may take a request, its rejection is a step too.
+  const offered = (isExpected: boolean, events: readonly PossibleEvent[]) =>
+    isExpected ? events : events.filter(({ event }) => matters(event as Event));
+  const reads = numbered(limits, "reads", (n) => ({ kind: "read", read: readNamed(n) }));
+  const targets = bounds.transfers > 0 ? serverNames(bounds) : [];
+  const mayTransferTo = (to: ServerId): boolean =>
+    isLeader && role.transferTo === null && to !== id && isVoter(configurationOf(state), to);
+  const isAble = wouldCampaign(state, id);
+  const mayAsk = bounds.campaigns > 0 && (!isAble || hasTermLeft(state, bounds));
+  return [
+    ...offered(isLeader, proposals(limits)),
+    ...targets.flatMap((to) =>
+      offered(mayTransferTo(to), [paid({ kind: "transfer-leadership", to }, "transfers")]),
+    ),
+    ...offered(leaderId !== null, reads),
+    ...offered(isAble, mayAsk ? [paid({ kind: "campaign" }, "campaigns")] : []),
+  ];
+}
+
+function proposals(limits: Limits): readonly PossibleEvent[] {
+  const { bounds } = limits;
   return [
     ...numbered(
       limits,
@@ -171,7 +196,6 @@ function requestsToLeader(state: State, id: string, limits: Limits): readonly Po
       "changes",
       (n): ServerEvent => ({ kind: "propose-configuration", ...targetOf(bounds.changes[n] ?? "") }),
     ),
-    ...targets.map((to) => paid({ kind: "transfer-leadership", to }, "transfers")),
   ];
 }
 
@@ -180,28 +204,35 @@ function batchSizes({ commands = 1, log }: Bounds): readonly number[] {
   return Array.from({ length: Math.min(commands, log) - 1 }, (_, i) => i + 2);
 }
 
-/** A read is only worth asking for where it is not refused at once. */
-function mayRead({ role, leaderId }: State): boolean {
-  return role.kind === "leader" || (role.kind === "follower" && leaderId !== null);
+/**
+ * The snapshots that a host may have stored. Commits go on while it writes one, so a snapshot may
+ * end at any committed entry. A leader's snapshot may even have replaced the log meanwhile.
+ */
+function snapshots(state: State, bounds: Bounds, matters: Matters): readonly PossibleEvent[] {
+  if (bounds.snapshots === 0) return [];
+  const events: PossibleEvent[] = [];
+  for (let index = state.commitIndex; index >= Math.max(1, bounds.stored); index--) {
+    const event = { kind: "snapshot-taken", lastIndex: index } as const;
+    if (index > baseIndex(state.log) || matters(event)) events.push(paid(event, "snapshots"));
+  }
+  return events;
 }
 
-/** The reports on peers that a leader's host may give. */
-function reports(kernel: Kernel, process: Up, bounds: Bounds): readonly PossibleEvent[] {
-  const { state, host, id } = process;
-  if (state.role.kind !== "leader") return [];
-  const config = settingsOf(kernelConfigOf(bounds, id), process);
-  const late = lateTransfers(state).filter((it) => !isAmong(awaitedTransfers(state), it));
-  const isTaken = (event: Event): boolean => !isIgnored(kernel, config, state, event);
-  // A peer that gets a snapshot is only of interest if the kernel reacts, which is a bug.
-  const matters = ({ id: peer, mode }: Peer): boolean =>
-    mode === "replicate" || (mode === "snapshot" && isTaken({ kind: "peer-unreachable", peer }));
-  const disconnections = bounds.disconnections > 0 ? state.role.peers.filter(matters) : [];
+/** The reports on peers that a host may give. They may come when its server no longer leads. */
+function reports(
+  { state, host, id }: Up,
+  bounds: Bounds,
+  matters: Matters,
+): readonly PossibleEvent[] {
+  const others = serverNames(bounds).filter((name) => name !== id);
+  const late = lateTransfers(state, others).filter((it) => !isAmong(awaitedTransfers(state), it));
+  const disconnections = (bounds.disconnections > 0 ? others : []).map(
+    (peer) => ({ kind: "peer-unreachable", peer }) as const,
+  );
   return [
     ...host.transfers.flatMap(reportsOn).map(free),
-    ...late.flatMap(reportsOn).filter(isTaken).map(free),
-    ...disconnections.map(({ id: peer }) =>
-      paid({ kind: "peer-unreachable", peer }, "disconnections"),
-    ),
+    ...late.flatMap(reportsOn).filter(matters).map(free),
+    ...disconnections.filter(matters).map((event) => paid(event, "disconnections")),
   ];
 }
 
@@ -214,9 +245,13 @@ function reportsOn(transfer: SnapshotTransfer) {
 }
 
 /** For each peer, some transfers on which a report may come late. */
-function lateTransfers({ role, log, currentTerm: term }: State): readonly SnapshotTransfer[] {
+function lateTransfers(
+  { role, log, currentTerm: term }: State,
+  others: readonly ServerId[],
+): readonly SnapshotTransfer[] {
   const last = baseIndex(log);
-  if (role.kind !== "leader" || last === 0) return [];
+  if (last === 0) return [];
+  if (role.kind !== "leader") return others.map((peer) => ({ peer, term, lastIndex: last }));
   return role.peers.flatMap(({ id: peer, nextIndex }) => [
     { peer, term, lastIndex: last },
     { peer, term, lastIndex: Math.min(last, nextIndex - 1) - 1 },

@@ -1,12 +1,14 @@
 /** The published scopes: bounds that are worth exhausting, each with the proof of its reach. */
 import { coreScopes } from "./scopes/core.ts";
 import { electionScopes } from "./scopes/elections.ts";
+import { featureScopes } from "./scopes/features.ts";
 import { largeScopes } from "./scopes/large.ts";
 import { membershipScopes } from "./scopes/membership.ts";
 import { readScopes } from "./scopes/reads.ts";
 import { replicationScopes } from "./scopes/replication.ts";
 import type { Scope } from "./scopes/scope.ts";
 import { snapshotScopes } from "./scopes/snapshots.ts";
+import { staleMessageScopes } from "./scopes/stale-messages.ts";
 import { storageScopes } from "./scopes/storage.ts";
 
 export type { Scope };
@@ -20,6 +22,8 @@ export const scopes: readonly Scope[] = [
   ...snapshotScopes,
   ...readScopes,
   ...membershipScopes,
+  ...staleMessageScopes,
+  ...featureScopes,
   ...largeScopes,
 ].map((scope) => ({ ...scope, conform: scope.conform ?? true }));
 

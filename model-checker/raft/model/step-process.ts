@@ -10,10 +10,8 @@ import {
   entriesBetween,
   type KernelConfig,
   type Message,
-  type Peer,
   type PersistEffect,
   type SendEffect,
-  type State,
 } from "../../../kernel/index.ts";
 import {
   emptyHostRecord,
@@ -23,7 +21,7 @@ import {
   type KernelStep,
   type ServerView,
 } from "../../../spec/index.ts";
-import { asksWhoAnswered, type Bounds, otherSettings } from "./bounds.ts";
+import { type Bounds, otherSettings } from "./bounds.ts";
 import { clockObservations } from "./clocks.ts";
 import { type HistoryObservation, historyAfter, type Observation } from "./environment.ts";
 import type { Kernel } from "./kernel.ts";
@@ -82,7 +80,6 @@ interface Draft {
   process: Process;
   readonly kernel: Kernel;
   readonly config: KernelConfig;
-  readonly bounds: Pick<Bounds, "storage" | "changes">;
   /** Whether some server uses leases. */
   readonly hasClocks: boolean;
   readonly sent: Message[];
@@ -97,11 +94,11 @@ export function stepProcess(
   usual: KernelConfig,
   process: Process,
   event: ServerEvent,
-  bounds: Pick<Bounds, "storage" | "changes">,
+  bounds: Pick<Bounds, "storage">,
 ): ServerOutcome {
   const config = event.kind === "restart-other" ? otherSettings(usual) : settingsOf(usual, process);
   const empty = { sent: [], serverSteps: [], observations: [], steps: [] };
-  const draft: Draft = { process, kernel, config, bounds, hasClocks: usual.leaseReads, ...empty };
+  const draft: Draft = { process, kernel, config, hasClocks: usual.leaseReads, ...empty };
   let broken: string | null = null;
   try {
     carryOut(draft, event);
@@ -162,32 +159,9 @@ function callKernel(draft: Draft, event: Event): void {
     if (send.early || stream.length === 0) draft.sent.push(send.message);
     else stream.push(send);
   }
-  const state = withoutUnread(config, draft.bounds, after);
-  const stepped = { ...process, state, host: hostAfter(step) };
+  const stepped = { ...process, state: after, host: hostAfter(step) };
   draft.process = { ...stepped, stream: inCanonicalOrder(stream) };
   observeClocks(draft, process, effects, event);
-}
-
-/**
- * The state without what no rule reads within the bounds, which would only split equal states: how
- * long a peer was silent matters to a quorum check, and to a change that is not forced. Only such a
- * change reads the round of a learner.
- */
-export function withoutUnread(
-  config: KernelConfig,
-  bounds: Pick<Bounds, "changes">,
-  state: State,
-): State {
-  const { role } = state;
-  if (role.kind !== "leader" || asksWhoAnswered(bounds)) return state;
-  const isKept = config.checkQuorum;
-  const peers = role.peers.map(
-    ({ roundEnd: _, ...peer }): Peer => ({
-      ...peer,
-      silentFor: isKept && peer.silentFor === 0 ? 0 : 2,
-    }),
-  );
-  return { ...state, role: { ...role, peers } };
 }
 
 /** Clocks matter only where leases are used: elsewhere they would split equal states. */

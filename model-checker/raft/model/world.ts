@@ -157,7 +157,7 @@ export function serverActionOf(event: ServerEvent, server: ServerId): ServerActi
     case "heartbeat-timeout":
       return { kind: "heartbeat", server };
     case "snapshot-taken":
-      return { kind: "snapshot", server };
+      return { kind: "snapshot", server, lastIndex: event.lastIndex };
     case "propose":
       return { kind: "propose", server, command: event.command };
     case "propose-batch":

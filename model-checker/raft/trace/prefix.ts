@@ -12,13 +12,11 @@ import type { Bounds } from "../model/bounds.ts";
 import { type Budget, limitOf } from "../model/environment.ts";
 import { reachedBy, violationOf } from "../model/evaluate.ts";
 import { type Kernel, realKernel } from "../model/kernel.ts";
-import type { Process } from "../model/process.ts";
 import {
   type PropertySelection,
   selectedKernel,
   selectedProperties,
 } from "../model/property-selection.ts";
-import { settingsOf, withoutUnread } from "../model/step-process.ts";
 import { initialWorld, perform, type World } from "../model/world.ts";
 import { formatAction, parseAction } from "./schedule.ts";
 import { highest } from "./server-status.ts";
@@ -118,7 +116,7 @@ export function startAfter(
   const ended = (violation: string | null): Start => {
     const { within, replayBounds } = boundsAfter(worlds, changes, bounds);
     return {
-      world: normalised(world, within),
+      world: { ...world, bounds: within },
       schedule,
       replayBounds,
       reached: [...reached],
@@ -135,7 +133,7 @@ export function startAfter(
     if (outcome.broken !== null && properties === "end-to-end") {
       return { line, fault: `the kernel throws: ${outcome.broken}` };
     }
-    const asRecorded = (): World => normalised(outcome.world, prefix.bounds ?? bounds);
+    const asRecorded = (): World => ({ ...outcome.world, bounds: prefix.bounds ?? bounds });
     const found = digest === null ? null : digestOfWorld(asRecorded());
     if (found !== digest) return { line, fault: `leads to the state ${found}, not ${digest}` };
     schedule.push(formatAction(world, action));
@@ -173,17 +171,6 @@ export function unlimited(bounds: Bounds, actions: number): Bounds {
   });
   const changes = Array<string>(actions).fill("");
   return { ...(Object.fromEntries(limits) as Bounds), changes };
-}
-
-/** `world` normalised for `bounds`, which decide which states are equal. */
-function normalised(world: World, bounds: Bounds): World {
-  const processes = world.processes.map((process, position): Process => {
-    const usual = world.configs[position];
-    if (process.kind === "down" || usual === undefined) return process;
-    const config = settingsOf(usual, process);
-    return { ...process, state: withoutUnread(config, bounds, process.state) };
-  });
-  return { ...world, bounds, processes };
 }
 
 const logLength = ({ processes }: World): number => highest(processes, "lastIndex");

@@ -45,8 +45,12 @@ export function formatAction(world: World, action: Action): string {
       return `read ${action.server} ${action.read}`;
     case "configure":
       return `configure ${action.server} ${action.target}`;
-    case "snapshot":
-      return ["snapshot", action.server, action.lastIndex ?? []].flat().join(" ");
+    case "snapshot": {
+      const { server, lastIndex } = action;
+      const process = world.processes[positionOf(world, server)];
+      const isWhole = process?.kind === "up" && process.state.commitIndex === lastIndex;
+      return `snapshot ${server}${isWhole || lastIndex === undefined ? "" : ` ${lastIndex}`}`;
+    }
     case "transfer":
     case "disconnect":
       return `${action.kind} ${action.server} ${action.peer}`;

@@ -21,10 +21,18 @@ import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
 import { digestOf } from "../../search/canonical.ts";
 import { CONFORMANCE } from "../conformance/contract.ts";
-import { type Bounds, boundChoices, defaultBounds, validateBounds } from "../model/bounds.ts";
+import {
+  asksWhoAnswered,
+  type Bounds,
+  boundChoices,
+  defaultBounds,
+  validateBounds,
+} from "../model/bounds.ts";
 import { canonicalWorld } from "../model/canonical-world.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
+import type { Process } from "../model/process.ts";
 import { type PropertySelection, propertySelections } from "../model/property-selection.ts";
+import { prunedWorld } from "../model/pruning.ts";
 import type { World } from "../model/world.ts";
 
 /** A schedule that ends in a violation. `replay` runs it again under the same bounds. */
@@ -140,7 +148,18 @@ function parseSwitch(text: string): boolean | null {
 
 /** The digest of a global state, as traces record it: equal for equivalent states. */
 export function digestOfWorld(world: World): string {
-  return digestOf(canonicalWorld(world));
+  const kept = prunedWorld(world);
+  // Only a change without `force` reads the rounds of learners.
+  const processes = asksWhoAnswered(world.bounds)
+    ? kept.processes
+    : kept.processes.map(withoutRounds);
+  return digestOf(canonicalWorld({ ...kept, processes }));
+}
+
+function withoutRounds(process: Process): Process {
+  if (process.kind === "down" || process.state.role.kind !== "leader") return process;
+  const peers = process.state.role.peers.map(({ roundEnd: _, ...peer }) => peer);
+  return { ...process, state: { ...process.state, role: { ...process.state.role, peers } } };
 }
 
 /** A counterexample, or a schedule that is not known to violate anything. */

@@ -102,6 +102,10 @@ describe("the report", () => {
         equal messages in flight count as one
         1 crash, synchronous storage
         PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2
+        off: snapshots, membership changes, learners, reads, leases, leadership
+          transfers, campaigns on request, batches, sessions, late writes, duplicates,
+          broken connections, limits on size, settings that differ by server
+        never tried: invalid inputs, long commands, real durations
 
       No witnesses were required: only a named scope without --from has them.
 

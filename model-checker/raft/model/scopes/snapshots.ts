@@ -8,6 +8,7 @@ export const snapshotScopes: readonly Scope[] = [
     bounds: { ...shipped, snapshots: 1 },
     witnesses: [
       "command compacted",
+      "snapshot behind the commit index",
       "snapshot sent",
       "snapshot installed",
       "transfer failed",
@@ -64,6 +65,7 @@ export const snapshotScopes: readonly Scope[] = [
     witnesses: [
       "snapshot of a joint configuration",
       "joined by a snapshot",
+      "snapshot behind the commit index",
       "command committed during a change",
     ],
     canaries: ["install-mixes-configurations"],

@@ -2,6 +2,7 @@
 
 import { counted } from "../../../../text/format.ts";
 import type { Bounds } from "../../model/bounds.ts";
+import { featuresOff, inputsLeftOut } from "../../model/omissions.ts";
 
 function count(value: number, one: string, many = `${one}s`): string {
   if (value === Number.POSITIVE_INFINITY) return `unlimited ${many}`;
@@ -31,6 +32,15 @@ export function boundsPhrases(bounds: Bounds): readonly string[] {
     ...extras(bounds),
     `PreVote ${onOff(bounds.preVote)}, CheckQuorum ${onOff(bounds.checkQuorum)}, ` +
       `heartbeats ${onOff(bounds.heartbeats)}, window ${bounds.window}, batch ${bounds.batch}`,
+  ];
+}
+
+/** What `bounds` leave out of the contract, as such phrases. */
+export function omissionPhrases(bounds: Bounds): readonly string[] {
+  const off = featuresOff(bounds);
+  return [
+    ...(off.length === 0 ? [] : [`off: ${off.join(", ")}`]),
+    `never tried: ${inputsLeftOut(bounds).join(", ")}`,
   ];
 }
 

@@ -3,7 +3,9 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Bounds, meets, scopeNamed, scopes } from "../../../../model-checker/index.ts";
 import { bugs } from "../../../../model-checker/raft/bugs/index.ts";
+import { features, meetingsOf } from "../../../../spec/features.ts";
 import { situations, sometimes } from "../../../../spec/index.ts";
+import { messageKinds, staleInEveryRole } from "../../../../spec/stale-messages.ts";
 import { publishedRows, settingsOf } from "../../../tools/evidence.ts";
 
 const quick = scopes.filter(({ isLong }) => !isLong);
@@ -37,6 +39,13 @@ test("every situation is required by a scope that CI runs", () => {
     ...namesOf(sometimes.filter(({ needs }) => prefix === undefined && meets(bounds, needs))),
   ]);
   expect(namesOf(situations).filter((name) => !demanded.includes(name))).toEqual([]);
+});
+
+test("every pair of features meets, and every kind of message arrives stale in every role", () => {
+  const witnessed = quick.flatMap(({ witnesses = [] }) => witnesses);
+  const demanded = [...meetingsOf(...features), ...staleInEveryRole(messageKinds)];
+  expect(demanded).toHaveLength((8 * 7) / 2 + 13 * 4);
+  expect(demanded.filter((name) => !witnessed.includes(name))).toEqual([]);
 });
 
 test.each<[string, (bounds: Bounds) => boolean]>([
