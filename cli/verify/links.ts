@@ -103,6 +103,16 @@ export const LINKS = {
     hasBug: true,
     page: "model-checker/README.md",
   },
+  steps: {
+    title: "Random steps",
+    shows:
+      "Single steps from the whole contract keep the step rules and conform to Raft.tla. " +
+      "Sessions agree with a plain model.",
+    limits: "Samples, without the model of a cluster. No property of several servers.",
+    assumptions: [CONFORMANCE],
+    hasBug: true,
+    page: "docs/property-tests.md#single-steps",
+  },
 } as const satisfies Readonly<Record<string, Link>>;
 
 export type LinkName = keyof typeof LINKS;

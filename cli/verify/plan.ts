@@ -7,6 +7,7 @@ import type { Part } from "./part.ts";
 import { QUICK_PLAN } from "./quick-plan.ts";
 import { schedulesPart } from "./schedules-part.ts";
 import { canariesPart, scopePart, secondCountPart, seededBugPart } from "./scope-parts.ts";
+import { sessionsPart, stepsPart } from "./steps-parts.ts";
 import { tlaParts } from "./tla-parts.ts";
 import { unboundedPart } from "./unbounded-part.ts";
 import { bugOf, type Variant, variantOf } from "./variant.ts";
@@ -58,6 +59,8 @@ export function allParts(variant: Variant): readonly Part[] {
     ...[50, 2000].flatMap((runs) =>
       [3, 5, 7].map((voters) => schedulesPart(voters, runs, variant)),
     ),
+    ...[100, 2000].map((runs) => stepsPart(runs, variant)),
+    ...[500, 10_000].map((runs) => sessionsPart(runs, variant)),
   ];
 }
 
@@ -90,6 +93,7 @@ export function costOf({ id }: Part): number {
     liveness: 30,
     specification: 300,
     schedules: 400,
+    steps: 400,
   };
   return QUICK_PLAN[id] ?? (isLarge ? 600 : (guesses[kind] ?? 60));
 }

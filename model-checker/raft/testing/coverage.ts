@@ -1,5 +1,5 @@
 /** What random runs have reached. A passing test that reached little has shown little. */
-import { sometimes } from "../../../spec/index.ts";
+import { type Named, sometimes } from "../../../spec/index.ts";
 import { counted, wrapped } from "../../../text/format.ts";
 import type { Simulation } from "../adversary/simulate.ts";
 
@@ -27,16 +27,25 @@ export class CoverageCounter {
   }
 
   get coverage(): Coverage {
-    const names = [...new Set(sometimes.map(({ name }) => name))].sort();
-    const reached = names.filter((name) => this.reached.has(name));
-    const unreached = names.filter((name) => !this.reached.has(name));
-    const list = (title: string, all: readonly string[]): readonly string[] =>
-      all.length === 0 ? [] : wrapped(`${title}: ${all.join(", ")}`, 0, 100, 2);
-    const summary = [
-      `${counted(this.#runs, "run")} reached ${reached.length} of ${names.length} situations.`,
-      ...list("Reached", reached),
-      ...list("Not reached", unreached),
-    ].join("\n");
-    return { runs: this.#runs, steps: this.#steps, reached, unreached, summary };
+    return coverageOf({ runs: this.#runs, steps: this.#steps }, sometimes, this.reached);
   }
+}
+
+/** The coverage of `situations`, of which those in `seen` were reached. */
+export function coverageOf(
+  { runs, steps }: Pick<Coverage, "runs" | "steps">,
+  situations: readonly Named[],
+  seen: ReadonlySet<string>,
+): Coverage {
+  const names = [...new Set(situations.map(({ name }) => name))].sort();
+  const reached = names.filter((name) => seen.has(name));
+  const unreached = names.filter((name) => !seen.has(name));
+  const list = (title: string, all: readonly string[]): readonly string[] =>
+    all.length === 0 ? [] : wrapped(`${title}: ${all.join(", ")}`, 0, 100, 2);
+  const summary = [
+    `${counted(runs, "run")} reached ${reached.length} of ${names.length} situations.`,
+    ...list("Reached", reached),
+    ...list("Not reached", unreached),
+  ].join("\n");
+  return { runs, steps, reached, unreached, summary };
 }

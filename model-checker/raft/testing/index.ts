@@ -1,6 +1,7 @@
 /**
- * Property-based tests of a Raft kernel: random schedules, a property for fast-check, and the
- * seeded bugs. Begin with `kernelProperty`. It needs fast-check, an optional peer dependency.
+ * Property-based tests of a Raft kernel: `stepProperty` for single steps, `kernelProperty` for
+ * random schedules, `sessionProperty`, and the seeded bugs. They need fast-check, an optional peer
+ * dependency.
  * @module quorate/testing
  */
 export type { Plan } from "../adversary/adversary.ts";
@@ -9,6 +10,10 @@ export { bugNamed, bugs } from "../bugs/index.ts";
 export { kernelWith } from "../bugs/load.ts";
 export { type Kernel, realKernel } from "../model/kernel.ts";
 export type { Coverage } from "./coverage.ts";
+export type { SeededRuns } from "./moves.ts";
 export * from "./property.ts";
 export { type ScheduleOptions, schedules } from "./schedules.ts";
+export * from "./session-property.ts";
+export * from "./step-property.ts";
+export { StepViolation } from "./step-violation.ts";
 export { KernelViolation } from "./violation.ts";

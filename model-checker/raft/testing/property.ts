@@ -4,7 +4,8 @@ import { type Plan, simulate } from "../adversary/adversary.ts";
 import { type Kernel, realKernel } from "../model/kernel.ts";
 import type { Action, World } from "../model/world.ts";
 import { type Coverage, CoverageCounter } from "./coverage.ts";
-import { refuseUnknown, requireCount, requireKernel } from "./options.ts";
+import { checked } from "./moves.ts";
+import { refuseUnknown, requireKernel } from "./options.ts";
 import { type ScheduleOptions, schedules } from "./schedules.ts";
 import { shrinkRun } from "./shrink-run.ts";
 import { KernelViolation } from "./violation.ts";
@@ -55,13 +56,9 @@ export interface FuzzResult extends Coverage {
 
 /** Checks `kernelProperty`, and returns a violation instead of throwing it. */
 export function fuzzKernel(kernel: Kernel, { runs, seed, ...options }: FuzzOptions): FuzzResult {
-  requireCount("runs", runs);
-  if (!Number.isInteger(seed)) throw new RangeError(`seed must be a whole number, not ${seed}`);
   const property = kernelProperty(kernel, options);
-  const { failed, errorInstance } = fc.check(property, { numRuns: runs, seed });
-  if (!failed) return { ...property.coverage(), violation: null };
-  if (!(errorInstance instanceof KernelViolation)) throw errorInstance;
-  return { ...property.coverage(), violation: errorInstance };
+  const violation = checked(property, { runs, seed }, KernelViolation);
+  return { ...property.coverage(), violation };
 }
 
 /** One run of a plan. */
