@@ -21,6 +21,7 @@ import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { enabledActions } from "../../model-checker/raft/model/world.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { parseTrace } from "../../model-checker/raft/trace/trace.ts";
+import { anyText } from "../tools/any-text.ts";
 import { runScript } from "../tools/script.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -128,7 +129,7 @@ describe("a cluster", () => {
   });
 
   it("keeps what clients write, whatever it is", () => {
-    const letters = fc.string({ unit: "binary", minLength: 1 }).filter((text) => !/\s/.test(text));
+    const letters = anyText({ minLength: 1 }).filter((text) => !/\s/.test(text));
     fc.assert(
       fc.property(letters, (command) => {
         const text = `propose n1 ${command}`;

@@ -11,6 +11,7 @@ import {
   parseHistory,
   unknown,
 } from "../../linearizability/index.ts";
+import { anyText } from "../tools/any-text.ts";
 
 /** The operations of a text for a model, or its error as `line: what`. */
 function read(model: string, text: string, format: Parameters<typeof parseHistory>[1] = "auto") {
@@ -241,7 +242,7 @@ describe("any text", () => {
   );
   const texts = fc.oneof(
     fc.array(words, { maxLength: 40 }).map((it) => it.join("")),
-    fc.string({ unit: "binary" }),
+    anyText(),
     fc.json(),
   );
 

@@ -12,6 +12,7 @@ import {
   withSessions,
 } from "../../state-machine/index.ts";
 import { deepFreeze } from "../kernel/build.ts";
+import { anyText } from "../tools/any-text.ts";
 import { type Counter, counter } from "./counter.ts";
 import { sessionCommands } from "./session-commands.ts";
 import { brief, sessionOracle } from "./session-oracle.ts";
@@ -37,7 +38,7 @@ function briefs(commands: readonly string[]): readonly string[] {
 describe("the text of a command", () => {
   it("any command of a session is read as it was written", () => {
     const count = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
-    const text = fc.string({ unit: "binary" });
+    const text = anyText();
     fc.assert(
       fc.property(count, count, text, (client, sequence, command) => {
         const read = parseSessionCommand(sessionCommand(client, sequence, command));

@@ -1,4 +1,5 @@
 /** Runs before each test file. */
+import { flushCompileCache } from "node:module";
 import { takeCoverage } from "node:v8";
 import fc from "fast-check";
 import { afterAll } from "vitest";
@@ -14,3 +15,5 @@ if (process.env["QUORATE_SEED"] !== undefined) fc.configureGlobal({ seed: SEED }
 // Vitest ends its workers by a signal, and a process that dies of a signal writes no coverage:
 // c8 would report 0 % whatever the tests do.
 if (process.env["NODE_V8_COVERAGE"] !== undefined) afterAll(() => takeCoverage());
+// Nor does it keep what it compiled: every later worker would strip and compile the same sources.
+afterAll(() => flushCompileCache());

@@ -20,8 +20,10 @@ describe("check --all", () => {
     expect(code).toBe(3);
   });
 
-  it("prints one JSON object with --json", async () => {
-    const { code, stdout } = await quorate([...SHORT, "--json"]);
+  it("prints one JSON object with --json, and nothing on its way with --quiet", async () => {
+    const preload = moduleOf("process.stderr.isTTY = true");
+    const { code, stdout, stderr } = await quorate([...SHORT, "--json", "--quiet"], { preload });
+    expect(stderr).toBe("");
     const { scopes: answers } = JSON.parse(stdout);
     expect(answers.map(({ scope }: { scope: string }) => scope)).toEqual(everyday);
     for (const answer of answers) {
@@ -29,12 +31,6 @@ describe("check --all", () => {
       expect(["states", "recovery"]).toContain(answer.stoppedBy);
     }
     expect(code).toBe(3);
-  });
-
-  it("shows nothing on its way with --quiet", async () => {
-    const preload = moduleOf("process.stderr.isTTY = true");
-    const { stderr } = await quorate([...SHORT, "--quiet"], { preload });
-    expect(stderr).toBe("");
   });
 
   it.each([

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { digestOf, keyOf } from "../../../model-checker/search/canonical.ts";
+import { anyText } from "../../tools/any-text.ts";
 
 test("a digest is the beginning of SHA-256 (FIPS 180-4, example of one block)", () => {
   expect(digestOf("abc")).toBe("ba7816bf8f01");
@@ -15,7 +16,7 @@ test("keys and digests are the same without node:crypto, as in a browser", async
   expect(builtin).toHaveBeenCalledWith("node:crypto");
   builtin.mockRestore();
   fc.assert(
-    fc.property(fc.string({ unit: "binary", maxLength: 300 }), (text) => {
+    fc.property(anyText({ maxLength: 300 }), (text) => {
       expect([browser.keyOf(text), browser.digestOf(text)]).toEqual([keyOf(text), digestOf(text)]);
     }),
   );

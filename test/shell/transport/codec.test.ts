@@ -15,6 +15,7 @@ import {
   noOp,
   oneOfEach,
 } from "../../kernel/build.ts";
+import { anyText } from "../../tools/any-text.ts";
 import { plain } from "./network.ts";
 
 const SEED = 20_141_119;
@@ -67,7 +68,7 @@ describe("messages as bytes", () => {
   );
 
   it("a command of any text comes back exactly", () => {
-    const text = fc.oneof(fc.string({ unit: "binary" }), fc.constant("\ud800 and \udc00"));
+    const text = fc.oneof(anyText(), fc.constant("\ud800 and \udc00"));
     fc.assert(
       fc.property(text, (it) => {
         const payload = { kind: "command", command: it } as const;

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { lastIndex } from "../../../../kernel/index.ts";
 import {
   CHOICE_RANGE,
@@ -11,7 +11,12 @@ import { LIVENESS } from "../../../../model-checker/raft/adversary/liveness.ts";
 import { scheduleOf, violationAfter } from "../../../../model-checker/raft/adversary/simulate.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { violationOf } from "../../../../model-checker/raft/model/evaluate.ts";
-import { initialWorld, perform } from "../../../../model-checker/raft/model/world.ts";
+import {
+  initialWorld,
+  perform,
+  type World,
+  type WorldStep,
+} from "../../../../model-checker/raft/model/world.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace } from "../../../../model-checker/raft/trace/trace.ts";
 import { type Always, invariant } from "../../../../spec/index.ts";
@@ -61,23 +66,36 @@ const planted: readonly Always[] = [
   }),
 ];
 
+/** Each step of a run, with the world before it. */
+function stepsOf(plan: Plan): readonly (readonly [World, WorldStep])[] {
+  let world = initialWorld(wide);
+  return simulate(plan).actions.map((action) => {
+    const before = world;
+    const outcome = perform(before, action);
+    if ("refused" in outcome) throw new Error(outcome.refused);
+    world = outcome.world;
+    return [before, outcome];
+  });
+}
+
 describe("evaluating what a step can have changed", () => {
-  it.each(planted)("agrees with evaluating everything, over $over", (property) => {
-    let broken = 0;
-    const agrees = (plan: Plan): void => {
-      let world = initialWorld(wide);
-      for (const action of simulate(plan).actions) {
-        const outcome = perform(world, action);
-        if ("refused" in outcome) throw new Error(outcome.refused);
-        const naive = violationOf(outcome, [property]);
-        expect(violationAfter(world, outcome, [property])).toBe(naive);
-        if (naive !== null) broken += 1;
-        if (naive !== null) return;
-        world = outcome.world;
-      }
+  let runs: readonly ReturnType<typeof stepsOf>[] = [];
+  beforeAll(() => {
+    runs = fc.sample(plans, { seed: 1, numRuns: 25 }).map(stepsOf);
+    return () => {
+      runs = [];
     };
-    fc.assert(fc.property(plans, agrees), { seed: 1, numRuns: 25 });
-    expect(broken).toBeGreaterThan(0);
+  });
+
+  it.each(planted)("agrees with evaluating everything, over $over", (property) => {
+    const broken = runs.filter((steps, run) =>
+      steps.some(([before, outcome], step) => {
+        const naive = violationOf(outcome, [property]);
+        expect(violationAfter(before, outcome, [property]), `run ${run}, step ${step}`).toBe(naive);
+        return naive !== null;
+      }),
+    );
+    expect(broken.length).toBeGreaterThan(0);
   });
 });
 
