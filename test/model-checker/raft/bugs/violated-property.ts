@@ -3,7 +3,7 @@ import type { Bug } from "../../../../model-checker/raft/bugs/bug.ts";
 import { scopeOf } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
-import type { CheckOptions } from "../../../../model-checker/raft/check/result.ts";
+import type { CheckOptions, CheckResult } from "../../../../model-checker/raft/check/result.ts";
 
 /** The options of `quorate check --bug`. */
 export async function optionsFor(bug: Bug): Promise<CheckOptions> {
@@ -12,8 +12,11 @@ export async function optionsFor(bug: Bug): Promise<CheckOptions> {
 }
 
 /** The property that is violated, or the one that the bug names if it is not reached, or null. */
-export async function propertyViolatedBy(bug: Bug): Promise<string | null> {
-  const result = await check(await optionsFor(bug));
+export function propertyViolatedIn(result: CheckResult, bug: Bug): string | null {
   const missed = result.unreached.find((name) => name === bug.breaks);
   return result.trace?.property ?? missed ?? null;
+}
+
+export async function propertyViolatedBy(bug: Bug): Promise<string | null> {
+  return propertyViolatedIn(await check(await optionsFor(bug)), bug);
 }
