@@ -18,12 +18,17 @@ export const UNBOUNDED_SCOPES: readonly string[] = `
   async-storage batches duplication durability-pipeline durability-terms durability-votes
   eight-messages election fifo five-candidates five-voters four-voters lease-higher-term
   lease-transfer-late membership-2015 membership-shrink membership-twice minority-overwritten
-  progress reads-five reads-learners reads-repeated reads-resent replication snapshot-demotion
-  snapshot-late snapshot-overtaken snapshot-repeated stale-acknowledgement thorough transfer-late
-  two-crashes four-terms reads-late-answers membership snapshot`
+  reads-five reads-learners reads-repeated reads-resent replication snapshot-demotion snapshot-late
+  snapshot-overtaken snapshot-repeated stale-acknowledgement thorough transfer-late four-terms
+  reads-late-answers membership snapshot`
   .trim()
   .split(/\s+/);
-/** Of those, the ones that are checked with conformance. */
+/** Without bounds on messages and crashes, each of these scopes is another, which stands for it. */
+export const SAME_WHEN_LIFTED: ReadonlyMap<string, string> = new Map([
+  ["two-crashes", "default"],
+  ["progress", "thorough"],
+]);
+/** Of the decided scopes, the ones that are checked with conformance. */
 const CONFORMING = ["smoke", "default"];
 
 export interface Request {
@@ -68,11 +73,17 @@ export function isQuick({ id }: Pick<Part, "id">): boolean {
   return Object.hasOwn(QUICK_PLAN, id) || id.startsWith("seeded-bug/");
 }
 
+function partNamed(name: string): string {
+  const [, scope = ""] = /^unbounded\/(.*)$/.exec(name) ?? [];
+  const same = SAME_WHEN_LIFTED.get(scope);
+  return same === undefined ? name : `unbounded/${same}`;
+}
+
 /** @throws UsageError if `only` names no part of the plan. */
 export function planOf(request: Request): Plan {
   const all = allParts(variantOf(request.bug, request.kernel));
   const parts = request.plan === "full" ? all : all.filter(isQuick);
-  const only = [...new Set(request.only)].sort();
+  const only = [...new Set(request.only.map(partNamed))].sort();
   const isNamed = ({ id }: Part, name: string): boolean => id === name || id.startsWith(`${name}/`);
   const unknown = only.find((name) => !parts.some((part) => isNamed(part, name)));
   if (unknown !== undefined) {

@@ -6,9 +6,15 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { ROOT } from "../../../cli/common/package-files.ts";
 import { LINKS } from "../../../cli/verify/links.ts";
-import { costOf, partsOfShard, UNBOUNDED_SCOPES } from "../../../cli/verify/plan.ts";
+import {
+  costOf,
+  partsOfShard,
+  SAME_WHEN_LIFTED,
+  UNBOUNDED_SCOPES,
+} from "../../../cli/verify/plan.ts";
 import { QUICK_PLAN } from "../../../cli/verify/quick-plan.ts";
-import { scopes } from "../../../model-checker/index.ts";
+import { scopeNamed, scopes } from "../../../model-checker/index.ts";
+import { lifted } from "../../../model-checker/raft/model/unbounded-cluster.ts";
 import { file, quorate } from "../run.ts";
 import { planWith } from "./reports.ts";
 
@@ -35,6 +41,24 @@ describe("the plans", () => {
   it("ask the unbounded search only for what its page says that it decides", () => {
     const page = read("docs/unbounded.md");
     expect(UNBOUNDED_SCOPES.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  const searchOf = (name: string) => {
+    const { bounds, prefix } = scopeNamed(name)!;
+    return JSON.stringify([Object.entries(lifted(bounds)).sort(), prefix]);
+  };
+
+  it("ask it nothing twice", () => {
+    expect(new Set(UNBOUNDED_SCOPES.map(searchOf)).size).toBe(UNBOUNDED_SCOPES.length);
+  });
+
+  it.each([...SAME_WHEN_LIFTED])("answer for %s, lifted, with %s", (name, same) => {
+    expect(searchOf(name)).toBe(searchOf(same));
+    expect(scopeNamed(same)!.witnesses).toEqual(
+      expect.arrayContaining([...scopeNamed(name)!.witnesses!]),
+    );
+    const { selected } = planWith({ plan: "full", only: [`unbounded/${name}`] });
+    expect(idsOf(selected)).toEqual([`unbounded/${same}`]);
   });
 
   it("give every claim its bounds", () => {

@@ -1,4 +1,6 @@
-/** The large scopes. */
-import { testScopes } from "./matrix.ts";
+/** The large scopes, and that of the main check as `quorate verify` searches it. */
+import { MAIN_SCOPE, testScopes } from "./matrix.ts";
 
-testScopes(({ isLong }) => isLong === true);
+testScopes(({ isLong, name }) => isLong === true || name === MAIN_SCOPE, {
+  repeatsMainCheck: true,
+});
