@@ -3,10 +3,11 @@ import { execSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { UsageError } from "../../../cli/common/exit-codes.ts";
 import { ROOT } from "../../../cli/common/package-files.ts";
 import { reportPage } from "../../../cli/verify/html-report.ts";
 import { outcome } from "../../../cli/verify/part.ts";
-import { type Run, shardText } from "../../../cli/verify/shards.ts";
+import { type Run, readShards, shardText } from "../../../cli/verify/shards.ts";
 import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
 import { PAGE, publish, publishedRows, renewed } from "../../tools/evidence.ts";
 import { file, quorate } from "../run.ts";
@@ -60,11 +61,12 @@ describe("--merge", () => {
   const [one, two] = [1, 2].map((index) => runWith(quick, {}, index, 2)) as [Run, Run];
   const failed = Object.fromEntries(two.parts.map(({ id }) => [id, outcome("failed", "No.")]));
   const out = file("merged");
-  const merge = (...shards: readonly (Run | string)[]) => {
+  const filesOf = (shards: readonly (Run | string)[]) => {
     const texts = shards.map((it) => (typeof it === "string" ? it : shardText(it)));
-    const files = texts.map((text, at) => file(`shard-${at}.json`, text));
-    return quorate(["verify", "--merge", ...files, "--out", out]);
+    return texts.map((text, at) => file(`shard-${at}.json`, text)) as [string, ...string[]];
   };
+  const merge = (...shards: readonly (Run | string)[]) =>
+    quorate(["verify", "--merge", ...filesOf(shards), "--out", out]);
 
   it("makes the report of all shards, in any order", async () => {
     expect(await merge(two, one)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Ver/) });
@@ -95,7 +97,17 @@ describe("--merge", () => {
     ["in this package", [one, two].map((it) => ({ ...it, hashes: {} }))],
     ["does not have the parts of shard 2/2", [one, { ...two, parts: two.parts.slice(1) }]],
     ["does not have the parts of shard 2/2", [one, { ...two, parts: one.parts }]],
-  ])("refuses, and leaves no earlier report: %s", async (message, shards) => {
+  ])("refuses: %s", (message, shards) => {
+    // Not through the command, which would hash the whole package for each.
+    const read = () => readShards(filesOf(shards), subject);
+    expect(read).toThrow(UsageError);
+    expect(read).toThrow(message);
+  });
+
+  it.each<[string, readonly (Run | string)[]]>([
+    ["is no valid shard", [one, "null"]],
+    ["in this package", [one, two].map((it) => ({ ...it, hashes: {} }))],
+  ])("exits with 2, and leaves no earlier report: %s", async (message, shards) => {
     mkdirSync(out, { recursive: true });
     writeFileSync(join(out, "report.html"), "Verified");
     const { code, stdout, stderr } = await merge(...shards);

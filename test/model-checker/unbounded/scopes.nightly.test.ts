@@ -1,6 +1,7 @@
 /** The claims of `docs/unbounded.md`: its scopes with their certificates, and the canaries. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { SAME_WHEN_LIFTED } from "../../../cli/verify/plan.ts";
 import {
   checkUnbounded,
   replay,
@@ -34,9 +35,13 @@ it("clients is verified with three terms", async () => {
   expect(decided).toContain(`| ${boxes.toLocaleString("en-US")} |`);
 });
 
+/** Whether the scope that is the same when lifted has this canary too. */
+const isRepeated = (name: string, bug: string) =>
+  scopeNamed(SAME_WHEN_LIFTED.get(name) ?? "")?.canaries?.includes(bug) === true;
 const canaries = scopes
   .filter(({ name }) => name !== "four-terms")
-  .flatMap((scope) => (scope.canaries ?? []).map((bug) => ({ scope, bug })));
+  .flatMap((scope) => (scope.canaries ?? []).map((bug) => ({ scope, bug })))
+  .filter(({ scope, bug }) => !isRepeated(scope.name, bug));
 
 it.each(canaries)("$bug raises an alarm in $scope.name", async ({ scope, bug }) => {
   const kernel = await kernelWith(bugNamed(bug));
