@@ -9,7 +9,8 @@ import {
   startedTimers,
 } from "./host.ts";
 import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
-import { hearsLeader, received, sends } from "./steps.ts";
+import { sameData } from "./same-data.ts";
+import { changesRole, hearsLeader, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
 export const hostInvariants: readonly Always[] = [
@@ -53,7 +54,7 @@ export const hostInvariants: readonly Always[] = [
       const report = reportOf(event);
       return (
         report === null ||
-        before === after ||
+        sameData(before, after) ||
         isAmong(awaitedTransfers(before), report) ||
         fail`${SERVER} does not wait for its snapshot up to index ${report.lastIndex} to reach
           ${report.peer}, and reacts to the report on it`
@@ -173,7 +174,7 @@ function campaigns(step: KernelStep): boolean {
     received(step)?.kind === "timeout-now-request";
   const isCandidate = after.role.kind === "pre-candidate" || after.role.kind === "candidate";
   const isAsking = event.kind === "election-timeout" && asksForMembership(step.config, before);
-  return isAsking || (isCause && isCandidate && after.role !== before.role);
+  return isAsking || (isCause && isCandidate && changesRole(step));
 }
 
 /** Whether a leadership begins or ends, or a leader waits for its peers from now on. */

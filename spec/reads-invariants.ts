@@ -15,6 +15,7 @@ import {
 } from "../kernel/index.ts";
 import { sameConfiguration } from "./logs.ts";
 import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
+import { sameData } from "./same-data.ts";
 import { hearsLeader, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
@@ -74,7 +75,9 @@ function indexesFor(step: KernelStep, read: string): readonly [number, number] |
   if (before.role.kind === "leader") {
     const { round } = before.role.reads;
     const isInRound = round?.reads.some((name) => isSame(name, { origin: config.id, read }));
-    return [round && isInRound ? round.index : after.commitIndex, after.commitIndex];
+    // A step that leaves a joint configuration may commit twice, and begin a round in between.
+    const first = step.effects.find((it) => it.kind === "apply")?.entries.at(-1)?.index;
+    return [round && isInRound ? round.index : (first ?? after.commitIndex), after.commitIndex];
   }
   const answer = received(step);
   const isAnswer = answer?.kind === "read-index-response" && answer.read === read;
@@ -138,7 +141,8 @@ export const readsInvariants: readonly Always[] = [
       const [was, is] = [readsOf(before), readsOf(after)];
       const first = effects.find((it) => startsLeaseTimer(it) || isHeartbeat(it));
       const isStarted = first !== undefined && startsLeaseTimer(first);
-      const isNewRound = is?.round?.givesLease === true && is.round.context !== was?.round?.context;
+      const isNewRound =
+        is?.round?.givesLease === true && !sameData(is.round.context, was?.round?.context);
       const isNewLease = is?.lease === true && was?.lease !== true;
       return (
         ((!isNewRound || isStarted) && (!isNewLease || isStarted || !!was?.round?.givesLease)) ||
@@ -228,7 +232,7 @@ export const readsInvariants: readonly Always[] = [
       const { after, event } = step;
       const { role, leaderId } = after;
       if (role.kind !== "follower") return true;
-      const isAsked = event.kind === "read" && role !== step.before.role;
+      const isAsked = event.kind === "read" && !sameData(role, step.before.role);
       const due = event.kind === "heartbeat-timeout" ? role.reads : isAsked ? [event.read] : [];
       const forwarded = sends(step).flatMap(({ message }) =>
         message.kind === "read-index-request" && message.to === leaderId ? [message.read] : [],

@@ -1,4 +1,5 @@
 /** Reachability properties of pipelining and flow control. Thesis §10.2. */
+import { lastIndex } from "../kernel/index.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
 import { received, sometimesStep } from "./steps.ts";
 
@@ -16,7 +17,8 @@ export const flowSometimes: readonly Sometimes[] = [
     "batch taken",
     "A leader appends several commands in one step (§10.2.2).",
     { commands: 2, proposals: 1, log: 3 },
-    ({ event, before, after }) => event.kind === "propose-batch" && after.log !== before.log,
+    ({ event, before, after }) =>
+      event.kind === "propose-batch" && lastIndex(after.log) > lastIndex(before.log),
   ),
   sometimesStep(
     "entries pipelined",

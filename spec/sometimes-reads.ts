@@ -1,6 +1,6 @@
 /** Reachability properties of reads, leases and leadership transfers. */
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
-import { isIgnored, received, sends, sometimesStep } from "./steps.ts";
+import { changesRole, isIgnored, received, sends, sometimesStep } from "./steps.ts";
 
 function rejects({ effects }: KernelStep, request: string, reason: string): boolean {
   return effects.some(
@@ -132,7 +132,7 @@ export const sometimesReads: readonly Sometimes[] = [
     "campaign on request",
     "A server campaigns because it was asked to.",
     { campaigns: 1, messages: 3 },
-    ({ before, event, after }) => event.kind === "campaign" && after.role !== before.role,
+    (s) => s.event.kind === "campaign" && changesRole(s),
   ),
   sometimesStep(
     "campaign refused",

@@ -128,7 +128,8 @@ export const snapshotsSometimes: readonly Sometimes[] = [
     { changeThat: "changes voters", log: 3 },
     ({ event, before, after }) => {
       const [base] = after.configurations;
-      const isTaken = event.kind === "snapshot-taken" && before !== after;
+      const isTaken =
+        event.kind === "snapshot-taken" && baseIndex(after.log) > baseIndex(before.log);
       return isTaken && base !== undefined && isJoint(base.configuration);
     },
   ),

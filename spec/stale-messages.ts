@@ -1,6 +1,7 @@
 /** Messages of an earlier term. Thesis §3.3. TLA+: DropStaleMessage. */
 import type { Message, Role } from "../kernel/index.ts";
 import { invariant, type KernelStep, type Sometimes } from "./property.ts";
+import { sameData } from "./same-data.ts";
 import { received, sometimesStep } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
@@ -45,7 +46,7 @@ export const staleMessagesChangeNothing = invariant(
         : effect.kind === "ignored" || effect.kind === "removed",
     );
     return (
-      (isHarmless && (after === before || JSON.stringify(after) === JSON.stringify(before))) ||
+      (isHarmless && sameData(after, before)) ||
       fail`${SERVER} is ${before.role.kind} in term ${before.currentTerm}, and acts on
         ${stale.kind} of term ${stale.term} from ${stale.from}`
     );

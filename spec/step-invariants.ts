@@ -22,7 +22,8 @@ import {
 } from "../kernel/index.ts";
 import { committedBy, firstDifference, sameEntry, samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { hearsLeader, isIgnored, received, sends } from "./steps.ts";
+import { sameData } from "./same-data.ts";
+import { changesRole, hearsLeader, isIgnored, received, sends } from "./steps.ts";
 import { SERVER, voted } from "./violation-message.ts";
 
 /** Whether `message` names the term its sender is in; see `kernel/term.ts`. */
@@ -294,11 +295,12 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "A Campaign Starts Without A Leader",
     "A server that campaigns knows no leader and hears none (thesis §3.4, §9.6).",
-    (fail, { before, after }) => {
+    (fail, step) => {
+      const { after } = step;
       const campaigns = after.role.kind === "pre-candidate" || after.role.kind === "candidate";
       return (
         !campaigns ||
-        before.role === after.role ||
+        !changesRole(step) ||
         !(after.leaderContact || after.leaderId) ||
         fail`${SERVER} campaigns, but still follows ${after.leaderId ?? "a leader"}`
       );
@@ -393,7 +395,7 @@ export const stepInvariants: readonly Always[] = [
           now !== undefined &&
           now.mode === was.mode &&
           now.nextIndex === was.nextIndex &&
-          JSON.stringify(now.inFlight) === JSON.stringify(was.inFlight)) ||
+          sameData(now.inFlight, was.inFlight)) ||
         fail`${SERVER} reacts to a stale rejection: ${message.from} lacked entry
           ${message.prevLogIndex}, but its matchIndex is ${was.matchIndex} and its nextIndex
           ${was.nextIndex}`
@@ -576,10 +578,11 @@ function lastPossibleMatch(
   log: State["log"],
   { prevLogIndex, conflictIndex, conflictTerm }: AppendEntriesRejected,
 ): LogIndex {
-  let index = prevLogIndex - 1;
-  const mayMatch = (): boolean => index >= baseIndex(log) && termAt(log, index) === conflictTerm;
-  while (index >= conflictIndex && !mayMatch()) index -= 1;
-  return index;
+  // Only the log is searched: a snapshot may stand for any number of entries.
+  for (let index = prevLogIndex - 1; index >= Math.max(conflictIndex, baseIndex(log)); index--) {
+    if (termAt(log, index) === conflictTerm) return index;
+  }
+  return Math.min(prevLogIndex, conflictIndex) - 1;
 }
 
 /** Whether a step may send a peer what it was sent before. */

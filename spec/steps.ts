@@ -1,6 +1,7 @@
 /** Helpers for properties that inspect the event and effects of a step. */
 import type { Effect, Event, Message, SendEffect } from "../kernel/index.ts";
 import type { KernelStep, Needs, Sometimes } from "./property.ts";
+import { sameData } from "./same-data.ts";
 
 /** A reachability property of steps. */
 export function sometimesStep(
@@ -24,6 +25,18 @@ export function proposed(event: Event): readonly string[] | null {
 
 export function sends(step: KernelStep): readonly SendEffect[] {
   return step.effects.filter((effect): effect is SendEffect => effect.kind === "send");
+}
+
+/** Whether the role changes, or begins anew: a second campaign may have the values of the first. */
+export function changesRole(step: KernelStep): boolean {
+  const { before, after } = step;
+  const asksForVote = ({ message: { kind } }: SendEffect): boolean =>
+    kind === "pre-vote-request" || kind === "request-vote-request";
+  return (
+    before.currentTerm !== after.currentTerm ||
+    !sameData(before.role, after.role) ||
+    sends(step).some(asksForVote)
+  );
 }
 
 /** Whether a step ignored its input, for `reason` if given. */

@@ -5,7 +5,7 @@
 import { baseIndex, type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
 import { samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
-import { isIgnored, received, sends } from "./steps.ts";
+import { changesRole, isIgnored, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
 function leaderOf({ role }: State): LeaderRole | null {
@@ -20,7 +20,8 @@ function isTargetReady(state: State): boolean {
 }
 
 /** Whether a server does what it is asked for in this step; null: it is asked for nothing. */
-function takes({ event, before, after }: KernelStep): boolean | null {
+function takes(step: KernelStep): boolean | null {
+  const { event, before, after } = step;
   switch (event.kind) {
     case "propose":
     case "propose-batch":
@@ -29,7 +30,7 @@ function takes({ event, before, after }: KernelStep): boolean | null {
     case "transfer-leadership":
       return leaderOf(before)?.transferTo === null && leaderOf(after)?.transferTo === event.to;
     case "campaign":
-      return after.role !== before.role;
+      return changesRole(step);
     default:
       return null;
   }
@@ -129,11 +130,11 @@ export const transferInvariants: readonly Always[] = [
     "step",
     "No Campaign On Request Under A Leader",
     "A server that hears a leader refuses to campaign: it promised not to (thesis §4.2.3).",
-    (fail, { before, event, after }) =>
-      event.kind !== "campaign" ||
-      !before.leaderContact ||
-      after.role === before.role ||
-      fail`${SERVER} campaigns on request although it hears ${before.leaderId ?? "a leader"}`,
+    (fail, step) =>
+      step.event.kind !== "campaign" ||
+      !step.before.leaderContact ||
+      !changesRole(step) ||
+      fail`${SERVER} campaigns on request although it hears ${step.before.leaderId ?? "a leader"}`,
   ),
   invariant(
     "step",

@@ -13,6 +13,7 @@ import { readsInvariants } from "../../spec/reads-invariants.ts";
 import {
   acknowledgedBy,
   after,
+  allPersisted,
   arrival,
   electionTimeout,
   leaderOf,
@@ -20,6 +21,7 @@ import {
   message,
   noOp,
   oneOfEach,
+  propose,
   server,
 } from "../kernel/build.ts";
 import { reasonsOf, receiptOf, stepOf, tampered, viewOf } from "./build.ts";
@@ -174,6 +176,21 @@ describe("the invariants of reads and leases", () => {
     expect(brokenBy(viewOf(null))).toEqual([]);
   });
 
+  it("hold of a read that is answered between two commits of one step", () => {
+    const joint = after(acknowledgedBy(leaderOf(2), ["n2"]), [change, propose("a"), read, second]);
+    const accepted = message("append-entries-accepted", { matchIndex: 2 });
+    const step = receiptOf(after(joint, [allPersisted(joint)]), accepted);
+    expect(step.after.commitIndex).toBe(3);
+    expect(step.effects).toContainEqual({ kind: "read-ready", read: "r2", index: 2 });
+    const broken = (it: KernelStep) =>
+      readsInvariants.filter((rule) => rule.over === "step" && !rule.holds(it));
+    expect(broken(step)).toEqual([]);
+    const early = step.effects.map((it) => (it.kind === "read-ready" ? { ...it, index: 1 } : it));
+    expect(broken(tampered(step, {}, early))).toMatchObject([
+      { name: "A Read Waits For Its Index" },
+    ]);
+  });
+
   it.each([...badSteps, ...badViews])("%s can fail", (name, it) => {
     expect(brokenBy(it)).toContain(name);
   });
@@ -188,7 +205,12 @@ describe("the invariants of reads and leases", () => {
         n1 answers read r1, which only n1 confirmed.
         n1 answers read r1, which only n1 and n9 confirmed.
         n1 answers read r1, which only n1 confirmed.
+      A Read Waits For Its Index
+        n1 answers read r1 without its leader.
+        n1 answers read r1 at index 0, not 1.
+        n1 answers read r1 at index 1, not 7.
       A Lease Starts With Its Round
+        n1 begins a round without the lease timer.
         n1 begins a round without the lease timer.
         n1 has a lease without the lease timer.
       A Lease Ends In Time

@@ -6,6 +6,7 @@ import { stepInvariants } from "../../spec/step-invariants.ts";
 import {
   acknowledgedBy,
   candidateOf,
+  cluster,
   electionTimeout,
   heartbeatTimeout,
   leaderOf,
@@ -212,6 +213,14 @@ describe("step invariants", () => {
   it("all hold of what the kernel does", () => {
     expect(good.length).toBeGreaterThan(500);
     for (const step of good) expect(violatedBy(step), JSON.stringify(step.event)).toEqual([]);
+  });
+
+  it("do not walk through the indexes that a snapshot stands for", () => {
+    const snapshot = { lastIndex: 2 ** 50, lastTerm: 1, configuration: cluster(3) };
+    const far = leaderOf(3, { snapshot });
+    const step = receiptOf(far, { ...rejection, term: far.currentTerm, prevLogIndex: 2 ** 50 });
+    expect(step.effects).toMatchObject([{ kind: "send-snapshot" }]);
+    expect(violatedBy(step)).toEqual([]);
   });
 
   it.each(bad)("%s can fail", (name, step) => {
