@@ -6,7 +6,8 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync 
 import { createRequire } from "node:module";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
-import { writeBuildRecord } from "./cli/common/build-record.ts";
+import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
+import { hashesOf, ROOT } from "./cli/common/package-files.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -106,6 +107,7 @@ function assertKernelCompiled(): void {
   }
 }
 
+const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 const parsers = copyTreeSitter();
 await writeExplorer();
@@ -116,4 +118,4 @@ const licences = names.map((name) => {
   return `${name}\n\n${readFileSync(file ?? `node_modules/${name}/LICENSE`, "utf8")}`;
 });
 writeFileSync("dist/LICENSES.txt", licences.join(`\n${"-".repeat(80)}\n\n`));
-writeBuildRecord();
+writeBuildRecord(ROOT, sources);

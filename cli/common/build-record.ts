@@ -5,6 +5,7 @@ import { type Commit, commitAt } from "./commit.ts";
 import { UsageError } from "./exit-codes.ts";
 import {
   BUILD,
+  BUILT_KERNEL,
   CHECKERS,
   DATA,
   type Hashes,
@@ -26,8 +27,9 @@ export interface BuildRecord {
   readonly commit: Commit | null;
 }
 
-export function writeBuildRecord(root = ROOT): void {
-  const hashes = hashesOf([...SOURCES, ...DATA, ...BUILD], root);
+/** `read`: the hashes of the sources before the build read them. A later edit makes it stale. */
+export function writeBuildRecord(root = ROOT, read = hashesOf(SOURCES, root)): void {
+  const hashes = { ...read, ...hashesOf([...DATA, ...BUILD], root) };
   const record: BuildRecord = { hashes, commit: commitAt(root) };
   writeFileSync(join(root, FILE), JSON.stringify(record));
 }
@@ -68,8 +70,8 @@ export function freshBuild(patterns: readonly string[], root: string): BuildReco
 
 /**
  * Every command that judges the kernel calls this first. `more` are other sources that it judges.
- * @throws UsageError if it runs a bundle of other sources than those that a reader would see.
+ * @throws UsageError if it runs a bundle of other code than a reader sees, or an importer loads.
  */
 export function assertFreshBuild(more: readonly string[] = []): void {
-  if (IS_BUILT) freshBuild([...KERNEL, ...CHECKERS, ...more], ROOT);
+  if (IS_BUILT) freshBuild([...KERNEL, BUILT_KERNEL, ...CHECKERS, ...more], ROOT);
 }

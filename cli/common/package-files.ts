@@ -17,10 +17,12 @@ export const CHECKERS = ["spec/*.ts", "{cli,model-checker,tla-checker,tables,tex
 export const HOSTS = ["{compat,shell,simulator,service,linearizability,spec}/**/*.ts"];
 /** What is read as it is. `package.json` says which files an import loads. */
 export const DATA = ["tla/*", "package.json"];
+/** The kernel that importers load. The command holds a copy of its own. */
+export const BUILT_KERNEL = "dist/{kernel,state-machine}/*.js";
 /** The build: the command, the kernel that importers load, and all of its code. */
 export const BUILD = [
   "dist/{cli,tree-sitter}/*.{js,gz,wasm}",
-  "dist/{kernel,state-machine}/*.js",
+  BUILT_KERNEL,
   "dist/**/*.{js,gz,wasm}",
 ];
 

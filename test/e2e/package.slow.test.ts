@@ -219,5 +219,7 @@ describe("a built clone whose kernel was edited since", () => {
     edit("dist/kernel/commit.js", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
     build();
     expect(quorate("replay", "a.txt")).toMatch(/^Replayed/);
+    edit("dist/kernel/commit.js", "1 + commitIndex", "2 + commitIndex");
+    expect(() => quorate("check", "smoke")).toThrow("dist/{kernel,state-machine}/*.js changed");
   });
 });

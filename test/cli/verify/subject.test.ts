@@ -58,6 +58,14 @@ describe("the built command", () => {
     },
   );
 
+  it("refuses after an edit that came while it was built", () => {
+    const root = built();
+    const { hashes } = currentSubject(root, true);
+    write(root, "kernel/a.ts");
+    writeBuildRecord(root, hashes);
+    expect(() => currentSubject(root, true)).toThrow("kernel/*.ts changed since");
+  });
+
   it.each(DATA)("has another hash after a change of %s", (path) => {
     const root = built();
     const { hashes } = currentSubject(root, true);
