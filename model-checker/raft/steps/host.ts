@@ -27,6 +27,15 @@ export function frozen<T>(value: T): T {
   return value;
 }
 
+/** As after a network or a disk: equal to `value`, but no object is the same. */
+export function copied<T>(value: T): T {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(copied) as T;
+  const result = { ...value };
+  for (const name in result) result[name] = copied(result[name]);
+  return result;
+}
+
 /** Gives `event` to a server that runs or starts with `config`. The kernel may throw. */
 export function hostStep(
   kernel: Kernel,
@@ -35,7 +44,7 @@ export function hostStep(
   event: ServerEvent,
 ): HostStep {
   const { id, durable } = before;
-  const given = { config: frozen(config), before, event: frozen(event) };
+  const given = { config: frozen(config), before, event: frozen(copied(event)) };
   if (before.kind === "down") {
     const { state, effects } = frozen(kernel.recover(config, frozen(durable)));
     const host = hostAtStart(config, state, effects);
@@ -46,7 +55,7 @@ export function hostStep(
     return { ...given, after: { kind: "down", id, durable }, sent: [], call: null };
   }
   if (event.kind !== "flush")
-    return { ...given, ...stepped(kernel, config, before, event as Event) };
+    return { ...given, ...stepped(kernel, config, before, given.event as Event) };
   const [write, ...rest] = before.stream as readonly [PersistEffect, ...Up["stream"]];
   const released: Message[] = [];
   while (rest[0]?.kind === "send") {

@@ -13,6 +13,8 @@ import type { Kernel } from "../model/kernel.ts";
 import { Draw } from "./draw.ts";
 import { frozen } from "./host.ts";
 
+type Machine = StateMachine<Sessions<string>, SessionResponse<Json>>;
+
 /** A response, without the words that explain a refusal. */
 type Brief = Exclude<SessionResponse<Json>, { kind: "refused" }> | string;
 
@@ -82,7 +84,8 @@ export class SessionRun {
   readonly operations: string[] = [];
   readonly maxSessions: number;
   readonly #inner: StateMachine<string, Json>;
-  readonly #machine: StateMachine<Sessions<string>, SessionResponse<Json>>;
+  readonly #newMachine: () => Machine;
+  #machine: Machine;
   readonly #model = new Model();
   /** Every client that was opened, and the first, which may not be. */
   readonly #clients = [1];
@@ -95,7 +98,8 @@ export class SessionRun {
     this.maxSessions = draw.of([1, 1, 2, 2, 2, 3, 3, 3, 4, 5, 8, 8, 17, 33, 70, 1100]);
     this.#index = draw.of([0, 0, 2 ** 32 - 20]);
     this.#inner = recorder(draw);
-    this.#machine = withSessions(this.#inner, { maxSessions: this.maxSessions });
+    this.#newMachine = () => withSessions(this.#inner, { maxSessions: this.maxSessions });
+    this.#machine = this.#newMachine();
     this.#state = this.#machine.initial;
   }
 
@@ -165,6 +169,7 @@ export class SessionRun {
     const text = this.#machine.snapshot(this.#state);
     const parts = [...snapshotParts(this.#machine, this.#state)];
     this.#expect("the snapshot in parts", parts.join(""), text);
+    this.#machine = this.#newMachine();
     this.#state = this.#machine.restore(text.toWellFormed());
   }
 

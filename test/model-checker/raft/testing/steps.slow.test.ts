@@ -28,6 +28,7 @@ it.each([
     "a.origin === b.origin && a.read === b.read",
     "a.read === b.read",
   ],
+  ["reads told apart as objects", "isSame(name, b[at] as ReadName)", "name === b[at]"],
   [
     "a position of 32 bits",
     "Math.floor(position / power(shift)) & MASK",

@@ -51,6 +51,20 @@ describe("sessions", () => {
     expectNone(fuzzSessions(realKernel, { runs: RUNS * 5, seed: SEED }).violation);
   });
 
+  it("differ from it if a snapshot is restored only where it was taken", () => {
+    const wrong: typeof withSessions = (inner, options) => {
+      const machine = withSessions(inner, options);
+      let last = machine.initial;
+      const snapshot: typeof machine.snapshot = (state) => {
+        last = state;
+        return machine.snapshot(state);
+      };
+      return { ...machine, snapshot, restore: () => last };
+    };
+    const kernel = { ...realKernel, withSessions: wrong };
+    expect(fuzzSessions(kernel, { runs: 5, seed: 1 }).violation).not.toBeNull();
+  });
+
   it.each<[string, (text: string) => string]>([
     ["trim commands", (text) => text.replace(/(?<=\d .+) $/s, "")],
     [
