@@ -1,6 +1,6 @@
 /** Judges one step of one server: by the rules of `spec/`, and as a step of `tla/Raft.tla`. */
 import { type Durable, lastIndex, type PersistEffect } from "../../../kernel/index.ts";
-import { type Always, always, type Reason, spanOf, witnessOf } from "../../../spec/index.ts";
+import { type Always, always, entriesOf, type Reason, spanOf, witnessOf } from "../../../spec/index.ts";
 import { LARGEST } from "../../../tla-checker/syntax/literals.ts";
 import { isEqual } from "../../search/canonical.ts";
 import { CONFORMANCE, type Conformance, nonconformanceLines } from "../conformance/contract.ts";
@@ -17,6 +17,20 @@ export interface Finding {
 
 const ofSteps = always.filter((it) => it.over === "step");
 const ofServers = always.filter((it) => it.over === "server");
+
+/** Rules read a log with the package's own functions, so a kernel must keep its structure. */
+export function ofReadableLog({ after }: HostStep, judge: () => Finding | null): Finding | null {
+  try {
+    return judge();
+  } catch (error) {
+    try {
+      if (after.kind === "up") entriesOf(after.state.log);
+    } catch {
+      return { property: "A Log Can Be Read", explanation: `Reading it throws ${error}` };
+    }
+    throw error;
+  }
+}
 
 /** The first rule of `spec/` on one step or one server that `step` breaks, or null. */
 export function brokenRule({ config, after, call }: HostStep): Finding | null {

@@ -8,7 +8,7 @@ import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process, ServerEvent } from "../model/process.ts";
 import { type HostStep, hostStep } from "../steps/host.ts";
-import { brokenRule, refusalFinding, StepConformance, storageFinding } from "../steps/judge.ts";
+import { brokenRule, ofReadableLog, refusalFinding, StepConformance, storageFinding } from "../steps/judge.ts";
 import { LongRun, type Stepper } from "../steps/long-run.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
 import { checked, moves, type SeededRuns } from "./moves.ts";
@@ -46,9 +46,11 @@ export async function stepProperty(kernel: Kernel): Promise<StepProperty> {
   let unreached = SITUATIONS;
   const stepper: Stepper = (config, before, event, isInvalid = false) => {
     const step = taken(kernel, config, before, event);
-    const finding = isInvalid
-      ? refusalFinding(step)
-      : (brokenRule(step) ?? storageFinding(step) ?? conformance.findingOf(step));
+    const finding = ofReadableLog(step, () =>
+      isInvalid
+        ? refusalFinding(step)
+        : (brokenRule(step) ?? storageFinding(step) ?? conformance.findingOf(step)),
+    );
     if (finding !== null) throw new StepViolation(finding, step);
     counts.steps += 1;
     const { call } = step;

@@ -63,10 +63,12 @@ export class StepViolation extends Error {
 }
 
 function shown({ log, ...rest }: State): object {
-  return {
-    ...rest,
-    log: { base: baseIndex(log), baseTerm: log.baseTerm, entries: entriesOf(log) },
-  };
+  const base = { base: baseIndex(log), baseTerm: log.baseTerm };
+  try {
+    return { ...rest, log: { ...base, entries: entriesOf(log) } };
+  } catch {
+    return { ...rest, log: { ...base, entries: "unreadable" } };
+  }
 }
 
 function shortened(text: string): string {
