@@ -67,7 +67,7 @@ export const elections: readonly Bug[] = [
   if (message.term >= t.state.currentTerm ||`,
     harms: "safety",
     within: "pre-votes",
-    breaks: "Election Safety",
+    breaks: "A Stale Message Changes Nothing",
     source: "xraft#33; little-raft#44",
   },
   {
@@ -169,7 +169,7 @@ export const elections: readonly Bug[] = [
   } else if`,
     harms: "liveness",
     within: "two terms",
-    breaks: "Conformance To The Specification",
+    breaks: "A Stale Message Changes Nothing",
   },
   {
     name: "stale-leader-not-told",

@@ -104,7 +104,7 @@ export const membership: readonly Bug[] = [
     replace: `  const latest = configurationAt(state.configurations, state.commitIndex);`,
     harms: "safety",
     within: "a learner promoted",
-    breaks: "Durability",
+    breaks: "A Round Lasts An Election Timeout",
     source: "etcd#7280, #7625, #11284; raft-rs#226",
   },
   {

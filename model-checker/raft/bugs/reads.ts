@@ -21,7 +21,7 @@ export const reads: readonly Bug[] = [
     replace: `  t.effects.push({ kind: "read-ready", read, index: t.state.commitIndex });`,
     harms: "safety",
     within: "reads",
-    breaks: "Reads Are Linearizable",
+    breaks: "A Read Waits For Its Index",
     unspecified: "what a client is told",
   },
   {
@@ -131,7 +131,7 @@ export const reads: readonly Bug[] = [
 `,
     harms: "safety",
     within: "reads",
-    breaks: "Reads Are Linearizable",
+    breaks: "A Read Waits For Its Index",
     unspecified: "what a client is told",
   },
   {

@@ -87,7 +87,7 @@ export const replication: readonly Bug[] = [
   if (message.term >= t.state.currentTerm ||`,
     harms: "safety",
     within: "late writes",
-    breaks: "A Leader Counts Silence",
+    breaks: "A Stale Message Changes Nothing",
     source: "openraft cecb5de8",
   },
   {

@@ -1,6 +1,13 @@
 /** Judges one step of one server: by the rules of `spec/`, and as a step of `tla/Raft.tla`. */
 import { type Durable, lastIndex, type PersistEffect } from "../../../kernel/index.ts";
-import { type Always, always, entriesOf, type Reason, spanOf, witnessOf } from "../../../spec/index.ts";
+import {
+  type Always,
+  always,
+  entriesOf,
+  type Reason,
+  spanOf,
+  witnessOf,
+} from "../../../spec/index.ts";
 import { LARGEST } from "../../../tla-checker/syntax/literals.ts";
 import { isEqual } from "../../search/canonical.ts";
 import { CONFORMANCE, type Conformance, nonconformanceLines } from "../conformance/contract.ts";

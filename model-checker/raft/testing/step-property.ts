@@ -8,7 +8,13 @@ import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Process, ServerEvent } from "../model/process.ts";
 import { type HostStep, hostStep } from "../steps/host.ts";
-import { brokenRule, ofReadableLog, refusalFinding, StepConformance, storageFinding } from "../steps/judge.ts";
+import {
+  brokenRule,
+  ofReadableLog,
+  refusalFinding,
+  StepConformance,
+  storageFinding,
+} from "../steps/judge.ts";
 import { LongRun, type Stepper } from "../steps/long-run.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
 import { checked, moves, type SeededRuns } from "./moves.ts";
