@@ -8,6 +8,7 @@ import type { Process, ServerEvent, Up } from "../model/process.ts";
 import { Draw } from "./draw.ts";
 import { invalidEvent, localEvent, type Place, readName } from "./local-events.ts";
 import { peerMessage } from "./peer-messages.ts";
+import { readBurst } from "./read-burst.ts";
 import { disksOf, settingsOf } from "./setup.ts";
 
 /** Takes one step of a server and judges it. `isInvalid`: the kernel must refuse the event. */
@@ -68,6 +69,7 @@ export class LongRun {
       [2, () => this.#partition()],
     );
     this.#settle(draw.of([0, 2, 5, 10, 20]) * Math.ceil(this.names.length / 2));
+    if (draw.oneIn(30)) this.#readAside(asked);
   }
 
   #running(id: ServerId): Up | null {
@@ -111,6 +113,17 @@ export class LongRun {
     if (!draw.oneIn(8)) return;
     const { after: down } = this.#stepper(config, server, { kind: "crash" });
     this.#stepper(settingsOf(server.id, draw), down, { kind: "restart" });
+  }
+
+  /** Many reads at a server that knows a leader. They too are forgotten. */
+  #readAside(id: ServerId): void {
+    const start = this.#running(id);
+    if (start === null || start.state.leaderId === null) return;
+    const { config } = this.#placeOf(start);
+    let server = start;
+    for (const event of readBurst(id, () => server.state, this.#draw)) {
+      server = this.#stepper(config, server, event).after as Up;
+    }
   }
 
   #campaign(id: ServerId): void {

@@ -28,6 +28,13 @@ it.each([
     "a.origin === b.origin && a.read === b.read",
     "a.read === b.read",
   ],
+  [
+    "at most twelve reads that wait",
+    "[...reads.waiting, name]",
+    "[...reads.waiting, name].slice(-12)",
+  ],
+  ["names of reads cut short", "a.read === b.read", "a.read.slice(0, 32) === b.read.slice(0, 32)"],
+  ["a context of at most four reads", "? reads : [own]", "? reads.slice(0, 4) : [own]"],
   ["reads told apart as objects", "isSame(name, b[at] as ReadName)", "name === b[at]"],
   [
     "a position of 32 bits",
