@@ -1,0 +1,141 @@
+/** One call of a kernel as plain data, and what the contract says of it. */
+import type * as kernel from "../../kernel/index.ts";
+import type {
+  Configuration,
+  Durable,
+  Entry,
+  Event,
+  InstallSnapshotRequest,
+  KernelConfig,
+  PersistEffect,
+  State,
+} from "../../kernel/index.ts";
+import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
+import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./evaluate.ts";
+import { invariant, settings } from "./invariant.ts";
+import { bootstrapped, recovered, reported, written } from "./storage.ts";
+
+/** The functions that the contract is about. */
+export type ContractKernel = Pick<typeof kernel, ContractCall["name"]>;
+
+/** A state with the entries of its log in an array. `start` is the index of the base. */
+export type PlainState = Omit<State, "log"> & {
+  readonly log: {
+    readonly baseTerm: number;
+    readonly entries: { readonly start: number; readonly items: readonly Entry[] };
+  };
+};
+
+export type ContractCall =
+  | {
+      readonly name: "step";
+      readonly config: KernelConfig;
+      readonly state: PlainState;
+      readonly event: Event;
+    }
+  | { readonly name: "recover"; readonly config: KernelConfig; readonly disk: Durable }
+  | {
+      readonly name: "durableAfter";
+      readonly state: PlainState;
+      readonly next: PlainState;
+      readonly disk: Durable;
+      readonly write: PersistEffect;
+    }
+  | { readonly name: "initialDurable"; readonly argument: Configuration }
+  | { readonly name: "transferOf"; readonly argument: InstallSnapshotRequest };
+
+export interface Judgement {
+  /** The assumptions that the arguments do not meet. If there is one, the kernel was not called. */
+  readonly unmet: readonly string[];
+  /** The clauses that the call broke, or what it threw. */
+  readonly broken: readonly string[];
+  /** What it returned, with a `PlainState`. */
+  readonly result?: unknown;
+}
+
+export function stateFrom({ log, ...rest }: PlainState): State {
+  const entries = appendAll(emptyVector<Entry>(log.entries.start), log.entries.items);
+  return { ...rest, log: { ...log, entries } };
+}
+
+export function plainState({ log, ...rest }: State): PlainState {
+  const { start, length } = log.entries;
+  return { ...rest, log: { ...log, entries: { start, items: slice(log.entries, start, length) } } };
+}
+
+/** Makes the call in Node, and evaluates the contract. */
+export function judgeCall(subject: ContractKernel, call: ContractCall): Judgement {
+  const unmet = unmetBy(call);
+  if (unmet.length > 0) return { unmet, broken: [] };
+  try {
+    return { unmet, ...made(subject, call) };
+  } catch (error) {
+    return { unmet, broken: [`it throws ${String(error)}`] };
+  }
+}
+
+function unmetBy(call: ContractCall): readonly string[] {
+  if (call.name !== "step") return [];
+  const { config, event } = call;
+  const s = stateFrom(call.state);
+  try {
+    return unmetAssumptions({ config, s, event, past: leastPast(config, s, event) });
+  } catch (error) {
+    return [String(error)];
+  }
+}
+
+function made(subject: ContractKernel, call: ContractCall): Omit<Judgement, "unmet"> {
+  switch (call.name) {
+    case "step": {
+      const { config, event } = call;
+      const s = stateFrom(call.state);
+      const { state: n, effects } = subject.step(config, s, event);
+      const broken = brokenClauses(
+        { config, s, event, n, past: leastPast(config, s, event) },
+        effects,
+      );
+      return { broken, result: { state: plainState(n), effects } };
+    }
+    case "recover":
+      return recovery(subject, call.config, call.disk);
+    case "durableAfter": {
+      const { state, next, disk, write } = call;
+      const result = subject.durableAfter(disk, write);
+      return {
+        broken: falseIn(written(stateFrom(state), stateFrom(next), disk, write, result)),
+        result,
+      };
+    }
+    case "initialDurable": {
+      const result = subject.initialDurable(call.argument);
+      return { broken: falseIn(bootstrapped(call.argument, result)), result };
+    }
+    case "transferOf": {
+      const result = subject.transferOf(call.argument);
+      return { broken: falseIn(reported(call.argument, result)), result };
+    }
+  }
+}
+
+/** `recover` may refuse its arguments. */
+function recovery(
+  subject: ContractKernel,
+  config: KernelConfig,
+  disk: Durable,
+): Omit<Judgement, "unmet"> {
+  let result: ReturnType<ContractKernel["recover"]>;
+  try {
+    result = subject.recover(config, disk);
+  } catch {
+    return { broken: [] };
+  }
+  const { state, effects } = result;
+  const past = { stored: () => 0, voted: () => false };
+  const broken = falseIn(
+    settings(config),
+    invariant(config, state, past),
+    recovered(disk, state, effects),
+  );
+  return { broken, result: { state: plainState(state), effects } };
+}

@@ -1,0 +1,63 @@
+/** The contract on concrete steps, in Node. The prover does not read this file. */
+import type {
+  Effect,
+  Event,
+  KernelConfig,
+  LogIndex,
+  PersistEffect,
+  ServerId,
+  State,
+  Term,
+} from "../../kernel/index.ts";
+import { appliedAfter, effectRules, finalRules, orderRules } from "./effects.ts";
+import { given, invariant, settings } from "./invariant.ts";
+import { rules, type Step, writeRules } from "./rules.ts";
+import { type Clauses, messageOf, type Past } from "./terms.ts";
+
+/** The names of the clauses that are false. */
+export function falseIn(...all: readonly Clauses[]): readonly string[] {
+  return [...new Set(all.flatMap((it) => Object.keys(it).filter((name) => !it[name])))];
+}
+
+/** The clauses that a step may assume, and that are false. */
+export function unmetAssumptions({ config, s, event, past }: Omit<Step, "n">): readonly string[] {
+  return falseIn(settings(config), invariant(config, s, past), given(config, s, event, past));
+}
+
+/** The clauses that a step with these effects breaks. */
+export function brokenClauses(step: Step, effects: readonly Effect[]): readonly string[] {
+  const write = effects[0]?.kind === "persist" ? (effects[0] as PersistEffect) : null;
+  const all = [invariant(step.config, step.n, step.past), rules(step), writeRules(step, write)];
+  let applied = step.s.commitIndex;
+  for (const effect of effects.slice(write === null ? 0 : 1)) {
+    all.push(effectRules(step, effect), orderRules(applied, effect));
+    applied = appliedAfter(applied, effect);
+  }
+  return falseIn(...all, finalRules(step, applied));
+}
+
+/** The least past in which a server is right to be in `s` and to get `event`. */
+export function leastPast({ id: self }: KernelConfig, s: State, event: Event): Past {
+  const { role, currentTerm } = s;
+  const received = messageOf(event);
+  const m = received?.to === self ? received : null;
+  const stored = (id: ServerId, term: Term): LogIndex => {
+    const told =
+      m?.kind === "append-entries-accepted" && m.from === id && m.term === term
+        ? [m.matchIndex]
+        : [];
+    if (role.kind !== "leader" || term !== currentTerm) return Math.max(0, ...told);
+    const isWritten = event.kind === "persisted" && event.lastTerm === term;
+    const own = id === self ? [role.durableIndex, isWritten ? event.lastIndex : 0] : [];
+    const known = role.peers.flatMap((it) => (it.id === id ? it.matchIndex : []));
+    return Math.max(0, ...told, ...own, ...known);
+  };
+  const voted = (id: ServerId, term: Term): boolean => {
+    if (m?.kind === "request-vote-response" && m.voteGranted && m.from === id && m.term === term)
+      return true;
+    if (role.kind !== "candidate" || term !== currentTerm) return false;
+    const isWritten = id === self && event.kind === "persisted" && event.currentTerm === term;
+    return isWritten || role.votesGranted.includes(id);
+  };
+  return { stored, voted };
+}

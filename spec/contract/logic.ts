@@ -1,0 +1,46 @@
+/**
+ * The words in which the contract is written, as Node runs them. The prover does not read this file:
+ * it gives each word its logical meaning. A range has `from` and lacks `to`.
+ */
+import type { Entry, Log, LogIndex, ServerId } from "../../kernel/index.ts";
+import { at as elementAt } from "../../kernel/vector.ts";
+
+type Predicate = (position: number) => boolean;
+
+/** The first position at which `holds`. If there is none, the end of the range. */
+export function first(from: number, to: number, holds: Predicate): number {
+  let position = from;
+  while (position < to && !holds(position)) position += 1;
+  return position;
+}
+
+export function some(from: number, to: number, holds: Predicate): boolean {
+  return first(from, to, holds) < to;
+}
+
+export function all(from: number, to: number, holds: Predicate): boolean {
+  return !some(from, to, (position) => !holds(position));
+}
+
+/** How many positions below `length` satisfy `holds`. */
+export function count(length: number, holds: Predicate): number {
+  return Array.from({ length }, (_, position) => position).filter((it) => holds(it)).length;
+}
+
+/** The element at `position`. The prover shows that there is one. */
+export function at<T>(list: readonly T[], position: number): T {
+  if (position in list) return list[position] as T;
+  throw new RangeError(`the contract reads position ${position} of a list of ${list.length}`);
+}
+
+/** The entry at `index`. The prover shows that the log has it. */
+export function entryAt(log: Log, index: LogIndex): Entry {
+  const { start, length } = log.entries;
+  if (index > start && index <= length) return elementAt(log.entries, index - 1);
+  throw new RangeError(`the contract reads index ${index} of a log from ${start} to ${length}`);
+}
+
+/** The same names in the same order. */
+export function sameNames(a: readonly ServerId[], b: readonly ServerId[]): boolean {
+  return a.length === b.length && a.every((id, position) => id === b[position]);
+}

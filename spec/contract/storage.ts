@@ -1,0 +1,82 @@
+/** What the other functions promise that a host calls. */
+import type {
+  Configuration,
+  Durable,
+  Effect,
+  InstallSnapshotRequest,
+  PersistEffect,
+  SnapshotTransfer,
+  State,
+} from "../../kernel/index.ts";
+import { at } from "./logic.ts";
+import { isWriteOf } from "./rules.ts";
+import { areInLog, base, type Clauses, each, isBaseOf, last, sameMembers } from "./terms.ts";
+
+/** Whether `disk` holds exactly the term, vote, promise and log of `s` (§3.8). */
+export function holds(disk: Durable, s: State): boolean {
+  return (
+    disk.currentTerm === s.currentTerm &&
+    disk.votedFor === s.votedFor &&
+    disk.leasePromise === s.leasePromise &&
+    isBaseOf(s, disk.snapshot) &&
+    last(s) === base(s) + disk.entries.length &&
+    areInLog(s, base(s) + 1, disk.entries)
+  );
+}
+
+/** If `recover` returns. It throws for settings and stored states that it refuses. */
+export function recovered(disk: Durable, n: State, effects: readonly Effect[]): Clauses {
+  const loads = base(n) > 0 ? 1 : 0;
+  const isLoaded = (it: Effect): boolean =>
+    it.kind === "install-snapshot" && isBaseOf(n, it.snapshot);
+  return {
+    // §3.8
+    startsAsStored: holds(disk, n),
+    // §3.8
+    startsAsFollower: n.role.kind === "follower" && n.commitIndex === base(n),
+    // §5.1: the state machine begins with the snapshot. Then only timers start.
+    loadsItsSnapshot:
+      (loads === 0 || (effects.length > 0 && isLoaded(at(effects, 0)))) &&
+      each(effects.slice(loads), ({ kind }) => kind === "reset-timer"),
+  };
+}
+
+/** `durableAfter(disk, write)` gave `result`, for the write of a step from `s` to `n`. */
+export function written(
+  s: State,
+  n: State,
+  disk: Durable,
+  write: PersistEffect,
+  result: Durable,
+): Clauses {
+  // §3.8
+  return { diskFollowsTheServer: !holds(disk, s) || !isWriteOf(s, n, write) || holds(result, n) };
+}
+
+/** `initialDurable(members)` gave `disk`. */
+export function bootstrapped(members: Configuration, disk: Durable): Clauses {
+  const { snapshot } = disk;
+  return {
+    // §4.4
+    beginsEmpty:
+      disk.currentTerm === 0 &&
+      disk.votedFor === null &&
+      disk.leasePromise === undefined &&
+      disk.entries.length === 0 &&
+      snapshot.lastIndex === 0 &&
+      snapshot.lastTerm === 0 &&
+      sameMembers(snapshot.configuration, members),
+  };
+}
+
+/** `transferOf(message)` gave `transfer`. */
+export function reported(
+  { to, term, snapshot }: InstallSnapshotRequest,
+  transfer: SnapshotTransfer,
+): Clauses {
+  // §5.1
+  return {
+    namesItsTransfer:
+      transfer.peer === to && transfer.term === term && transfer.lastIndex === snapshot.lastIndex,
+  };
+}

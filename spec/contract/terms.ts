@@ -1,0 +1,150 @@
+/** The notions of the contract. None calls the kernel: a bug there must not change their meaning. */
+import type {
+  Configuration,
+  ConfigurationAt,
+  Entry,
+  Event,
+  LogIndex,
+  Message,
+  ServerId,
+  Snapshot,
+  State,
+  Term,
+} from "../../kernel/index.ts";
+import { all, at, count, entryAt, sameNames } from "./logic.ts";
+
+/** Named formulas, which must all hold. */
+export type Clauses = Readonly<Record<string, boolean>>;
+
+/** What the servers of a cluster have done so far. No server knows it. TLA+: `RaftCore.tla`. */
+export interface Past {
+  /** How far `id` has stored the log of the leader of `term`. */
+  readonly stored: (id: ServerId, term: Term) => LogIndex;
+  /** Whether `id` has stored a vote in `term` for the server that the contract is about. */
+  readonly voted: (id: ServerId, term: Term) => boolean;
+}
+
+export const base = (s: State): LogIndex => s.log.entries.start;
+export const last = (s: State): LogIndex => s.log.entries.length;
+export const entry = (s: State, index: LogIndex): Entry => entryAt(s.log, index);
+export const leads = (s: State): boolean => s.role.kind === "leader";
+
+export function termAt(s: State, index: LogIndex): Term {
+  return index === base(s) ? s.log.baseTerm : entry(s, index).term;
+}
+
+/** Whether the entry (`index`, `term`) is the base or in the log. */
+export function has(s: State, index: LogIndex, term: Term): boolean {
+  return index >= base(s) && index <= last(s) && termAt(s, index) === term;
+}
+
+/** The configuration in force. */
+export function latest({ configurations }: State): ConfigurationAt {
+  return at(configurations, configurations.length - 1);
+}
+
+export function messageOf(event: Event): Message | null {
+  return event.kind === "message" ? event.message : null;
+}
+
+export function each<T>(list: readonly T[], holds: (element: T) => boolean): boolean {
+  return all(0, list.length, (k) => holds(at(list, k)));
+}
+
+export function inLog(s: State, holds: (index: LogIndex) => boolean): boolean {
+  return all(base(s) + 1, last(s) + 1, holds);
+}
+
+export function isChange({ payload }: Entry): boolean {
+  return payload.kind === "configuration";
+}
+
+export function sameMembers(a: Configuration, b: Configuration): boolean {
+  return (
+    sameNames(a.voters, b.voters) &&
+    sameNames(a.outgoingVoters, b.outgoingVoters) &&
+    sameNames(a.learners, b.learners)
+  );
+}
+
+export function sameEntry(a: Entry, b: Entry): boolean {
+  const [p, q] = [a.payload, b.payload];
+  return (
+    a.index === b.index &&
+    a.term === b.term &&
+    p.kind === q.kind &&
+    (p.kind !== "command" || q.kind !== "command" || p.command === q.command) &&
+    (p.kind !== "configuration" ||
+      q.kind !== "configuration" ||
+      sameMembers(p.configuration, q.configuration))
+  );
+}
+
+export function sameConfiguration(a: ConfigurationAt, b: ConfigurationAt): boolean {
+  return a.index === b.index && sameMembers(a.configuration, b.configuration);
+}
+
+/** Whether an entry is the change that a server lists as `listed`. */
+export function isEntryOf({ index, payload }: Entry, listed: ConfigurationAt): boolean {
+  return (
+    index === listed.index &&
+    payload.kind === "configuration" &&
+    sameMembers(payload.configuration, listed.configuration)
+  );
+}
+
+export function ascend(list: readonly ConfigurationAt[]): boolean {
+  return all(0, list.length, (j) => all(0, j, (i) => at(list, i).index < at(list, j).index));
+}
+
+function isMajority(voters: readonly ServerId[], holds: (id: ServerId) => boolean): boolean {
+  return count(voters.length, (k) => holds(at(voters, k))) * 2 > voters.length;
+}
+
+/** A majority of the voters, and of the outgoing voters if there are any (§4.3). */
+export function isQuorum(members: Configuration, holds: (id: ServerId) => boolean): boolean {
+  const { voters, outgoingVoters } = members;
+  return (
+    isMajority(voters, holds) && (outgoingVoters.length === 0 || isMajority(outgoingVoters, holds))
+  );
+}
+
+/** Whether `n` has the entries of `s` up to `index`, as far as it has not compacted them. */
+export function keeps(s: State, n: State, index: LogIndex): boolean {
+  return (
+    base(s) <= base(n) &&
+    index <= last(s) &&
+    index <= last(n) &&
+    all(base(n) + 1, index + 1, (i) => sameEntry(entry(s, i), entry(n, i)))
+  );
+}
+
+export function sameBase(s: State, n: State): boolean {
+  return (
+    base(n) === base(s) &&
+    n.log.baseTerm === s.log.baseTerm &&
+    sameConfiguration(at(n.configurations, 0), at(s.configurations, 0))
+  );
+}
+
+export function sameLog(s: State, n: State): boolean {
+  return sameBase(s, n) && last(n) === last(s) && keeps(s, n, last(s));
+}
+
+export function isBaseOf(n: State, { lastIndex, lastTerm, configuration }: Snapshot): boolean {
+  return (
+    lastIndex === base(n) &&
+    lastTerm === n.log.baseTerm &&
+    sameMembers(configuration, at(n.configurations, 0).configuration)
+  );
+}
+
+/** Whether the log of `n` has `entries` from the index `from` on. */
+export function areInLog(n: State, from: LogIndex, entries: readonly Entry[]): boolean {
+  return (
+    entries.length === 0 ||
+    (from > base(n) &&
+      from + entries.length <= last(n) + 1 &&
+      all(0, entries.length, (k) => sameEntry(at(entries, k), entry(n, from + k))))
+  );
+}
