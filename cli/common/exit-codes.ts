@@ -49,6 +49,13 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
     2: "bad usage or input, or shards that --merge refuses",
     3: "a part crashed, or was skipped, stopped or inconclusive; or --bug was not caught",
   },
+  prove: {
+    ...INTERRUPTED,
+    0: "Proved: every selected case keeps the contract",
+    1: "Refuted: a call breaks the contract",
+    2: "Refused: the source is outside the subset; or bad usage or input",
+    3: "Unknown: some condition is neither proved nor refuted, or stopped at a limit",
+  },
   replay: {
     0: "the trace replays exactly and violates nothing",
     1: "the trace replays exactly and shows its violation",

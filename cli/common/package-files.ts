@@ -12,9 +12,15 @@ export const ROOT: string = fileURLToPath(
 /** The code that is checked. An installed package has these sources too. */
 export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machine}/**/*.ts"];
 /** The properties, and the programs that check them. */
-export const CHECKERS = ["spec/*.ts", "{cli,model-checker,tla-checker,tables,text}/**/*.ts"];
+export const CHECKERS = [
+  "spec/*.ts",
+  "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
+  "spec/contract/*.ts",
+  "prover/raft/hints.ts",
+  "{lib/*,prover/*,prover/*/!(hints)}.ts",
+];
 /** The other sources that the command or an importer can load. */
-export const HOSTS = ["{compat,shell,simulator,service,linearizability,spec}/**/*.ts"];
+export const HOSTS = ["{compat,shell,simulator,service,linearizability}/**/*.ts"];
 /** What is read as it is. `package.json` says which files an import loads. */
 export const DATA = ["tla/*", "package.json"];
 /** The kernel that importers load. The command holds a copy of its own. */

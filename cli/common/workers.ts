@@ -44,6 +44,8 @@ export class Worker<Request, Result, Progress = never> {
   static process<Request, Result>(args: readonly string[]) {
     const it = spawn(process.execPath, [...process.execArgv, process.argv[1] as string, ...args], {
       detached: true,
+      // JSON would lose `Infinity`.
+      serialization: "advanced",
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
     const send = (message: ToWorker): void => void it.send(message);

@@ -1,11 +1,12 @@
 /** Runs `quorate tla prove`, from the files to the exit code. */
 
 import { existsSync, writeFileSync } from "node:fs";
+import { SolverMissing } from "../../lib/z3.ts";
 import { readText } from "../../text/read.ts";
 import { configFileOf, readConfig, readModules } from "../../tla-checker/load.ts";
 import { crossCheck } from "../../tla-checker/proof/cross-check.ts";
 import { type Hints, proofVerdict, prove, STEPS } from "../../tla-checker/proof/prove.ts";
-import { openSolver, SolverMissing, type SolverName } from "../../tla-checker/proof/solver.ts";
+import { openSolver, type SolverName } from "../../tla-checker/proof/solver.ts";
 import { statementOf } from "../../tla-checker/proof/statement.ts";
 import { linkOpen } from "../../tla-checker/scopes/link.ts";
 import { UsageError } from "../common/exit-codes.ts";

@@ -23,6 +23,16 @@ const FAIR_SCHEDULE =
   "flight, and no member times out under a leader. Servers send what RaftLiveness.tla prescribes.";
 
 export const LINKS = {
+  source: {
+    title: "Proof of the source",
+    shows: "The kernel's TypeScript keeps the contract of one server.",
+    limits:
+      "Every state, event and size. Not shown: that the contract makes a cluster safe. " +
+      "No reads, leases or liveness.",
+    assumptions: [],
+    hasBug: true,
+    page: "docs/source-proof.md",
+  },
   proof: {
     title: "Proof",
     shows: "An inductive invariant implies the safety of RaftCore.tla, with membership changes.",
@@ -119,7 +129,8 @@ export type LinkName = keyof typeof LINKS;
 
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
-  "Anything beyond the bounds of a claim. Only the core is proved for clusters of any size.",
+  "Anything beyond the bounds of a claim. Only the core is proved for clusters of any size: " +
+    "the proof of the source is about one server.",
   "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
     "random schedules.",
   "The host: disk, network, timers and the service. The checks assume that it keeps the order of " +

@@ -7,6 +7,7 @@ import type { Part } from "./part.ts";
 import { QUICK_PLAN } from "./quick-plan.ts";
 import { schedulesPart } from "./schedules-part.ts";
 import { canariesPart, scopePart, secondCountPart, seededBugPart } from "./scope-parts.ts";
+import { sourceParts } from "./source-part.ts";
 import { sessionsPart, stepsPart } from "./steps-parts.ts";
 import { tlaParts } from "./tla-parts.ts";
 import { unboundedPart } from "./unbounded-part.ts";
@@ -53,6 +54,7 @@ export function allParts(variant: Variant): readonly Part[] {
   const bug = bugOf(variant);
   const named = (name: string): Scope => scopeNamed(name) as Scope;
   return [
+    ...sourceParts(variant),
     ...tlaParts(),
     ...(bug === null ? [] : [seededBugPart(scopeOf(bug), bug)]),
     ...scopes.map((scope) => scopePart(scope, variant)),

@@ -3,6 +3,7 @@
  * chain, and a small scope on each feature of the kernel.
  */
 export const QUICK_PLAN: Readonly<Record<string, number>> = {
+  "source/kernel": 250,
   "proof/RaftCore": 85,
   "proof/MCRaftCoreRun": 5,
   "proof/MCRaftNear": 5,

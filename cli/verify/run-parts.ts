@@ -78,7 +78,9 @@ function quorate<Data>(args: readonly string[], signal: AbortSignal): Promise<Pr
       { maxBuffer: MAX_OUTPUT_BYTES },
       (e, out, err) => {
         signal.removeEventListener("abort", kill);
-        const code = e === null ? EXIT.ok : e.code;
+        // A refusal with a report, such as of a construct that the prover lacks, decides nothing.
+        const isRefusal = e?.code === EXIT.usage && out.startsWith("{");
+        const code = isRefusal ? EXIT.limit : e === null ? EXIT.ok : e.code;
         const crash = new Crash(`its process ended with ${e?.signal ?? `code ${code}`}`, err);
         if (code !== EXIT.ok && code !== EXIT.violated && code !== EXIT.limit) return reject(crash);
         try {

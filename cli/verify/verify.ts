@@ -100,9 +100,10 @@ async function run(given: Given, canColor: boolean): Promise<void> {
 
 const ABOUT = `Run the chain of evidence for the kernel, and write a report as JSON and HTML
 
-The parts are the proof, the refinement, the specification, scopes with conformance and canaries,
-certificates, a second count of states, and random schedules. The proof needs the package z3-solver,
-and random schedules need fast-check. It is Verified only if every part of the plan passed.`;
+The parts are the proofs of the source and of the core, the refinement, the specification, scopes
+with conformance and canaries, certificates, a second count of states, and random schedules and
+steps. The proofs need the package z3-solver, and the random parts need fast-check.
+It is Verified only if every part of the plan passed.`;
 
 export const command = Command.make("verify", parameters, (input) =>
   work((canColor) => run(input, canColor)),

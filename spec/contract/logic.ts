@@ -1,5 +1,5 @@
 /**
- * The words in which the contract is written, as Node runs them. The prover does not read this file:
+ * The words of the contract, as Node runs them. The prover does not read this file:
  * it gives each word its logical meaning. A range has `from` and lacks `to`.
  */
 import type { Entry, Log, LogIndex, ServerId } from "../../kernel/index.ts";

@@ -1,4 +1,4 @@
-/** What one step may do to the state `s`. `n` is the next state. TLA+: actions of `RaftCore.tla`. */
+/** What one step may do to the state `s`. `n` is the next state. TLA+: `RaftCore.tla`. */
 import type {
   Configuration,
   Event,
@@ -148,7 +148,7 @@ function tookSnapshot(s: State, n: State, m: Message | null): boolean {
   );
 }
 
-/** An own snapshot replaces committed entries, and has the configuration that was in force there. */
+/** An own snapshot replaces committed entries, and has the configuration in force there. */
 function compacted(s: State, n: State, event: Event): boolean {
   const { configurations } = s;
   const isInForce = (k: number): boolean =>
@@ -179,7 +179,7 @@ function appended(s: State, n: State): boolean {
   );
 }
 
-/** Whether `d` needs a majority of the voters of `c`. Then every quorum of one meets the other's. */
+/** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */
 function areNear(c: Configuration, d: Configuration): boolean {
   const isNewName = (k: number): boolean =>
     c.voters.includes(at(d.voters, k)) && d.voters.indexOf(at(d.voters, k)) === k;

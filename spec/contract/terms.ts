@@ -1,4 +1,4 @@
-/** The notions of the contract. None calls the kernel: a bug there must not change their meaning. */
+/** The notions of the contract. None calls the kernel: a bug there must not change them. */
 import type {
   Configuration,
   ConfigurationAt,

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   append,
+  appendAll,
   at,
   dropBefore,
   emptyVector,
@@ -204,6 +205,30 @@ describe("dropping a prefix: the shape is a function of start and length alone",
 
   it("after any changes with dropped prefixes, every version of a vector equals its array", () => {
     fc.assert(fc.property(fc.array(operation, { maxLength: 25 }), checkOperations));
+  });
+
+  it("a vector equals its array wherever a level begins, up to the tenth", () => {
+    const starts = fc.tuple(
+      fc.integer({ min: 4, max: 10 }),
+      fc.integer({ min: 1, max: 7 }),
+      fc.nat(1100),
+    );
+    const changes = fc.array(fc.tuple(fc.nat(2), fc.nat(1200)), { maxLength: 12 });
+    const property = fc.property(starts, changes, ([level, times, before], list) => {
+      let start = times * 32 ** level - before;
+      let [vector, array] = [emptyVector<number>(start), [] as number[]];
+      for (const [kind, size] of list) {
+        const cut = size % (array.length + 1);
+        const added = Array.from({ length: size }, (_, offset) => array.length + offset - size);
+        if (kind === 0) [vector, array] = [appendAll(vector, added), [...array, ...added]];
+        if (kind === 1) [vector, array] = [truncate(vector, start + cut), array.slice(0, cut)];
+        if (kind === 2)
+          [vector, array, start] = [dropBefore(vector, start + cut), array.slice(cut), start + cut];
+        expect(isDeepStrictEqual(slice(vector, start, vector.length), array)).toBe(true);
+        if (cut < array.length) expect(at(vector, start + cut)).toBe(array[cut]);
+      }
+    });
+    fc.assert(property, { numRuns: 100 });
   });
 
   it("a vector equals its array around position 2^31 and at the last safe integer", () => {

@@ -13,6 +13,8 @@ export const PRODUCT = [
   "spec",
   "tables",
   "text",
+  "lib",
+  "prover",
   "tla-checker",
   "linearizability",
   "model-checker",
@@ -35,12 +37,15 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
   spec: ["spec", "state-machine", "kernel"],
   tables: ["tables"],
   text: ["text"],
-  "tla-checker": ["tla-checker", "tables", "text"],
+  lib: ["lib"],
+  prover: ["prover", "lib", "spec", "kernel"],
+  "tla-checker": ["tla-checker", "lib", "tables", "text"],
   linearizability: ["linearizability"],
   "model-checker": [
     "model-checker",
     "tla-checker",
     "linearizability",
+    "lib",
     "tables",
     "text",
     "spec",
@@ -58,6 +63,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 /** The layers of a folder: each imports from itself and from those before it. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
+  prover: ["smt", "symbolic", "interpreter", "raft"],
   "tla-checker": [
     "syntax",
     "values",
@@ -98,7 +104,8 @@ function codeOf(text: string): string {
 
 const STATIC_IMPORT = /^(?:import|export)\b(?:[^"'`;]*\bfrom)?\s*["']([^"'\n]+)["']/gm;
 const DYNAMIC_IMPORT = /\b(?:import|require)\s*\(\s*["']([^"'\n]+)["']\s*\)/g;
-const COMPUTED_IMPORT = /\b(?:import|require)\s*\((?!\s*["'])/;
+/** A method may be named `require`. */
+const COMPUTED_IMPORT = /(?<![.#\w])(?:import|require)\s*\((?!\s*["']|\w+: )/;
 
 /** Every module that `text` names: imports, re-exports, dynamic imports, imported types. */
 export function specifiersOf(text: string): readonly string[] {
@@ -129,7 +136,7 @@ function layerError(folder: string, from: string, to: string): string | null {
 
 /** These import modules that are known only at run time: a patched kernel, a user's protocol. */
 const LOADERS = [
-  "model-checker/raft/bugs/load.ts",
+  "lib/import-sources.ts",
   "cli/check/user-modules.ts",
   "explorer/protocols/catalog.ts",
 ];

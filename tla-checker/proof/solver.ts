@@ -1,6 +1,7 @@
 /** Solvers for SMT-LIB: Z3 as a package, or a program that is installed. */
 
 import { spawn } from "node:child_process";
+import { loadZ3, SolverMissing, type Z3Package } from "../../lib/z3.ts";
 import type { Problem } from "./problem.ts";
 
 export interface Answer {
@@ -22,26 +23,15 @@ export interface Solver {
 
 export type SolverName = "package" | "z3" | "cvc5";
 
-/** The solver cannot be started: the message says what to do. */
-export class SolverMissing extends Error {
-  override readonly name = "SolverMissing";
-}
-
 /** @throws SolverMissing where it is not installed. */
 export async function openSolver(name: SolverName): Promise<Solver> {
   return name === "package" ? openPackage() : openProgram(name);
 }
 
-type Z3Module = Awaited<ReturnType<typeof import("z3-solver")["init"]>>["Z3"];
+type Z3Module = Z3Package["Z3"];
 
 async function openPackage(): Promise<Solver> {
-  const { init, killThreads } = await import("z3-solver").catch((error: Error) => {
-    const reason = /Cannot find/.test(error.message) ? "" : ` (${error.message})`;
-    const advice = "install it with `npm install z3-solver`, or use --solver z3";
-    throw new SolverMissing(`the package z3-solver is not installed${reason}: ${advice}`);
-  });
-  // Its threads complain when they are ended.
-  const { Z3, em } = await init({ printErr: () => {} });
+  const { Z3, name, close } = await loadZ3(", or use --solver z3");
   // Z3 has two solvers for this. Where one diverges, the other often answers at once.
   const check: Solver["check"] = async (problem, steps, signal) => {
     for (const share of [0.1, 1]) {
@@ -52,9 +42,7 @@ async function openPackage(): Promise<Solver> {
     }
     return GAVE_UP;
   };
-  // Without this, its threads keep Node running. On a busy machine it gives up waiting for them.
-  const close = async () => void (await killThreads(em).catch(() => {}));
-  return { name: `Z3 ${Z3.get_full_version().replace(/^Z3 /, "")}`, check, close };
+  return { name, check, close };
 }
 
 const GAVE_UP: Answer = { verdict: "unknown", unsatCore: [], values: new Map() };

@@ -1,7 +1,7 @@
 /** Loads the kernel with a bug in it, beside the right one, from the sources in this package. */
 import { readdirSync, readFileSync } from "node:fs";
-import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
+import { importSources } from "../../../lib/import-sources.ts";
 import type { Kernel } from "../model/kernel.ts";
 import type { Patch } from "./bug.ts";
 import { type Sources, UnfitBugError, withBug } from "./patch.ts";
@@ -72,27 +72,11 @@ export async function kernelFrom(sources: Sources, name: string): Promise<Kernel
   return kernel;
 }
 
-async function load(
-  sources: Sources,
-  name: string,
-): Promise<Kernel & { readonly assertions: { areOn: boolean } }> {
-  const root = `quorate-bug:/${encodeURIComponent(name)}/`;
-  const hooks = registerHooks({
-    resolve(specifier, context, next) {
-      const url = URL.parse(specifier, context.parentURL)?.href ?? "";
-      return url.startsWith(root) ? { url, shortCircuit: true } : next(specifier, context);
-    },
-    load(url, context, next) {
-      const source = url.startsWith(root) ? sources.get(url.slice(root.length)) : undefined;
-      if (source === undefined) return next(url, context);
-      return { format: "module-typescript", source, shortCircuit: true };
-    },
-  });
-  try {
-    const { step, recover, initialDurable, durableAfter, assertions } = await import(root + INDEX);
-    const { withSessions } = await import(`${root}state-machine/index.ts`);
-    return { step, recover, initialDurable, durableAfter, withSessions, assertions };
-  } finally {
-    hooks.deregister();
-  }
+type Loaded = Kernel & { readonly assertions: { areOn: boolean } };
+
+async function load(sources: Sources, name: string): Promise<Loaded> {
+  const modules = await importSources(sources, name, [INDEX, "state-machine/index.ts"]);
+  const [kernel, { withSessions }] = modules as [Loaded, Required<Kernel>];
+  const { step, recover, initialDurable, durableAfter, assertions } = kernel;
+  return { step, recover, initialDurable, durableAfter, withSessions, assertions };
 }

@@ -1,0 +1,52 @@
+/** `quorate prove`: proves that the kernel's source keeps its contract. */
+import * as Command from "effect/cli/Command";
+import * as Flag from "effect/cli/Flag";
+import { countFlag, limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { grouped } from "../common/progress.ts";
+import { runProve, STEPS } from "./run-prove.ts";
+import { answerCases } from "./worker.ts";
+
+const parameters = {
+  kernel: textFlag("kernel", "DIR", "A changed copy of the folder kernel/"),
+  bug: textFlag("bug", "NAME", "Put a seeded bug into the kernel"),
+  cases: Flag.String("case").pipe(
+    Flag.withMetavar("TEXT"),
+    Flag.withDescription("Only the cases with this in their title; may be repeated"),
+    Flag.atLeast(0),
+  ),
+  list: switchFlag("list", "Print the titles of the cases"),
+  smt: textFlag("smt", "DIR", "Write the proved conditions there, in SMT-LIB"),
+  steps: limitFlag(
+    "steps",
+    "N",
+    `Steps of the solver for one attempt (default: ${grouped(STEPS)})`,
+  ),
+  seed: countFlag("seed", "Another seed for the solver"),
+  workers: countFlag("workers", "Processes (default: one for each core, up to 8)"),
+  maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
+  worker: switchFlag("worker", "Decide cases for another process").pipe(Flag.withHidden),
+  ...outputFlags,
+};
+
+const ABOUT = `Prove that the kernel's source keeps the contract of one server
+
+It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every call keeps the
+contract in spec/contract/: for every state that meets the invariant, every event, and any number of
+servers, terms and entries. It needs the package z3-solver.
+
+  Proved    every condition holds
+  Refuted   Node ran a call that breaks the contract; it is printed, also as a test
+  Unknown   a condition is neither proved nor refuted
+  Refused   the source has a construct outside the subset: see docs/source-proof.md`;
+
+export const command = Command.make("prove", parameters, (input) =>
+  work(async (canColor) => (input.worker ? answerCases() : runProve({ ...input, canColor }))),
+).pipe(
+  Command.withDescription(ABOUT),
+  Command.withExamples([
+    { command: "quorate prove", description: "The whole proof" },
+    { command: "quorate prove --case request-vote", description: "After an edit of one handler" },
+    { command: "quorate prove --kernel my-kernel", description: "A kernel that you changed" },
+  ]),
+);

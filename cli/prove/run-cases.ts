@@ -1,0 +1,62 @@
+/** Shares the cases of the proof among processes. */
+import type { CaseResult } from "../../prover/raft/prove-case.ts";
+import { Worker } from "../common/workers.ts";
+import type { CaseAnswer, CaseRequest } from "./worker.ts";
+
+export interface CaseRun {
+  readonly titles: readonly string[];
+  readonly request: Omit<CaseRequest, "title">;
+  readonly workers: number;
+  readonly signal: AbortSignal;
+  readonly onResult: (result: CaseAnswer) => void;
+}
+
+const isFinal = ({ verdict }: CaseResult): boolean =>
+  verdict === "refuted" || verdict === "refused";
+
+/**
+ * The results in the order of `titles`, up to the first that is refuted or refused: so they do not
+ * depend on the number of workers. If `signal` aborts, those that are known by then.
+ */
+export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
+  const { titles, request, signal, onResult } = run;
+  const results: CaseAnswer[] = [];
+  const count = Math.min(run.workers, titles.length);
+  const workers = Array.from({ length: count }, () =>
+    Worker.process<CaseRequest, CaseAnswer>(["prove", "--worker"]),
+  );
+  const working = new Map<(typeof workers)[number], number>();
+  let [next, end] = [0, titles.length];
+  const endAt = (position: number): void => {
+    end = Math.min(end, position);
+    for (const [worker, at] of working) if (at >= end) worker.kill();
+  };
+  const work = async (worker: (typeof workers)[number]): Promise<void> => {
+    while (next < end) {
+      const at = next++;
+      working.set(worker, at);
+      const result = await worker
+        .call({ ...request, title: titles[at] as string })
+        .catch((error) => {
+          if (at < end) throw error;
+        });
+      if (result === undefined) return;
+      results[at] = result;
+      onResult(result);
+      if (isFinal(result)) endAt(at + 1);
+    }
+  };
+  const abort = (): void => endAt(0);
+  signal.addEventListener("abort", abort);
+  process.once("exit", abort);
+  try {
+    if (!signal.aborted) await Promise.all(workers.map(work));
+  } finally {
+    abort();
+    for (const worker of workers) worker.kill();
+    signal.removeEventListener("abort", abort);
+    process.off("exit", abort);
+  }
+  const known = results.filter(() => true);
+  return known.slice(0, known.findIndex(isFinal) + 1 || undefined);
+}

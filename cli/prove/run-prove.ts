@@ -1,0 +1,144 @@
+/** Runs `quorate prove`, from the files to the exit code. */
+import { existsSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { UnfitBugError, withBug } from "../../model-checker/raft/bugs/patch.ts";
+import type { Sources } from "../../prover/interpreter/syntax.ts";
+import { CASES } from "../../prover/raft/cases.ts";
+import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
+import { makeDirectory } from "../../shell/storage/files.ts";
+import { bugGiven } from "../check/seeded-bugs.ts";
+import { assertFreshBuild } from "../common/build-record.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { sha256 } from "../common/package-files.ts";
+import { duration } from "../common/progress.ts";
+import { type OutputSettings, printReport } from "../common/report.ts";
+import { printLines } from "../common/terminal.ts";
+import { withProgress } from "../common/with-progress.ts";
+import {
+  EXIT_CODES,
+  type Proof,
+  proofData,
+  proofLines,
+  proofSentence,
+  verdictOf,
+} from "./report.ts";
+import { runCases } from "./run-cases.ts";
+
+/** The most steps of the solver for one attempt at one condition. */
+export const STEPS = 8_000_000;
+
+export interface ProveSettings extends OutputSettings {
+  readonly kernel: string | undefined;
+  readonly bug: string | undefined;
+  /** A case is selected if its title has one of these. None: all. */
+  readonly cases: readonly string[];
+  readonly list: boolean;
+  readonly smt: string | undefined;
+  readonly steps: number | undefined;
+  readonly seed: number | undefined;
+  readonly workers: number | undefined;
+  readonly maxSeconds: number | undefined;
+}
+
+function titlesOf(words: readonly string[]): readonly string[] {
+  const all = CASES.map(({ title }) => title);
+  const unknown = words.find((word) => !all.some((title) => title.includes(word)));
+  if (unknown !== undefined)
+    throw new UsageError(`--case: no title has "${unknown}": --list prints them`);
+  return all.filter((title) => words.length === 0 || words.some((word) => title.includes(word)));
+}
+
+function sourcesFor({ kernel, bug }: ProveSettings): Sources {
+  if (kernel !== undefined && !existsSync(join(kernel, "index.ts"))) {
+    throw new UsageError(`--kernel: ${kernel} has no index.ts: give a copy of the folder kernel/`);
+  }
+  const own = sourcesOf();
+  let sources = own;
+  try {
+    if (kernel !== undefined) sources = sourcesOf(kernel);
+    if (bug !== undefined) sources = withBug(sources, bugGiven(bug));
+  } catch (error) {
+    const isOfInput = error instanceof UnfitBugError || Object.hasOwn(error as object, "syscall");
+    throw isOfInput ? new UsageError((error as Error).message) : error;
+  }
+  if (sources.get(VECTOR) === own.get(VECTOR)) return sources;
+  throw new UsageError(
+    `${VECTOR} is not that of this package. The proof does not read it, and only ours is tested`,
+  );
+}
+
+/** As `sha256sum kernel/*.ts | sha256sum` in the C locale. */
+function hashOfKernel(sources: Sources): string {
+  const paths = [...sources.keys()].filter((it) => it.startsWith("kernel/")).sort();
+  return sha256(paths.map((path) => `${sha256(sources.get(path) as string)}  ${path}\n`).join(""));
+}
+
+function writeScript(folder: string, title: string, script: string): void {
+  try {
+    makeDirectory(folder);
+    if (script !== "")
+      writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script);
+  } catch (error) {
+    throw new UsageError(`--smt: ${(error as Error).message}`);
+  }
+}
+
+export async function runProve(settings: ProveSettings): Promise<void> {
+  const {
+    smt,
+    steps = STEPS,
+    seed = 0,
+    maxSeconds,
+    workers = Math.min(8, availableParallelism()),
+  } = settings;
+  const titles = titlesOf(settings.cases);
+  if (settings.list) return printLines(settings.json ? [JSON.stringify(titles, null, 2)] : titles);
+  assertFreshBuild();
+  const sources = sourcesFor(settings);
+  if (smt !== undefined) writeScript(smt, "", "");
+  const started = performance.now();
+  const seconds = (): number => (performance.now() - started) / 1000;
+  const proof = await withProgress(
+    settings.quiet,
+    async ({ signal, exitCode, show }): Promise<Proof> => {
+      const timeout =
+        maxSeconds === undefined
+          ? []
+          : [AbortSignal.timeout(Math.min(Math.ceil(1000 * maxSeconds), 2 ** 31 - 1))];
+      const stop = AbortSignal.any([signal, ...timeout]);
+      let done = 0;
+      const results = await runCases({
+        titles,
+        request: { sources: [...sources], steps, seed },
+        workers,
+        signal: stop,
+        onResult({ title, script }) {
+          if (smt !== undefined) writeScript(smt, title, script);
+          show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);
+        },
+      });
+      process.exitCode = exitCode() ?? undefined;
+      return {
+        kernel: {
+          folder: settings.kernel ?? null,
+          bug: settings.bug ?? null,
+          hash: hashOfKernel(sources),
+        },
+        results,
+        selected: titles.length,
+        all: CASES.length,
+        stoppedBy: signal.aborted ? "interrupted" : stop.aborted ? "seconds" : null,
+        steps,
+        seed,
+        seconds: seconds(),
+      };
+    },
+  );
+  process.exitCode ??= EXIT_CODES[verdictOf(proof)];
+  printReport(settings, {
+    data: () => proofData(proof),
+    verdict: proofSentence(proof),
+    lines: (paint) => proofLines(proof, paint),
+  });
+}

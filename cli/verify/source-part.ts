@@ -1,0 +1,47 @@
+/** The part that proves the kernel's source: a run of `quorate prove`. */
+import { counted } from "../../text/format.ts";
+import { grouped } from "../common/progress.ts";
+import { commandOf, outcome, type Part, resultOf } from "./part.ts";
+import { type Variant, variantArguments } from "./variant.ts";
+
+/** What `prove --json` prints. */
+interface Proved {
+  readonly verdict: string;
+  readonly summary: string;
+  readonly isWhole: boolean;
+  readonly conditions: number;
+  readonly trusted: readonly string[];
+  readonly refutation: { readonly test: string } | null;
+  readonly cases: readonly { title: string; verdict: string; open: readonly string[] }[];
+}
+
+/** None for the module of `--kernel`, which need not be a folder that the prover can read. */
+export function sourceParts(variant: Variant): readonly Part[] {
+  if (variant !== null && "file" in variant) return [];
+  const args = ["prove", ...variantArguments(variant)];
+  const part: Part = {
+    id: "source/kernel",
+    link: "source",
+    claim: "The source of the kernel keeps the contract of one server, in spec/contract/.",
+    bounds: ["none: every state that meets the invariant, and every event"],
+    assumptions: [],
+    details: [commandOf(args)],
+    needs: "z3-solver",
+    async run({ quorate }) {
+      const printed = quorate<Proved>([...args, "--workers", "1", "--json", "--quiet"]);
+      const { code, data } = await printed;
+      const { verdict, isWhole, cases, conditions } = data;
+      const result = resultOf(code, verdict === "proved" && isWhole);
+      const counts = `${counted(cases.length, "case")}, ${grouped(conditions)} conditions.`;
+      return outcome(result, `${data.summary} ${counts}`, {
+        findings: {
+          Trusted: data.trusted,
+          "Not proved": cases.flatMap(({ title, open }) => open.map((it) => `${title}: ${it}`)),
+        },
+        output: data.refutation?.test ?? null,
+        figures: { cases: cases.length, conditions },
+      });
+    },
+  };
+  return [part];
+}

@@ -1,0 +1,123 @@
+/** Has Z3 prove the conditions of a symbolic run. */
+import type { Z3Package } from "../lib/z3.ts";
+import { Patterns } from "./smt/patterns.ts";
+import { Script } from "./smt/script.ts";
+import { Session } from "./smt/session.ts";
+import { and, app, implies, not, type Term, TRUE } from "./smt/terms.ts";
+import type { Condition, Execution, Fact } from "./symbolic/execution.ts";
+
+/** Facts that cost the solver much. Hiding a fact from a condition cannot prove anything false. */
+export interface Topic {
+  /** Matches the labels of its facts. */
+  readonly facts: RegExp;
+  /** Matches the label and the calls of the conditions that get them at the first attempt. */
+  readonly conditions: RegExp;
+  /** Its facts have no quantifiers, and are hidden all the same. */
+  readonly isArithmetic?: true;
+}
+
+export interface DischargeOptions {
+  readonly topics: readonly Topic[];
+  /** The most steps of the solver for one attempt. */
+  readonly steps: number;
+  readonly seed: number;
+  /** Stop after so many conditions that are not proved. */
+  readonly mostOpen: number;
+  readonly onCondition?: (condition: Condition, steps: number) => void;
+}
+
+export interface Discharged {
+  /** The conditions that are not proved. */
+  readonly open: readonly Condition[];
+  /** The most steps that a successful attempt took. */
+  readonly mostSteps: number;
+  /** A script of SMT-LIB with one `check-sat` for each proved condition. All must be `unsat`. */
+  readonly script: string;
+}
+
+/** The text of the conditions, in their order. Each comes after the facts that it may rest on. */
+class Problems {
+  readonly #run: Execution;
+  readonly #topics: readonly Topic[];
+  readonly #script = new Script("proof");
+  readonly #patterns = new Patterns();
+  readonly #switches: readonly Term[];
+  #told = 0;
+
+  constructor(run: Execution, topics: readonly Topic[]) {
+    this.#run = run;
+    this.#topics = topics;
+    this.#switches = topics.map((_, at) => app(`topic ${at}`, "Bool"));
+  }
+
+  #switchOf({ term, label }: Fact): Term {
+    const isOf = (it: Topic): boolean =>
+      it.facts.test(label) && (term.isQuantified || !!it.isArithmetic);
+    return this.#switches[this.#topics.findIndex(isOf)] ?? TRUE;
+  }
+
+  /** What to send first, and then the assertions of each attempt: with few facts, and with more. */
+  next(condition: Condition): { readonly preamble: string; readonly attempts: readonly string[] } {
+    const [script, patterns] = [this.#script, this.#patterns];
+    for (const fact of this.#run.facts.slice(this.#told, condition.facts)) {
+      script.assert(implies(this.#switchOf(fact), patterns.add(fact.term)));
+    }
+    if (condition.facts < this.#told) throw new Error("a condition would rest on later facts");
+    this.#told = condition.facts;
+    const otherRounds = this.#run.allRounds.filter((it) => !condition.rounds.includes(it));
+    const negation = script.textOf(and(patterns.add(not(condition.goal)), ...otherRounds.map(not)));
+    const isOwn = (it: Topic): boolean =>
+      it.conditions.test(`${condition.label} ${condition.calls}`);
+    const choices = [isOwn, (it: Topic) => isOwn(it) || !it.isArithmetic, () => true];
+    const attempts = choices.map((isShown) => {
+      const shown = this.#switches.map((it, at) =>
+        isShown(this.#topics[at] as Topic) ? it : not(it),
+      );
+      return `(assert ${negation})(assert ${script.textOf(and(...shown))})`;
+    });
+    return { preamble: script.take(), attempts: [...new Set(attempts)] };
+  }
+}
+
+/**
+ * The conditions share one solver, which keeps the facts. One that it does not prove quickly gets
+ * new solvers, with more facts and other seeds. Nothing depends on time, or on other runs.
+ */
+export function discharge(z3: Z3Package, run: Execution, options: DischargeOptions): Discharged {
+  const { steps, seed, mostOpen, onCondition } = options;
+  const problems = new Problems(run, options.topics);
+  const shared = new Session(z3, { isForProof: true, seed });
+  const open: Condition[] = [];
+  let [known, script, mostSteps] = ["", "(set-logic ALL)\n", 0];
+  const isUnsat = (session: Session, attempt: string, limit: number): boolean => {
+    session.send(`(push)${attempt}`);
+    const result = session.check(Math.ceil(limit));
+    session.send("(pop)");
+    spent += result.steps;
+    if (result.answer === "unsat") mostSteps = Math.max(mostSteps, result.steps);
+    return result.answer === "unsat";
+  };
+  const alone = (attempt: string, limit: number, round: number): boolean => {
+    const session = new Session(z3, { isForProof: true, seed: seed + round });
+    session.send(known);
+    const result = isUnsat(session, attempt, limit);
+    session.close();
+    return result;
+  };
+  let spent = 0;
+  for (const condition of run.conditions) {
+    const { preamble, attempts } = problems.next(condition);
+    [known, script, spent] = [known + preamble, script + preamble, 0];
+    shared.send(preamble);
+    const proving =
+      attempts.slice(0, 2).find((it) => isUnsat(shared, it, steps / 8)) ??
+      attempts.find((it) => alone(it, steps / 4, 1)) ??
+      attempts.slice(0, 2).find((it) => alone(it, steps, 2));
+    onCondition?.(condition, spent);
+    if (proving === undefined) open.push(condition);
+    else script += `; ${JSON.stringify(condition.label)}\n(push 1)${proving}(check-sat)(pop 1)\n`;
+    if (open.length >= mostOpen) break;
+  }
+  shared.close();
+  return { open, mostSteps, script };
+}

@@ -1,0 +1,50 @@
+/** Finds concrete inputs of a symbolic run. No proof rests on this file: Node replays them. */
+import type { Z3Package } from "../lib/z3.ts";
+import { type Model, Search } from "./smt/search.ts";
+import { add, and, eq, ite, lt, not, ONE, type Term, ZERO } from "./smt/terms.ts";
+import type { Condition, Execution } from "./symbolic/execution.ts";
+
+export interface SearchOptions {
+  /** No list is longer. */
+  readonly size: number;
+  readonly steps: number;
+  readonly seed: number;
+}
+
+/** Something to satisfy, with so many of the run's facts. */
+export interface Wish {
+  readonly term: Term;
+  readonly facts: number;
+}
+
+export function toBreak(run: Execution, { goal, facts, rounds }: Condition): Wish {
+  const otherRounds = run.allRounds.filter((it) => !rounds.includes(it));
+  return { term: and(not(goal), ...otherRounds.map(not)), facts };
+}
+
+/** The first result of `read` that is not null. `wishes` must not need fewer and fewer facts. */
+export function findInputs<T>(
+  z3: Z3Package,
+  run: Execution,
+  wishes: readonly Wish[],
+  { size, steps, seed }: SearchOptions,
+  read: (model: Model) => T | null,
+): T | null {
+  const search = new Search(z3, size, seed);
+  try {
+    for (const { total, length, holds } of run.counts) {
+      const ones = search.positions.map((k) => ite(and(lt(k, length), holds(k)), ONE, ZERO));
+      search.assume(eq(total, add(...ones)));
+    }
+    let told = 0;
+    for (const { term, facts } of wishes) {
+      search.assume(and(...run.facts.slice(told, facts).map((it) => it.term)));
+      told = facts;
+      const found = search.find(term, steps, read);
+      if (found !== null) return found;
+    }
+    return null;
+  } finally {
+    search.close();
+  }
+}

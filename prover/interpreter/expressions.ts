@@ -1,0 +1,189 @@
+/** Expressions, but for members and calls. */
+import type {
+  AnyNode,
+  AssignmentExpression,
+  Literal,
+  LogicalExpression,
+  ObjectExpression,
+  UnaryExpression,
+  UpdateExpression,
+} from "acorn";
+import { bool, FALSE, not, num, ONE, str, TRUE, ZERO } from "../smt/terms.ts";
+import { Cell } from "../symbolic/execution.ts";
+import { Pattern } from "../symbolic/globals.ts";
+import { binary, someText, spread, typeName } from "../symbolic/operators.ts";
+import {
+  Builtin,
+  isType,
+  OrderedRec,
+  type Rec,
+  rec,
+  refuse,
+  truthy,
+  typeOf,
+  type Value,
+} from "../symbolic/values.ts";
+import { arrayLiteral, chain } from "./calls.ts";
+import { closureOf, keyOf } from "./functions.ts";
+import type { Scope } from "./scope.ts";
+import { inWords } from "./syntax.ts";
+
+export function evaluate(node: AnyNode, scope: Scope): Value {
+  const { run, interpreter } = scope;
+  interpreter.visit(node, scope);
+  const of = (it: AnyNode): Value => scope.evaluate(it);
+  switch (node.type) {
+    case "Literal":
+      return literal(node, scope);
+    case "TemplateLiteral":
+      if (node.expressions.length === 0) return str(node.quasis[0]?.value.cooked as string);
+      return someText(run, node.expressions.map(of));
+    case "Identifier": {
+      const found = scope.find(node.name);
+      if (!(found instanceof Cell)) return run.narrow(found);
+      // Whoever reads it may keep it.
+      found.isOwner = false;
+      return run.narrow(run.read(found));
+    }
+    case "MemberExpression":
+    case "CallExpression":
+      return chain(node, scope, (value) => value);
+    case "ChainExpression":
+      return of(node.expression);
+    case "ArrowFunctionExpression":
+    case "FunctionExpression":
+      return closureOf(node, scope);
+    case "ConditionalExpression":
+      return run.branch(
+        truthy(of(node.test)),
+        () => of(node.consequent),
+        () => of(node.alternate),
+      );
+    case "BinaryExpression": {
+      const [left, right] = [of(node.left), of(node.right)];
+      interpreter.visit(node, scope);
+      return binary(run, node.operator, left, right);
+    }
+    case "LogicalExpression":
+      return logical(node.operator, of(node.left), () => of(node.right), scope);
+    case "UnaryExpression":
+      return unary(node, scope);
+    case "ObjectExpression":
+      return recordLiteral(node, scope);
+    case "ArrayExpression":
+      return arrayLiteral(node.elements, scope);
+    case "NewExpression": {
+      const name = node.callee.type === "Identifier" ? node.callee.name : "";
+      const make = scope.has(name) ? undefined : interpreter.globals.get(`new ${name}`);
+      return typeof make === "function" ? make(...node.arguments.map(of)) : refuse(`new ${name}`);
+    }
+    case "AssignmentExpression":
+    case "UpdateExpression":
+      return assignment(node, scope);
+    default:
+      return refuse(inWords(node));
+  }
+}
+
+function literal({ value, regex }: Literal, { run }: Scope): Value {
+  if (regex !== undefined) {
+    return /[gy]/.test(regex.flags)
+      ? refuse("a regular expression with a state")
+      : new Pattern(run);
+  }
+  if (typeof value === "number") return num(value);
+  if (typeof value === "string") return str(value);
+  if (typeof value === "boolean") return bool(value);
+  return value === null ? null : refuse("a BigInt");
+}
+
+function logical(
+  operator: LogicalExpression["operator"],
+  left: Value,
+  right: () => Value,
+  { run }: Scope,
+): Value {
+  const kept = (): Value => run.narrow(left);
+  if (operator === "??") return run.branch(isType(left, null, undefined), right, kept);
+  const isBoolean = typeOf(left) === "Bool";
+  return operator === "&&"
+    ? run.branch(truthy(left), right, isBoolean ? () => FALSE : kept)
+    : run.branch(truthy(left), isBoolean ? () => TRUE : kept, right);
+}
+
+function unary({ operator, argument }: UnaryExpression, scope: Scope): Value {
+  const { run } = scope;
+  if (!["!", "-", "typeof", "void"].includes(operator)) refuse(`the operator ${operator}`);
+  const value = scope.evaluate(argument);
+  if (operator === "!") return not(truthy(run.narrow(value)));
+  if (operator === "-") return binary(run, "-", ZERO, value);
+  return operator === "typeof" ? typeName(run, value) : undefined;
+}
+
+function recordLiteral({ properties }: ObjectExpression, scope: Scope): Rec {
+  let result = rec({});
+  let isOrdered = true;
+  for (const property of properties) {
+    if (property.type === "SpreadElement") {
+      const source = scope.evaluate(property.argument);
+      isOrdered &&= source instanceof OrderedRec;
+      result = spread(scope.run, result, source);
+      continue;
+    }
+    if (property.kind !== "init") refuse("a getter or setter");
+    const key = keyOf(property, scope);
+    // JavaScript itself calls or reads these.
+    if (key in Object.prototype) refuse(`a field named ${key}`);
+    result = spread(scope.run, result, rec({ [key]: scope.evaluate(property.value) }));
+  }
+  const record = result;
+  return isOrdered ? new OrderedRec(record.keys, (key) => record.raw(key)) : record;
+}
+
+/** Something that can be assigned: a variable, or a field of an object that a model keeps. */
+interface Target {
+  readonly get: () => Value;
+  readonly set: (value: Value) => void;
+}
+
+function targetOf(node: AnyNode, scope: Scope): Target {
+  const { run } = scope;
+  if (node.type === "Identifier") {
+    const cell = scope.variable(node.name);
+    const set = (value: Value): void => {
+      cell.isOwner = false;
+      run.write(cell, value);
+    };
+    return { get: () => scope.evaluate(node), set };
+  }
+  if (node.type !== "MemberExpression" || node.computed) return refuse("an assignment to this");
+  const object = scope.evaluate(node.object);
+  if (!(object instanceof Builtin))
+    return refuse("an assignment to a field of a record or an array");
+  const { name } = node.property as { name: string };
+  return { get: () => object.field(name), set: (value) => object.assign(name, value) };
+}
+
+function assignment(node: AssignmentExpression | UpdateExpression, scope: Scope): Value {
+  const { run } = scope;
+  const { get, set } = targetOf(
+    node.type === "UpdateExpression" ? node.argument : node.left,
+    scope,
+  );
+  const assigned = (value: Value): Value => {
+    set(value);
+    return value;
+  };
+  if (node.type === "UpdateExpression") {
+    const before = run.expect(get(), "Int");
+    const after = assigned(binary(run, node.operator === "++" ? "+" : "-", before, ONE));
+    return node.prefix ? after : before;
+  }
+  const right = (): Value => scope.evaluate(node.right);
+  const operator = node.operator.slice(0, -1);
+  if (operator === "") return assigned(right());
+  if (operator === "&&" || operator === "||" || operator === "??") {
+    return logical(operator, get(), () => assigned(right()), scope);
+  }
+  return assigned(binary(run, operator, get(), right()));
+}

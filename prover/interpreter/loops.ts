@@ -1,0 +1,323 @@
+/**
+ * Loops. One over a known number of elements is unrolled. One that only looks for an element is a
+ * search. Any other needs an invariant: first an arbitrary round runs on the side, and must keep
+ * it. Then the run goes on from an arbitrary state in which it holds and the loop ends.
+ */
+import type { AnyNode } from "acorn";
+import {
+  add,
+  and,
+  eq,
+  FALSE,
+  isConst,
+  le,
+  lt,
+  not,
+  num,
+  ONE,
+  sub,
+  Term,
+  TRUE,
+  times,
+  ZERO,
+} from "../smt/terms.ts";
+import {
+  type Cell,
+  type CountUse,
+  changedCells,
+  type Execution,
+  PATH_ENDS,
+} from "../symbolic/execution.ts";
+import { first } from "../symbolic/searching.ts";
+import { type Shape, shapeLike } from "../symbolic/shapes.ts";
+import { type Arr, list, merge, Rec, rec, refuse, truthy, type Value } from "../symbolic/values.ts";
+import type { Frame, Scope } from "./scope.ts";
+import { loopsOf } from "./syntax.ts";
+
+export interface Loop {
+  readonly node: AnyNode;
+  readonly scope: Scope;
+  /** What it runs over. Null: it runs while `goesOn`. */
+  readonly items: Arr | null;
+  readonly goesOn: (round: Term) => Term;
+  /** Runs one round. The paths that leave the loop end in the frame. */
+  readonly round: (round: Term) => void;
+}
+
+export function runLoop(loop: Loop): void {
+  const { run } = loop.scope;
+  const frame = loop.scope.frame as Frame;
+  const outer = frame.breaks;
+  frame.breaks = [];
+  try {
+    const { length } = loop.items ?? {};
+    const rounds = isConst(length) ? (length.data as number) : run.unrolling;
+    const end = run.attempt(() => (rounds === null ? summarise(loop) : unroll(loop, 0, rounds)));
+    run.join([...frame.breaks, end]);
+  } finally {
+    frame.breaks = outer;
+  }
+}
+
+function unroll(loop: Loop, done: number, rounds: number): undefined {
+  const { run } = loop.scope;
+  const next = (): Value => {
+    if (done === rounds) return impossible(run);
+    loop.round(num(done));
+    return unroll(loop, done + 1, rounds);
+  };
+  run.branch(loop.goesOn(num(done)), next, () => undefined);
+}
+
+function impossible(run: Execution): never {
+  run.assume(FALSE);
+  throw PATH_ENDS;
+}
+
+/** Runs `work`, and drops the paths on which it leaves the loop. Says whether there were any. */
+function withoutLeaving({ scope }: Loop, work: () => void): boolean {
+  const frame = scope.frame as Frame;
+  const { returns, breaks } = frame;
+  [frame.returns, frame.breaks] = [[], []];
+  try {
+    work();
+    return frame.returns.length + frame.breaks.length > 0;
+  } finally {
+    [frame.returns, frame.breaks] = [returns, breaks];
+  }
+}
+
+/** How a loop changes a cell. */
+interface Change {
+  readonly before: Value;
+  /** For an integer that grows by the same in each round. */
+  readonly stride: number | null;
+  /** Of its other values. */
+  readonly shape: Shape | null;
+}
+type Changes = ReadonlyMap<Cell, Change>;
+
+const MOST_TRIALS = 6;
+
+/** The cells that rounds change, found by trials. The proof of the loop does not trust them. */
+function changesOf(loop: Loop): Changes {
+  const { run } = loop.scope;
+  const changes = new Map<Cell, Change>();
+  const samples = new Map<Cell, Value>();
+  for (let trials = 0, isStable = false; !isStable && trials < MOST_TRIALS; trials++) {
+    const { point } = run;
+    const k = run.fresh("Int", "trial");
+    const general = new Map([...changes].map(([cell, it]) => [cell, { ...it, stride: null }]));
+    forget(loop, general, k);
+    const given = run.point.store;
+    let after: ReadonlyMap<Cell, Value> = new Map();
+    const round = (): Value =>
+      run.branch(
+        loop.goesOn(k),
+        () => void loop.round(k),
+        () => impossible(run),
+      );
+    withoutLeaving(loop, () => {
+      after = run.trial(round);
+    });
+    run.point = point;
+    isStable = true;
+    for (const [cell, value] of after) {
+      const [before, was, known] = [run.read(cell), given.get(cell), changes.get(cell)];
+      const step = isInteger(was) && isInteger(value) ? sub(value, was) : null;
+      const stride = known !== undefined && isConst(step) ? (step.data as number) : null;
+      isStable &&= known !== undefined && known.shape?.fits(value) !== FALSE;
+      samples.set(cell, merge(run.fresh("Bool"), value, samples.get(cell) ?? before));
+      const shape = cell.role === "state" ? null : shapeLike(samples.get(cell));
+      changes.set(cell, { before, stride: isInteger(before) ? stride : null, shape });
+    }
+  }
+  const inOrder = [...run.point.store.keys()].filter((cell) => changes.has(cell));
+  return new Map(inOrder.map((cell) => [cell, changes.get(cell) as Change]));
+}
+
+function isInteger(value: Value): value is Term {
+  return value instanceof Term && value.sort === "Int";
+}
+
+function counted({ before, stride }: Change, rounds: Term): Term {
+  return add(before as Term, times(rounds, stride as number));
+}
+
+/** Gives the cells any values that they may have after `rounds` rounds. */
+function forget({ scope }: Loop, changes: Changes, rounds: Term): void {
+  const { run, interpreter } = scope;
+  for (const [cell, change] of changes) {
+    const { before, stride, shape } = change;
+    if (stride !== null) run.write(cell, counted(change, rounds));
+    else if (shape !== null) run.write(cell, shape.any(run.newName("some"), run.bound));
+    else run.write(cell, (interpreter.hooks.stateInLoops ?? refuse("a state")).anyLike(before));
+  }
+}
+
+/** Requires that the cells have values which `forget` gives for `rounds`. */
+function requireForgettable({ scope }: Loop, changes: Changes, rounds: Term, label: string): void {
+  const { run, interpreter } = scope;
+  for (const [cell, change] of changes) {
+    const [{ before, stride, shape }, now] = [change, run.read(cell)];
+    const isCounted = (): Term => (isInteger(now) ? eq(now, counted(change, rounds)) : FALSE);
+    const fits = (): Term =>
+      shape?.fits(now) ?? interpreter.hooks.stateInLoops?.isLike(before, now) ?? FALSE;
+    run.require(stride === null ? fits() : isCounted(), `${label}: its variables keep their types`);
+  }
+}
+
+function summarise(loop: Loop): undefined {
+  const { items, scope } = loop;
+  const { run, interpreter } = scope;
+  const frame = scope.frame as Frame;
+  const name = "id" in frame.node && frame.node.id?.type === "Identifier" ? frame.node.id.name : "";
+  const number = loopsOf(frame.node).indexOf(loop.node) + 1;
+  const label = `${scope.file.split("/").at(-1)} ${name} ${number}`;
+  const changes = changesOf(loop);
+  const isSearch =
+    items !== null &&
+    [...changes].every(([cell, it]) => cell.role === "variable" && it.stride !== null);
+  const hint = interpreter.hooks.invariantOf?.(label);
+  if (isSearch && (hint === undefined || changes.size === 0)) return search(loop, items, changes);
+  if (run.binders.length > 0 || run.mode !== "code") refuse("such a loop inside a callback");
+  return new Induction(loop, changes, label).run();
+}
+
+/** A loop that changes only counters, until a round leaves it. */
+function search(loop: Loop, items: Arr, changes: Changes): undefined {
+  const { run } = loop.scope;
+  const leaves = (k: Term): Value => {
+    const { point, probingAt } = run;
+    let stays = FALSE;
+    run.probingAt = run.binders.length;
+    withoutLeaving(loop, () => {
+      forget(loop, changes, k);
+      const end = run.attempt(() => void loop.round(k));
+      if (end === null) return;
+      refuseOtherChanges(changedCells(point, end.point), changes);
+      requireForgettable(loop, changes, add(k, ONE), "a loop");
+      stays = end.point.condition;
+    });
+    [run.point, run.probingAt] = [point, probingAt];
+    return not(stays);
+  };
+  const k = first(run, ZERO, items.length, leaves);
+  forget(loop, changes, k);
+  const last = (): Value => {
+    loop.round(k);
+    return impossible(run);
+  };
+  run.branch(lt(k, items.length), last, () => undefined);
+}
+
+function refuseOtherChanges(changed: readonly Cell[], changes: Changes): void {
+  if (changed.some((it) => !changes.has(it))) refuse("a loop whose changes could not be found");
+}
+
+/** The proof of a loop by its invariant. */
+class Induction {
+  readonly #loop: Loop;
+  readonly #changes: Changes;
+  readonly #label: string;
+  readonly #run: Execution;
+
+  constructor(loop: Loop, changes: Changes, label: string) {
+    this.#loop = loop;
+    this.#changes = changes;
+    this.#label = label;
+    this.#run = loop.scope.run;
+  }
+
+  run(): undefined {
+    const [run, loop] = [this.#run, this.#loop];
+    this.#require(ZERO, "at first");
+    // In a repetition, the round was run before.
+    const mayLeave = run.isRepeating || withoutLeaving(loop, () => this.#arbitraryRound());
+    const k = loop.items !== null && !mayLeave ? loop.items.length : run.fresh("Int", "round");
+    this.#assume(k, "result");
+    const { isRepeating } = run;
+    const lastRound = (): Value => {
+      run.isRepeating = true;
+      const leaving = (): Value => {
+        loop.round(k);
+        return impossible(run);
+      };
+      if (mayLeave) run.attempt(leaving);
+      else run.assume(FALSE);
+      run.isRepeating = isRepeating;
+      throw PATH_ENDS;
+    };
+    run.branch(loop.goesOn(k), lastRound, () => undefined);
+  }
+
+  /** Its facts hold only if its switch is on. Its conditions and outputs count for all rounds. */
+  #arbitraryRound(): void {
+    const [run, loop] = [this.#run, this.#loop];
+    const { point, rounds } = run;
+    const isOn = run.fresh("Bool", "aside");
+    run.allRounds.push(isOn);
+    run.rounds = [...rounds, isOn];
+    const oneRound = (k: Term): Value => {
+      const before = run.point;
+      loop.round(k);
+      refuseOtherChanges(changedCells(before, run.point), this.#changes);
+      this.#require(add(k, ONE), "after a round");
+      return undefined;
+    };
+    const aside = (): Value => {
+      const k = run.fresh("Int", "round");
+      this.#assume(k, "round");
+      return run.branch(
+        loop.goesOn(k),
+        () => oneRound(k),
+        () => undefined,
+      );
+    };
+    run.attempt(() => run.branch(isOn, aside, () => undefined));
+    [run.point, run.rounds] = [point, rounds];
+  }
+
+  /** The clauses of the invariant after `round` rounds. */
+  #clauses(round: Term): readonly (readonly [string, Term])[] {
+    const [run, { items, scope }] = [this.#run, this.#loop];
+    const { invariantOf, stateInLoops } = scope.interpreter.hooks;
+    const changes = [...this.#changes];
+    const own = changes.filter(([cell, { stride }]) => cell.role === "variable" && stride === null);
+    const given = rec({
+      args: list((scope.frame as Frame).args),
+      items: items ?? list([]),
+      round,
+      before: list(own.map(([, { before }]) => before)),
+      now: list(own.map(([cell]) => run.read(cell))),
+    });
+    const ofState = changes.filter(([cell]) => cell.role === "state");
+    const records = [
+      invariantOf?.(this.#label)?.(given),
+      ...ofState.map(([cell, { before }]) => stateInLoops?.invariant(before, run.read(cell))),
+    ];
+    return records.flatMap((it) =>
+      it instanceof Rec ? it.keys.map((key) => [key, truthy(it.raw(key))] as const) : [],
+    );
+  }
+
+  #require(round: Term, when: string): void {
+    const run = this.#run;
+    if (run.isRepeating) return;
+    const label = `loop ${this.#label}`;
+    run.countsAs = "round";
+    const { value = [], isDefined } = run.formula("claim", () => this.#clauses(round));
+    requireForgettable(this.#loop, this.#changes, round, label);
+    for (const [name, holds] of value) run.require(holds, `${label}: ${name} ${when}`);
+    run.require(isDefined, `${label}: its invariant is defined ${when}`);
+  }
+
+  #assume(round: Term, countsAs: CountUse): void {
+    const [run, { items }] = [this.#run, this.#loop];
+    forget(this.#loop, this.#changes, round);
+    run.assume(and(le(ZERO, round), items === null ? TRUE : le(round, items.length)));
+    run.countsAs = countsAs;
+    const { value = [] } = run.formula("assumption", () => this.#clauses(round));
+    for (const [name, holds] of value) run.assume(holds, `${this.#label} ${name}`);
+  }
+}

@@ -1,0 +1,142 @@
+/** Names, and the call that a piece of code runs in. */
+import type { AnyNode } from "acorn";
+import type { Term } from "../smt/terms.ts";
+import { Cell, type End, type Execution } from "../symbolic/execution.ts";
+import { type Callable, refuse, type Value } from "../symbolic/values.ts";
+import { changedNames } from "./syntax.ts";
+
+/** A loop changes only a part of a cell with the role `state`. This says which part. */
+export interface StateInLoops {
+  /** `state` with anything in that part. */
+  readonly anyLike: (state: Value) => Value;
+  /** Whether `after` is among the values of `anyLike(before)`. */
+  readonly isLike: (before: Value, after: Value) => Term;
+  /** The clauses that every such loop keeps. */
+  readonly invariant: (before: Value, now: Value) => Value;
+}
+
+/** What a user adds to a program. Only `replace` and `mayThrow` are trusted. */
+export interface Hooks {
+  /** A module whose exports are given here, and whose text is not read. */
+  readonly models?: Readonly<Record<string, Readonly<Record<string, Value>>>>;
+  /** The function to run in place of the one that a module declares under `name`. */
+  readonly replace?: (name: string, declared: Callable) => Callable;
+  /** The invariant of a loop, by `FILE FUNCTION NUMBER`. It gets a `Loop` of `hints.ts`. */
+  readonly invariantOf?: (loop: string) => Callable | undefined;
+  readonly stateInLoops?: StateInLoops;
+  /** Whether an exception is allowed here. The run then says nothing about such a path. */
+  readonly mayThrow?: (calls: readonly string[]) => boolean;
+}
+
+/** The parts of the interpreter call each other through this. */
+export interface Interpreter {
+  readonly run: Execution;
+  readonly hooks: Hooks;
+  readonly globals: ReadonlyMap<string, Value>;
+  evaluate(node: AnyNode, scope: Scope): Value;
+  execute(node: AnyNode, scope: Scope): void;
+  /** Notes that `node` runs. */
+  visit(node: AnyNode, scope: Scope): void;
+}
+
+/** One call of a function. */
+export interface Frame {
+  readonly node: AnyNode;
+  readonly args: readonly Value[];
+  /** The paths that have left by each statement, and wait to be joined. */
+  returns: End[];
+  breaks: End[];
+  continues: End[];
+}
+
+/** A name whose value is computed when it is first needed. */
+export class Lazy {
+  readonly compute: () => Binding;
+
+  constructor(compute: () => Binding) {
+    this.compute = compute;
+  }
+}
+
+export type Binding = Value | Cell | Lazy;
+
+export class Scope {
+  readonly interpreter: Interpreter;
+  /** The path of the module. */
+  readonly file: string;
+  /** Null at the top of a module. */
+  readonly frame: Frame | null;
+  readonly #parent: Scope | null;
+  readonly #bindings = new Map<string, Binding>();
+
+  constructor(
+    interpreter: Interpreter,
+    file: string,
+    parent: Scope | null = null,
+    frame: Frame | null = null,
+  ) {
+    this.interpreter = interpreter;
+    this.file = file;
+    this.frame = frame;
+    this.#parent = parent;
+  }
+
+  get run(): Execution {
+    return this.interpreter.run;
+  }
+
+  inner(frame = this.frame): Scope {
+    return new Scope(this.interpreter, this.file, this, frame);
+  }
+
+  evaluate(node: AnyNode): Value {
+    return this.interpreter.evaluate(node, this);
+  }
+
+  bind(name: string, binding: Binding): void {
+    this.#bindings.set(name, binding);
+  }
+
+  /** Until they are declared, these names hide those outside and cannot be read. */
+  reserve(names: readonly string[]): void {
+    for (const name of names)
+      this.bind(name, new Lazy(() => refuse(`${name} before its declaration`)));
+  }
+
+  /** A variable gets a cell if its function may change it. `isOwner`: see `Cell`. */
+  declare(name: string, value: Value, mayBeAssigned: boolean, isOwner = false): void {
+    const isChanged = this.frame !== null && changedNames(this.frame.node).has(name);
+    if (!isChanged || !(mayBeAssigned || isOwner)) return this.bind(name, value);
+    const cell = new Cell();
+    cell.isOwner = isOwner;
+    if (!mayBeAssigned) this.#constants.add(cell);
+    this.bind(name, this.run.write(cell, value));
+  }
+
+  readonly #constants = new Set<Cell>();
+
+  find(name: string): Value | Cell {
+    if (!this.#bindings.has(name)) {
+      if (this.#parent !== null) return this.#parent.find(name);
+      const { globals } = this.interpreter;
+      return globals.has(name) ? globals.get(name) : refuse(`the name ${name}`);
+    }
+    let binding = this.#bindings.get(name);
+    while (binding instanceof Lazy) binding = binding.compute();
+    this.#bindings.set(name, binding);
+    return binding;
+  }
+
+  /** Whether `name` is not a global. */
+  has(name: string): boolean {
+    return this.#bindings.has(name) || (this.#parent?.has(name) ?? false);
+  }
+
+  /** The cell of a variable that may be assigned. */
+  variable(name: string): Cell {
+    if (!this.#bindings.has(name) && this.#parent !== null) return this.#parent.variable(name);
+    const cell = this.find(name);
+    const isVariable = cell instanceof Cell && !this.#constants.has(cell);
+    return isVariable ? cell : refuse(`an assignment to ${name}`);
+  }
+}

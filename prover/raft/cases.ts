@@ -1,0 +1,278 @@
+/**
+ * The cases of the proof. Each runs one function of the kernel on all inputs of some kind, and
+ * states what the contract demands of the result. Together they cover every input.
+ */
+import type { Event, Message, Role } from "../../kernel/index.ts";
+import type { ContractCall } from "../../spec/contract/calls.ts";
+import {
+  add,
+  and,
+  eq,
+  implies,
+  lt,
+  not,
+  ONE,
+  or,
+  str,
+  sub,
+  type Term,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import { stateFilterIsSlice } from "../symbolic/arrays.ts";
+import { field } from "../symbolic/operators.ts";
+import { literal, record, type Shape } from "../symbolic/shapes.ts";
+import {
+  type Arr,
+  Builtin,
+  casesOf,
+  isType,
+  merge,
+  type Rec,
+  rec,
+  refuse,
+  typeOf,
+  type Value,
+} from "../symbolic/values.ts";
+import * as shapes from "./shapes.ts";
+import type { Subject } from "./subject.ts";
+import { emitted } from "./transition.ts";
+
+export interface Case {
+  readonly title: string;
+  /** Gives `begin` the fields of a `ContractCall`, after all assumptions. Returns the result. */
+  readonly explore: (subject: Subject, begin: (call: Record<string, Value>) => void) => Value;
+}
+
+/** Cuts a case in two, by a condition on its inputs. */
+interface Cut {
+  /** For the titles of the half in which the condition holds. */
+  readonly words: string;
+  readonly holds: (subject: Subject, s: Value, event: Value) => Term;
+}
+
+const int = ({ run }: Subject, object: Value, ...path: readonly string[]): Term =>
+  run.expect(
+    path.reduce((it, key) => field(run, it, key), object),
+    "Int",
+  );
+
+const NEWER: Cut = {
+  words: "newer term",
+  holds: (it, s, event) => lt(int(it, s, "currentTerm"), int(it, event, "message", "term")),
+};
+const JOINT: Cut = {
+  words: "joint",
+  holds(it, s) {
+    const { value } = it.run.formula("assumption", () => it.contract("terms.latest")(s));
+    return lt(ZERO, int(it, value, "configuration", "outgoingVoters", "length"));
+  },
+};
+
+/** Assumes that some entry of `entries` does not have the index that follows from `previous`. */
+function assumeGap(subject: Subject, entries: Value, previous: Term): void {
+  const { run } = subject;
+  const [k, { length, at }] = [run.fresh("Int", "gap"), entries as Arr];
+  run.assume(
+    and(within(ZERO, k, length), not(eq(int(subject, at(k), "index"), add(previous, k, ONE)))),
+  );
+}
+
+function stepCase(
+  name: string,
+  event: Shape,
+  role: Role["kind"],
+  sides: readonly (readonly [Cut, boolean])[],
+): Case {
+  const words = sides.flatMap(([cut, isTaken]) => (isTaken ? ` (${cut.words})` : []));
+  return {
+    title: `${name} to ${role}${words.join("")}`,
+    explore(subject, begin) {
+      const { run, config, past } = subject;
+      const [s, e] = [shapes.stateWith(shapes.roles[role]).any("s", []), event.any("event", [])];
+      subject.assume("invariant.settings", config);
+      subject.assume("invariant.invariant", config, s, past);
+      subject.assume("invariant.given", config, s, e, past);
+      for (const [cut, isTaken] of sides)
+        run.assume(isTaken ? cut.holds(subject, s, e) : not(cut.holds(subject, s, e)));
+      if (name === WITH_GAP) {
+        const message = field(run, e, "message");
+        assumeGap(subject, field(run, message, "entries"), int(subject, message, "prevLogIndex"));
+      }
+      begin({ name: str("step"), config, state: s, event: e });
+      subject.startApplying(int(subject, s, "commitIndex"));
+      const result = subject.kernel("step")(config, s, e);
+      judgeStep(
+        subject,
+        rec({ config, s, event: e, n: field(run, result, "state"), past }),
+        field(run, result, "effects"),
+      );
+      return result;
+    },
+  };
+}
+
+function judgeStep(subject: Subject, step: Rec, effects: Value): void {
+  const { run, config, past, applied } = subject;
+  const n = step.raw("n");
+  run.require(shapes.state.fits(n), "the next state has its type");
+  subject.claim("invariant.invariant", config, n, past);
+  subject.claim("rules.rules", step);
+  subject.claim("rules.writeRules", step, writeIn(subject, effects));
+  subject.claim("effects.finalRules", step, applied && run.read(applied));
+  const { point, rounds } = run;
+  for (const { value, when, known, rounds: own } of run.outputs) {
+    // What is known on its path simplifies the goal. The facts that arise here only define symbols.
+    run.point = { ...point, condition: when, known: new Set([...point.known, ...known]) };
+    run.rounds = own;
+    run.require(shapes.effect.fits(value), "an effect has its type");
+    subject.claim("effects.effectRules", step, value);
+  }
+  [run.point, run.rounds] = [point, rounds];
+}
+
+/**
+ * Requires that a step returns perhaps a write, and then exactly the effects that were emitted, in
+ * their order. Returns that write, or null.
+ */
+function writeIn({ run, transition }: Subject, value: Value): Value {
+  const own = (transition ?? refuse("a step that begins no transition")).effects;
+  const effects = run.each(value, (it) =>
+    it instanceof Builtin ? it.elements() : run.expect(it, "Arr"),
+  ) as Arr;
+  const writes = sub(effects.length, own.length);
+  const k = run.fresh("Int", "position");
+  const found = casesOf(effects.at(add(writes, k))).flatMap(([when, it]) =>
+    typeOf(it) === "Effect" ? and(when, eq(it as Term, emitted(k))) : [],
+  );
+  const isInOrder = implies(within(ZERO, k, own.length), or(...found));
+  run.require(
+    and(or(eq(writes, ZERO), eq(writes, ONE)), isInOrder),
+    "the effects are those that were emitted",
+  );
+  const [first, hasWrite] = [effects.at(ZERO), eq(writes, ONE)];
+  const write = casesOf(first).find(([, it]) => typeOf(it) === "Rec")?.[1];
+  const isWrite =
+    write === undefined
+      ? isType(null, "Rec")
+      : and(isType(first, "Rec"), shapes.effects.persist.fits(write));
+  run.require(implies(hasWrite, isWrite), "only a write comes before the other effects");
+  return write === undefined ? null : merge(hasWrite, write, null);
+}
+
+const WITH_GAP = "append-entries-request with a gap";
+
+function arrival(message: Shape): Shape {
+  return record<{ kind: "message"; message: never }>({ kind: literal("message"), message });
+}
+
+function stepCases(): readonly Case[] {
+  const { message: _, ...local } = shapes.events;
+  const messages: Readonly<Record<Message["kind"] | typeof WITH_GAP, Shape>> = {
+    ...shapes.messages,
+    "append-entries-request": shapes.requestWithoutGap,
+    [WITH_GAP]: shapes.messages["append-entries-request"],
+  };
+  const halves = (cut: Cut) => [false, true].map((it) => [cut, it] as const);
+  // These two kinds may commit, and are the largest cases.
+  const mayCommit: readonly (Event | Message)["kind"][] = ["append-entries-accepted", "persisted"];
+  return (Object.keys(shapes.roles) as Role["kind"][]).flatMap((role) => {
+    const casesOfKind = (
+      name: string,
+      event: Shape,
+      ...sides: (readonly [Cut, boolean])[]
+    ): Case[] => {
+      const isLarge = role === "leader" && mayCommit.some((it) => it === name) && !sides[0]?.[1];
+      if (!isLarge) return [stepCase(name, event, role, sides)];
+      return halves(JOINT).map((side) => stepCase(name, event, role, [...sides, side]));
+    };
+    return [
+      ...Object.entries(messages).flatMap(([name, it]) =>
+        halves(NEWER).flatMap((side) => casesOfKind(name, arrival(it), side)),
+      ),
+      ...Object.entries(local).flatMap(([name, it]) => casesOfKind(name, it)),
+    ];
+  });
+}
+
+function recoverCase(hasGap: boolean): Case {
+  return {
+    title: hasGap ? "recover with a gap" : "recover",
+    explore(subject, begin) {
+      const { run, config, past } = subject;
+      const disk = (hasGap ? shapes.durable : shapes.durableWithoutGap).any("disk", []);
+      if (hasGap)
+        assumeGap(
+          subject,
+          field(run, disk, "entries"),
+          int(subject, disk, "snapshot", "lastIndex"),
+        );
+      begin({ name: str("recover"), config, disk });
+      // It checks its arguments, and throws if it refuses them.
+      subject.mayThrow = (calls) =>
+        calls.includes("checkSettings") || calls.slice(-2).join() === "recover,assert";
+      const result = subject.kernel("recover")(config, disk);
+      if (hasGap) run.fail("a log with a gap is accepted");
+      const n = field(run, result, "state");
+      run.require(shapes.state.fits(n), "the first state has its type");
+      subject.claim("invariant.settings", config);
+      subject.claim("invariant.invariant", config, n, past);
+      subject.claim("storage.recovered", disk, n, field(run, result, "effects"));
+      return result;
+    },
+  };
+}
+
+const durableAfter: Case = {
+  title: "durableAfter",
+  explore(subject, begin) {
+    const { run } = subject;
+    const follower = shapes.stateWith(shapes.roles.follower);
+    const [s, n] = [follower.any("s", []), follower.any("n", [])];
+    const [disk, write] = [
+      shapes.durableWithoutGap.any("disk", []),
+      shapes.writeWithoutGap.any("write", []),
+    ];
+    // Roles do not matter here. A disk and a write without a gap are all that `written` is about.
+    for (const state of [s, n])
+      subject.assume("invariant.invariant", subject.config, state, subject.past);
+    begin({ name: str("durableAfter"), state: s, next: n, disk, write });
+    const result = subject.kernel("durableAfter")(disk, write);
+    const entries = run.expect(field(run, result, "entries"), "Arr");
+    const first = add(int(subject, disk, "snapshot", "lastIndex"), ONE);
+    const from = sub(add(int(subject, n, "log", "entries", "start"), ONE), first);
+    if (entries.origin?.kind === "concat") {
+      stateFilterIsSlice(
+        run,
+        entries.origin.first,
+        from,
+        sub(int(subject, write, "replaceFrom"), first),
+      );
+    }
+    subject.claim("storage.written", s, n, disk, write, result);
+    return result;
+  },
+};
+
+/** A function of one argument, and the clauses about its argument and its result. */
+function simpleCase(name: ContractCall["name"], shape: Shape, clauses: string): Case {
+  return {
+    title: name,
+    explore(subject, begin) {
+      const argument = shape.any("argument", []);
+      begin({ name: str(name), argument });
+      const result = subject.kernel(name)(argument);
+      subject.claim(clauses, argument, result);
+      return result;
+    },
+  };
+}
+
+export const CASES: readonly Case[] = [
+  ...stepCases(),
+  recoverCase(false),
+  recoverCase(true),
+  durableAfter,
+  simpleCase("initialDurable", shapes.configuration, "storage.bootstrapped"),
+  simpleCase("transferOf", shapes.messages["install-snapshot-request"], "storage.reported"),
+];

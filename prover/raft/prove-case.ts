@@ -1,0 +1,163 @@
+/** Decides one case: proves it, or finds a call that breaks the contract in Node. */
+import type { Z3Package } from "../../lib/z3.ts";
+import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/contract/calls.ts";
+import { discharge } from "../discharge.ts";
+import { findInputs, type SearchOptions, toBreak, type Wish } from "../inputs.ts";
+import type { Sources } from "../interpreter/syntax.ts";
+import type { Model } from "../smt/search.ts";
+import { forgetTerms, InexactNumber, TRUE } from "../smt/terms.ts";
+import { concrete } from "../symbolic/concrete.ts";
+import { type Condition, Execution } from "../symbolic/execution.ts";
+import { rec, Unsupported, type Value } from "../symbolic/values.ts";
+import type { Case } from "./cases.ts";
+import { Subject } from "./subject.ts";
+import { TOPICS } from "./topics.ts";
+
+export interface Prover {
+  readonly z3: Z3Package;
+  readonly sources: Sources;
+  /** The same kernel, in Node. Called only once the prover has read all of it. */
+  readonly load: () => Promise<ContractKernel>;
+  /** The most steps of the solver for one attempt at one condition. */
+  readonly steps: number;
+  readonly seed: number;
+}
+
+export interface Refutation {
+  readonly call: ContractCall;
+  readonly broken: readonly string[];
+  /** Absent if the call throws. */
+  readonly result?: unknown;
+}
+
+export interface CaseResult {
+  readonly title: string;
+  readonly verdict: "proved" | "refuted" | "unknown" | "refused";
+  readonly conditions: number;
+  /** The most steps that a successful attempt took. */
+  readonly mostSteps: number;
+  /** What the solver did not prove. */
+  readonly open: readonly string[];
+  readonly refutation: Refutation | null;
+  readonly refusal: { readonly place: string; readonly construct: string } | null;
+  /** The places of the kernel's statements that did not run. */
+  readonly unexecuted: readonly string[];
+  /** The proved conditions in SMT-LIB. */
+  readonly script: string;
+}
+
+/** A symbolic run of a case. */
+export interface Explored {
+  readonly run: Execution;
+  readonly subject: Subject;
+  /** How many of the facts are assumptions about the arguments. */
+  readonly assumptions: number;
+  readonly result: Value;
+  readonly callIn: (model: Model) => ContractCall;
+}
+
+/** Conditions that stay open cost most, and a few are enough to look for a refutation. */
+const MOST_OPEN = 3;
+const WITNESS = "a witness: arguments that meet the assumptions";
+
+/** @throws Unsupported or InexactNumber, whose place is that of `run`. */
+export function explore(sources: Sources, { explore }: Case, run: Execution): Explored {
+  forgetTerms();
+  const subject = new Subject(run, sources);
+  let [assumptions, call] = [0, undefined as Value];
+  const end = run.attempt(() =>
+    explore(subject, (inputs) => {
+      [assumptions, call] = [run.facts.length, rec(inputs)];
+    }),
+  );
+  const callIn = (model: Model): ContractCall => concrete(call, model) as ContractCall;
+  return { run, subject, assumptions, result: end?.value, callIn };
+}
+
+const isRefusal = (error: unknown): error is Error =>
+  error instanceof Unsupported || error instanceof InexactNumber;
+
+export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
+  const { z3, sources, steps, seed } = prover;
+  const run = new Execution();
+  const nothing = { title: it.title, conditions: 0, mostSteps: 0, open: [], unexecuted: [] };
+  const empty = { ...nothing, refutation: null, refusal: null, script: "" };
+  let explored: Explored;
+  try {
+    explored = explore(sources, it, run);
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return {
+      ...empty,
+      verdict: "refused",
+      refusal: { place: run.place, construct: error.message },
+    };
+  }
+  const { open, mostSteps, script } = discharge(z3, run, {
+    topics: TOPICS,
+    steps,
+    seed,
+    mostOpen: MOST_OPEN,
+  });
+  const unexecuted = explored.subject.program.unexecuted("kernel/");
+  const counted = { ...empty, conditions: run.conditions.length, mostSteps, script, unexecuted };
+  const kernel = await prover.load();
+  // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
+  const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
+  if (witness?.broken.length === 0) return { ...counted, verdict: "proved" };
+  const refutation = open.length > 0 ? refute(prover, kernel, it, explored, open) : witness;
+  const labels = open.length > 0 ? open.map(({ label }) => label) : [WITNESS];
+  return {
+    ...counted,
+    verdict: refutation === null ? "unknown" : "refuted",
+    open: labels,
+    refutation,
+  };
+}
+
+/** Shows that the assumptions of the case can be met. */
+function witnessOf(prover: Prover, kernel: ContractKernel, explored: Explored): Refutation | null {
+  const { run, assumptions, callIn } = explored;
+  const wish = { term: TRUE, facts: assumptions };
+  return findInputs(prover.z3, run, [wish], { ...prover, size: 2 }, (model) => {
+    const call = callIn(model);
+    const { unmet, ...judged } = judgeCall(kernel, call);
+    return unmet.length === 0 ? { call, ...judged } : null;
+  });
+}
+
+/**
+ * First asks for inputs that break an open condition. That of a loop or a lemma may fail though the
+ * contract holds, or far from where it breaks: so then runs the case again without hints.
+ */
+function refute(
+  prover: Prover,
+  kernel: ContractKernel,
+  it: Case,
+  explored: Explored,
+  open: readonly Condition[],
+): Refutation | null {
+  const search = ({ run, callIn }: Explored, conditions: readonly Condition[], size: number) => {
+    const options: SearchOptions = { size, steps: 4 * prover.steps, seed: prover.seed };
+    const wishes: readonly Wish[] = conditions.map((condition) => toBreak(run, condition));
+    return findInputs(prover.z3, run, wishes, options, (model) => {
+      const call = callIn(model);
+      const { unmet: _, ...judged } = judgeCall(kernel, call);
+      return judged.broken.length > 0 ? { call, ...judged } : null;
+    });
+  };
+  for (const size of [1, 2, 3, 5, 7]) {
+    const found = search(explored, open, size);
+    if (found !== null) return found;
+  }
+  for (const size of [1, 2, 3]) {
+    try {
+      const unrolled = explore(prover.sources, it, new Execution(size));
+      const found = search(unrolled, unrolled.run.conditions, size);
+      if (found !== null) return found;
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+    }
+  }
+  return null;
+}

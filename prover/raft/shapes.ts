@@ -1,0 +1,262 @@
+/**
+ * The kernel's types as shapes. The compiler checks that each covers its type, and the proof that
+ * the kernel returns nothing else. So no state or message escapes the proof.
+ */
+import type {
+  AppendEntriesRequest,
+  Configuration,
+  ConfigurationAt,
+  Durable,
+  Effect,
+  Entry,
+  Event,
+  InFlight,
+  KernelConfig,
+  LeaderReads,
+  Log,
+  Message,
+  Payload,
+  Peer,
+  ReadName,
+  ReadRound,
+  Role,
+  Snapshot,
+  State,
+  Vector,
+} from "../../kernel/index.ts";
+import { add, app, every, FALSE, len, num, ONE, type Term, ZERO } from "../smt/terms.ts";
+import {
+  anyVariant,
+  array,
+  boolean,
+  type Fields,
+  integer,
+  limit,
+  literal,
+  names,
+  nullable,
+  oneOf,
+  optional,
+  record,
+  type Shape,
+  text,
+  variants,
+} from "../symbolic/shapes.ts";
+import { Arr, CONTENT, Rec, type Value } from "../symbolic/values.ts";
+import { contentOf, vectorOf } from "./vector.ts";
+
+export const configuration = record<Configuration>({
+  voters: names,
+  outgoingVoters: names,
+  learners: names,
+});
+const payload = anyVariant(
+  variants<Payload>({ "no-op": {}, command: { command: text }, configuration: { configuration } }),
+);
+const entry = record<Entry>({ index: integer, term: integer, payload });
+const snapshot = record<Snapshot>({ lastIndex: integer, lastTerm: integer, configuration });
+const reads = array(record<ReadName>({ origin: text, read: text }));
+
+/** An entry whose index follows from its position. Else the solver's matching does not end. */
+function entryAfter(previous: Term, name: string, position: Term): Value {
+  const any = entry.any(name, [position]) as Rec;
+  return new Rec(any.keys, (key) =>
+    key === "index" ? add(previous, position, ONE) : any.raw(key),
+  );
+}
+
+/** Entries without a gap after the integer named `previous`. Those with a gap have own cases. */
+function entriesAfter(previous: string): Shape<readonly Entry[]> {
+  const any = (name: string): Value =>
+    new Arr(len(app(name, "Names")), (k) => entryAfter(app(previous, "Int"), `${name}[]`, k));
+  return { any, fits: () => FALSE };
+}
+
+/** The invariant says that the entries have these indexes. */
+const vector: Shape<Vector<Entry>> = {
+  any: (name) =>
+    vectorOf(app(`${name}.start`, "Int"), app(`${name}.length`, "Int"), (k) =>
+      entryAfter(ZERO, `${name}[]`, k),
+    ),
+  fits(value) {
+    if (!(value instanceof Rec) || !value.keys.includes(CONTENT)) return FALSE;
+    const { start, length, at } = contentOf(value);
+    return every(start, length, (k) => entry.fits(at(k)));
+  },
+};
+
+export const peers = array(
+  record<Peer>({
+    id: text,
+    matchIndex: integer,
+    nextIndex: integer,
+    mode: oneOf(literal("probe"), literal("replicate"), literal("snapshot")),
+    inFlight: array(record<InFlight>({ lastIndex: integer, chars: integer })),
+    silentFor: oneOf(literal(0), literal(1), literal(2)),
+    isUnreachable: optional(literal(true)),
+    roundEnd: optional(integer),
+  }),
+);
+const round = record<ReadRound>({
+  context: reads,
+  index: integer,
+  reads,
+  acknowledgedBy: names,
+  givesLease: boolean,
+});
+
+export const roles = variants<Role>({
+  follower: { reads: names },
+  "pre-candidate": { votesGranted: names },
+  candidate: { votesGranted: names },
+  leader: {
+    durableIndex: integer,
+    peers,
+    uncommittedChars: integer,
+    transferTo: nullable(text),
+    sentTimeoutNow: boolean,
+    reads: record<LeaderReads>({ round: nullable(round), waiting: reads, lease: boolean }),
+  },
+});
+
+export function stateWith(role: Shape<Role>): Shape<State> {
+  return record<State>({
+    currentTerm: integer,
+    votedFor: nullable(text),
+    log: record<Log>({ baseTerm: integer, entries: vector }),
+    commitIndex: integer,
+    configurations: array(record<ConfigurationAt>({ index: integer, configuration })),
+    leaderId: nullable(text),
+    leaderContact: boolean,
+    role,
+    leasePromise: optional(integer),
+  });
+}
+
+export const state = stateWith(anyVariant(roles));
+
+export const config = record<KernelConfig>({
+  id: text,
+  preVote: boolean,
+  checkQuorum: boolean,
+  maxEntriesPerMessage: limit,
+  maxCharsPerMessage: limit,
+  maxInFlight: limit,
+  maxCharsInFlight: limit,
+  maxCommandChars: limit,
+  maxUncommittedChars: limit,
+  maxPendingReads: limit,
+  leaseReads: boolean,
+  minimumElectionTimeout: optional(integer),
+});
+
+const stored = { currentTerm: integer, votedFor: nullable(text), leasePromise: optional(integer) };
+export const durable = record<Durable>({ ...stored, snapshot, entries: array(entry) });
+/** For a value named `disk`. */
+export const durableWithoutGap = record<Durable>({
+  ...stored,
+  snapshot,
+  entries: entriesAfter("disk.snapshot.lastIndex"),
+});
+
+const envelope = { from: text, to: text, term: integer };
+const endOfLog = { ...envelope, lastLogIndex: integer, lastLogTerm: integer };
+const vote = { ...envelope, voteGranted: boolean, removedAt: optional(integer) };
+const appendEntries: Fields<Omit<AppendEntriesRequest, "kind">> = {
+  ...envelope,
+  prevLogIndex: integer,
+  prevLogTerm: integer,
+  leaderCommit: integer,
+  entries: array(entry),
+};
+
+export const messages = variants<Message>({
+  "request-vote-request": { ...endOfLog, leadershipTransfer: boolean },
+  "request-vote-response": vote,
+  "pre-vote-request": endOfLog,
+  "pre-vote-response": vote,
+  "append-entries-request": appendEntries,
+  "append-entries-accepted": { ...envelope, matchIndex: integer },
+  "append-entries-rejected": {
+    ...envelope,
+    prevLogIndex: integer,
+    conflictTerm: integer,
+    conflictIndex: integer,
+  },
+  "heartbeat-request": { ...envelope, leaderCommit: integer, context: reads },
+  "heartbeat-response": { ...envelope, context: reads },
+  "install-snapshot-request": { ...envelope, snapshot },
+  "timeout-now-request": envelope,
+  "read-index-request": { ...envelope, read: text },
+  "read-index-response": { ...envelope, read: text, index: integer },
+});
+const message = anyVariant(messages);
+
+/** For the message of a value named `event`. */
+export const requestWithoutGap = record<AppendEntriesRequest>({
+  kind: literal("append-entries-request"),
+  ...appendEntries,
+  entries: entriesAfter("event.message.prevLogIndex"),
+});
+
+const report = { peer: text, term: integer, lastIndex: integer };
+
+export const events = variants<Event>({
+  message: { message },
+  persisted: { currentTerm: integer, lastIndex: integer, lastTerm: integer },
+  "election-timeout": {},
+  "heartbeat-timeout": {},
+  "minimum-election-timeout": {},
+  "lease-timeout": {},
+  campaign: {},
+  propose: { command: text },
+  "propose-batch": { commands: names },
+  "propose-configuration": { voters: names, learners: names, force: optional(boolean) },
+  read: { read: text },
+  "transfer-leadership": { to: text },
+  "snapshot-taken": { lastIndex: integer },
+  "snapshot-sent": report,
+  "snapshot-failed": report,
+  "peer-unreachable": { peer: text },
+});
+
+export const effects = variants<Effect>({
+  persist: {
+    ...stored,
+    snapshot: nullable(snapshot),
+    replaceFrom: integer,
+    entries: array(entry),
+    lastIndex: integer,
+    lastTerm: integer,
+  },
+  send: { message, early: boolean },
+  apply: { entries: array(entry) },
+  "reset-timer": { timer: text, atLeast: optional(integer) },
+  "send-snapshot": { message: messages["install-snapshot-request"] },
+  "install-snapshot": { snapshot },
+  "read-ready": { read: text, index: integer },
+  reject: {
+    request: text,
+    reason: text,
+    read: nullable(text),
+    leaderId: nullable(text),
+    silent: optional(names),
+  },
+  removed: { index: integer },
+  ignored: { reason: text, detail: text },
+});
+
+export const effect = anyVariant(effects);
+
+/** For a value named `write`. Its entries end the log, which has no gap. */
+export const writeWithoutGap: Shape = {
+  any(name, positions) {
+    const any = effects.persist.any(name, positions) as Rec;
+    const previous = add(any.raw("replaceFrom") as Term, num(-1));
+    const entries = new Arr(len(app(`${name}.entries`, "Names")), (k) =>
+      entryAfter(previous, `${name}.entries[]`, k),
+    );
+    return new Rec(any.keys, (key) => (key === "entries" ? entries : any.raw(key)));
+  },
+  fits: () => FALSE,
+};

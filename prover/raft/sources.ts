@@ -1,0 +1,29 @@
+/** The files that the prover reads. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { importSources } from "../../lib/import-sources.ts";
+import type { ContractKernel } from "../../spec/contract/calls.ts";
+import type { Sources } from "../interpreter/syntax.ts";
+import { CONTRACT, HINTS, KERNEL } from "./subject.ts";
+
+const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
+
+/** The prover does not read this module, but takes it for a sequence. */
+export const VECTOR = "kernel/vector.ts";
+
+/** The kernel in `folder`, under `kernel/`, with this package's contract and hints. */
+export function sourcesOf(folder = join(ROOT, "kernel")): Sources {
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  const kernel = names
+    .filter((name) => name.endsWith(".ts"))
+    .map((name) => [`kernel/${name.replaceAll("\\", "/")}`, join(folder, name)] as const);
+  const own = [...CONTRACT, HINTS].map((path) => [path, join(ROOT, path)] as const);
+  return new Map([...kernel, ...own].map(([path, file]) => [path, readFileSync(file, "utf8")]));
+}
+
+/** The kernel of `sources` in Node. A name is loaded once. */
+export async function kernelOf(sources: Sources, name: string): Promise<ContractKernel> {
+  const [kernel] = await importSources(sources, `proof of ${name}`, [KERNEL]);
+  return kernel as ContractKernel;
+}

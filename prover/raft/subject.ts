@@ -1,0 +1,195 @@
+/** The kernel and its contract, loaded for one symbolic run. */
+import { Program } from "../interpreter/program.ts";
+import type { Hooks, StateInLoops } from "../interpreter/scope.ts";
+import type { Sources } from "../interpreter/syntax.ts";
+import { and, eq, every, type Term, TRUE, ZERO } from "../smt/terms.ts";
+import { Cell, type Execution, type Mode } from "../symbolic/execution.ts";
+import { field, spread } from "../symbolic/operators.ts";
+import {
+  Arr,
+  type Callable,
+  Rec,
+  rec,
+  refuse,
+  same,
+  truthy,
+  type Value,
+} from "../symbolic/values.ts";
+import { anyPast, logicModel } from "./logic.ts";
+import * as shapes from "./shapes.ts";
+import { Transition } from "./transition.ts";
+import { vectorModel } from "./vector.ts";
+
+/** The module that users import. */
+export const KERNEL = "kernel/index.ts";
+export const HINTS = "prover/raft/hints.ts";
+/** The files of the contract that the prover reads. */
+export const CONTRACT = ["terms", "invariant", "rules", "effects", "storage"].map(
+  (name) => `spec/contract/${name}.ts`,
+);
+
+export type Clause = readonly [name: string, holds: Term];
+
+export class Subject {
+  readonly run: Execution;
+  readonly program: Program;
+  readonly config = shapes.config.any("config", []);
+  readonly past: Rec;
+  /** Set once the kernel has begun one. */
+  transition: Transition | null = null;
+  /** The last entry that the effects so far give the state machine. */
+  applied: Cell | null = null;
+  /** Whether the kernel may throw here, by the functions that are running. */
+  mayThrow: (calls: readonly string[]) => boolean = () => false;
+  #isLoaded = false;
+
+  constructor(run: Execution, sources: Sources) {
+    this.run = run;
+    this.past = anyPast(run);
+    const hooks: Hooks = {
+      models: { "kernel/vector.ts": vectorModel(run), "spec/contract/logic.ts": logicModel(run) },
+      replace: (name, declared) =>
+        name === "begin" ? this.#begin(declared) : this.#withLemmas(name, declared),
+      invariantOf: (loop) =>
+        this.#hint("loops", loop) ?? this.#hint("loops", loop.replace(/^\S+ /, "")),
+      stateInLoops: this.#peersInLoops(),
+      mayThrow: (calls) => this.mayThrow(calls),
+    };
+    this.program = new Program(run, sources, hooks);
+    for (const file of [HINTS, ...CONTRACT, KERNEL]) this.program.load(file);
+    this.#isLoaded = true;
+  }
+
+  kernel(name: string): Callable {
+    return this.program.function(KERNEL, name);
+  }
+
+  /** A function of the contract, by `FILE.NAME`. */
+  contract(name: string): Callable {
+    const [file, exported = ""] = name.split(".");
+    return this.program.function(`spec/contract/${file}.ts`, exported);
+  }
+
+  /** The clauses that `formula` gives. As a claim, the last says that they are defined. */
+  clauses(mode: Mode, formula: () => Value): readonly Clause[] {
+    const { value = [], isDefined } = this.run.formula(mode, () => {
+      const record = this.run.expect(formula(), "Rec");
+      return record.keys.map((name): Clause => [name, truthy(field(this.run, record, name))]);
+    });
+    return mode === "claim" ? [...value, ["is defined", isDefined]] : value;
+  }
+
+  assume(name: string, ...args: readonly Value[]): void {
+    const clauses = this.clauses("assumption", () => this.contract(name)(...args));
+    for (const [label, holds] of clauses) this.run.assume(holds, label);
+  }
+
+  /** Makes a condition of each clause. It may rest on all facts so far. */
+  claim(name: string, ...args: readonly Value[]): void {
+    this.run.countsAs = "goal";
+    const clauses = this.clauses("claim", () => this.contract(name)(...args));
+    const [, group] = name.split(".");
+    for (const [label, holds] of clauses) this.run.require(holds, `${group} ${label}`);
+  }
+
+  #hint(table: string, key: string): Callable | undefined {
+    const hint = (this.program.exported(HINTS, table) as Rec).raw(key);
+    return typeof hint === "function" ? hint : undefined;
+  }
+
+  /** A lemma is proved, and then assumed. */
+  #withLemmas(name: string, declared: Callable): Callable {
+    const use = (table: string, args: readonly Value[]): void => {
+      const { run } = this;
+      const lemma = this.#isLoaded && run.mode === "code" ? this.#hint(table, name) : undefined;
+      if (lemma === undefined || run.unrolling !== null) return;
+      for (const [label, holds] of this.clauses("claim", () => lemma(...args))) {
+        run.require(holds, `lemma of ${name}: ${label}`);
+        if (label !== "is defined") run.assume(holds, `${name} ${label}`);
+      }
+    };
+    return (...args) => {
+      use("lemmasBefore", args);
+      const result = declared(...args);
+      use("lemmasAfter", [result, ...args]);
+      return result;
+    };
+  }
+
+  #begin(declared: Callable): Callable {
+    return (...args) => {
+      const { run } = this;
+      if (
+        !this.#isLoaded ||
+        this.transition !== null ||
+        run.binders.length > 0 ||
+        run.path !== TRUE
+      ) {
+        refuse("a transition that is not the one of its step");
+      }
+      const begun = run.expect(declared(...args), "Rec");
+      this.transition = new Transition(run, begun, (effect) => this.#emit(effect));
+      return this.transition;
+    };
+  }
+
+  #emit(effect: Value): void {
+    const { run } = this;
+    const applied = this.applied ?? refuse("an effect outside a step");
+    const before = run.read(applied);
+    run.output(effect);
+    this.claim("effects.orderRules", before, effect);
+    const { value, isDefined } = run.formula("claim", () =>
+      this.contract("effects.appliedAfter")(before, effect),
+    );
+    run.require(isDefined, "appliedAfter is defined");
+    if (run.narrow(value) !== run.narrow(before)) run.write(applied, value);
+  }
+
+  startApplying(from: Value): void {
+    this.applied = this.run.write(new Cell("ghost"), from);
+  }
+
+  /** A loop may change what a leader knows of its peers, but not who they are. */
+  #peersInLoops(): StateInLoops {
+    const { run } = this;
+    const roleOf = (state: Value): Rec => run.expect(field(run, state, "role"), "Rec");
+    const peersOf = (state: Value): Arr => run.expect(field(run, roleOf(state), "peers"), "Arr");
+    const idAt = (peers: Arr, k: Term): Value => (peers.at(k) as Rec).raw("id");
+    return {
+      anyLike(state) {
+        const [known, any] = [
+          peersOf(state),
+          shapes.peers.any(run.newName("peers"), run.bound) as Arr,
+        ];
+        const peerAt = (k: Term): Value => {
+          const peer = any.at(k) as Rec;
+          return new Rec(peer.keys, (key) => (key === "id" ? idAt(known, k) : peer.raw(key)));
+        };
+        const role = spread(run, roleOf(state), rec({ peers: new Arr(known.length, peerAt) }));
+        return spread(run, run.expect(state, "Rec"), rec({ role }));
+      },
+      isLike(before, after) {
+        refuseOtherChanges(run, run.expect(before, "Rec"), run.expect(after, "Rec"), "role");
+        refuseOtherChanges(run, roleOf(before), roleOf(after), "peers");
+        const [was, is] = [peersOf(before), peersOf(after)];
+        const isSameId = (k: Term): Term => same(idAt(was, k), idAt(is, k));
+        return and(
+          eq(was.length, is.length),
+          every(ZERO, is.length, isSameId),
+          shapes.peers.fits(is),
+        );
+      },
+      invariant: (_, now) =>
+        this.program.function(HINTS, "ofPeers")(field(run, this.config, "id"), now, this.past),
+    };
+  }
+}
+
+function refuseOtherChanges(run: Execution, before: Rec, after: Rec, changing: string): void {
+  for (const key of new Set([...before.keys, ...after.keys])) {
+    const [was, is] = [before.raw(key), after.raw(key)];
+    const isSame = was === is || run.narrow(was) === run.narrow(is);
+    if (key !== changing && !isSame) refuse(`a loop that changes the field ${key} of the state`);
+  }
+}

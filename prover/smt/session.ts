@@ -1,0 +1,63 @@
+/** A conversation with Z3 in SMT-LIB. It blocks its thread. */
+import type { Z3Package } from "../../lib/z3.ts";
+
+export type Answer = "sat" | "unsat" | "unknown";
+
+export interface SessionOptions {
+  readonly isForProof: boolean;
+  readonly seed: number;
+}
+
+/**
+ * Only patterns instantiate quantifiers, and only a few rounds deep. Options are global in Z3, so
+ * each session sets all that any session sets.
+ */
+function optionsText({ isForProof, seed }: SessionOptions): string {
+  const options = [
+    ...["auto_config false", "smt.mbqi false", "smt.arith.solver 2", `smt.random_seed ${seed}`],
+    ...["smt.qi.eager_threshold 5", "smt.qi.lazy_threshold 5"],
+    `smt.case_split ${isForProof ? 3 : 1}`,
+  ];
+  return options.map((it) => `(set-option :${it})`).join("");
+}
+
+export class Session {
+  readonly #z3: Z3Package;
+  readonly #context: ReturnType<Z3Package["Z3"]["mk_context"]>;
+  #spent = 0;
+
+  constructor(z3: Z3Package, options: SessionOptions) {
+    this.#z3 = z3;
+    const config = z3.Z3.mk_config();
+    this.#context = z3.Z3.mk_context(config);
+    z3.Z3.del_config(config);
+    this.send(optionsText(options));
+  }
+
+  /** @throws Error if Z3 reports one: it would go on with another problem than was asked. */
+  send(text: string): string {
+    const { em } = this.#z3;
+    // The package's own wrapper is asynchronous, and may read its text after it was freed.
+    const bytes = new TextEncoder().encode(`${text}\0`);
+    const address = em._malloc(bytes.length);
+    em.HEAPU8.set(bytes, address);
+    const types = ["number", "number"];
+    const answer = em.ccall("Z3_eval_smtlib2_string", "string", types, [this.#context, address]);
+    em._free(address);
+    if (answer.includes("(error")) throw new Error(`Z3: ${answer.slice(0, 400)}`);
+    return answer.trim();
+  }
+
+  /** The limit counts steps of the solver, so an answer does not depend on the machine. */
+  check(mostSteps: number): { readonly answer: Answer; readonly steps: number } {
+    const answer = this.send(`(set-option :rlimit ${mostSteps})(check-sat)(set-option :rlimit 0)`);
+    const before = this.#spent;
+    this.#spent = Number(/\d+/.exec(this.send("(get-info :rlimit)"))?.[0]);
+    const steps = this.#spent - before;
+    return { answer: answer === "sat" || answer === "unsat" ? answer : "unknown", steps };
+  }
+
+  close(): void {
+    this.#z3.Z3.del_context(this.#context);
+  }
+}

@@ -1,0 +1,342 @@
+/** The methods of arrays. Each gives a new value; the interpreter makes some assignments. */
+import {
+  add,
+  and,
+  app,
+  elem,
+  eq,
+  every,
+  FALSE,
+  has,
+  implies,
+  ite,
+  le,
+  lt,
+  max,
+  min,
+  not,
+  num,
+  ONE,
+  pos,
+  sub,
+  substitute,
+  type Term,
+  TRUE,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import type { Execution } from "./execution.ts";
+import { element, someText } from "./operators.ts";
+import { count, first, includes, namesOf, namesWith, predicateOn } from "./searching.ts";
+import {
+  Arr,
+  Builtin,
+  type Callable,
+  concat,
+  list,
+  mapCases,
+  merge,
+  NOTHING,
+  refuse,
+  same,
+  truthy,
+  typeOf,
+  type Value,
+} from "./values.ts";
+
+type Method = (run: Execution, array: Arr, ...args: Value[]) => Value;
+
+/** A callback, which gets at most `most` arguments here: never the array itself. */
+export function callbackOf(value: Value, most = 2): Callable {
+  if (typeof value !== "function") return refuse("a callback that is no known function");
+  return value.length <= most ? value : refuse("a callback that takes the array");
+}
+
+/**
+ * The first position at which `test` holds, or the length. It may add up numbers in variables
+ * outside it: then nothing is known of those, during the search and after it.
+ */
+function search(run: Execution, array: Arr, test: (element: Value, k: Term) => Value): Term {
+  const { items, length } = array;
+  const known = items?.length ?? run.unrolling;
+  const holds = (k: Term): Value => test(array.at(k), k);
+  const unrolled = (at: number): Value => {
+    if (at === known) return length;
+    const isHit = (): Value => truthy(holds(num(at)));
+    const found = run.branch(lt(num(at), length), isHit, () => FALSE) as Term;
+    return run.branch(
+      found,
+      () => num(at),
+      () => unrolled(at + 1),
+    );
+  };
+  if (items) return unrolled(0) as Term;
+  const k = run.fresh("Int", "trial");
+  const cells = [...run.trial(() => holds(k)).keys()];
+  if (cells.length > 0 && known !== null) return unrolled(0) as Term;
+  const forget = (): void => {
+    for (const cell of cells) {
+      if (typeOf(run.read(cell)) !== "Int") refuse("a callback that changes more than numbers");
+      run.write(cell, run.fresh("Int", "some"));
+    }
+  };
+  const found = first(run, ZERO, length, (position) => {
+    const before = cells.map((cell) => run.read(cell));
+    forget();
+    const result = holds(position);
+    for (const [at, cell] of cells.entries()) {
+      run.expect(run.read(cell), "Int");
+      run.write(cell, before[at]);
+    }
+    return result;
+  });
+  forget();
+  return found;
+}
+
+function reversed(array: Arr): Arr {
+  if (array.items) return list(array.items.toReversed());
+  return new Arr(array.length, (k) => array.at(sub(sub(array.length, ONE), k)));
+}
+
+/** The last position at which `test` holds, or -1. */
+function searchBack(run: Execution, array: Arr, test: Value): Term {
+  const mirrored = (k: Term): Term => sub(sub(array.length, ONE), k);
+  return mirrored(search(run, reversed(array), (it, k) => callbackOf(test)(it, mirrored(k))));
+}
+
+/** A negative position counts from the end. */
+function fromStart(run: Execution, array: Arr, position: Value): Term {
+  const k = run.expect(position, "Int");
+  return ite(run.decide(lt(k, ZERO)), add(array.length, k), k);
+}
+
+function slice(run: Execution, array: Arr, start: Value = ZERO, end: Value = array.length): Arr {
+  const { length } = array;
+  const clamped = (value: Value): Term => {
+    const k = run.expect(value, "Int");
+    if (k === ZERO || k === length) return k;
+    const inside = ite(run.decide(lt(k, length)), k, length);
+    return ite(run.decide(lt(k, ZERO)), max(ZERO, add(length, k)), inside);
+  };
+  const [from, to] = [clamped(start), clamped(end)];
+  if (from === ZERO && to === length) return array;
+  return new Arr(from === ZERO ? to : max(ZERO, sub(to, from)), (k) => array.at(add(from, k)));
+}
+
+/** Two new functions map the positions of the result to those of `array`, and back. */
+function filter(run: Execution, array: Arr, test: Value): Arr {
+  const { length } = array;
+  const isKept = (k: Term): Value => callbackOf(test)(array.at(k), k);
+  const { v, body } = predicateOn(run, ZERO, length, isKept);
+  if (length === ZERO || body === FALSE) return list([]);
+  const keeps = (k: Term): Term => substitute(body, v, k);
+  const isCounted = array.names !== undefined && run.binders.length === 0;
+  const kept = isCounted ? count(run, length, keeps, "result") : run.fresh("Int", "kept");
+  const { bound } = run;
+  const [source, target] = [run.newName("source"), run.newName("target")].map(
+    (name) => (k: Term) => app(name, "Int", [...bound, k]),
+  ) as [(k: Term) => Term, (k: Term) => Term];
+  const isFromSource = (k: Term): Term => {
+    const ascends = every(ZERO, k, (j) => lt(source(j), source(k)));
+    return and(
+      within(ZERO, source(k), length),
+      keeps(source(k)),
+      eq(target(source(k)), k),
+      ascends,
+    );
+  };
+  const isInResult = (j: Term): Term =>
+    implies(keeps(j), and(within(ZERO, target(j), kept), eq(source(target(j)), j)));
+  const inRange = and(le(ZERO, kept), le(kept, max(ZERO, length)));
+  run.define(
+    and(inRange, every(ZERO, kept, isFromSource), every(ZERO, length, isInResult, "last")),
+  );
+  const result = new Arr(kept, (k) => array.at(source(k)));
+  filtered.set(result, { length, keeps, source });
+  return result;
+}
+
+const filtered = new WeakMap<Arr, Filtering>();
+
+/** How `filter` made an array: the length of its source, its test, and where each element was. */
+export interface Filtering {
+  readonly length: Term;
+  readonly keeps: (k: Term) => Term;
+  readonly source: (k: Term) => Term;
+}
+
+/**
+ * States what only induction could derive for the result of a `filter`: if the test holds exactly
+ * in `start <= k < end`, then the result is that slice.
+ */
+export function stateFilterIsSlice(run: Execution, result: Arr, start: Term, end: Term): void {
+  const filtering = filtered.get(result);
+  if (filtering === undefined) return;
+  const { length, keeps, source } = filtering;
+  const from = max(ZERO, min(start, length));
+  const to = max(from, min(end, length));
+  const isRange = every(ZERO, length, (k) => eq(keeps(k), within(from, k, to)));
+  const isSlice = and(
+    eq(result.length, sub(to, from)),
+    every(ZERO, result.length, (k) => eq(source(k), add(from, k))),
+  );
+  run.assume(implies(isRange, isSlice), "");
+}
+
+/** A fold over integers. Of its result nothing is known, unless the array's length is. */
+function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
+  if (start === undefined) refuse("reduce without an initial value");
+  const f = callbackOf(step, 3);
+  const known = array.items?.length ?? run.unrolling;
+  let result: Value = start;
+  for (let at = 0; at < (known ?? 0); at++) {
+    const [k, before] = [num(at), result];
+    result = run.branch(
+      lt(k, array.length),
+      () => f(before, array.at(k), k),
+      () => before,
+    );
+  }
+  if (known !== null) return result;
+  if (typeOf(start) !== "Int") refuse("reduce over anything but integers");
+  run.bind(ZERO, array.length, (k) => run.expect(f(run.fresh("Int"), array.at(k), k), "Int"));
+  return run.fresh("Int", "sum");
+}
+
+/** Integers in order. Of the element at `m` only its rank is known. */
+function sortedNumbers(run: Execution, array: Arr, compare: Callable): Arr {
+  const [x, y] = [run.fresh("Int"), run.fresh("Int")];
+  const difference = compare(x, y);
+  if (difference !== sub(x, y) && difference !== sub(y, x)) refuse("sort in this order");
+  const isAhead = (a: Term, b: Term): Term => (difference === sub(x, y) ? lt(a, b) : lt(b, a));
+  const { length } = array;
+  const { at } = run.bind(ZERO, length, (k) => run.expect(array.at(k), "Int"));
+  if (run.binders.length > 0) refuse("sort inside a callback");
+  const elements = new Map<Term, Term>();
+  return new Arr(length, (m) => {
+    if (m.free.length > 0 || run.binders.length > 0) refuse("a search in sorted numbers");
+    if (length === ZERO || at(m) === NOTHING) return NOTHING;
+    const [value, place] = [
+      elements.get(m) ?? run.fresh("Int", "sorted"),
+      run.fresh("Int", "place"),
+    ];
+    elements.set(m, value);
+    const ahead = count(run, length, (k) => isAhead(at(k) as Term, value), "other");
+    const notBehind = count(run, length, (k) => not(isAhead(value, at(k) as Term)), "rank");
+    const isElement = and(within(ZERO, place, length), eq(value, at(place) as Term));
+    run.define(implies(within(ZERO, m, length), and(isElement, le(ahead, m), lt(m, notBehind))));
+    return value;
+  });
+}
+
+export function areDistinct(names: Term, length: Term): Term {
+  return every(ZERO, length, (k) => eq(pos(names, elem(names, k)), k));
+}
+
+/** Without `compare`, only strings are sorted, and into an order that is not known. */
+function sort(run: Execution, array: Arr, compare: Value): Arr {
+  if (compare !== undefined) return sortedNumbers(run, array, callbackOf(compare));
+  const { names, length } = array;
+  const sorted = namesWith(run, array, (name) => includes(run, array, name));
+  const staysDistinct =
+    names && implies(areDistinct(names, length), areDistinct(sorted.names as Term, length));
+  run.define(and(eq(sorted.length, max(ZERO, length)), staysDistinct ?? TRUE));
+  return sorted;
+}
+
+function indexOf(run: Execution, array: Arr, value: Value): Term {
+  const found = (k: Term): Term => ite(lt(k, array.length), k, num(-1));
+  if (array.names === undefined || typeOf(value) !== "Str") {
+    return found(search(run, array, (it) => same(it, value)));
+  }
+  const names = namesOf(run, array);
+  return ite(has(names, value as Term), pos(names, value as Term), num(-1));
+}
+
+function replacedAt(run: Execution, array: Arr, position: Value, value: Value): Arr {
+  const at = fromStart(run, array, position);
+  run.demand(within(ZERO, at, array.length), "the position is outside the array");
+  return new Arr(array.length, (k) => merge(eq(k, at), value, array.at(k)));
+}
+
+/** An argument that is no array is one element. */
+function concatAll(run: Execution, array: Arr, ...others: Value[]): Arr {
+  const elementsOf = (it: Value): Arr => {
+    if (it instanceof Builtin) refuse(`concat with ${it.what}`);
+    return it instanceof Arr ? it : list([it]);
+  };
+  return others.map((it) => mapCases(run.narrow(it), elementsOf) as Arr).reduce(concat, array);
+}
+
+/** Each with the most arguments that are modelled. */
+const METHODS: Readonly<Record<string, readonly [most: number, method: Method]>> = {
+  at: [1, (run, array, k) => element(run, array, fromStart(run, array, k))],
+  concat: [Number.POSITIVE_INFINITY, concatAll],
+  every: [
+    1,
+    (run, array, f) => {
+      const fails = (it: Value, k: Term): Term => not(truthy(callbackOf(f)(it, k)));
+      return le(array.length, search(run, array, fails));
+    },
+  ],
+  filter: [1, filter],
+  find: [
+    1,
+    (run, array, f) => {
+      const k = search(run, array, callbackOf(f));
+      return merge(lt(k, array.length), array.at(k), undefined);
+    },
+  ],
+  findIndex: [
+    1,
+    (run, array, f) => {
+      const k = search(run, array, callbackOf(f));
+      return ite(lt(k, array.length), k, num(-1));
+    },
+  ],
+  findLast: [
+    1,
+    (run, array, f) => {
+      const k = searchBack(run, array, f);
+      return merge(le(ZERO, k), array.at(k), undefined);
+    },
+  ],
+  findLastIndex: [1, searchBack],
+  includes: [1, (run, array, value) => includes(run, array, run.narrow(value))],
+  indexOf: [1, (run, array, value) => indexOf(run, array, run.narrow(value))],
+  join: [1, (run) => someText(run, [])],
+  map: [
+    1,
+    (run, array, f) => {
+      if (array.items) return list(array.items.map((it, k) => callbackOf(f)(it, num(k))));
+      const { at } = run.bind(ZERO, array.length, (k) => callbackOf(f)(array.at(k), k));
+      return new Arr(array.length, at);
+    },
+  ],
+  reduce: [2, reduce],
+  slice: [2, slice],
+  some: [1, (run, array, f) => lt(search(run, array, callbackOf(f)), array.length)],
+  toReversed: [0, (_, array) => reversed(array)],
+  toSorted: [1, sort],
+  with: [2, replacedAt],
+};
+
+/** `array.entries()`, for a loop over it. */
+export function pairs(array: Arr): Arr {
+  if (array.items) return list(array.items.map((it, k) => list([num(k), it])));
+  return new Arr(array.length, (k) => list([k, array.at(k)]));
+}
+
+/** `array.name(...args)`, for a method that does not change the array. */
+export function callArrayMethod(
+  run: Execution,
+  array: Arr,
+  name: string,
+  args: readonly Value[],
+): Value {
+  const [most, method] =
+    (Object.hasOwn(METHODS, name) && METHODS[name]) || refuse(`the method ${name}`);
+  if (args.length > most) refuse(`${name} with ${args.length} arguments`);
+  return method(run, array, ...args);
+}

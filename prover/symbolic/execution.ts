@@ -1,0 +1,420 @@
+/**
+ * A symbolic run. Both sides of a branch run, and their results are merged. The run collects facts
+ * about its symbols, and verification conditions that must follow from them.
+ */
+import {
+  and,
+  app,
+  FALSE,
+  forall,
+  implies,
+  isConst,
+  le,
+  not,
+  or,
+  type Sort,
+  type Term,
+  TRUE,
+  variable,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import {
+  type Arr,
+  casesOf,
+  isType,
+  merge,
+  NOTHING,
+  type Rec,
+  refuse,
+  substituted,
+  type Type,
+  typeOf,
+  Union,
+  union,
+  type Value,
+} from "./values.ts";
+
+/** Thrown when a path ends: it returns, leaves a loop, or cannot be taken. */
+export const PATH_ENDS = Symbol("the path ends");
+
+/** Something that changes. Its value is in the store. */
+export class Cell {
+  /** `state`: a loop changes only a part of it. `ghost`: the program has no variable for it. */
+  readonly role: "variable" | "state" | "ghost";
+  /** It holds an array or a set that nothing else refers to, which may so be changed in place. */
+  isOwner = false;
+  /** How many operations are reading that array or set now. */
+  readers = 0;
+
+  constructor(role: Cell["role"] = "variable") {
+    this.role = role;
+  }
+}
+
+/** Where a path stands. */
+export interface Point {
+  /** Its condition within the current call. */
+  readonly condition: Term;
+  /** Terms that hold here. They only simplify. */
+  readonly known: ReadonlySet<Term>;
+  readonly store: ReadonlyMap<Cell, Value>;
+}
+
+/** A path that has come to an end, with its value. */
+export interface End {
+  readonly value: Value;
+  readonly point: Point;
+}
+
+export interface Fact {
+  readonly term: Term;
+  /** Where it comes from. Hints choose facts by this. */
+  readonly label: string;
+}
+
+export interface Condition {
+  readonly goal: Term;
+  readonly label: string;
+  /** The functions that were running. */
+  readonly calls: string;
+  /** It may rest on so many of the facts. */
+  readonly facts: number;
+  /** The rounds of loops inside which it arose: see `loops.ts`. */
+  readonly rounds: readonly Term[];
+}
+
+/** Something that the program hands out, and the path on which it does. */
+export interface Output {
+  readonly value: Value;
+  readonly when: Term;
+  readonly known: ReadonlySet<Term>;
+  readonly rounds: readonly Term[];
+  readonly calls: string;
+}
+
+/**
+ * Why something is counted. Two counts can be compared only if the solver is told so, and that is
+ * done only for a count in a `goal` and one of the program's: a `result`, or a `rank` in a sort.
+ */
+export type CountUse = "goal" | "result" | "rank" | "round" | "other";
+
+/** How many positions below `length` satisfy `holds`: see `searching.ts`. */
+export interface Count {
+  readonly total: Term;
+  readonly length: Term;
+  readonly holds: (position: Term) => Term;
+  readonly use: CountUse;
+}
+
+interface Binder {
+  readonly v: Term;
+  readonly from: Term;
+  readonly to: Term;
+}
+
+/**
+ * What runs. In `code`, whatever could throw becomes a condition. A formula must be defined too:
+ * where it is a `claim`, that is collected; an `assumption` was a claim before.
+ */
+export type Mode = "code" | "claim" | "assumption";
+
+/** A value for each position of a range. */
+export interface Bound {
+  readonly v: Term;
+  readonly body: Value;
+  readonly at: (position: Term) => Value;
+}
+
+export class Execution {
+  readonly facts: Fact[] = [];
+  readonly conditions: Condition[] = [];
+  readonly outputs: Output[] = [];
+  readonly counts: Count[] = [];
+  /** One switch for each arbitrary round of a loop. */
+  readonly allRounds: Term[] = [];
+  /** The search for inputs unrolls loops so often. Null: a proof, which uses invariants. */
+  readonly unrolling: number | null;
+  readonly calls: string[] = [];
+  readonly binders: Binder[] = [];
+  point: Point = { condition: TRUE, known: new Set(), store: new Map() };
+  /** The path condition of the callers. */
+  outer: Term = TRUE;
+  rounds: readonly Term[] = [];
+  mode: Mode = "code";
+  /** The conditions and outputs of this code were collected in a run that covers this one. */
+  isRepeating = false;
+  /** With so many binders, code runs only to see where a loop ends. Its outputs come later. */
+  probingAt = -1;
+  /** Why a formula that is evaluated now counts. */
+  countsAs: CountUse = "other";
+  /** A file and a line. */
+  place = "";
+  #definedness: Term[] = [];
+  #symbols = 0;
+
+  constructor(unrolling: number | null = null) {
+    this.unrolling = unrolling;
+  }
+
+  get path(): Term {
+    return and(this.outer, this.point.condition);
+  }
+
+  read(cell: Cell): Value {
+    const { store } = this.point;
+    return store.has(cell) ? store.get(cell) : refuse("a variable that outlives a call");
+  }
+
+  write(cell: Cell, value: Value): Cell {
+    this.point = { ...this.point, store: new Map(this.point.store).set(cell, value) };
+    return cell;
+  }
+
+  newName(stem: string): string {
+    return `${stem}!${this.#symbols++}`;
+  }
+
+  /** The variables of the ranges that the code runs for. */
+  get bound(): readonly Term[] {
+    return this.binders.map(({ v }) => v);
+  }
+
+  /** A new symbol, which may differ for each position that the code runs for. */
+  fresh(sort: Sort, stem = "x"): Term {
+    return app(this.newName(stem), sort, this.bound);
+  }
+
+  #closed(t: Term): Term {
+    return this.binders.reduceRight((body, { v, from, to }) => forall(v, from, to, body), t);
+  }
+
+  learn(t: Term): void {
+    const known = new Set([...this.point.known, t, ...(t.op === "and" ? t.args : [])]);
+    this.point = { ...this.point, known };
+  }
+
+  #enter(t: Term): void {
+    this.learn(t);
+    this.point = { ...this.point, condition: and(this.point.condition, t) };
+  }
+
+  /** `t`, simplified by what is known on this path. */
+  decide(t: Term, depth = 3): Term {
+    const { known } = this.point;
+    if (t.op === "const") return t;
+    if (known.has(t) || known.has(not(t))) return known.has(t) ? TRUE : FALSE;
+    const length = t.op === "=" && t.args.includes(ZERO) && t.args.find((it) => it.data === "len");
+    const isEmpty = length && this.decide(le(length, ZERO));
+    if (isConst(isEmpty)) return isEmpty;
+    if (t.op === "not" && depth > 0) return not(this.decide(t.arg(0), depth));
+    return t.op === "and" && depth > 0 ? and(...t.args.map((it) => this.decide(it, depth - 1))) : t;
+  }
+
+  /** A fact that holds on every path. */
+  state(term: Term, label = this.calls.join(" ")): void {
+    this.facts.push({ term, label });
+  }
+
+  /** A fact about new symbols. Some value of them must satisfy it, whatever the others are. */
+  define(t: Term, label?: string): void {
+    this.state(this.#closed(this.mode === "code" ? implies(this.path, t) : t), label);
+  }
+
+  assume(t: Term, label?: string): void {
+    this.state(this.#closed(implies(this.path, t)), label);
+    this.learn(t);
+  }
+
+  /** A verification condition on this path. */
+  require(t: Term, label: string): void {
+    if (this.isRepeating || this.decide(t) === TRUE) return;
+    const goal = this.#closed(implies(this.path, t));
+    const { rounds, facts, calls } = this;
+    this.conditions.push({ goal, label, calls: calls.join(" "), facts: facts.length, rounds });
+  }
+
+  /** Without this the code would throw, or leave the subset. What follows rests on it. */
+  demand(t: Term, label: string): void {
+    if (this.mode === "assumption" || this.decide(t) === TRUE) return;
+    if (this.mode === "claim")
+      return void this.#definedness.push(this.#closed(implies(this.path, t)));
+    this.require(t, `${this.place}: ${label}`);
+    this.assume(t);
+  }
+
+  /** This path must be impossible. */
+  fail(label: string): never {
+    this.demand(FALSE, label);
+    throw PATH_ENDS;
+  }
+
+  /** Evaluates a formula, and says under which condition it is defined. Undefined: nowhere. */
+  formula<T>(
+    mode: Mode,
+    evaluate: () => T,
+  ): { readonly value: T | undefined; readonly isDefined: Term } {
+    const { point, place, mode: before } = this;
+    const outer = this.#definedness;
+    [this.mode, this.#definedness] = [mode, []];
+    try {
+      const value = evaluate();
+      return { value, isDefined: and(...this.#definedness) };
+    } catch (error) {
+      if (error !== PATH_ENDS) throw error;
+      return { value: undefined, isDefined: FALSE };
+    } finally {
+      [this.point, this.place, this.mode, this.#definedness] = [point, place, before, outer];
+    }
+  }
+
+  output(value: Value): void {
+    const { path: when, point, rounds, calls } = this;
+    if (this.binders.length === this.probingAt) return;
+    if (this.binders.length > 0) refuse("an effect inside a callback");
+    if (this.isRepeating) return;
+    this.outputs.push({ value, when, known: point.known, rounds, calls: calls.join(" ") });
+  }
+
+  /** The value without the cases that this path excludes. */
+  narrow(value: Value): Value {
+    if (value instanceof Union) {
+      return union(value.cases.filter(([when]) => this.decide(when) !== FALSE));
+    }
+    const choice = value as Term;
+    const isChoice = typeOf(value) === "Int" && choice.op === "ite";
+    const taken = isChoice && this.decide(choice.arg(0));
+    return isConst(taken) ? this.narrow(choice.arg(taken === TRUE ? 1 : 2)) : value;
+  }
+
+  /** The value, which must have one of these types. */
+  expect(value: Value, type: "Rec"): Rec;
+  expect(value: Value, type: "Arr"): Arr;
+  expect(value: Value, type: Sort): Term;
+  expect(value: Value, ...types: readonly Type[]): Value;
+  expect(value: Value, ...types: readonly Type[]): Value {
+    const narrowed = this.narrow(value);
+    const cases = casesOf(narrowed).filter(([, it]) => types.includes(typeOf(it)));
+    const label = `a value is no ${NOUNS.get(types[0]) ?? "such value"}`;
+    if (cases.length === 0) this.fail(label);
+    this.demand(isType(narrowed, ...types), label);
+    return union(cases);
+  }
+
+  /** Where `run` ends. Null if all its paths end before. */
+  attempt(run: () => Value): End | null {
+    try {
+      const value = run();
+      return { value, point: this.point };
+    } catch (error) {
+      if (error !== PATH_ENDS) throw error;
+      return null;
+    }
+  }
+
+  /** Goes on after paths that exclude each other. */
+  join(ends: readonly (End | null)[]): Value {
+    const reached = ends.filter((it) => it !== null);
+    if (reached.length === 0) throw PATH_ENDS;
+    const { value, point } = reached.reduceRight((b, a) => joined(a.point.condition, a, b));
+    this.point = point;
+    return value;
+  }
+
+  branch(condition: Term, yes: () => Value, no: () => Value): Value {
+    const c = this.decide(condition);
+    if (isConst(c)) return c === TRUE ? yes() : no();
+    const before = this.point;
+    const side = (when: Term, run: () => Value): End | null => {
+      this.point = before;
+      this.#enter(when);
+      return this.attempt(run);
+    };
+    const [a, b] = [side(c, yes), side(not(c), no)];
+    if (a === null || b === null) return this.join([a, b]);
+    const { value, point } = joined(c, a, b);
+    const isWhole =
+      a.point.condition === and(before.condition, c) &&
+      b.point.condition === and(before.condition, not(c));
+    this.point = isWhole ? { ...point, condition: before.condition } : point;
+    return value;
+  }
+
+  /** Branches on the type of `value`. */
+  each(value: Value, run: (one: Value) => Value): Value {
+    const cases = casesOf(this.narrow(value));
+    const from = (at: number): Value => {
+      const [when, it] = cases[at] as (typeof cases)[number];
+      if (at === cases.length - 1) return run(it);
+      return this.branch(
+        when,
+        () => run(it),
+        () => from(at + 1),
+      );
+    };
+    return from(0);
+  }
+
+  /** Runs `run`, which must change nothing, once for all positions with `from <= k < to`. */
+  bind(from: Term, to: Term, run: (k: Term) => Value): Bound {
+    const v = variable();
+    const before = this.point;
+    this.binders.push({ v, from, to });
+    this.#enter(within(from, v, to));
+    const end = this.attempt(() => run(v));
+    this.binders.pop();
+    this.point = before;
+    if (end === null) return { v, body: NOTHING, at: () => NOTHING };
+    if (changedCells(before, end.point).length > 0) refuse("a callback that changes a variable");
+    return { v, body: end.value, at: (k) => substituted(end.value, v, k) };
+  }
+
+  /** Runs `run` only to see which cells it changes, and to what. Then forgets all that it did. */
+  trial(run: () => Value): ReadonlyMap<Cell, Value> {
+    const { point } = this;
+    const lists = [this.facts, this.conditions, this.outputs, this.counts, this.allRounds];
+    const all: unknown[][] = [...lists, this.#definedness];
+    const lengths = all.map(({ length }) => length);
+    this.#trials += 1;
+    const end = this.attempt(run);
+    this.#trials -= 1;
+    for (const [at, it] of all.entries()) it.length = lengths[at] as number;
+    this.point = point;
+    const changed = end === null ? [] : changedCells(point, end.point);
+    return new Map(changed.map((cell) => [cell, end?.point.store.get(cell)]));
+  }
+
+  #trials = 0;
+
+  /** Whether the facts that are stated now will be forgotten. */
+  get isInTrial(): boolean {
+    return this.#trials > 0;
+  }
+}
+
+const NOUNS = new Map<Type, string>([
+  ["Int", "integer"],
+  ["Bool", "boolean"],
+  ["Str", "string"],
+  ["Rec", "record"],
+  ["Arr", "array"],
+]);
+
+/** The cells of `before` that have another value in `after`, in the order of their declaration. */
+export function changedCells(before: Point, after: Point): readonly Cell[] {
+  return [...before.store].flatMap(([cell, value]) =>
+    after.store.get(cell) === value ? [] : cell,
+  );
+}
+
+/** The two ends as one. `isFirst` tells them apart. */
+function joined(isFirst: Term, first: End, second: End): End {
+  const [a, b] = [first.point, second.point];
+  const store = a.store === b.store ? null : new Map(b.store);
+  for (const [cell, value] of store === null ? [] : a.store) {
+    store?.set(cell, b.store.has(cell) ? merge(isFirst, value, b.store.get(cell)) : value);
+  }
+  const known = new Set([...a.known].filter((it) => b.known.has(it)));
+  const point = { condition: or(a.condition, b.condition), known, store: store ?? a.store };
+  return { value: merge(isFirst, first.value, second.value), point };
+}

@@ -1,0 +1,153 @@
+/** Searching and counting in arrays, with as few quantifiers as possible. */
+import {
+  add,
+  and,
+  app,
+  elem,
+  eq,
+  FALSE,
+  forall,
+  has,
+  implies,
+  ite,
+  le,
+  len,
+  lt,
+  max,
+  not,
+  ONE,
+  or,
+  sub,
+  substitute,
+  Term,
+  TRUE,
+  term,
+  variable,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import type { CountUse, Execution } from "./execution.ts";
+import { type Arr, arrayOfNames, NOTHING, refuse, same, truthy, type Value } from "./values.ts";
+
+/** A predicate on the positions of a range, which is run once for all of them. */
+export function predicateOn(
+  run: Execution,
+  from: Term,
+  to: Term,
+  holds: (k: Term) => Value,
+): { readonly v: Term; readonly body: Term } {
+  const { v, body } = run.bind(from, to, (k) => truthy(holds(k)));
+  // No path gets through, so the range is empty.
+  return { v, body: body === NOTHING ? FALSE : (body as Term) };
+}
+
+/** The first position of the range at which `holds`. If there is none, the end of the range. */
+export function first(run: Execution, from: Term, to: Term, holds: (k: Term) => Value): Term {
+  const { v, body } = predicateOn(run, from, to, holds);
+  if (body === FALSE) return max(from, to);
+  const found = run.fresh("Int", "first");
+  const isHit = implies(lt(found, to), substitute(body, v, found));
+  const noneBefore = forall(v, from, found, not(body), "last");
+  run.define(and(le(from, found), le(found, max(from, to)), isHit, noneBefore));
+  run.learn(le(from, found));
+  return found;
+}
+
+/** The element at `k` if it is a string at every position. Else null. */
+function nameAt(array: Arr, k: Term): Term | null {
+  const element = array.at(k);
+  return element instanceof Term && element.sort === "Str" ? element : null;
+}
+
+/** Whether `array` holds only strings, and is the same for every position of a callback. */
+function isClosedListOfNames(array: Arr): boolean {
+  const v = variable();
+  const name = nameAt(array, v);
+  return name !== null && [array.length, name].every(({ free }) => free.every((it) => it === v));
+}
+
+/** An array of strings as one term. */
+export function namesOf(run: Execution, array: Arr): Term {
+  if (array.names !== undefined) return array.names;
+  if (!isClosedListOfNames(array)) refuse("this array as a list of names");
+  const v = variable();
+  const name = nameAt(array, v) as Term;
+  const names = app(run.newName("names"), "Names");
+  const elements = forall(v, ZERO, array.length, eq(elem(names, v), name));
+  run.state(and(eq(len(names), max(ZERO, array.length)), elements), "");
+  if (!run.isInTrial) array.names = names;
+  return names;
+}
+
+/** `array.includes(value)`. */
+export function includes(run: Execution, array: Arr, value: Value): Term {
+  const { origin } = array;
+  const inPart = (part: Arr): Term => includes(run, part, value);
+  if (origin?.kind === "items") return or(...origin.items.map((it) => same(it, value)));
+  if (origin?.kind === "concat") return or(inPart(origin.first), inPart(origin.second));
+  if (origin?.kind === "merge") return ite(origin.when, inPart(origin.yes), inPart(origin.no));
+  const isName = value instanceof Term && value.sort === "Str";
+  if (isName && (array.names !== undefined || isClosedListOfNames(array))) {
+    return has(namesOf(run, array), value);
+  }
+  const found = first(run, ZERO, array.length, (k) => same(array.at(k), value));
+  return lt(found, array.length);
+}
+
+/** New names, in an order that is not known. `isMember` holds only of some in `source`. */
+export function namesWith(run: Execution, source: Arr, isMember: (name: Term) => Term): Arr {
+  const leavesOf = (it: Arr): readonly Term[] =>
+    it.origin?.kind === "concat"
+      ? [...leavesOf(it.origin.first), ...leavesOf(it.origin.second)]
+      : [namesOf(run, it)];
+  const leaves = leavesOf(source);
+  const [names, name] = [run.fresh("Names", "names"), variable("Str")];
+  const members = eq(has(names, name), isMember(name));
+  run.define(term("forall-names", "Bool", [name, members, names, ...leaves]));
+  return arrayOfNames(names);
+}
+
+/** How many positions below `length` satisfy `holds`. */
+export function count(
+  run: Execution,
+  length: Term,
+  holds: (k: Term) => Value,
+  use: CountUse,
+): Term {
+  if (run.binders.length > 0) refuse("counting inside a callback");
+  if (length === ZERO) return ZERO;
+  const { v, body } = predicateOn(run, ZERO, length, holds);
+  const holdsAt = (k: Term): Term => substitute(body, v, k);
+  // Equal predicates share their function.
+  const upTo = (k: Term): Term => app(`count${holdsAt(app("position", "Int")).id}`, "Int", [k]);
+  const total = upTo(length);
+  if (run.counts.some((it) => it.total === total && it.use === use)) return total;
+  run.state(and(le(ZERO, total), le(total, max(ZERO, length))), "");
+  if (use === "round") {
+    const last = sub(length, ONE);
+    const step = eq(total, add(upTo(last), ite(holdsAt(last), ONE, ZERO)));
+    run.state(and(implies(lt(ZERO, length), step), eq(upTo(ZERO), ZERO)), "unfolding");
+  }
+  for (const other of use === "goal" ? run.counts : []) {
+    if (other.use !== "rank" && other.use !== "result") continue;
+    // Counting is monotone: the other count is at most this one, or counts a position more.
+    const k = run.fresh("Int", "more");
+    const countsMore = and(within(ZERO, k, other.length), other.holds(k), not(holdsAt(k)));
+    const isLess = le(other.total, total);
+    run.state(or(isLess, lt(length, other.length), countsMore), `monotone ${other.use}`);
+  }
+  run.counts.push({ total, length, holds: holdsAt, use });
+  return total;
+}
+
+/** Whether `holds` at every position of the range. */
+export function all(
+  run: Execution,
+  from: Term,
+  to: Term,
+  holds: (k: Term) => Value,
+  hint: "" | "last" = "",
+): Term {
+  const { v, body } = run.bind(from, to, (k) => truthy(holds(k)));
+  return body === NOTHING ? TRUE : forall(v, from, to, body as Term, hint);
+}

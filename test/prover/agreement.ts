@@ -1,0 +1,44 @@
+/** Compares the prover's results with Node's, on inputs that the solver makes. */
+import { expect } from "vitest";
+import type { Z3Package } from "../../lib/z3.ts";
+import { findInputs } from "../../prover/inputs.ts";
+import type { Case } from "../../prover/raft/cases.ts";
+import { explore } from "../../prover/raft/prove-case.ts";
+import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
+import { TRUE } from "../../prover/smt/terms.ts";
+import { concrete } from "../../prover/symbolic/concrete.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { field } from "../../prover/symbolic/operators.ts";
+import { judgeCall } from "../../spec/contract/calls.ts";
+
+const SIZE = 2;
+const sources = sourcesOf();
+
+/** For any input of the case, and one for each effect that it can have. Returns how many. */
+export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Promise<number> {
+  const kernel = await kernelOf(sources, "agreement");
+  const { run, result, callIn } = explore(sources, it, new Execution(SIZE));
+  const paths = new Set([TRUE, ...run.outputs.map(({ when }) => when)]);
+  const wishes = [...paths].map((term) => ({ term, facts: run.facts.length }));
+  let compared = 0;
+  findInputs(z3, run, wishes, { size: SIZE, steps: 5e6, seed }, (model) => {
+    const call = callIn(model);
+    const judged = judgeCall(kernel, call);
+    expect(judged, JSON.stringify(call)).toMatchObject({ unmet: [], broken: [] });
+    if (call.name !== "step") expect(concrete(result, model)).toEqual(judged.result);
+    else {
+      const { state, effects } = judged.result as { state: object; effects: { kind: string }[] };
+      const emitted = run.outputs.filter(({ when }) => model(when));
+      expect(
+        [
+          concrete(field(run, result, "state"), model),
+          emitted.map((it) => concrete(it.value, model)),
+        ],
+        JSON.stringify(call),
+      ).toEqual([state, effects.filter(({ kind }) => kind !== "persist")]);
+    }
+    compared += 1;
+    return null;
+  });
+  return compared;
+}

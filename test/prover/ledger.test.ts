@@ -1,0 +1,23 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { nodesOf, parseModule } from "../../prover/interpreter/syntax.ts";
+import { CONTRACT } from "../../prover/raft/subject.ts";
+
+const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+
+/** The keys of the records that functions return. The contract returns no others than clauses. */
+function clausesIn(path: string): string[] {
+  return nodesOf(parseModule(path, read(path))).flatMap((it) => {
+    if (it.type !== "ReturnStatement" || it.argument?.type !== "ObjectExpression") return [];
+    return it.argument.properties.flatMap((it) =>
+      "key" in it && "name" in it.key ? it.key.name : [],
+    );
+  });
+}
+
+it("the ledger has a row for each clause of the contract, and for no other", () => {
+  const table = read("spec/contract/README.md");
+  const rows = [...table.matchAll(/^\| `(\w+)` \| [\d., ]+ \|/gm)].map(([, name]) => name);
+  expect(rows.length).toBeGreaterThan(40);
+  expect(rows.sort()).toEqual([...new Set(CONTRACT.flatMap(clausesIn))].sort());
+});

@@ -1,0 +1,51 @@
+/** The whole proof. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { quorateProcess } from "../cli/run.ts";
+
+const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+
+/** The statements that run in no case, by the reason. */
+const UNEXECUTED = {
+  "they refuse a value that lacks its declared type, which unit tests do": [
+    'configuration.ts: return "not a record";',
+    'configuration.ts: return "is not a list";',
+    'reads.ts: return reject(t, "read", "malformed");',
+    ...["proposal.ts: return false;", "proposal.ts: return false;"],
+    'validate-durable.ts: return "the stored state is not a record";',
+    'validate-durable.ts: return "snapshot is not a record";',
+    'validate-durable.ts: return " is not a record";',
+    'validate-message.ts: return "not a record";',
+    'validate-message.ts: return "unknown kind";',
+    'validate-message.ts: return "it has an unknown field";',
+    "validate-message.ts: return false;",
+    'validate-message.ts: return "an entry is not a record";',
+    'validate-message.ts: return "a malformed payload";',
+  ],
+  "every kind is handled before": [
+    "assert.ts: throw new InvariantError(",
+    "step.ts: return unreachable(event);",
+    "step.ts: return unreachable(message);",
+  ],
+  "kernelConfig is not proved: recover checks the settings again": [
+    "settings.ts: checkSettings(config);",
+    "settings.ts: return config;",
+  ],
+};
+
+function statementAt(place: string): string {
+  const [file = "", line, column] = place.split(":");
+  const text = read(file)
+    .split("\n")
+    [Number(line) - 1]?.slice(Number(column) - 1);
+  return `${file.replace("kernel/", "")}: ${text?.split("`")[0]}`;
+}
+
+it("the kernel's source keeps the contract", { timeout: 1_800_000 }, async () => {
+  const { code, stdout } = await quorateProcess(["prove", "--json", "--quiet", "--workers", "1"]);
+  const proof = JSON.parse(stdout);
+  expect(proof.cases.filter((it: { verdict: string }) => it.verdict !== "proved")).toEqual([]);
+  expect([code, proof.verdict, proof.isWhole]).toEqual([0, "proved", true]);
+  expect(proof.unexecuted.map(statementAt).sort()).toEqual(Object.values(UNEXECUTED).flat().sort());
+  expect(proof.trusted.join()).toContain("kernel/vector.ts behaves as a sequence");
+});

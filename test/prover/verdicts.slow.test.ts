@@ -1,0 +1,108 @@
+/** The other verdicts of `quorate prove`, and its flags. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, it, onTestFinished } from "vitest";
+import * as realKernel from "../../kernel/index.ts";
+import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
+import { judgeCall } from "../../spec/index.ts";
+import { quorate, quorateProcess } from "../cli/run.ts";
+
+/** A copy of the kernel with one edit. */
+function edited(file: string, find: string, replace: string): string {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-prove-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  cpSync(fileURLToPath(new URL("../../kernel", import.meta.url)), folder, { recursive: true });
+  const text = readFileSync(join(folder, file), "utf8");
+  expect(text).toContain(find);
+  writeFileSync(join(folder, file), text.replace(find, replace));
+  return folder;
+}
+
+const prove = (...args: string[]) => quorateProcess(["prove", "--workers", "1", ...args]);
+
+it("refutes a bug that bites only above index 1,000, and prints a test that shows it", async () => {
+  const find = "entriesBetween(log, commitIndex + 1, index)";
+  const folder = edited("commit.ts", find, `${find}.slice(index > 1000 ? 1 : 0)`);
+  const { code, stdout } = await prove(
+    "--kernel",
+    folder,
+    "--case",
+    "heartbeat-request to follower",
+  );
+  expect(code).toBe(1);
+  expect(stdout).toMatch(/^Refuted: heartbeat-request to follower breaks the contract: applies/m);
+  expect(stdout).toContain("need not be reachable");
+  const call = new Function(`return ${/const call = (.*?);\n {2}expect/s.exec(stdout)?.[1]}`)();
+  expect(judgeCall(await kernelOf(sourcesOf(folder), folder), call).broken).not.toEqual([]);
+  expect(judgeCall(realKernel, call)).toMatchObject({ unmet: [], broken: [] });
+});
+
+it("refutes a seeded bug", async () => {
+  const args = ["--bug", "vote-twice", "--case", "request-vote-request to follower", "--json"];
+  const { code, stdout } = await prove(...args);
+  expect([code, JSON.parse(stdout).refutation.broken]).toEqual([1, ["oneVotePerTerm"]]);
+});
+
+it("refuses a construct outside the subset, with its place", async () => {
+  const find = "  if (index <= commitIndex) return;";
+  const folder = edited("commit.ts", find, `${find}\n  try { index += 0; } finally {}`);
+  const { code, stdout } = await prove(
+    "--kernel",
+    folder,
+    "--case",
+    "heartbeat-request",
+    "--quiet",
+  );
+  expect(code).toBe(2);
+  expect(stdout).toMatch(/^Refused: kernel\/commit\.ts:\d+: a try statement is outside the subset/);
+});
+
+it("says Unknown if the solver has too few steps, at a limit of time, and after Ctrl-C", async () => {
+  const few = await prove("--case", "recover", "--steps", "8");
+  expect(few).toMatchObject({ code: 3, stdout: expect.stringContaining("Neither proved nor") });
+  const late = await prove("--max-seconds", "0.1", "--quiet");
+  expect(late).toMatchObject({
+    code: 3,
+    stdout: expect.stringMatching(/^Unknown: .*limit of time/),
+  });
+  const stopped = await quorateProcess(["prove", "--workers", "1"], { signal: "SIGINT" });
+  expect(stopped).toMatchObject({
+    code: 130,
+    stdout: expect.stringMatching(/Unknown: .*Interrupted/),
+  });
+});
+
+it("writes the same conditions for a case, whatever ran before it", async () => {
+  const scriptAfter = async (...before: string[]) => {
+    const folder = edited("index.ts", "", "");
+    const { code, stdout } = await prove(
+      ...before,
+      "--case",
+      "read to follower",
+      "--smt",
+      join(folder, "smt"),
+    );
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Proved in part")]);
+    expect(readdirSync(join(folder, "smt"))).toContain("read-to-follower.smt2");
+    return readFileSync(join(folder, "smt/read-to-follower.smt2"), "utf8");
+  };
+  const alone = await scriptAfter();
+  expect(alone).toContain("(check-sat)");
+  expect(await scriptAfter("--case", "campaign to follower")).toBe(alone);
+});
+
+it("refuses bad input", async () => {
+  const vector = edited("vector.ts", "const BITS = 5", "const BITS = 4");
+  for (const [args, message] of [
+    [["--case", "nothing"], 'no title has "nothing"'],
+    [["--kernel", tmpdir()], "has no index.ts"],
+    [["--kernel", vector], "kernel/vector.ts is not that of this package"],
+  ] as const) {
+    expect(await quorate(["prove", ...args])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
+  }
+});
