@@ -23,7 +23,8 @@ export interface DischargeOptions {
   readonly seed: number;
   /** Stop after so many conditions that are not proved. */
   readonly mostOpen: number;
-  readonly onCondition?: (condition: Condition, steps: number) => void;
+  /** Asked before much is spent on a condition. If it is known to be false, the work ends. */
+  readonly isFalse?: (condition: Condition) => boolean;
 }
 
 export interface Discharged {
@@ -84,7 +85,7 @@ class Problems {
  * new solvers, with more facts and other seeds. Nothing depends on time, or on other runs.
  */
 export function discharge(z3: Z3Package, run: Execution, options: DischargeOptions): Discharged {
-  const { steps, seed, mostOpen, onCondition } = options;
+  const { steps, seed, mostOpen, isFalse } = options;
   const problems = new Problems(run, options.topics);
   const shared = new Session(z3, { isForProof: true, seed });
   const open: Condition[] = [];
@@ -93,7 +94,6 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
     session.send(`(push)${attempt}`);
     const result = session.check(Math.ceil(limit));
     session.send("(pop)");
-    spent += result.steps;
     if (result.answer === "unsat") mostSteps = Math.max(mostSteps, result.steps);
     return result.answer === "unsat";
   };
@@ -104,16 +104,19 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
     session.close();
     return result;
   };
-  let spent = 0;
   for (const condition of run.conditions) {
     const { preamble, attempts } = problems.next(condition);
-    [known, script, spent] = [known + preamble, script + preamble, 0];
+    [known, script] = [known + preamble, script + preamble];
     shared.send(preamble);
+    const quick = attempts.slice(0, 2).find((it) => isUnsat(shared, it, steps / 8));
+    if (quick === undefined && isFalse?.(condition)) {
+      open.push(condition);
+      break;
+    }
     const proving =
-      attempts.slice(0, 2).find((it) => isUnsat(shared, it, steps / 8)) ??
+      quick ??
       attempts.find((it) => alone(it, steps / 4, 1)) ??
       attempts.slice(0, 2).find((it) => alone(it, steps, 2));
-    onCondition?.(condition, spent);
     if (proving === undefined) open.push(condition);
     else script += `; ${JSON.stringify(condition.label)}\n(push 1)${proving}(check-sat)(pop 1)\n`;
     if (open.length >= mostOpen) break;

@@ -2,7 +2,7 @@
 import type { Z3Package } from "../../lib/z3.ts";
 import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/contract/calls.ts";
 import { discharge } from "../discharge.ts";
-import { findInputs, type SearchOptions, toBreak, type Wish } from "../inputs.ts";
+import { findInputs, toBreak } from "../inputs.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import type { Model } from "../smt/search.ts";
 import { forgetTerms, InexactNumber, TRUE } from "../smt/terms.ts";
@@ -93,26 +93,24 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
       refusal: { place: run.place, construct: error.message },
     };
   }
-  const { open, mostSteps, script } = discharge(z3, run, {
-    topics: TOPICS,
-    steps,
-    seed,
-    mostOpen: MOST_OPEN,
-  });
+  const kernel = await prover.load();
+  let found: Refutation | null = null;
+  const isFalse = (condition: Condition): boolean => {
+    found = breaking({ ...prover, steps: steps / 8 }, kernel, explored, [condition], 2);
+    return found !== null;
+  };
+  const options = { topics: TOPICS, steps, seed, mostOpen: MOST_OPEN, isFalse };
+  const { open, mostSteps, script } = discharge(z3, run, options);
   const unexecuted = explored.subject.program.unexecuted("kernel/");
   const counted = { ...empty, conditions: run.conditions.length, mostSteps, script, unexecuted };
-  const kernel = await prover.load();
   // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
   const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
   if (witness?.broken.length === 0) return { ...counted, verdict: "proved" };
-  const refutation = open.length > 0 ? refute(prover, kernel, it, explored, open) : witness;
+  const positions = open.map((condition) => run.conditions.indexOf(condition));
+  const refutation = open.length > 0 ? (found ?? refute(prover, kernel, it, positions)) : witness;
   const labels = open.length > 0 ? open.map(({ label }) => label) : [WITNESS];
-  return {
-    ...counted,
-    verdict: refutation === null ? "unknown" : "refuted",
-    open: labels,
-    refutation,
-  };
+  const verdict = refutation === null ? "unknown" : "refuted";
+  return { ...counted, verdict, open: labels, refutation };
 }
 
 /** Shows that the assumptions of the case can be met. */
@@ -126,34 +124,48 @@ function witnessOf(prover: Prover, kernel: ContractKernel, explored: Explored): 
   });
 }
 
+/** A call that breaks one of `conditions`, and the contract in Node. */
+function breaking(
+  { z3, steps, seed }: Prover,
+  kernel: ContractKernel,
+  { run, callIn }: Explored,
+  conditions: readonly Condition[],
+  size: number,
+): Refutation | null {
+  const wishes = conditions.map((condition) => toBreak(run, condition));
+  return findInputs(z3, run, wishes, { size, steps, seed }, (model) => {
+    const call = callIn(model);
+    const { unmet: _, ...judged } = judgeCall(kernel, call);
+    return judged.broken.length > 0 ? { call, ...judged } : null;
+  });
+}
+
 /**
- * First asks for inputs that break an open condition. That of a loop or a lemma may fail though the
- * contract holds, or far from where it breaks: so then runs the case again without hints.
+ * The longest list of each search, and whether it unrolls loops. The condition of a loop or a lemma
+ * may fail though the contract holds, so some searches run the case without hints.
  */
+const SEARCHES: readonly (readonly [size: number, isUnrolled: boolean])[] = [
+  [1, true],
+  [2, false],
+  [2, true],
+  [3, false],
+  [3, true],
+  [5, false],
+  [7, false],
+];
+
+/** `open` has the positions of the conditions that are not proved. */
 function refute(
   prover: Prover,
   kernel: ContractKernel,
   it: Case,
-  explored: Explored,
-  open: readonly Condition[],
+  open: readonly number[],
 ): Refutation | null {
-  const search = ({ run, callIn }: Explored, conditions: readonly Condition[], size: number) => {
-    const options: SearchOptions = { size, steps: 4 * prover.steps, seed: prover.seed };
-    const wishes: readonly Wish[] = conditions.map((condition) => toBreak(run, condition));
-    return findInputs(prover.z3, run, wishes, options, (model) => {
-      const call = callIn(model);
-      const { unmet: _, ...judged } = judgeCall(kernel, call);
-      return judged.broken.length > 0 ? { call, ...judged } : null;
-    });
-  };
-  for (const size of [1, 2, 3, 5, 7]) {
-    const found = search(explored, open, size);
-    if (found !== null) return found;
-  }
-  for (const size of [1, 2, 3]) {
+  for (const [size, isUnrolled] of SEARCHES) {
     try {
-      const unrolled = explore(prover.sources, it, new Execution(size));
-      const found = search(unrolled, unrolled.run.conditions, size);
+      const explored = explore(prover.sources, it, new Execution(isUnrolled ? size : null));
+      const conditions = explored.run.conditions.filter((_, at) => isUnrolled || open.includes(at));
+      const found = breaking(prover, kernel, explored, conditions, size);
       if (found !== null) return found;
     } catch (error) {
       if (!isRefusal(error)) throw error;

@@ -161,6 +161,14 @@ describe("the package", () => {
     compile("--module", "nodenext", "--types", "node", "main.ts");
   });
 
+  it("proves its own kernel, once the solver is there", () => {
+    const command = join(project, "node_modules/.bin/quorate");
+    const prove = () => run(project, command, "prove", "--case", "read to follower");
+    expect(prove).toThrow("npm install z3-solver");
+    link("z3-solver");
+    expect(prove()).toMatch(/^Proved in part/m);
+  });
+
   it("has no page with a link to a file that is not in it", () => {
     const pages = readdirSync(installed, { recursive: true, encoding: "utf8" });
     const dead = pages
@@ -195,6 +203,7 @@ describe("a built clone whose kernel was edited since", () => {
     "replay a.txt",
     "explore --out a.html",
     "simulate",
+    "prove",
     "verify --only canaries",
     "audit .",
   ])("refuses %s, and says how to go on", (words) => {

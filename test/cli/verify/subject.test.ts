@@ -7,7 +7,16 @@ import { writeBuildRecord } from "../../../cli/common/build-record.ts";
 import { currentSubject, subjectSentences } from "../../../cli/verify/subject.ts";
 import { file } from "../run.ts";
 
-const SOURCES = ["kernel/a.ts", "state-machine/a.ts", "spec/a.ts", "cli/a.ts", "shell/a.ts"];
+const SOURCES = [
+  "kernel/a.ts",
+  "state-machine/a.ts",
+  "spec/a.ts",
+  "cli/a.ts",
+  "shell/a.ts",
+  "spec/contract/a.ts",
+  "prover/raft/hints.ts",
+  "prover/raft/a.ts",
+];
 const BUILT = ["dist/cli/main.js", "dist/kernel/a.js", "dist/compat/kernel.js"];
 const DATA = ["tla/A.tla", "package.json"];
 
@@ -45,7 +54,8 @@ describe("the built command", () => {
   it("has the same subject in an installed package, which lacks most sources", () => {
     const root = built();
     const subject = currentSubject(root, true);
-    for (const it of ["spec", "cli", "shell"]) rmSync(join(root, it), { recursive: true });
+    for (const it of ["spec/a.ts", "cli", "shell", "prover/raft/a.ts"])
+      rmSync(join(root, it), { recursive: true });
     expect(currentSubject(root, true)).toEqual(subject);
   });
 
