@@ -184,7 +184,7 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
     const result = callArrayMethod(run, array, copying, items());
     cell.readers -= 1;
     // The result is the array itself.
-    cell.isOwner = statements.has(node);
+    cell.isOwner &&= statements.has(node);
     return run.read(run.write(cell, result));
   }
   const longer = name === "push" ? concat(array, args) : concat(args, array);

@@ -151,6 +151,8 @@ function targetOf(node: AnyNode, scope: Scope): Target {
   if (node.type === "Identifier") {
     const cell = scope.variable(node.name);
     const set = (value: Value): void => {
+      // This refuses a variable that outlives its call: its value on other paths is not known.
+      run.read(cell);
       cell.isOwner = false;
       run.write(cell, value);
     };

@@ -3,7 +3,16 @@ import type { AnyNode, ObjectPattern, Function as Syntax } from "acorn";
 import { isConst, num, TRUE } from "../smt/terms.ts";
 import { callArrayMethod } from "../symbolic/arrays.ts";
 import { element, field, plainRecord } from "../symbolic/operators.ts";
-import { Arr, type Callable, isType, list, Rec, refuse, type Value } from "../symbolic/values.ts";
+import {
+  Arr,
+  type Callable,
+  isType,
+  list,
+  Rec,
+  refuse,
+  type Value,
+  variadic,
+} from "../symbolic/values.ts";
 import type { Frame, Scope } from "./scope.ts";
 import { declaredBy, inWords } from "./syntax.ts";
 
@@ -34,9 +43,9 @@ export function closureOf(node: AnyNode & Syntax, outer: Scope): Callable {
       run.outer = callers;
     }
   };
-  // A rest parameter would take any number of arguments.
   const hasRest = node.params.some(({ type }) => type === "RestElement");
-  return Object.defineProperty(call, "length", { value: hasRest ? 9 : node.params.length });
+  if (hasRest) return variadic(call);
+  return Object.defineProperty(call, "length", { value: node.params.length });
 }
 
 function runBody(node: Syntax, scope: Scope, args: readonly Value[]): Value {

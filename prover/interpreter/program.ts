@@ -8,7 +8,7 @@ import { evaluate } from "./expressions.ts";
 import { closureOf } from "./functions.ts";
 import { type Hooks, type Interpreter, Lazy, Scope } from "./scope.ts";
 import { execute } from "./statements.ts";
-import { inWords, nodesOf, parseModule, type Sources } from "./syntax.ts";
+import { firstVar, inWords, nodesOf, parseModule, type Sources } from "./syntax.ts";
 
 /** An assertion that fails is reported where it was called. */
 const ASSERTIONS = /(^|\/)assert\.ts$/;
@@ -64,13 +64,11 @@ export class Program implements Interpreter {
 
   /**
    * Loads a module and all that it imports. Every constant is computed now, so that one with a
-   * side effect is refused even if nothing reads it. No variable of that work survives.
+   * side effect is refused even if nothing reads it.
    */
   load(file: string): void {
-    const { point } = this.run;
     this.#exportsOf(file);
     for (const compute of this.#pending.splice(0)) compute();
-    this.run.point = point;
   }
 
   /** What a loaded module exports under `name`. */
@@ -101,7 +99,14 @@ export class Program implements Interpreter {
     const text = this.#sources.get(file) ?? refuse(`an import of ${file}, which is not there`);
     const scope = new Scope(this, file);
     this.run.place = file;
-    for (const node of parseModule(file, text).body) {
+    const module = parseModule(file, text);
+    // It hides other names in all of its function, even if it never runs.
+    const hoisted = firstVar(module);
+    if (hoisted !== undefined) {
+      this.visit(hoisted, scope);
+      refuse("a declaration with var");
+    }
+    for (const node of module.body) {
       this.visit(node, scope);
       this.#read(node, scope, exports);
     }
@@ -142,7 +147,7 @@ export class Program implements Interpreter {
     if (node.type === "FunctionDeclaration" && node.id) {
       const { name } = node.id;
       const declared = closureOf(node, scope);
-      const replaced = this.hooks.replace?.(name, declared) ?? declared;
+      const replaced = this.hooks.replace?.(name, declared, node) ?? declared;
       scope.bind(name, Object.defineProperty(replaced, "length", { value: declared.length }));
       return [name];
     }
@@ -158,7 +163,11 @@ export class Program implements Interpreter {
       if (id.type !== "Identifier") return refuse("a pattern at the top of a module");
       const compute = (): Value => {
         scope.reserve([id.name]);
-        return scope.evaluate(init as AnyNode);
+        const { point } = this.run;
+        const value = scope.evaluate(init as AnyNode);
+        // No variable of that work survives, so the order of the constants cannot matter.
+        this.run.point = point;
+        return value;
       };
       scope.bind(id.name, new Lazy(compute));
       this.#pending.push(() => scope.find(id.name));

@@ -1,6 +1,6 @@
 /** Names, and the call that a piece of code runs in. */
 import type { AnyNode } from "acorn";
-import type { Term } from "../smt/terms.ts";
+import { and, type Term } from "../smt/terms.ts";
 import { Cell, type End, type Execution } from "../symbolic/execution.ts";
 import { type Callable, refuse, type Value } from "../symbolic/values.ts";
 import { changedNames } from "./syntax.ts";
@@ -20,7 +20,7 @@ export interface Hooks {
   /** A module whose exports are given here, and whose text is not read. */
   readonly models?: Readonly<Record<string, Readonly<Record<string, Value>>>>;
   /** The function to run in place of the one that a module declares under `name`. */
-  readonly replace?: (name: string, declared: Callable) => Callable;
+  readonly replace?: (name: string, declared: Callable, node: AnyNode) => Callable;
   /** The invariant of a loop, by `FILE FUNCTION NUMBER`. It gets a `Loop` of `hints.ts`. */
   readonly invariantOf?: (loop: string) => Callable | undefined;
   readonly stateInLoops?: StateInLoops;
@@ -105,6 +105,8 @@ export class Scope {
 
   /** A variable gets a cell if its function may change it. `isOwner`: see `Cell`. */
   declare(name: string, value: Value, mayBeAssigned: boolean, isOwner = false): void {
+    const { returns = [], breaks = [], continues = [] } = this.frame ?? {};
+    if (returns.length + breaks.length + continues.length > 0) this.#paths.set(name, this.run.path);
     const isChanged = this.frame !== null && changedNames(this.frame.node).has(name);
     if (!isChanged || !(mayBeAssigned || isOwner)) return this.bind(name, value);
     const cell = new Cell();
@@ -114,13 +116,24 @@ export class Scope {
   }
 
   readonly #constants = new Set<Cell>();
+  /** The path of each declaration that other paths have left out. */
+  readonly #paths = new Map<string, Term>();
 
-  find(name: string): Value | Cell {
+  /** A function may have been handed out on a path that never came to the declaration. */
+  #demandDeclared(name: string): void {
+    const path = this.#paths.get(name);
+    const { run } = this;
+    if (path !== undefined && and(run.path, path) !== run.path)
+      run.demand(path, `${name} is used without its declaration`);
+  }
+
+  find(name: string, user = this.frame): Value | Cell {
     if (!this.#bindings.has(name)) {
-      if (this.#parent !== null) return this.#parent.find(name);
+      if (this.#parent !== null) return this.#parent.find(name, user);
       const { globals } = this.interpreter;
       return globals.has(name) ? globals.get(name) : refuse(`the name ${name}`);
     }
+    if (user !== this.frame) this.#demandDeclared(name);
     let binding = this.#bindings.get(name);
     while (binding instanceof Lazy) binding = binding.compute();
     this.#bindings.set(name, binding);
@@ -133,9 +146,10 @@ export class Scope {
   }
 
   /** The cell of a variable that may be assigned. */
-  variable(name: string): Cell {
-    if (!this.#bindings.has(name) && this.#parent !== null) return this.#parent.variable(name);
-    const cell = this.find(name);
+  variable(name: string, user = this.frame): Cell {
+    if (!this.#bindings.has(name) && this.#parent !== null)
+      return this.#parent.variable(name, user);
+    const cell = this.find(name, user);
     const isVariable = cell instanceof Cell && !this.#constants.has(cell);
     return isVariable ? cell : refuse(`an assignment to ${name}`);
   }

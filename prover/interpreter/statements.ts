@@ -24,10 +24,13 @@ import {
 } from "../smt/terms.ts";
 import { pairs } from "../symbolic/arrays.ts";
 import { Cell, type End, PATH_ENDS } from "../symbolic/execution.ts";
+import { NameSet } from "../symbolic/globals.ts";
 import { plainRecord } from "../symbolic/operators.ts";
 import {
   ABSENT,
   Arr,
+  Builtin,
+  casesOf,
   isType,
   OrderedRec,
   refuse,
@@ -120,7 +123,7 @@ function declare({ kind, declarations }: VariableDeclaration, scope: Scope): und
 
 /** The text of an assertion is the last argument of the function that throws. */
 function raise({ run, interpreter, frame }: Scope): never {
-  if (interpreter.hooks.mayThrow?.(run.calls) && run.binders.length === 0) {
+  if (interpreter.hooks.mayThrow?.(run.calls) && run.binders.length === 0 && run.mode === "code") {
     run.assume(FALSE);
     throw PATH_ENDS;
   }
@@ -198,6 +201,9 @@ function forOf(node: ForOfStatement, outer: Scope): undefined {
   const source = hasPositions ? (right.callee as { object: AnyNode }).object : right;
   borrow(source, scope, (value) => {
     if (hasPositions && !(value instanceof Arr)) refuse("entries of this");
+    // Another object may grow while the loop runs.
+    for (const [, it] of casesOf(value))
+      if (it instanceof Builtin && !(it instanceof NameSet)) refuse(`a loop over ${it.what}`);
     const items = elementsOf(value, scope);
     loopOver(node, left, hasPositions ? pairs(items) : items, outer);
   });

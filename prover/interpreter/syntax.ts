@@ -48,6 +48,10 @@ export const nodesOf: (node: AnyNode) => readonly AnyNode[] = once((node) => {
   return [node, ...inside.sort((a, b) => a.start - b.start)];
 });
 
+export const firstVar = once((node) =>
+  nodesOf(node).find((it) => it.type === "VariableDeclaration" && it.kind === "var"),
+);
+
 /** The name of the method that `node` calls, or null. */
 export function methodOf(node: AnyNode): string | null {
   if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return null;

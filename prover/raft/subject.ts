@@ -1,4 +1,5 @@
 /** The kernel and its contract, loaded for one symbolic run. */
+import type { AnyNode } from "acorn";
 import { Program } from "../interpreter/program.ts";
 import type { Hooks, StateInLoops } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
@@ -17,7 +18,7 @@ import {
 } from "../symbolic/values.ts";
 import { anyPast, logicModel } from "./logic.ts";
 import * as shapes from "./shapes.ts";
-import { Transition } from "./transition.ts";
+import { returnsNewTransition, Transition } from "./transition.ts";
 import { vectorModel } from "./vector.ts";
 
 /** The module that users import. */
@@ -48,8 +49,8 @@ export class Subject {
     this.past = anyPast(run);
     const hooks: Hooks = {
       models: { "kernel/vector.ts": vectorModel(run), "spec/contract/logic.ts": logicModel(run) },
-      replace: (name, declared) =>
-        name === "begin" ? this.#begin(declared) : this.#withLemmas(name, declared),
+      replace: (name, declared, node) =>
+        name === "begin" ? this.#begin(declared, node) : this.#withLemmas(name, declared),
       invariantOf: (loop) =>
         this.#hint("loops", loop) ?? this.#hint("loops", loop.replace(/^\S+ /, "")),
       stateInLoops: this.#peersInLoops(),
@@ -116,7 +117,8 @@ export class Subject {
     };
   }
 
-  #begin(declared: Callable): Callable {
+  #begin(declared: Callable, node: AnyNode): Callable {
+    if (!returnsNewTransition(node)) refuse("a begin that does not return `{ effects: [], ... }`");
     return (...args) => {
       const { run } = this;
       if (

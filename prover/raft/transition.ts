@@ -2,6 +2,8 @@
  * The kernel's one mutable object, its `Transition`. Its effects are not kept in a list: each is
  * judged on the path that emits it, so a loop that only sends needs no invariant.
  */
+import type { AnyNode } from "acorn";
+import { nodesOf } from "../interpreter/syntax.ts";
 import { add, app, le, ONE, type Term, ZERO } from "../smt/terms.ts";
 import { Cell, type Execution } from "../symbolic/execution.ts";
 import { Arr, Builtin, type Rec, refuse, type Value } from "../symbolic/values.ts";
@@ -46,6 +48,19 @@ export class Effects extends Builtin {
   override elements(): Arr {
     return new Arr(this.length, emitted);
   }
+}
+
+/** Whether the function makes a record, and a list of effects, to which nothing else refers. */
+export function returnsNewTransition(node: AnyNode): boolean {
+  const isNew = (it: AnyNode): boolean => {
+    if (it.type !== "Property" || it.computed || it.key.type !== "Identifier") return false;
+    return it.key.name !== "effects" || it.value.type === "ArrayExpression";
+  };
+  return nodesOf(node).every(
+    (it) =>
+      it.type !== "ReturnStatement" ||
+      (it.argument?.type === "ObjectExpression" && it.argument.properties.every(isNew)),
+  );
 }
 
 export class Transition extends Builtin {

@@ -41,6 +41,7 @@ export class Script {
   readonly #isForInputs: boolean;
   readonly #texts = new Map<Term, string>();
   readonly #declared = new Set(["none", "len", "elem", "has", "pos", "chars"]);
+  readonly #functions = new Map<string, string>();
   #lines: string[];
 
   /** `inputs`: for terms without quantifiers, whose models are read. Every sort is `Int` then. */
@@ -128,7 +129,11 @@ export class Script {
     const name = t.data as string;
     if (/[|\\]/.test(name)) throw new Error(`${name} cannot name a function`);
     const sorts = t.args.map((it) => it.sort).join(" ");
-    this.#declare(name, `(declare-fun |${name}| (${sorts}) ${t.sort})`);
+    const line = `(declare-fun |${name}| (${sorts}) ${t.sort})`;
+    // Z3 would take a truth value for an integer that is 0 or 1.
+    if ((this.#functions.get(name) ?? line) !== line) throw new Error(`${name} has two sorts`);
+    this.#functions.set(name, line);
+    this.#declare(name, line);
     return args.length > 0 ? `(|${name}| ${args.join(" ")})` : `|${name}|`;
   }
 

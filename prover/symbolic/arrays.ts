@@ -207,7 +207,8 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
 /** Integers in order. Of the element at `m` only its rank is known. */
 function sortedNumbers(run: Execution, array: Arr, compare: Callable): Arr {
   const [x, y] = [run.fresh("Int"), run.fresh("Int")];
-  const difference = compare(x, y);
+  // Node calls it any number of times, so it must change nothing.
+  const difference = run.bind(ZERO, ONE, () => compare(x, y)).body;
   if (difference !== sub(x, y) && difference !== sub(y, x)) refuse("sort in this order");
   const isAhead = (a: Term, b: Term): Term => (difference === sub(x, y) ? lt(a, b) : lt(b, a));
   const { length } = array;

@@ -27,6 +27,7 @@ import {
   Arr,
   Builtin,
   type Callable,
+  casesOf,
   concat,
   FRACTION,
   INFINITY,
@@ -40,6 +41,7 @@ import {
   same,
   typeOf,
   type Value,
+  variadic,
 } from "./values.ts";
 
 /** `Math` and its like: an object with fixed members. */
@@ -163,16 +165,15 @@ function toNumber(value: Value): Value {
 }
 
 function mathOf(run: Execution): Namespace {
-  const extreme =
-    (f: typeof min, withInfinity: (other: Value) => Value): Callable =>
-    (...values) => {
+  const extreme = (f: typeof min, withInfinity: (other: Value) => Value): Callable =>
+    variadic((...values) => {
       const of = (a: Value, b: Value): Value =>
         onNumbers(run, [a, b], (x, y) => {
           if (x === INFINITY || y === INFINITY) return withInfinity(x === INFINITY ? y : x);
           return f(x, y);
         });
       return values.length < 2 ? refuse("min or max of fewer than two numbers") : values.reduce(of);
-    };
+    });
   const rounding =
     (f: (dividend: Term, divisor: number) => Term): Callable =>
     (value) =>
@@ -216,14 +217,15 @@ export function globalsOf(run: Execution): ReadonlyMap<string, Value> {
   const isOf =
     (...types: Parameters<typeof isType>[1][]): Callable =>
     (value) => {
-      if (value instanceof Builtin) refuse(`a test of the type of ${value.what}`);
+      for (const [, it] of casesOf(value))
+        if (it instanceof Builtin) refuse(`a test of the type of ${it.what}`);
       return isType(run.narrow(value), ...types);
     };
   const isInteger: Callable = (value) => {
     run.demand(not(isType(value, FRACTION)), "a number may be an integer beyond 2^53");
     return isOf("Int")(value);
   };
-  const number: Callable = (value) => toNumber(run.narrow(value));
+  const number: Callable = (...args) => (args.length === 0 ? ZERO : toNumber(run.narrow(args[0])));
   const members = {
     POSITIVE_INFINITY: INFINITY,
     MAX_SAFE_INTEGER: num(Number.MAX_SAFE_INTEGER),

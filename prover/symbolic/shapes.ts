@@ -38,6 +38,8 @@ export interface Shape<in T = never> {
   /** An arbitrary value. Its symbols begin with `name`, and are functions of `positions`. */
   readonly any: (name: string, positions: readonly Term[]) => Value;
   readonly fits: (value: Value) => Term;
+  /** Of a choice among shapes. */
+  readonly alternatives?: readonly Shape[];
   /** For the compiler only. */
   readonly covers?: (value: T) => void;
 }
@@ -76,8 +78,11 @@ export function literal<const T extends string | number | boolean | null>(value:
 
 type Covered<S> = S extends Shape<infer T> ? T : never;
 
-export function oneOf<S extends readonly Shape[]>(...shapes: S): Shape<Covered<S[number]>> {
+export function oneOf<S extends readonly Shape[]>(...given: S): Shape<Covered<S[number]>> {
+  // A choice inside a choice would have the same switches, and so lose an alternative.
+  const shapes = given.flatMap((it) => it.alternatives ?? it);
   return {
+    alternatives: shapes,
     any: (name, positions) =>
       shapes
         .map((it) => it.any(name, positions))
@@ -142,7 +147,10 @@ export function record<T>(fields: Fields<T>): Shape<T> {
   return {
     any: (name, positions) =>
       new Rec(Object.keys(shapes), (key) =>
-        (shapes[key] as Shape).any(`${name}.${key}`, positions),
+        (shapes[key] as Shape).any(
+          `${name}.${/^\w+$/.test(key) ? key : JSON.stringify(key)}`,
+          positions,
+        ),
       ),
     fits: (value) => inEachCase(value, fits),
   };
@@ -184,5 +192,9 @@ export function shapeLike(sample: Value): Shape {
     const isPlain = it === null || it === undefined || typeof it === "string";
     return isPlain ? exactly(() => it) : refuse("a loop that changes a function or a collection");
   });
-  return oneOf(...shapes);
+  // Their sorts differ, so their symbols must.
+  const apart = shapes.map(({ any, fits }, at): Shape => {
+    return { any: (name, positions) => any(name + "'".repeat(at), positions), fits };
+  });
+  return oneOf(...apart);
 }

@@ -31,10 +31,15 @@ export const ABSENT = "(absent)" as const;
 /** In place of an element outside its array. No path that a run can take reads it. */
 export const NOTHING = "(nothing)" as const;
 export const INFINITY = "(Infinity)" as const;
-/** Any other number that is no safe integer, such as `NaN`. */
+/** Some number that is no safe integer, such as `NaN`. It may be `Infinity` too. */
 export const FRACTION = "(a number that is no integer)" as const;
 
 export type Callable = (...args: Value[]) => Value;
+
+/** Marks `f` as reading any number of arguments: as a callback, it would read the array too. */
+export function variadic(f: Callable): Callable {
+  return Object.defineProperty(f, "length", { value: Number.POSITIVE_INFINITY });
+}
 
 export type Value =
   | (Term | Rec | Arr | Union | Callable | Builtin | null | undefined)
@@ -256,8 +261,9 @@ export function same(a: Value, b: Value): Term {
       typeOf(it) === "Effect";
     if (x instanceof Quotient || y instanceof Quotient) refuse("=== on a quotient");
     if (isObject(x) && isObject(y)) refuse("=== on two objects");
+    const isInexact = [x, y].every((it) => it === FRACTION || it === INFINITY);
+    if (isInexact && [x, y].includes(FRACTION)) refuse("=== on numbers that are no integers");
     if (typeOf(x) !== typeOf(y)) return FALSE;
-    if (x === FRACTION) refuse("=== on numbers that are no integers");
     return x instanceof Term ? eq(x, y as Term) : TRUE;
   };
   return or(...casesOf(a).flatMap(([g, x]) => casesOf(b).map(([h, y]) => and(g, h, equal(x, y)))));
