@@ -1,0 +1,152 @@
+/** Runs a program in Node and in the prover, on symbols that are assumed to have Node's values. */
+import fc from "fast-check";
+import { expect } from "vitest";
+import type { Z3Package } from "../../lib/z3.ts";
+import { discharge } from "../../prover/discharge.ts";
+import { findInputs, toBreak } from "../../prover/inputs.ts";
+import { Program } from "../../prover/interpreter/program.ts";
+import {
+  and,
+  bool,
+  eq,
+  FALSE,
+  forgetTerms,
+  not,
+  num,
+  or,
+  str,
+  Term,
+  TRUE,
+} from "../../prover/smt/terms.ts";
+import { concrete } from "../../prover/symbolic/concrete.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { array, integer, names, nullable, optional, record } from "../../prover/symbolic/shapes.ts";
+import {
+  ABSENT,
+  Arr,
+  casesOf,
+  Rec,
+  Unsupported,
+  type Value,
+} from "../../prover/symbolic/values.ts";
+import { SEED } from "../tools/seed.ts";
+import { type Arguments, anyArguments, anyBody, LONGEST } from "./subset-programs.ts";
+
+const SHAPE = record<Arguments>({
+  a: integer,
+  b: integer,
+  xs: array(integer),
+  ns: names,
+  r: record<Arguments["r"]>({
+    p: integer,
+    q: optional(integer),
+    o: nullable(record<{ p: number }>({ p: integer })),
+  }),
+});
+const PARAMETERS = "{ a, b, xs, ns, r }";
+const THROWS = Symbol("throws");
+
+/** Whether `value` is `real`. */
+function is(value: Value, real: unknown): Term {
+  const isOne = (it: Value): Term => {
+    if (it instanceof Term) {
+      const known =
+        typeof real === "string"
+          ? str(real)
+          : typeof real === "boolean"
+            ? bool(real)
+            : Number.isSafeInteger(real)
+              ? num(real as number)
+              : null;
+      return known?.sort === it.sort ? eq(it, known) : FALSE;
+    }
+    if (it instanceof Arr && Array.isArray(real))
+      return and(eq(it.length, num(real.length)), ...real.map((one, k) => is(it.at(num(k)), one)));
+    if (!(it instanceof Rec) || real === null || typeof real !== "object") return bool(it === real);
+    const fields = new Map(Object.entries(real));
+    return and(
+      ...it.keys.map((key) => is(it.raw(key), fields.has(key) ? fields.get(key) : ABSENT)),
+    );
+  };
+  return or(...casesOf(value).map(([when, it]) => and(when, isOne(it))));
+}
+
+/** `top` comes before the function, in its module. */
+function inNode(body: string, args: Arguments, top: string): unknown {
+  const f = new Function(`"use strict"; ${top}; return (${PARAMETERS}) => { ${body} };`)();
+  try {
+    return f(args);
+  } catch {
+    return THROWS;
+  }
+}
+
+/** The result, or null if no path returns. The body begins in line 2. */
+export function explore(
+  run: Execution,
+  body: string,
+  args: Arguments,
+  top = "",
+): { readonly value: Value } | null {
+  forgetTerms();
+  const text = `${top}; export function f(${PARAMETERS}) {\n${body} }`;
+  const program = new Program(run, new Map([["f.js", text]]));
+  program.load("f.js");
+  const symbols = SHAPE.any("given", []);
+  // As a fact only: the interpreter must not simplify by it.
+  run.state(is(symbols, args));
+  return run.attempt(() => program.function("f.js", "f")(symbols));
+}
+
+/** `compared`: all of the program's own conditions hold, so its result was put to the test. */
+export type Outcome = "compared" | "throws" | "undecided" | "refused";
+
+/** The prover must not prove that the program is safe and has another result than in Node. */
+export function checkProof(z3: Z3Package, body: string, args: Arguments, top = ""): Outcome {
+  const [real, run] = [inNode(body, args, top), new Execution()];
+  const end = explore(run, body, args, top);
+  if (real !== THROWS && end !== null) run.require(not(is(end.value, real)), "it differs");
+  const { open } = discharge(z3, run, { topics: [], steps: 100_000, seed: 0, mostOpen: 1 });
+  expect(open, `a false proof: Node gives ${String(real)}`).toHaveLength(1);
+  return real === THROWS ? "throws" : open[0]?.label === "it differs" ? "compared" : "undecided";
+}
+
+/** With unrolled loops, the result must be Node's, or a condition must break if Node throws. */
+export function checkUnrolled(z3: Z3Package, body: string, args: Arguments): Outcome {
+  const [real, run] = [inNode(body, args, ""), new Execution(LONGEST)];
+  const end = explore(run, body, args);
+  const options = { size: LONGEST, steps: 5_000_000, seed: 0 };
+  if (real === THROWS) {
+    const wishes = run.conditions.map((it) => toBreak(run, it));
+    expect(findInputs(z3, run, wishes, options, () => true)).toBe(true);
+    return "throws";
+  }
+  const wish = { term: TRUE, facts: run.facts.length };
+  const found = findInputs(z3, run, [wish], options, (model) => concrete(end?.value, model));
+  if (found === null) return "undecided";
+  // Nothing in the subset tells -0 from 0.
+  expect(JSON.stringify(found)).toBe(JSON.stringify(real));
+  return "compared";
+}
+
+/** Checks random programs, and that most of them were compared. */
+export function checkPrograms(
+  check: (body: string, args: Arguments) => Outcome,
+  { depth, numRuns }: { readonly depth: number; readonly numRuns: number },
+): void {
+  const outcomes: Outcome[] = [];
+  const agrees = (body: string, args: Arguments): void => {
+    try {
+      outcomes.push(check(body, args));
+    } catch (error) {
+      if (!(error instanceof Unsupported)) throw error;
+      outcomes.push("refused");
+    }
+  };
+  fc.assert(fc.property(anyBody(depth), anyArguments, agrees), {
+    numRuns,
+    seed: SEED,
+    endOnFailure: true,
+  });
+  expect(outcomes.filter((it) => it === "compared").length).toBeGreaterThan(numRuns / 2);
+}
