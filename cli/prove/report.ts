@@ -39,7 +39,7 @@ export const TRUSTED: readonly string[] = [
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "Arguments have their declared types, and integers stay below 2^53.",
   "Hosts report only writes that are durable. Votes and acknowledgements are not forged.",
-  "Every call ends. That is not proved.",
+  "Every call ends, within Node's stack and memory. That is not proved.",
 ];
 
 const having = ({ results }: Proof, verdict: Verdict): readonly CaseAnswer[] =>

@@ -10,6 +10,7 @@ import type {
   Durable,
   Entry,
   LeaderRole,
+  Payload,
   ServerId,
   State,
   Term,
@@ -90,9 +91,13 @@ export const loops = {
   }: Loop<[unknown, ServerId[]], ServerId, [number]>) => ({
     counts: now[0] === count(round, (k) => args[1].includes(at(items, k))),
   }),
-  "onPropose 1": ({ round, now }: Loop<unknown, string, [number, unknown[]]>) => ({
-    commands: now[1].length === round,
-  }),
+  "onPropose 1": ({ items, round, now }: Loop<unknown, string, [number, Payload[]]>) => {
+    const isCommand = (it: Payload, k: number): boolean =>
+      it.kind === "command" && it.command === at(items, k);
+    return {
+      commands: now[1].length === round && all(0, round, (k) => isCommand(at(now[1], k), k)),
+    };
+  },
   "configurationsAfter 1": (loop: Loop<[Configurations, Entry[]], never, [Configurations]>) => {
     const {
       args: [listed, entries],

@@ -66,6 +66,8 @@ export function rules(step: Step): Clauses {
       tookEntries(s, n, m) ||
       tookSnapshot(s, n, m) ||
       compacted(s, n, event),
+    // §3.5, §6.1
+    commandsAreAppendedWhole: last(n) === last(s) || tookCommands(s, n, event),
     // §4.1, §4.3
     membersChangeByTheRules:
       !leads(n) ||
@@ -177,6 +179,17 @@ function appended(s: State, n: State): boolean {
     keeps(s, n, last(s)) &&
     all(last(s) + 1, last(n) + 1, isOwn)
   );
+}
+
+/** If `event` is a proposal: whether the new entries are exactly its commands. */
+function tookCommands(s: State, n: State, event: Event): boolean {
+  if (event.kind !== "propose" && event.kind !== "propose-batch") return true;
+  const commands = event.kind === "propose" ? [event.command] : event.commands;
+  const isAt = (k: number): boolean => {
+    const { payload } = entry(n, last(s) + 1 + k);
+    return payload.kind === "command" && payload.command === at(commands, k);
+  };
+  return sameBase(s, n) && last(n) === last(s) + commands.length && all(0, commands.length, isAt);
 }
 
 /** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { nodesOf, parseModule } from "../../prover/interpreter/syntax.ts";
-import { CONTRACT } from "../../prover/raft/subject.ts";
+import { nodesOf, parseModule } from "../../../prover/interpreter/syntax.ts";
+import { CONTRACT } from "../../../prover/raft/subject.ts";
 
-const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 
 /** The keys of the records that functions return. The contract returns no others than clauses. */
 function clausesIn(path: string): string[] {

@@ -1,17 +1,17 @@
 /** Real runs meet what the contract assumes, and keep what it claims. */
 import { expect, it } from "vitest";
-import { type Event, type KernelConfig, recover, type State, step } from "../../kernel/index.ts";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
-import { check } from "../../model-checker/raft/check/check.ts";
-import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
-import { realKernel } from "../../model-checker/raft/model/kernel.ts";
-import { scopeNamed } from "../../model-checker/raft/model/scopes.ts";
-import { allFaults, drawPlan } from "../../simulator/plan.ts";
-import { runPlan } from "../../simulator/run.ts";
-import { brokenClauses, leastPast, unmetAssumptions } from "../../spec/contract/evaluate.ts";
-import type { Past } from "../../spec/contract/terms.ts";
-import { counter } from "../simulator/machines.ts";
+import { type Event, type KernelConfig, recover, type State, step } from "../../../kernel/index.ts";
+import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { check } from "../../../model-checker/raft/check/check.ts";
+import { scopeOptions } from "../../../model-checker/raft/check/scope-options.ts";
+import { realKernel } from "../../../model-checker/raft/model/kernel.ts";
+import { scopeNamed } from "../../../model-checker/raft/model/scopes.ts";
+import { allFaults, drawPlan } from "../../../simulator/plan.ts";
+import { runPlan } from "../../../simulator/run.ts";
+import { brokenClauses, leastPast, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
+import type { Past } from "../../../spec/contract/terms.ts";
+import { counter } from "../../simulator/machines.ts";
 
 type PastOf = (config: KernelConfig, s: State, event: Event) => Past;
 
