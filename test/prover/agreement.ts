@@ -5,6 +5,7 @@ import { findInputs } from "../../prover/inputs.ts";
 import type { Case } from "../../prover/raft/cases.ts";
 import { explore } from "../../prover/raft/prove-case.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
+import type { Model } from "../../prover/smt/search.ts";
 import { TRUE } from "../../prover/smt/terms.ts";
 import { concrete } from "../../prover/symbolic/concrete.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
@@ -13,6 +14,16 @@ import { judgeCall } from "../../spec/contract/calls.ts";
 
 const SIZE = 2;
 const sources = sourcesOf();
+
+/** The prover claims nothing about a string that the program builds. */
+function withoutBuiltStrings(model: Model): Model {
+  const value: Model = (t) => {
+    if (t.sort !== "Str") return model(t);
+    if (t.op === "ite") return value(t.arg(model(t.arg(0)) ? 1 : 2));
+    return t.op === "app" && /^text/.test(`${t.data}`) ? expect.any(String) : model(t);
+  };
+  return value;
+}
 
 /** For any input of the case, and one for each effect that it can have. Returns how many. */
 export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Promise<number> {
@@ -29,13 +40,11 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
     else {
       const { state, effects } = judged.result as { state: object; effects: { kind: string }[] };
       const emitted = run.outputs.filter(({ when }) => model(when));
-      expect(
-        [
-          concrete(field(run, result, "state"), model),
-          emitted.map((it) => concrete(it.value, model)),
-        ],
-        JSON.stringify(call),
-      ).toEqual([state, effects.filter(({ kind }) => kind !== "persist")]);
+      const known = withoutBuiltStrings(model);
+      expect([state, effects.filter(({ kind }) => kind !== "persist")], JSON.stringify(call)).toEqual([
+        concrete(field(run, result, "state"), known),
+        emitted.map((it) => concrete(it.value, known)),
+      ]);
     }
     compared += 1;
     return null;
