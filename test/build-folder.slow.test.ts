@@ -10,6 +10,8 @@ const INPUTS = [
   "build.ts",
   "package.json",
   "tsconfig.json",
+  "dist/kernel",
+  "dist/state-machine",
   "docs/images",
   "examples",
   "tla",

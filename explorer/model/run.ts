@@ -19,7 +19,7 @@ import { formatAction, parseAction } from "../../model-checker/raft/trace/schedu
 import { nextDelivery } from "../../model-checker/raft/trace/script.ts";
 import type { Claim } from "../../model-checker/raft/trace/trace.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
-import { type Always, always } from "../../spec/index.ts";
+import { type Always, always, readsAreLinearizable } from "../../spec/index.ts";
 import { clusterNamed, unbounded } from "./cluster.ts";
 import { kernelWith } from "./kernels.ts";
 import { type Rule, ruleFor } from "./rules.ts";
@@ -138,11 +138,12 @@ export function after(
   };
 }
 
-/** The order of display: core properties, then step rules, which explain the rest. */
+/** The order of display: core properties and a stale read, then step rules, which explain the rest. */
 const ranked = [...always].sort((a, b) => rankOf(a) - rankOf(b));
 
 function rankOf(property: Always): number {
-  return coreProperties.includes(property) ? 0 : property.over === "step" ? 1 : 2;
+  if (coreProperties.includes(property) || property === readsAreLinearizable) return 0;
+  return property.over === "step" ? 1 : 2;
 }
 
 function violationsIn(frames: readonly Frame[], outcome: WorldStep): readonly Violation[] {

@@ -63,6 +63,13 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
   await sample("tla check", ["tla", "check", module]);
   await sample("tla check", ["tla", "check", module, "--config", input("Wrong.cfg")], 1);
   if (has("tla prove")) await sample("tla prove", ["tla", "prove", module, "--invariant=Wrong"], 1);
+  if (has("prove")) {
+    await sample(
+      "prove",
+      ["prove", "--bug=vote-twice", "--case=request-vote-request to follower"],
+      1,
+    );
+  }
   if (has("check --bug")) {
     await sample("check --bug", ["check", "--bug"]);
     const protocol = join(checkout.root, "examples/protocols/two-phase-commit.ts");

@@ -41,7 +41,10 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
       const { state, effects } = judged.result as { state: object; effects: { kind: string }[] };
       const emitted = run.outputs.filter(({ when }) => model(when));
       const known = withoutBuiltStrings(model);
-      expect([state, effects.filter(({ kind }) => kind !== "persist")], JSON.stringify(call)).toEqual([
+      expect(
+        [state, effects.filter(({ kind }) => kind !== "persist")],
+        JSON.stringify(call),
+      ).toEqual([
         concrete(field(run, result, "state"), known),
         emitted.map((it) => concrete(it.value, known)),
       ]);

@@ -65,6 +65,7 @@ describe("a check that ends", () => {
       exact: true,
       symmetry: false,
       isReduced: false,
+      featuresOff: expect.arrayContaining(["snapshots", "membership changes", "reads"]),
       bounds: {
         ...defaultBounds,
         terms: 1,
