@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   type Checkout,
+  checkoutAt,
   clientFlags,
   freePort,
   jsonLogFlags,
@@ -64,11 +65,10 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
   await sample("tla check", ["tla", "check", module, "--config", input("Wrong.cfg")], 1);
   if (has("tla prove")) await sample("tla prove", ["tla", "prove", module, "--invariant=Wrong"], 1);
   if (has("prove")) {
-    await sample(
-      "prove",
-      ["prove", "--bug=vote-twice", "--case=request-vote-request to follower"],
-      1,
-    );
+    // It starts itself as its workers, so it needs a process of its own.
+    const args = ["prove", "--bug=vote-twice", "--case=request-vote-request to follower", "--json"];
+    const printed = await output(checkoutAt(checkout.root), args, 1);
+    facts.push(...fieldsOf("prove $", JSON.parse(printed)));
   }
   if (has("check --bug")) {
     await sample("check --bug", ["check", "--bug"]);

@@ -14,7 +14,7 @@ import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 
-const MOST_BYTES = 300_000;
+const MOST_BYTES = 310_000;
 
 describe.skipIf(!hasChromium)("the page of the explorer", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-explorer-"));

@@ -10,6 +10,7 @@ import { viewsOf } from "../../../../model-checker/raft/model/evaluate.ts";
 import { realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import { emptyNetwork } from "../../../../model-checker/raft/model/network.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
+import { prunedWorld } from "../../../../model-checker/raft/model/pruning.ts";
 import {
   type Action,
   enabledActions,
@@ -49,7 +50,9 @@ export interface OracleAnswer {
   readonly length: number | null;
 }
 
-function keyOf({ processes, network }: World): string {
+function keyOf(world: World): string {
+  // As in the engine, counts of silence that the kernel ignores make no other state.
+  const { processes, network } = prunedWorld(world);
   return encode([processes, network.messages.map(encode).sort()]);
 }
 
