@@ -25,7 +25,10 @@ const SITE = import.meta.dirname;
 const ROOT = join(SITE, "../..");
 /** The input of VitePress. */
 const PAGES = join(SITE, "pages");
-const TEXTS = ["*.md", "docs/*.md", "*/README.md", "model-checker/*/*/README.md"];
+const TEXTS = [
+  ...["*.md", "docs/*.md", "*/README.md"],
+  ...["spec/*/README.md", "model-checker/*/*/README.md"],
+];
 
 function run(command: string, ...words: readonly string[]): void {
   const { status, error } = spawnSync(command, words, { cwd: SITE, stdio: "inherit" });
