@@ -138,7 +138,7 @@ export function after(
   };
 }
 
-/** The order of display: core properties and a stale read, then step rules, which explain the rest. */
+/** The order of display: core properties and a stale read, then step rules, which explain them. */
 const ranked = [...always].sort((a, b) => rankOf(a) - rankOf(b));
 
 function rankOf(property: Always): number {
