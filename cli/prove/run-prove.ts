@@ -74,14 +74,16 @@ function hashOfKernel(sources: Sources): string {
   return sha256(paths.map((path) => `${sha256(sources.get(path) as string)}  ${path}\n`).join(""));
 }
 
-function writeScript(folder: string, title: string, script: string): void {
+function forSmt(write: () => void): void {
   try {
-    makeDirectory(folder);
-    if (script !== "")
-      writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script);
+    write();
   } catch (error) {
     throw new UsageError(`--smt: ${(error as Error).message}`);
   }
+}
+
+function writeScript(folder: string, title: string, script: string): void {
+  forSmt(() => writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script));
 }
 
 export async function runProve(settings: ProveSettings): Promise<void> {
@@ -96,7 +98,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
   if (settings.list) return printLines(settings.json ? [JSON.stringify(titles, null, 2)] : titles);
   assertFreshBuild();
   const sources = sourcesFor(settings);
-  if (smt !== undefined) writeScript(smt, "", "");
+  if (smt !== undefined) forSmt(() => makeDirectory(smt));
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const proof = await withProgress(
@@ -114,7 +116,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
         workers,
         signal: stop,
         onResult({ title, script }) {
-          if (smt !== undefined) writeScript(smt, title, script);
+          if (smt !== undefined && script !== "") writeScript(smt, title, script);
           show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);
         },
       });
