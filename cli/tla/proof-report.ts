@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { counted } from "../../text/format.ts";
 import { readText } from "../../text/read.ts";
-import type { Statement } from "../../tla-checker/proof/conditions.ts";
+import { assumedBy, type Statement } from "../../tla-checker/proof/conditions.ts";
 import type { Assigned, Counterexample } from "../../tla-checker/proof/counterexample.ts";
 import type { CrossCheck } from "../../tla-checker/proof/cross-check.ts";
 import { type Outcome, type Proof, proofVerdict } from "../../tla-checker/proof/prove.ts";
@@ -42,8 +42,11 @@ export function proofSentence(run: ProofRun): string {
   const what = statement.invariants.join(" and ");
   if (verdictOf(run) === "proved") {
     const verb = statement.invariants.length > 1 ? "hold" : "holds";
-    const caveat = caveatOf(premises);
-    return `Proved: ${what} ${verb} in every reachable state, for any constants${caveat}`;
+    const steps = statement.stepProperties ? ` and ${statement.stepProperties} of every step` : "";
+    const bases = assumedBy(statement).map(({ module }) => module);
+    const given = bases.length === 0 ? "" : `, given what is proved of ${bases.join(" and ")}`;
+    const caveat = given + caveatOf(premises);
+    return `Proved: ${what} ${verb} in every reachable state${steps}, for any constants${caveat}`;
   }
   if (crossCheck?.verdict === "violated") {
     return `Not proved: ${crossCheck.detail} in the instance of ${crossCheck.config}`;
@@ -86,7 +89,8 @@ function failureText({ kind, action, goal }: Outcome): string {
   if (kind === "definedness")
     return `${goal.replace(/has a value$/, "may have no value")} (${action})`;
   if (kind === "init") return `${goal} does not hold at first`;
-  if (kind === "action") return `${action} can break ${goal}`;
+  if (kind === "refinement") return `${goal.replace(" allows ", " may not allow ")} (${action})`;
+  if (kind === "action" || kind === "step property") return `${action} can break ${goal}`;
   return `${goal} does not follow from the invariant`;
 }
 
@@ -171,6 +175,11 @@ function assumptionsOf({ proof, statement }: ProofRun): readonly string[] {
   });
   return [
     ...new Set(named),
+    ...assumedBy(statement).map(({ module, init, next, invariants, lemmas }) => {
+      const claims = [...invariants, ...(lemmas === null ? [] : [lemmas])].join(", ");
+      const what = `${claims} and the lemmas of actions, for ${init} and ${next}`;
+      return `\`quorate tla prove ${module}.tla\` proves ${what} (assumed, not checked here)`;
+    }),
     `behaviours start in ${statement.init} and take only steps of ${statement.next}`,
     `neither the translation to formulas nor ${trusted} makes a mistake`,
   ];
@@ -203,7 +212,7 @@ function counterexampleLines(outcome: Outcome): readonly string[] {
     assigned.map(([name, value]) => `/\\ ${name} = ${formatValue(value)}`);
   const label = step === null ? "" : `: <${labelOf(step)} ${place(step.at)}>`;
   const advice =
-    after === null
+    outcome.kind !== "action"
       ? []
       : [
           "State 1 satisfies the invariant, State 2 does not. If no run reaches State 1, then the",

@@ -2,13 +2,11 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import { SolverMissing } from "../../lib/z3.ts";
-import { readText } from "../../text/read.ts";
-import { configFileOf, readConfig, readModules } from "../../tla-checker/load.ts";
+import { configFileOf, readConfig } from "../../tla-checker/load.ts";
 import { crossCheck } from "../../tla-checker/proof/cross-check.ts";
-import { type Hints, proofVerdict, prove, STEPS } from "../../tla-checker/proof/prove.ts";
+import { hintsFileOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import { proofVerdict, prove, STEPS } from "../../tla-checker/proof/prove.ts";
 import { openSolver, type SolverName } from "../../tla-checker/proof/solver.ts";
-import { statementOf } from "../../tla-checker/proof/statement.ts";
-import { linkOpen } from "../../tla-checker/scopes/link.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { type OutputSettings, printReport } from "../common/report.ts";
 import { withProgress } from "../common/with-progress.ts";
@@ -27,6 +25,9 @@ export interface ProofSettings extends OutputSettings {
   readonly invariants: readonly string[];
   readonly init: string | undefined;
   readonly next: string | undefined;
+  readonly lemmas: string | undefined;
+  readonly stepProperties: string | undefined;
+  readonly assume: string | undefined;
   readonly libraries: readonly string[];
   readonly solver: SolverName;
   /** The solver's resource limit for a verification condition; null for the default. */
@@ -43,13 +44,10 @@ export interface ProofSettings extends OutputSettings {
 export async function runProof(settings: ProofSettings): Promise<void> {
   const { quiet, verbose, maxSeconds = Number.POSITIVE_INFINITY } = settings;
   const file = moduleFile(settings.module);
-  const hintsFile = file.replace(/(\.tla)?$/, ".hints.json");
+  const hintsFile = hintsFileOf(file);
   try {
-    const modules = await readModules(file, settings.libraries);
-    const { root, find } = modules;
-    const linked = linkOpen(root, find);
-    const statement = statementOf(linked, settings);
-    const hints = readHints(hintsFile);
+    const read = await readProof(file, settings, settings.libraries);
+    const { modules, linked, statement, hints } = read;
     const started = performance.now();
     const spent = () => (performance.now() - started) / 1000;
     const config = configFileOf(file);
@@ -85,7 +83,7 @@ export async function runProof(settings: ProofSettings): Promise<void> {
     );
     const run: ProofRun = {
       file,
-      module: root,
+      module: modules.root,
       statement,
       proof,
       crossCheck: checked,
@@ -101,14 +99,5 @@ export async function runProof(settings: ProofSettings): Promise<void> {
   } catch (error) {
     if (error instanceof SolverMissing) throw new UsageError(error.message);
     throw usageErrorOf(error) ?? error;
-  }
-}
-
-function readHints(file: string): Hints {
-  if (!existsSync(file)) return {};
-  try {
-    return JSON.parse(readText(file)) as Hints;
-  } catch (error) {
-    throw new UsageError(`${file} is no JSON (${(error as Error).message}): fix or delete it`);
   }
 }

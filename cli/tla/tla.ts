@@ -99,6 +99,13 @@ const proveParameters = {
   ),
   init: textFlag("init", "NAME", "The initial predicate: that of Spec, or Init, unless given"),
   next: textFlag("next", "NAME", "The next-state relation: that of Spec, or Next, unless given"),
+  lemmas: textFlag("lemmas", "NAME", "What follows from the invariant: Lemmas unless given"),
+  stepProperties: textFlag(
+    "step-properties",
+    "NAME",
+    "An action formula that every step satisfies",
+  ),
+  assume: textFlag("assume", "MODULE", "Take for granted what is proved of this extended module"),
   libraries: parameters.libraries,
   solver: Flag.Literals("solver", ["package", "z3", "cvc5"]).pipe(
     Flag.withDescription("The SMT solver: the npm package z3-solver, or an installed program"),
@@ -120,13 +127,18 @@ const prove = Command.make("prove", proveParameters, ({ steps, ...input }) =>
   Command.withDescription(
     "Prove an inductive invariant of a TLA+ module with an SMT solver, for any values of its " +
       "constants: Init => Inv and Inv /\\ Next => Inv'. If an action does not preserve it, you " +
-      "see a counterexample to induction. A conjunct like TypeOK must give each variable a type.",
+      "see a counterexample to induction. A conjunct like TypeOK must give each variable a type. " +
+      "FILE.proof.json may hold the names that the flags give.",
   ),
   Command.withExamples([
     { command: "quorate tla prove Mutex.tla", description: "That TypeOK and Inv always hold" },
     {
       command: "quorate tla prove Mutex.tla --invariant MutualExclusion",
       description: "That another formula does",
+    },
+    {
+      command: "quorate tla prove Timed.tla --assume Mutex --invariant TimedInv",
+      description: "An invariant of an extension, with that of Mutex as a hypothesis",
     },
   ]),
 );

@@ -1,9 +1,10 @@
 import { expect, it, onTestFinished } from "vitest";
 import { openSolver } from "../../tla-checker/proof/solver.ts";
 import { SEED } from "../tools/seed.ts";
-import { compare } from "./proof-differential.ts";
+import { compare, extensionOf } from "./proof-differential.ts";
 
 const MODULES = 150;
+const EXTENSIONS = 60;
 
 it(`the prover proves nothing that the checker refutes, in ${MODULES} random modules`, async () => {
   const solver = await openSolver("package");
@@ -13,4 +14,13 @@ it(`the prover proves nothing that the checker refutes, in ${MODULES} random mod
   // A prover that refused everything would pass otherwise.
   expect(counts["none/proved"]).toBeGreaterThan(MODULES / 50);
   expect(counts["invariant/not proved"]).toBeGreaterThan(MODULES / 10);
+});
+
+it(`nor in ${EXTENSIONS} that assume a proof, with ENABLED, lemmas and step properties`, async () => {
+  const solver = await openSolver("package");
+  onTestFinished(() => solver.close());
+  const { counts, wrong } = await compare(SEED, EXTENSIONS, solver, extensionOf);
+  expect(wrong).toEqual([]);
+  expect(counts["none/proved"]).toBeGreaterThan(EXTENSIONS / 20);
+  expect(counts["invariant/not proved"]).toBeGreaterThan(EXTENSIONS / 10);
 });

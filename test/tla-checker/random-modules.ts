@@ -157,7 +157,8 @@ A == ${action()}
 B == ${action()}
 Next == ${mostlyFirst(list`A; A \/ B`)}
 Spec == Init /\ [][${mostlyFirst(list`Next; B; Next \/ B`)}]_${subscript}
-Inv == ${pick(list`%p; %p; %f; %f; %f /\ %f; Id(%f) /\ Id(%f); TRUE`)}
+Inv == ${pick(list`%p; %p; %f; %f; %f /\ %f; Id(%f) /\ Id(%f); TRUE;
+  ENABLED (A /\ %p'); ~ENABLED (B /\ %p')`)}
 ====
 `;
   const sets = list`S = {} Q = {}; S = {a} Q = {}; S = {a} Q = {{}, {a}}; S = {a, b} Q = {{a}, {b}}`;

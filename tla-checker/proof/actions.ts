@@ -1,12 +1,13 @@
 /**
  * Splits an action into cases, each with its guards and the next values of the variables. Initial
- * predicates are split in the same way, on unprimed variables.
+ * predicates are split in the same way, on unprimed variables, and so is the operand of ENABLED.
  */
 
 import { ACTION, dependence } from "../scopes/dependence.ts";
 import { type Apply, resolve, variableOf, variablesOf } from "../scopes/resolve.ts";
-import type { Definition } from "../scopes/scope.ts";
+import type { Definition, Scope } from "../scopes/scope.ts";
 import { type Expression, type Span, TlaError } from "../syntax/tree.ts";
+import { arbitrary, belongs } from "./arbitrary.ts";
 import type { Formula } from "./conjuncts.ts";
 import type { Env, State } from "./environment.ts";
 import { coerce } from "./operations.ts";
@@ -30,6 +31,15 @@ export interface Case {
   readonly groundTerms: readonly GroundTerm[];
   /** What `ActionLemma` says for the same arguments, if the module defines it. */
   readonly lemma: Formula | null;
+  /** The operators that are true of each such step, from the outermost. */
+  readonly calls: readonly Call[];
+}
+
+/** An operator with its arguments, in the scope where they were written. */
+export interface Call {
+  readonly definition: Definition;
+  readonly arguments: readonly Expression[];
+  readonly scope: Scope;
 }
 
 /** A case while its conjuncts are read. */
@@ -37,6 +47,9 @@ interface Draft extends Case {
   /** Conjuncts are being read: an operator inside them is a part of the action, not its name. */
   readonly isInside: boolean;
 }
+
+/** What is split: an initial predicate, a next-state relation, or the operand of ENABLED. */
+type Purpose = "initial" | "step" | "enabled";
 
 /** The shape of each variable, by index. */
 export type Shapes = readonly Shape[];
@@ -54,13 +67,15 @@ export class Cases {
   private readonly translator: Translator;
   private readonly shapes: Shapes;
   private readonly isInitial: boolean;
+  /** Under ENABLED a quantifier binds the parameters, and a next value may have any shape. */
+  private readonly isEnabled: boolean;
   private chosen = 0;
 
-  /** `isInitial`: the formula refers to unprimed variables. */
-  constructor(translator: Translator, shapes: Shapes, isInitial: boolean) {
+  constructor(translator: Translator, shapes: Shapes, purpose: Purpose) {
     this.translator = translator;
     this.shapes = shapes;
-    this.isInitial = isInitial;
+    this.isInitial = purpose === "initial";
+    this.isEnabled = purpose === "enabled";
   }
 
   /**
@@ -76,9 +91,11 @@ export class Cases {
       next: new Map(),
       groundTerms: [],
       lemma: null,
-      isInside: false,
+      calls: [],
+      isInside: this.isEnabled,
     };
     const cases = this.split(expression, { scope, now, next: null }, start);
+    if (this.isEnabled) return cases;
     for (const { next, action, at } of cases) {
       const missing = this.translator.linker.variables.find((_, i) => !next.has(i));
       if (missing === undefined) continue;
@@ -107,7 +124,7 @@ export class Cases {
       case "and":
         return e.operands.reduce<readonly Draft[]>(
           (cases, operand) => cases.flatMap((each) => this.split(operand, env, each)),
-          [{ ...known, isInside: true }],
+          [{ ...known, isInside: known.isInside || !keepsNames(e, known) }],
         );
       case "unchanged": {
         const variables = variablesOf(e.operand, env.scope);
@@ -121,7 +138,8 @@ export class Cases {
         return e.operands.flatMap((operand) => this.split(operand, env, known));
       case "exists": {
         for (const { set } of e.bounds) this.evaluates(set, here, known);
-        const { env: inner, variables, guard } = this.translator.parameters(e.bounds, here);
+        const made = this.translator.parameters(e.bounds, here, !this.isEnabled);
+        const { env: inner, variables, guard } = made;
         const parameters = [...known.parameters, ...variables];
         const scope = { ...env, scope: inner.scope };
         return this.split(e.body, scope, withGuard({ ...known, parameters }, guard));
@@ -155,19 +173,15 @@ export class Cases {
 
   private keep(
     variables: readonly number[],
-    { now }: Env,
+    env: Env,
     e: Expression,
     known: Draft,
   ): readonly Draft[] {
-    const kept = variables.map((i) => [i, now.get(i) as Symbolic] as const);
-    const twice = variables.find((i) => known.next.has(i));
-    if (twice !== undefined) throw this.twice(twice, e);
-    return [{ ...known, next: new Map([...known.next, ...kept]) }];
-  }
-
-  private twice(variable: number, { at }: Expression): TlaError {
-    const name = this.translator.linker.variables[variable];
-    return new TlaError(`the prover does not take a second value for ${name}'`, at);
+    const kept = variables.map((i) => [i, env.now.get(i) as Symbolic] as const);
+    const draft = { ...known, next: new Map([...kept, ...known.next]) };
+    // Of a variable that has a next value already, UNCHANGED is a guard.
+    const isGuard = variables.some((i) => known.next.has(i) || !env.now.has(i));
+    return isGuard ? this.guarded(e, this.envIn(env, draft), draft) : [draft];
   }
 
   private applied(e: Apply, env: Env, known: Draft): readonly Draft[] {
@@ -184,22 +198,14 @@ export class Cases {
     if (meaning?.kind !== "definition") return this.guarded(e, here, known);
     const { definition } = meaning;
     const inner = this.translator.entered(definition, e, env);
+    const calls = [...known.calls, { definition, arguments: e.arguments, scope: env.scope }];
     if (known.isInside || definition.parameters.some(({ arity }) => arity > 0)) {
-      return this.split(definition.body, inner, known);
+      return this.split(definition.body, inner, { ...known, calls });
     }
     const given = e.arguments.map((argument) => this.translator.evaluate(argument, here));
-    const lemma = this.lemmaOf(definition, e, env);
+    const lemma = lemmaOf(definition, e, env, this.translator);
     const { name: action, at } = definition;
-    return this.split(definition.body, inner, { ...known, action, at, given, lemma });
-  }
-
-  private lemmaOf({ name, scope, parameters }: Definition, e: Apply, env: Env): Formula | null {
-    const found = scope.lookup(`${name}Lemma`);
-    if (found?.kind !== "definition") return null;
-    const { definition } = found;
-    if (definition.parameters.length !== parameters.length) return null;
-    const inside = this.translator.entered(definition, e, env);
-    return { expression: definition.body, scope: inside.scope };
+    return this.split(definition.body, inner, { ...known, action, at, given, lemma, calls });
   }
 
   /** The variable of `x' = e` or `x' \in S`. */
@@ -221,6 +227,7 @@ export class Cases {
     const shape = this.shapes[variable] as Shape;
     const name = linker.variables[variable];
     this.evaluates(right, env, known);
+    if (this.isEnabled) return this.assignBound(variable, isEqual, right, env, known);
     try {
       if (isEqual) {
         const value = coerce(shape, this.translator.evaluate(right, env), c);
@@ -238,6 +245,51 @@ export class Cases {
       throw new TlaError(`${name} gets ${error.message}`, right.at);
     }
   }
+
+  /** Under ENABLED, the element that `x' \in S` takes is one more parameter. */
+  private assignBound(
+    variable: number,
+    isEqual: boolean,
+    right: Expression,
+    env: Env,
+    known: Draft,
+  ): Draft {
+    const { translator } = this;
+    const having = (value: Symbolic) => new Map([...known.next, [variable, value]]);
+    if (isEqual) return { ...known, next: having(translator.evaluate(right, env)) };
+    const set = translator.set(right, env);
+    const { value, variables } = arbitrary(set, "next", translator.c);
+    const parameters = [...known.parameters, ...variables];
+    const guard = belongs(value, set, translator.c);
+    return withGuard({ ...known, parameters, next: having(value) }, guard);
+  }
+}
+
+/** What `ActionLemma` says for the arguments of `e`; null if the module has no such lemma. */
+export function lemmaOf(
+  { name, scope, parameters }: Definition,
+  e: Apply,
+  env: Env,
+  translator: Translator,
+): Formula | null {
+  const found = scope.lookup(`${name}Lemma`);
+  if (found?.kind !== "definition") return null;
+  const { definition } = found;
+  if (definition.parameters.length !== parameters.length) return null;
+  return { expression: definition.body, scope: translator.entered(definition, e, env).scope };
+}
+
+/**
+ * In `A /\ UNCHANGED v` the actions of A keep their names. But an action that the conjunction
+ * defines, or that has arguments or a lemma, keeps its own.
+ */
+function keepsNames(
+  e: Extract<Expression, { kind: "and" | "or" }>,
+  { calls, given, lemma }: Draft,
+): boolean {
+  const isDefinition = calls.length > 1 && calls.at(-1)?.definition.body === e;
+  if (isDefinition || given.length > 0 || lemma !== null) return false;
+  return e.operands.filter(({ kind }) => kind !== "unchanged").length === 1;
 }
 
 function withGuard(known: Draft, guard: Term): Draft {

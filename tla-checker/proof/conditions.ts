@@ -4,6 +4,7 @@
  */
 
 import type { Linked } from "../scopes/link.ts";
+import type { Scope } from "../scopes/scope.ts";
 import { type Span, TlaError } from "../syntax/tree.ts";
 import { type Case, Cases, type Evaluation } from "./actions.ts";
 import {
@@ -16,8 +17,10 @@ import {
 } from "./conjuncts.ts";
 import { constantsOf } from "./constants.ts";
 import { Definedness } from "./definedness.ts";
+import { enabled } from "./enabled.ts";
 import type { State } from "./environment.ts";
 import { located } from "./outside-subset.ts";
+import { Refinement } from "./refinement.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
 import { type Term, TRUE } from "./term.ts";
 import { type GroundTerm, Translator, type ValueOfConstant } from "./translate.ts";
@@ -32,6 +35,19 @@ export interface Statement {
   readonly invariants: readonly string[];
   /** A formula whose conjuncts follow from the invariant, in any state; null for none. */
   readonly lemmas: string | null;
+  /** A formula whose conjuncts hold of every step from a state with the invariant. */
+  readonly stepProperties?: string | null;
+  /** An extended module whose proof is taken for granted. */
+  readonly assumed?: AssumedStatement | null;
+}
+
+export interface AssumedStatement extends Statement {
+  readonly module: string;
+}
+
+/** The statements that one rests on, the most basic first. */
+export function assumedBy({ assumed = null }: Statement): readonly AssumedStatement[] {
+  return assumed === null ? [] : [...assumedBy(assumed), assumed];
 }
 
 export interface NamedTerm {
@@ -42,7 +58,14 @@ export interface NamedTerm {
   readonly isLemma?: boolean;
 }
 
-export type ConditionKind = "init" | "lemma" | "action lemma" | "action" | "definedness";
+export type ConditionKind =
+  | "init"
+  | "lemma"
+  | "action lemma"
+  | "action"
+  | "step property"
+  | "refinement"
+  | "definedness";
 
 /** A verification condition: the hypotheses and the guards imply the goal. */
 export interface VerificationCondition {
@@ -95,6 +118,49 @@ export function obligationsOf(
   }
 }
 
+/** An assumed module, with the conjuncts that are proved of it. */
+interface Base {
+  readonly refinement: Refinement;
+  readonly invariant: readonly Conjunct[];
+  readonly lemmas: readonly Conjunct[];
+}
+
+/** @throws TlaError if the linked module does not extend the assumed one. */
+function baseOf(statement: AssumedStatement, { linker }: Linked, translator: Translator): Base {
+  const { module, init, next, invariants, lemmas } = statement;
+  const scope = linker.extendedScope(module);
+  if (scope === undefined) {
+    throw new TlaError(`${module} cannot be assumed: the module does not extend it`, null);
+  }
+  const behaviour = { module, init: formulaNamed(init, scope), next: formulaNamed(next, scope) };
+  return {
+    refinement: new Refinement(behaviour, translator),
+    invariant: invariants.flatMap((name) => conjunctsNamed(name, scope)),
+    lemmas: conjunctsNamed(lemmas, scope),
+  };
+}
+
+/** @throws TlaError unless the name is that of a definition without parameters. */
+export function formulaNamed(name: string, scope: Scope): Formula {
+  const meaning = scope.lookup(name);
+  if (meaning?.kind !== "definition") {
+    throw new TlaError(`the module does not define ${name}: name yours by --init, --next`, null);
+  }
+  if (meaning.definition.parameters.length > 0) {
+    throw new TlaError(`${name} takes arguments: name a formula without`, meaning.definition.at);
+  }
+  const { at } = meaning.definition;
+  return { expression: { kind: "apply", instance: [], name, arguments: [], at }, scope };
+}
+
+function conjunctsNamed(name: string | null, scope: Scope): readonly Conjunct[] {
+  return name === null ? [] : conjunctsOf(formulaNamed(name, scope), name);
+}
+
+function isAmong(all: readonly Formula[], { expression, scope }: Formula): boolean {
+  return all.some((each) => each.expression === expression && each.scope === scope);
+}
+
 class ConditionBuilder {
   private readonly linked: Linked;
   private readonly statement: Statement;
@@ -103,6 +169,7 @@ class ConditionBuilder {
   private readonly constant: ValueOfConstant;
   private readonly translator: Translator;
   private readonly definedness: Definedness;
+  private readonly bases: readonly Base[];
 
   constructor(
     linked: Linked,
@@ -117,13 +184,14 @@ class ConditionBuilder {
     this.c = new Vocabulary(sorts, universe);
     const { linker } = linked;
     this.constant = constantsOf(linker.assumptions, this.c, () => this.translator);
-    this.translator = new Translator(this.c, linker, this.constant);
+    this.translator = new Translator(this.c, linker, this.constant, enabled);
     this.definedness = new Definedness(this.translator);
+    this.bases = assumedBy(statement).map((each) => baseOf(each, linked, this.translator));
   }
 
   build(): Obligations {
-    const { linker } = this.linked;
-    const { init, next, lemmas } = this.statement;
+    const { linker, scope } = this.linked;
+    const { init, next } = this.statement;
     const invariant = this.invariant();
     const types = this.types(invariant);
     const shapes = types.map(({ shape }) => shape);
@@ -134,30 +202,31 @@ class ConditionBuilder {
     );
     const assumptions = assumed.map((each) => this.named(each, empty));
     const before = invariant.map((each) => this.named(each, now));
-    const starts = new Cases(this.translator, shapes, true);
-    const initial = starts.of(this.formula(init), empty, init);
-    const conditions: VerificationCondition[] = initial.flatMap((step) =>
-      this.goals("init", init, invariant, step, []),
-    );
-    const known = [...before];
-    for (const lemma of lemmas === null ? [] : conjunctsOf(this.formula(lemmas), lemmas)) {
-      const goal = this.named(lemma, now);
-      if (this.wanted(lemmas as string, goal.name)) {
-        const hypotheses = [...known];
-        conditions.push({ kind: "lemma", action: lemmas as string, goal, hypotheses, step: null });
-      }
-      known.push({ ...goal, isLemma: true });
-    }
-    const actions = new Cases(this.translator, shapes, false);
-    const steps = this.steps(this.formula(next), now, actions);
+    const inherited = this.bases.flatMap((base) => base.invariant);
+    const isOwn = invariant.map((each) => !isAmong(inherited, each));
+    const own = invariant.filter((_, i) => isOwn[i]);
+    const starts = new Cases(this.translator, shapes, "initial");
+    const initial = starts.of(formulaNamed(init, scope), empty, init);
+    const conditions: VerificationCondition[] = initial.flatMap((step) => [
+      ...this.refinedStart(step),
+      ...this.goals("init", init, own, step, []),
+    ]);
+    const lemmas = this.lemmas(before, now);
+    conditions.push(...lemmas.conditions);
+    const actions = new Cases(this.translator, shapes, "step");
+    const steps = this.steps(formulaNamed(next, scope), now, actions);
     for (const step of steps) {
-      conditions.push(...this.step(step, invariant, known, now));
+      conditions.push(...this.step(step, own, lemmas.known, now));
     }
+    const [ownTerms, given] = [
+      before.filter((_, i) => isOwn[i]),
+      before.filter((_, i) => !isOwn[i]),
+    ];
     const definedness = [
       ...this.definedConjuncts("ASSUME", assumed, assumptions, empty).map((each) => {
         return { ...each, hypotheses: [], assumptions: each.hypotheses };
       }),
-      ...this.definedConjuncts("Invariant", invariant, before, now),
+      ...this.definedConjuncts("Invariant", own, ownTerms, now, given),
       ...starts.evaluations.flatMap((each) => this.definedIn(each, [])),
       ...actions.evaluations.flatMap((each) => this.definedIn(each, before)),
     ];
@@ -184,6 +253,7 @@ class ConditionBuilder {
     conjuncts: readonly Conjunct[],
     translated: readonly NamedTerm[],
     now: State,
+    given: readonly NamedTerm[] = [],
   ): readonly VerificationCondition[] {
     const nameOf = ({ name }: Conjunct) => `${name} has a value`;
     if (!conjuncts.some((each) => this.wanted(action, nameOf(each)))) return [];
@@ -193,7 +263,7 @@ class ConditionBuilder {
     return conjuncts.flatMap((each, i) => {
       const goal = { name: nameOf(each), at: each.at, term: terms[i] as Term };
       if (goal.term === TRUE || !this.wanted(action, goal.name)) return [];
-      const hypotheses = translated.filter((_, j) => j < i || terms[j] === TRUE);
+      const hypotheses = [...given, ...translated.filter((_, j) => j < i || terms[j] === TRUE)];
       return [{ kind: "definedness", action, goal, hypotheses, step: null }];
     });
   }
@@ -214,22 +284,12 @@ class ConditionBuilder {
     ];
   }
 
-  private formula(name: string): Formula {
-    const { scope } = this.linked;
-    const meaning = scope.lookup(name);
-    if (meaning?.kind !== "definition") {
-      throw new TlaError(`the module does not define ${name}: name yours by --init, --next`, null);
-    }
-    if (meaning.definition.parameters.length > 0) {
-      throw new TlaError(`${name} takes arguments: name a formula without`, meaning.definition.at);
-    }
-    const { at } = meaning.definition;
-    return { expression: { kind: "apply", instance: [], name, arguments: [], at }, scope };
-  }
-
-  /** All conjuncts, the type invariants first. */
+  /** All conjuncts, the type invariants first. An assumed module's come before the others. */
   private invariant(): readonly Conjunct[] {
-    const all = this.statement.invariants.flatMap((name) => conjunctsOf(this.formula(name), name));
+    const all = [
+      ...this.bases.flatMap(({ invariant }) => invariant),
+      ...this.statement.invariants.flatMap((name) => conjunctsNamed(name, this.linked.scope)),
+    ];
     const isType = ({ expression, scope }: Conjunct) => typed(expression, scope) !== null;
     const each = distinctConjuncts(all);
     return [...each.filter(isType), ...each.filter((one) => !isType(one))];
@@ -256,9 +316,10 @@ class ConditionBuilder {
     });
   }
 
-  private named({ name, at, expression, scope }: Conjunct, now: State): NamedTerm {
+  private named(conjunct: Conjunct, now: State, next: State | null = null): NamedTerm {
+    const { name, at, expression, scope } = conjunct;
     this.c.startFormula();
-    return { name, at, term: this.translator.truth(expression, { scope, now, next: null }) };
+    return { name, at, term: this.translator.truth(expression, { scope, now, next }) };
   }
 
   private steps(next: Formula, now: State, actions: Cases): readonly Case[] {
@@ -275,24 +336,100 @@ class ConditionBuilder {
     });
   }
 
+  /** The conditions of the lemmas, and all that is known of a state once they are proved. */
+  private lemmas(invariant: readonly NamedTerm[], now: State) {
+    const inherited = this.bases.flatMap(({ lemmas }) => lemmas);
+    const action = this.statement.lemmas ?? "";
+    const all = [...inherited, ...conjunctsNamed(this.statement.lemmas, this.linked.scope)];
+    const known = [...invariant];
+    const conditions: VerificationCondition[] = [];
+    for (const lemma of distinctConjuncts(all)) {
+      const isOwn = !isAmong(inherited, lemma);
+      const claim = { kind: "lemma", action, hypotheses: [...known], step: null } as const;
+      if (isOwn) conditions.push(...this.claimed(lemma, claim, now));
+      // A finite universe serves counterexamples, which need no lemma that is too large for it.
+      const fact = this.c.universe === null ? this.named(lemma, now) : this.ifSmall(lemma, now);
+      if (fact !== null) known.push({ ...fact, isLemma: true });
+    }
+    return { conditions, known };
+  }
+
+  private ifSmall(lemma: Conjunct, now: State): NamedTerm | null {
+    const { expanded } = this.c;
+    try {
+      return this.named(lemma, now);
+    } catch (error) {
+      if (!(error instanceof TlaError)) throw error;
+      this.c.expanded = expanded;
+      return null;
+    }
+  }
+
+  /** That a lemma or a step property has a value, and that it holds. */
+  private claimed(
+    conjunct: Conjunct,
+    claim: Omit<VerificationCondition, "goal">,
+    now: State,
+  ): readonly VerificationCondition[] {
+    const { name, at, expression, scope } = conjunct;
+    const next = claim.step?.next ?? null;
+    const conditions: VerificationCondition[] = [];
+    if (this.wanted(claim.action, `${name} has a value`)) {
+      this.c.startFormula();
+      const term = this.definedness.of(expression, { scope, now, next });
+      const goal = { name: `${name} has a value`, at, term };
+      // A counterexample shows the state before the step.
+      const step = claim.step && { ...claim.step, next: now };
+      if (term !== TRUE) conditions.push({ ...claim, kind: "definedness", goal, step });
+    }
+    if (!this.wanted(claim.action, name)) return conditions;
+    return [...conditions, { ...claim, goal: this.named(conjunct, now, next) }];
+  }
+
+  /** That an initial state is one of each assumed module. */
+  private refinedStart(step: Case): readonly VerificationCondition[] {
+    const action = this.statement.init;
+    return this.bases
+      .map(({ refinement }) => refinement.ofStart(step))
+      .filter(({ name, term }) => term !== TRUE && this.wanted(action, name))
+      .map((goal) => ({ kind: "refinement", action, goal, hypotheses: [], step }));
+  }
+
+  /** That a step is one of each assumed module, and the lemmas of their actions that follow. */
+  private refinedStep(step: Case, hypotheses: readonly NamedTerm[], now: State) {
+    const { action } = step;
+    const found = this.bases.map(({ refinement }) => refinement.ofStep(step, now));
+    const conditions = found
+      .filter(({ goal }) => goal.term !== TRUE && this.wanted(action, goal.name))
+      .map(({ goal }) => ({ kind: "refinement" as const, action, goal, hypotheses, step }));
+    const lemmas = found.flatMap((each) => each.lemmas).map((each) => this.named(each, now));
+    return { conditions, lemmas: lemmas.map((each) => ({ ...each, isLemma: true })) };
+  }
+
   private step(
     step: Case,
     invariant: readonly Conjunct[],
     before: readonly NamedTerm[],
     now: State,
   ): readonly VerificationCondition[] {
-    const known = [...before];
     const { action, lemma } = step;
-    const conditions: VerificationCondition[] = [];
+    const refined = this.refinedStep(step, before, now);
+    const known = [...before, ...refined.lemmas];
+    const conditions: VerificationCondition[] = [...refined.conditions];
     for (const each of lemma === null ? [] : conjunctsOf(lemma, `${action}Lemma`)) {
       const goal = this.named(each, now);
+      if (refined.lemmas.some(({ term }) => term.text === goal.term.text)) continue;
       const hypotheses = [...known];
       if (this.wanted(action, goal.name)) {
         conditions.push({ kind: "action lemma", action, goal, hypotheses, step });
       }
       known.push({ ...goal, isLemma: true });
     }
-    return [...conditions, ...this.goals("action", action, invariant, step, known)];
+    conditions.push(...this.goals("action", action, invariant, step, known));
+    const claim = { kind: "step property", action, hypotheses: known, step } as const;
+    const properties = conjunctsNamed(this.statement.stepProperties ?? null, this.linked.scope);
+    const claimed = distinctConjuncts(properties).flatMap((each) => this.claimed(each, claim, now));
+    return [...conditions, ...claimed];
   }
 
   /** The conjuncts after a step; those that it cannot change need no proof. */

@@ -128,10 +128,9 @@ function counterexampleQuery(condition: VerificationCondition, obligations: Obli
     reader.name(name, value);
     return [name, reader.value(value, shapeOf(value))];
   });
-  const before = assigned(
-    step !== null && (kind === "init" || kind === "definedness") ? step.next : now,
-  );
-  const isStep = kind === "action" && step !== null;
+  const isStart = obligations.initial.some((each) => each === step);
+  const before = assigned(step !== null && (isStart || kind === "definedness") ? step.next : now);
+  const isStep = step !== null && !isStart && kind !== "definedness" && kind !== "action lemma";
   const after = isStep ? assigned(step.next) : null;
   const given = (step?.given ?? []).map((value) => reader.value(value, shapeOf(value)));
   const also = [within(condition, obligations)];
@@ -145,7 +144,7 @@ function counterexampleQuery(condition: VerificationCondition, obligations: Obli
       before: before(),
       after: after === null ? null : after(),
       step:
-        step === null || kind === "init"
+        step === null || isStart
           ? null
           : { action: step.action, given: given.map((read) => read()), at: step.at },
     };

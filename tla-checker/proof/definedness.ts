@@ -9,11 +9,12 @@ import { partsOf } from "../syntax/parts.ts";
 import type { Bound, Expression, ExpressionOf, Selector } from "../syntax/tree.ts";
 import { sortOf } from "./arbitrary.ts";
 import { numberOf } from "./builtin.ts";
+import { casesUnderEnabled } from "./enabled.ts";
 import { bind, type Env, primed, withOld } from "./environment.ts";
 import { applied, asFunction, asSequence, interval } from "./operations.ts";
 import { located } from "./outside-subset.ts";
 import type { Shape, Symbolic } from "./symbolic.ts";
-import { and, compare, FALSE, implies, integer, not, or, type Term, TRUE } from "./term.ts";
+import { all, and, compare, FALSE, implies, integer, not, or, type Term, TRUE } from "./term.ts";
 import { fieldOf, type Translator } from "./translate.ts";
 import { uninterpretedValue } from "./uninterpreted.ts";
 
@@ -69,6 +70,8 @@ export class Definedness {
         // The translator takes only `CHOOSE x : x \notin S`.
         translator.evaluate(e, env);
         return this.all((e.body as Apply).arguments.slice(1), env);
+      case "enabled":
+        return this.enabled(e.operand, env);
       case "prime":
         return this.of(e.operand, primed(env));
       case "unchanged":
@@ -92,6 +95,16 @@ export class Definedness {
           env,
         );
     }
+  }
+
+  /** As in a step: each expression has a value where the guards before it hold. */
+  private enabled(action: Expression, env: Env): Term {
+    const { evaluations } = casesUnderEnabled(action, env, this.translator);
+    const terms = evaluations.map(({ expression, env: inner, before }) => {
+      const isDefined = when(and(...before.guards), () => this.of(expression, inner));
+      return all(before.parameters, isDefined);
+    });
+    return and(...terms);
   }
 
   private shortCircuit(kind: "and" | "or", operands: readonly Expression[], env: Env): Term {

@@ -41,7 +41,18 @@ export interface ProveOptions extends Limits {
   readonly hints?: Hints;
   /** The solver's resource limit for one condition. */
   readonly steps?: number;
+  /** Decide only the conditions whose position is `index` modulo `count`, and no premise. */
+  readonly shard?: Shard;
+  /** False: a condition that its hint does not prove is unknown, with no counterexample. */
+  readonly search?: boolean;
+  /** Sees each query that may prove a condition, before the solver does. */
+  readonly onQuery?: (condition: VerificationCondition, text: string) => void;
   readonly onOutcome?: (outcome: Outcome, done: number, all: number) => void;
+}
+
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
 }
 
 export interface Proof {
@@ -73,7 +84,7 @@ export async function prove(
   open: () => Promise<Solver>,
   options: ProveOptions = {},
 ): Promise<Proof> {
-  const { hints = {}, steps = STEPS, onOutcome = () => {} } = options;
+  const { hints = {}, steps = STEPS, shard, onOutcome = () => {} } = options;
   const started = performance.now();
   const spent = () => (performance.now() - started) / 1000;
   const limited = <T>(work: () => T) => preemptible(options, spent(), work);
@@ -92,9 +103,10 @@ export async function prove(
   try {
     // A module that is wrong is refused before the solver is loaded.
     const obligations = limited(() => obligationsOf(linked, statement, subject.sorts));
-    const { conditions, assumptions } = obligations;
+    const { assumptions } = obligations;
+    const conditions = shareOf(obligations.conditions, shard);
     solver = withLimits(await open(), options, spent());
-    const attempt = new Attempt(subject, obligations, solver, steps, hints);
+    const attempt = new Attempt(subject, obligations, solver, options);
     proof = {
       ...proof,
       count: conditions.length,
@@ -107,7 +119,7 @@ export async function prove(
       outcomes.push(outcome);
       onOutcome(outcome, outcomes.length, conditions.length);
     }
-    if (proofVerdict(proof) !== "proved") return proof;
+    if (shard !== undefined || proofVerdict(proof) !== "proved") return proof;
     return { ...proof, premises: await checkPremises(obligations, statement.init, solver, steps) };
   } catch (error) {
     if (!(error instanceof Preempted)) throw error;
@@ -115,6 +127,14 @@ export async function prove(
   } finally {
     await solver?.close();
   }
+}
+
+/** @throws RangeError for a shard that does not exist: it would pass for proved. */
+function shareOf<T>(all: readonly T[], { index, count }: Shard = { index: 0, count: 1 }): T[] {
+  if (![index, count].every(Number.isInteger) || index < 0 || index >= count) {
+    throw new RangeError(`there is no shard ${index} of ${count}: the first is 0`);
+  }
+  return all.filter((_, i) => i % count === index);
 }
 
 /** "unknown" where the solver gave up, the run was stopped, or the proof is vacuous. */
@@ -142,26 +162,26 @@ export function hintKey({ action, goal }: VerificationCondition): string {
   return `${action}/${goal.name}`;
 }
 
+/** The key of a hint for all expressions of an action: it survives an edit that moves lines. */
+function sharedKey({ kind, action, goal }: VerificationCondition): string | null {
+  const isExpression = kind === "definedness" && goal.name.startsWith("the expression at ");
+  return isExpression ? `${action}/each expression has a value` : null;
+}
+
 class Attempt {
   readonly found: Record<string, readonly string[]> = {};
   private readonly subject: ProofTask;
   private readonly obligations: Obligations;
   private readonly solver: Solver;
   private readonly steps: number;
-  private readonly hints: Hints;
+  private readonly options: ProveOptions;
 
-  constructor(
-    subject: ProofTask,
-    obligations: Obligations,
-    solver: Solver,
-    steps: number,
-    hints: Hints,
-  ) {
+  constructor(subject: ProofTask, obligations: Obligations, solver: Solver, options: ProveOptions) {
     this.subject = subject;
     this.obligations = obligations;
     this.solver = solver;
-    this.steps = steps;
-    this.hints = hints;
+    this.steps = options.steps ?? STEPS;
+    this.options = options;
   }
 
   async decide(condition: VerificationCondition): Promise<Outcome> {
@@ -170,6 +190,8 @@ class Attempt {
     if (await this.isProved(condition)) {
       return { ...about, verdict: "proved", counterexample: null };
     }
+    if (this.options.search === false)
+      return { ...about, verdict: "unknown", counterexample: null };
     const counterexample = await findCounterexample(
       this.subject,
       condition,
@@ -182,16 +204,19 @@ class Attempt {
   }
 
   private async isProved(condition: VerificationCondition): Promise<boolean> {
-    const key = hintKey(condition);
-    const hint = this.hints[key];
+    const { hints = {}, search = true } = this.options;
+    const own = hintKey(condition);
+    const key = own in hints ? own : (sharedKey(condition) ?? own);
+    const hint = hints[key];
     if (hint !== undefined && (await this.follows(condition, hint, this.steps))) {
       this.found[key] = hint;
       return true;
     }
+    if (hint !== undefined && !search) return false;
     // Most expressions have a value by their own guards and the types.
     if (condition.kind === "definedness" && (await this.follows(condition, [], MIN_STEPS)))
       return true;
-    return this.follows(condition, null, FEW_STEPS);
+    return this.follows(condition, null, search ? FEW_STEPS : this.steps);
   }
 
   /** The unsat core of a small universe often suffices for the unbounded condition. */
@@ -216,6 +241,7 @@ class Attempt {
     for (const term of goal.term.conjuncts ?? [goal.term]) {
       const part = { ...condition, goal: { ...goal, term } };
       const problem = problemOf(part, this.obligations, { using });
+      this.options.onQuery?.(condition, problem.text);
       if ((await this.solver.check(problem, steps)).verdict !== "unsat") return false;
     }
     return true;

@@ -23,20 +23,24 @@ export interface Solver {
 
 export type SolverName = "package" | "z3" | "cvc5";
 
-/** @throws SolverMissing where it is not installed. */
-export async function openSolver(name: SolverName): Promise<Solver> {
-  return name === "package" ? openPackage() : openProgram(name);
+/**
+ * Each check has a context of its own, so that no answer depends on earlier ones. `seed` is that of
+ * the solver's random choices. @throws SolverMissing where it is not installed.
+ */
+export async function openSolver(name: SolverName, seed = 0): Promise<Solver> {
+  return name === "package" ? openPackage(seed) : openProgram(name, seed);
 }
 
 type Z3Module = Z3Package["Z3"];
 
-async function openPackage(): Promise<Solver> {
+async function openPackage(seed: number): Promise<Solver> {
   const { Z3, name, close } = await loadZ3(", or use --solver z3");
   // Z3 has two solvers for this. Where one diverges, the other often answers at once.
   const check: Solver["check"] = async (problem, steps, signal) => {
     for (const share of [0.1, 1]) {
       for (const make of [Z3.mk_simple_solver, Z3.mk_solver]) {
-        const answer = await askPackage(Z3, make, problem, Math.ceil(share * steps), signal);
+        const settings = { rlimit: Math.ceil(share * steps), random_seed: seed };
+        const answer = await askPackage(Z3, make, problem, settings, signal);
         if (answer.verdict !== "unknown" || signal?.aborted === true) return answer;
       }
     }
@@ -51,7 +55,7 @@ async function askPackage(
   Z3: Z3Module,
   make: Z3Module["mk_solver"],
   { text, hypotheses, asked }: Problem,
-  steps: number,
+  settings: Readonly<Record<string, number>>,
   signal?: AbortSignal,
 ): Promise<Answer> {
   const config = Z3.mk_config();
@@ -61,7 +65,9 @@ async function askPackage(
   Z3.solver_inc_ref(context, solver);
   const parameters = Z3.mk_params(context);
   Z3.params_inc_ref(context, parameters);
-  Z3.params_set_uint(context, parameters, Z3.mk_string_symbol(context, "rlimit"), steps);
+  for (const [name, value] of Object.entries(settings)) {
+    Z3.params_set_uint(context, parameters, Z3.mk_string_symbol(context, name), value);
+  }
   Z3.solver_set_params(context, solver, parameters);
   // Without this option Z3's parser drops the names of hypotheses, and every core is empty.
   const option = hypotheses.size > 0 ? "(set-option :produce-unsat-cores true)" : "";
@@ -96,15 +102,18 @@ function valuesIn(text: string): ReadonlyMap<string, string> {
 }
 
 const PROGRAMS = {
-  z3: { limit: (steps: number) => [`rlimit=${steps}`, "-in"], version: /Z3 version \S+/ },
+  z3: {
+    flags: (steps: number, seed: number) => [`rlimit=${steps}`, `smt.random_seed=${seed}`, "-in"],
+    version: /Z3 version \S+/,
+  },
   cvc5: {
-    limit: (steps: number) => [`--rlimit=${steps}`, "--lang=smt2"],
+    flags: (steps: number, seed: number) => [`--rlimit=${steps}`, `--seed=${seed}`, "--lang=smt2"],
     version: /cvc5 version \S+/,
   },
 } as const;
 
-async function openProgram(name: "z3" | "cvc5"): Promise<Solver> {
-  const { limit, version } = PROGRAMS[name];
+async function openProgram(name: "z3" | "cvc5", seed: number): Promise<Solver> {
+  const { flags, version } = PROGRAMS[name];
   const about = await run(name, ["--version"], "").catch(() => {
     throw new SolverMissing(`there is no program ${name}: install it, or leave out --solver`);
   });
@@ -112,7 +121,7 @@ async function openProgram(name: "z3" | "cvc5"): Promise<Solver> {
     const option = asked.length > 0 ? ":produce-models" : ":produce-unsat-cores";
     const question = asked.length > 0 ? `(get-value (${asked.join(" ")}))` : "(get-unsat-core)";
     const lines = [`(set-option ${option} true)`, "(set-logic ALL)", text, "(check-sat)", question];
-    const output = await run(name, limit(steps), `${lines.join("\n")}\n`, signal);
+    const output = await run(name, flags(steps, seed), `${lines.join("\n")}\n`, signal);
     if (signal?.aborted === true) return GAVE_UP;
     // After an error a solver goes on, with another problem than the one that was asked.
     const found = /^(unsat|sat|unknown|timeout)$/m.exec(output.split("(error")[0] ?? "")?.[1];

@@ -4,7 +4,7 @@ import { dependence, TEMPORAL } from "../scopes/dependence.ts";
 import type { Linked } from "../scopes/link.ts";
 import { resolve, variablesOf } from "../scopes/resolve.ts";
 import { TlaError } from "../syntax/tree.ts";
-import type { Statement } from "./conditions.ts";
+import type { AssumedStatement, Statement } from "./conditions.ts";
 import { type Formula, opened } from "./conjuncts.ts";
 
 /** `TypeOK`, `TypeInvariant`, `TCTypeOK` and the like. */
@@ -17,6 +17,8 @@ export interface GivenNames {
   readonly init?: string | undefined;
   readonly next?: string | undefined;
   readonly invariants: readonly string[];
+  readonly lemmas?: string | undefined;
+  readonly stepProperties?: string | undefined;
 }
 
 /** The conjuncts of a temporal formula, through the names of its temporal parts. */
@@ -66,7 +68,11 @@ function partOfSpec({ scope: root, linker }: Linked, part: "init" | "next"): str
  * The statement for the given names. It always includes `TypeOK`, which gives the variables their
  * types. @throws TlaError if nothing is named and the conventional names are missing.
  */
-export function statementOf(linked: Linked, { init, next, invariants }: GivenNames): Statement {
+export function statementOf(
+  linked: Linked,
+  { init, next, invariants, lemmas, stepProperties }: GivenNames,
+  assumed: AssumedStatement | null = null,
+): Statement {
   const { scope } = linked;
   const isDefined = (name: string) => scope.lookup(name)?.kind === "definition";
   const kinds = [...scope.exported()].flatMap(([name, meaning]) => {
@@ -81,6 +87,8 @@ export function statementOf(linked: Linked, { init, next, invariants }: GivenNam
     init: init ?? partOfSpec(linked, "init") ?? "Init",
     next: next ?? partOfSpec(linked, "next") ?? "Next",
     invariants: [...new Set([...kinds, ...chosen])],
-    lemmas: isDefined(LEMMAS) ? LEMMAS : null,
+    lemmas: lemmas ?? (isDefined(LEMMAS) ? LEMMAS : null),
+    stepProperties: stepProperties ?? null,
+    assumed,
   };
 }

@@ -47,6 +47,9 @@ import type { Vocabulary } from "./vocabulary.ts";
 
 export type ValueOfConstant = (name: string) => Symbolic;
 
+/** Translates `ENABLED action`. It needs the cases of an action, which need the translator. */
+type Enabled = (action: Expression, env: Env, translator: Translator) => Term;
+
 /** A ground term of an action, with its sort. */
 export interface GroundTerm {
   readonly term: Term;
@@ -68,8 +71,10 @@ export class Translator {
   /** Values that CHOOSE took from outside a set, and that they are outside. */
   readonly others = new Map<string, Other>();
   private readonly constant: ValueOfConstant;
+  private readonly enabled: Enabled;
 
-  constructor(c: Vocabulary, linker: Linker, constant: ValueOfConstant) {
+  constructor(c: Vocabulary, linker: Linker, constant: ValueOfConstant, enabled: Enabled) {
+    this.enabled = enabled;
     this.c = c;
     this.linker = linker;
     this.constant = constant;
@@ -109,6 +114,8 @@ export class Translator {
       case "forall":
       case "exists":
         return truth(this.quantified(e.kind, e.bounds, env, (inner) => this.truth(e.body, inner)));
+      case "enabled":
+        return truth(this.enabled(e.operand, env, this));
       case "prime":
         return this.evaluate(e.operand, primed(env));
       case "unchanged": {
@@ -380,10 +387,10 @@ export class Translator {
     return quantify(quantifier, ranges, (values) => body(bindAll(env, bounds, values)), this.c);
   }
 
-  /** Skolemises the parameters of an action: fresh constants, with their membership guards. */
-  parameters(bounds: readonly Bound[], env: Env) {
+  /** The parameters of an action, with their guards: Skolem constants, or names to be bound. */
+  parameters(bounds: readonly Bound[], env: Env, areConstants: boolean) {
     const ranges = this.ranges(bounds, env);
-    const made = ranges.map(({ set, name }) => arbitrary(set, name, this.c, true));
+    const made = ranges.map(({ set, name }) => arbitrary(set, name, this.c, areConstants));
     const guards = made.map(({ value }, i) => belongs(value, (ranges[i] as Range).set, this.c));
     const values = made.map(({ value }) => value);
     return {
@@ -488,7 +495,6 @@ export class Translator {
 }
 
 const FORMS: Readonly<Partial<Record<Expression["kind"], string>>> = {
-  enabled: "ENABLED",
   always: "the temporal operator []",
   eventually: "the temporal operator <>",
   "leads-to": "the temporal operator ~>",

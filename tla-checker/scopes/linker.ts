@@ -56,6 +56,11 @@ export class Linker {
     return scope;
   }
 
+  /** The scope of a module that the linked one is, or extends; undefined for any other. */
+  extendedScope(name: string): Scope | undefined {
+    return this.extended.get(name);
+  }
+
   /** Reads a module into a new scope; `given` tells what its constants and variables stand for. */
   private load(name: string, at: Span | null, given: Given | null): Scope {
     const scope = new Scope(null);

@@ -1,0 +1,154 @@
+/**
+ * The proof of a module, read from files: `M.tla`, the statement in `M.proof.json` if the names are
+ * not the conventional ones, and `M.hints.json`. Processes can share its conditions.
+ */
+
+import { existsSync } from "node:fs";
+import { readText } from "../../text/read.ts";
+import { type Modules, readModules } from "../load.ts";
+import { type Linked, linkOpen } from "../scopes/link.ts";
+import { type FindModule, TlaError } from "../syntax/tree.ts";
+import {
+  type AssumedStatement,
+  type ConditionKind,
+  formulaNamed,
+  obligationsOf,
+  type Statement,
+} from "./conditions.ts";
+import { type Formula, opened } from "./conjuncts.ts";
+import { type Hints, STEPS } from "./prove.ts";
+import type { Solver } from "./solver.ts";
+import { type GivenNames, statementOf } from "./statement.ts";
+import { checkPremises, type Premise } from "./vacuity.ts";
+import { Sorts } from "./vocabulary.ts";
+
+/** What `M.proof.json` holds. Flags of the command replace its fields. */
+export interface StatementNames extends Partial<GivenNames> {
+  /** An extended module. Its own statement is assumed. */
+  readonly assume?: string | undefined;
+}
+
+export interface ModuleProof {
+  readonly modules: Modules;
+  readonly linked: Linked;
+  readonly statement: Statement;
+  readonly hints: Hints;
+}
+
+/** What a proof consists of, and what it shows once every condition is proved. */
+export interface Outline {
+  readonly conditions: readonly { kind: ConditionKind; action: string; goal: string }[];
+  /** The definitions that the statement names, and those among their conjuncts, at any depth. */
+  readonly proved: Readonly<Record<"invariants" | "lemmas" | "stepProperties", readonly string[]>>;
+  /** The ASSUMEs, also those of extended modules. */
+  readonly assumptions: readonly { name: string | null; file: string; line: number }[];
+  readonly actions: readonly string[];
+}
+
+export function hintsFileOf(moduleFile: string): string {
+  return moduleFile.replace(/(\.tla)?$/, ".hints.json");
+}
+
+/** @throws TlaError for what is wrong in a file, and the file system's error for `file`. */
+export async function readProof(
+  file: string,
+  given: StatementNames = {},
+  libraries: readonly string[] = [],
+): Promise<ModuleProof> {
+  const modules = await readModules(file, libraries);
+  const linked = linkOpen(modules.root, modules.find);
+  const statement = statementFor(modules.root, linked, modules.find, given);
+  return { modules, linked, statement, hints: readJson(hintsFileOf(file)) as Hints };
+}
+
+function statementFor(
+  module: string,
+  linked: Linked,
+  find: FindModule,
+  given: StatementNames,
+): Statement {
+  const stored = storedNames(module, find);
+  const names = {
+    init: given.init ?? stored.init,
+    next: given.next ?? stored.next,
+    invariants: (given.invariants?.length ? given : stored).invariants ?? [],
+    lemmas: given.lemmas ?? stored.lemmas,
+    stepProperties: given.stepProperties ?? stored.stepProperties,
+  };
+  const base = given.assume ?? stored.assume;
+  if (base === undefined) return statementOf(linked, names);
+  if (base === module || !find(base) || linked.linker.extendedScope(base) === undefined) {
+    throw new TlaError(`${base} cannot be assumed: it is no file that ${module} extends`, null);
+  }
+  const theirs = statementFor(base, linkOpen(base, find), find, {});
+  const assumed: AssumedStatement = { module: base, ...theirs };
+  return statementOf(linked, names, assumed);
+}
+
+const NAMES = ["init", "next", "lemmas", "stepProperties", "assume"];
+
+function storedNames(module: string, find: FindModule): StatementNames {
+  const file = (find(module)?.at.file ?? module).replace(/[^/\\]*$/, `${module}.proof.json`);
+  const names = readJson(file);
+  const isName = (value: unknown) => typeof value === "string";
+  for (const [field, value] of Object.entries(names)) {
+    const isList = field === "invariants" && Array.isArray(value) && value.every(isName);
+    if (isList || (NAMES.includes(field) && isName(value))) continue;
+    const known = `"invariants" is a list of names, and each of ${NAMES.join(", ")} a name`;
+    throw new TlaError(`${file} has a wrong field "${field}": ${known}`, null);
+  }
+  return names;
+}
+
+/** An empty object if there is no such file. */
+function readJson(file: string): object {
+  if (!existsSync(file)) return {};
+  try {
+    const value: unknown = JSON.parse(readText(file));
+    if (typeof value === "object" && value !== null) return value;
+    throw new Error("expected an object");
+  } catch (error) {
+    throw new TlaError(`${file} is no JSON (${(error as Error).message}): fix or delete it`, null);
+  }
+}
+
+/** Needs no solver. @throws TlaError for a module outside the subset. */
+export function outlineOf({ linked, statement }: ModuleProof): Outline {
+  const { conditions, steps } = obligationsOf(linked, statement, new Sorts());
+  const within = (...names: readonly (string | null | undefined)[]) => [
+    ...new Set(names.flatMap((name) => (name ? namesIn(formulaNamed(name, linked.scope)) : []))),
+  ];
+  return {
+    conditions: conditions.map(({ kind, action, goal }) => ({ kind, action, goal: goal.name })),
+    proved: {
+      invariants: within(...statement.invariants),
+      lemmas: within(statement.lemmas),
+      stepProperties: within(statement.stepProperties),
+    },
+    assumptions: linked.linker.assumptions.map(({ name, at: { file, line } }) => {
+      return { name, file, line };
+    }),
+    actions: [...new Set(steps.map(({ action }) => action))],
+  };
+}
+
+/** The names without arguments that are conjuncts of a formula, and mean the same in `root`. */
+function namesIn({ expression: e, scope }: Formula, root = scope): readonly string[] {
+  if (e.kind === "and") {
+    return e.operands.flatMap((expression) => namesIn({ expression, scope }, root));
+  }
+  if (e.kind !== "apply" || e.arguments.length > 0 || e.instance.length > 0) return [];
+  const inner = opened({ expression: e, scope });
+  if (inner.name === null || root.lookup(e.name) !== scope.lookup(e.name)) return [];
+  return [inner.name, ...namesIn(inner, root)];
+}
+
+/** The vacuity checks alone: the part of a proof that no shard does. */
+export function premisesOf(
+  { linked, statement }: ModuleProof,
+  solver: Solver,
+  steps: number = STEPS,
+): Promise<readonly Premise[]> {
+  const obligations = obligationsOf(linked, statement, new Sorts());
+  return checkPremises(obligations, statement.init, solver, steps);
+}
