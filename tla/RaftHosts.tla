@@ -375,6 +375,7 @@ CoreGrows ==
     /\ \A t \in Term : HasLeader(t) => HasLeader(t)'
     /\ \A t \in Term : \A i \in Index : IsCommitted(t, i) => IsCommitted(t, i)'
     /\ \A p \in Server : currentTerm[p] <= currentTerm'[p]
+    /\ leaders \subseteq leaders'
     /\ requests \subseteq requests'
     /\ votes \subseteq votes'
     /\ stored \subseteq stored'

@@ -15,7 +15,7 @@ export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machi
 export const CHECKERS = [
   "spec/*.ts",
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
-  "spec/contract/*.ts",
+  "spec/{cluster,contract}/*.ts",
   "prover/raft/hints.ts",
   "{lib/*,prover/*,prover/*/!(hints)}.ts",
 ];

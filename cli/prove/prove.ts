@@ -1,4 +1,4 @@
-/** `quorate prove`: proves that the kernel's source keeps its contract. */
+/** `quorate prove`: proves that every cluster of this kernel is safe. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { countFlag, limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
@@ -29,13 +29,13 @@ const parameters = {
   ...outputFlags,
 };
 
-const ABOUT = `Prove that the kernel's source keeps the contract of one server
+const ABOUT = `Prove that every cluster of this kernel is safe
 
 It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every call keeps the
-contract in spec/contract/: for every state that meets the invariant, every event, and any number of
-servers, terms and entries. It needs the package z3-solver.
+contract in spec/contract/. Further conditions show that servers which keep it have the safety
+properties of Raft, for any number of servers, terms and entries. It needs the package z3-solver.
 
-  Proved    every condition holds
+  Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test
   Unknown   a condition is neither proved nor refuted
   Refused   the source has a construct outside the subset: see docs/source-proof.md`;

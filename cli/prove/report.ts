@@ -1,11 +1,13 @@
 /** The outcome of `quorate prove`, as data and in words. */
+import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
-import { counted } from "../../text/format.ts";
+import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
 import { paintVerdict, STOPPED } from "../common/report.ts";
 import type { Paint } from "../common/terminal.ts";
 import { refutationLines, testOf } from "./refutation.ts";
+import { ASSUMED, THEOREM, TRUSTED } from "./theorem.ts";
 import type { CaseAnswer } from "./worker.ts";
 
 export interface Proof {
@@ -33,14 +35,13 @@ export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   unknown: EXIT.limit,
 };
 
-export const TRUSTED: readonly string[] = [
-  "spec/contract/ says what is meant. It is about one server, and not about answers to reads.",
-  "The prover's model of JavaScript is right, and so are Z3 and Node.",
-  "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
-  "Arguments have their declared types, and integers stay below 2^53.",
-  "Hosts report only writes that are durable. Votes and acknowledgements are not forged.",
-  "Every call ends, within Node's stack and memory. That is not proved.",
-];
+const LINKS: Readonly<Record<LinkName, string>> = {
+  kernel: "The kernel's source keeps the contract of one server",
+  link: "The contract allows only steps of RaftHosts.tla",
+  RaftHosts: "RaftHosts.tla refines RaftCore.tla",
+  RaftCore: "RaftCore.tla is safe",
+  RaftReads: "RaftReads.tla: a quorum confirms a read",
+};
 
 const having = ({ results }: Proof, verdict: Verdict): readonly CaseAnswer[] =>
   results.filter((it) => it.verdict === verdict);
@@ -50,13 +51,27 @@ export function verdictOf(proof: Proof): Verdict {
   return found ?? (having(proof, "proved").length === proof.selected ? "proved" : "unknown");
 }
 
-const conditionsOf = ({ results }: Proof): number =>
+const hasTheorem = (proof: Proof): boolean =>
+  verdictOf(proof) === "proved" && proof.selected === proof.all;
+
+/** The links of the chain that have begun. */
+function linksOf({ results }: Proof) {
+  return Object.entries(LINKS).flatMap(([link, claim]) => {
+    const own = results.filter((it) => it.link === link);
+    const cases = CHAIN.filter((it) => it.link === link).length;
+    const proved = own.filter((it) => it.verdict === "proved").length;
+    return own.length > 0 ? { link, claim, cases, proved, conditions: conditionsOf(own) } : [];
+  });
+}
+
+const conditionsOf = (results: readonly CaseAnswer[]): number =>
   results.reduce((sum, it) => sum + it.conditions, 0);
 
 /** The statements that ran in no case. Null unless all cases have run. */
 function unexecutedOf({ results, all }: Proof): readonly string[] | null {
   if (results.length < all) return null;
-  return results.map((it) => it.unexecuted).reduce((a, b) => a.filter((it) => b.includes(it)));
+  const ofKernel = results.filter((it) => it.link === "kernel").map((it) => it.unexecuted);
+  return ofKernel.reduce((a, b) => a.filter((it) => b.includes(it)));
 }
 
 export function proofSentence(proof: Proof): string {
@@ -64,16 +79,14 @@ export function proofSentence(proof: Proof): string {
   const last = results.at(-1);
   if (last?.refutation)
     return `Refuted: ${last.title} breaks the contract: ${last.refutation.broken.join(", ")}.`;
-  if (last?.refusal)
-    return `Refused: ${last.refusal.place}: ${last.refusal.construct} is outside the subset.`;
+  if (last?.refusal) return `Refused: ${last.refusal.place}: ${last.refusal.reason}.`;
   if (verdictOf(proof) === "unknown") {
     const why = stoppedBy === null ? "Nothing is refuted" : STOPPED[stoppedBy];
     const proved = having(proof, "proved").length;
     return `Unknown: ${proved} of ${counted(selected, "case")} proved. ${why}.`;
   }
-  if (selected < all)
-    return `Proved in part: ${selected} of the ${all} cases ran, and keep the contract.`;
-  return "Proved: the kernel's source keeps the contract, for every state, event and size.";
+  if (selected < all) return `Proved in part: ${selected} of the ${all} cases ran, and hold.`;
+  return "Proved: every cluster of this kernel is safe, under the assumptions on its hosts.";
 }
 
 export function proofData(proof: Proof): object {
@@ -85,17 +98,35 @@ export function proofData(proof: Proof): object {
     isWhole: selected === all,
     ...rest,
     solver: last?.solver ?? null,
-    conditions: conditionsOf(proof),
+    conditions: conditionsOf(results),
+    links: linksOf(proof),
+    theorem: hasTheorem(proof) ? THEOREM : null,
+    assumed: ASSUMED,
     trusted: TRUSTED,
     refutation: last?.refutation
       ? { ...last.refutation, test: testOf(last.refutation, proof.kernel.folder) }
       : null,
     refusal: last?.refusal ?? null,
     unexecuted: unexecutedOf(proof),
-    cases: results.map(({ title, verdict, conditions, mostSteps, open }) => {
-      return { title, verdict, conditions, mostSteps, open };
+    cases: results.map(({ title, link, verdict, conditions, mostSteps, open }) => {
+      return { title, link, verdict, conditions, mostSteps, open };
     }),
   };
+}
+
+function theoremLines(): readonly string[] {
+  const { about, properties, notProved } = THEOREM;
+  return [
+    ...wrapped(`Theorem. ${about}`, 0, 96),
+    "",
+    ...Object.entries(properties).map(([name, says]) => `  ${name.padEnd(22)}${says}`),
+    "",
+    notProved,
+    "",
+    "Assumed of hosts:",
+    ...ASSUMED.map((it) => `  ${it}`),
+    "",
+  ];
 }
 
 export function proofLines(proof: Proof, paint: Paint): readonly string[] {
@@ -104,16 +135,26 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   const open = having(proof, "unknown").flatMap(({ title, open }) =>
     open.map((it) => `  ${title}: ${it}`),
   );
+  const isOfKernel = having(proof, "unknown").some((it) => it.link === "kernel");
   const advice = [
-    "A changed loop may need a hint in prover/raft/hints.ts. To try harder: --steps N or --seed N.",
+    isOfKernel
+      ? "A changed loop may need a hint in prover/raft/hints.ts."
+      : "The contract may be too weak, or a module wrong.",
+    "To try harder: --steps N or --seed N. See docs/source-proof.md.",
     "",
   ];
+  const links = linksOf(proof).map(({ claim, cases, proved, conditions }) => {
+    const share = `${proved} of ${cases}`.padStart(10);
+    return `${claim.padEnd(54)}${share} cases${grouped(conditions).padStart(8)} conditions`;
+  });
   const solver = last === undefined ? "" : `, ${last.solver}`;
-  const counts = `${counted(results.length, "case")}, ${grouped(conditionsOf(proof))} conditions`;
+  const counts = `${counted(results.length, "case")}, ${grouped(conditionsOf(results))} conditions`;
   return [
     ...(last?.refutation ? [...refutationLines(last.refutation, kernel.folder), ""] : []),
-    ...(last?.refusal ? ["The subset is described in docs/source-proof.md.", ""] : []),
+    ...(last?.refusal ? ["docs/source-proof.md says what the prover reads.", ""] : []),
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
+    ...(links.length > 0 ? [...links, ""] : []),
+    ...(hasTheorem(proof) ? theoremLines() : []),
     "Trusted:",
     ...TRUSTED.map((it) => `  ${it}`),
     "",

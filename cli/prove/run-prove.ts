@@ -3,14 +3,14 @@ import { existsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/bugs/patch.ts";
+import { CHAIN } from "../../prover/cluster/chain.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
-import { CASES } from "../../prover/raft/cases.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
 import { makeDirectory } from "../../shell/storage/files.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { sha256 } from "../common/package-files.ts";
+import { hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
 import { type OutputSettings, printReport } from "../common/report.ts";
 import { printLines } from "../common/terminal.ts";
@@ -28,6 +28,8 @@ import { runCases } from "./run-cases.ts";
 /** The most steps of the solver for one attempt at one condition. */
 export const STEPS = 8_000_000;
 
+const MODULE_FILES = "tla/Raft{Core,Hosts,Reads}.*";
+
 export interface ProveSettings extends OutputSettings {
   readonly kernel: string | undefined;
   readonly bug: string | undefined;
@@ -42,7 +44,7 @@ export interface ProveSettings extends OutputSettings {
 }
 
 function titlesOf(words: readonly string[]): readonly string[] {
-  const all = CASES.map(({ title }) => title);
+  const all = CHAIN.map(({ title }) => title);
   const unknown = words.find((word) => !all.some((title) => title.includes(word)));
   if (unknown !== undefined)
     throw new UsageError(`--case: no title has "${unknown}": --list prints them`);
@@ -99,6 +101,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
   assertFreshBuild();
   const sources = sourcesFor(settings);
   if (smt !== undefined) forSmt(() => makeDirectory(smt));
+  const [folder, modules] = [join(ROOT, "tla"), hashOf(MODULE_FILES, ROOT)];
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const proof = await withProgress(
@@ -112,7 +115,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
       let done = 0;
       const results = await runCases({
         titles,
-        request: { sources: [...sources], steps, seed },
+        request: { sources: [...sources], folder, steps, seed, wantsScript: smt !== undefined },
         workers,
         signal: stop,
         onResult({ title, script }) {
@@ -129,7 +132,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
         },
         results,
         selected: titles.length,
-        all: CASES.length,
+        all: CHAIN.length,
         stoppedBy: signal.aborted ? "interrupted" : stop.aborted ? "seconds" : null,
         steps,
         seed,
@@ -137,6 +140,7 @@ export async function runProve(settings: ProveSettings): Promise<void> {
       };
     },
   );
+  if (hashOf(MODULE_FILES, ROOT) !== modules) throw new UsageError("tla/ changed during the proof");
   process.exitCode ??= EXIT_CODES[verdictOf(proof)];
   printReport(settings, {
     data: () => proofData(proof),

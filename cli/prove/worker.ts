@@ -1,36 +1,48 @@
 /** A process that decides cases of the proof, one at a time. */
 import { loadZ3, SolverMissing } from "../../lib/z3.ts";
+import { CHAIN, type ChainCase, type LinkName } from "../../prover/cluster/chain.ts";
+import { Modules } from "../../prover/cluster/modules.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
-import { CASES, type Case } from "../../prover/raft/cases.ts";
-import { type CaseResult, proveCase } from "../../prover/raft/prove-case.ts";
+import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
+import { openSolver } from "../../tla-checker/proof/solver.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { answerRequests } from "../common/workers.ts";
 
+/** All requests to one process differ only in their title. */
 export interface CaseRequest {
   readonly title: string;
   /** The parent reads them once, so that all cases are about the same text. */
   readonly sources: readonly (readonly [string, string])[];
+  /** The folder with the modules of TLA+. */
+  readonly folder: string;
   readonly steps: number;
   readonly seed: number;
+  readonly wantsScript: boolean;
 }
 
-export type CaseAnswer = CaseResult & { readonly solver: string };
+export type CaseAnswer = CaseResult & { readonly link: LinkName; readonly solver: string };
 
 export function answerCases(): void {
-  let solver: ReturnType<typeof loadZ3> | undefined;
+  let loaded: ReturnType<typeof loadZ3> | undefined;
+  let [modules, solver] = [] as [Promise<Modules>?, ReturnType<typeof openSolver>?];
   // The threads of Z3 would keep this process running.
   process.once("disconnect", () => process.exit());
-  answerRequests<CaseRequest, CaseAnswer>(async ({ title, steps, seed, ...request }) => {
-    solver ??= loadZ3();
-    const z3 = await solver.catch((error: Error) => {
+  answerRequests<CaseRequest, CaseAnswer>(async ({ title, wantsScript, ...request }) => {
+    loaded ??= loadZ3();
+    const z3 = await loaded.catch((error: Error) => {
       throw error instanceof SolverMissing ? new UsageError(error.message) : error;
     });
     const sources: Sources = new Map(request.sources);
-    const prover = { z3, sources, load: () => kernelOf(sources, "the kernel"), steps, seed };
-    return {
-      ...(await proveCase(prover, CASES.find((it) => it.title === title) as Case)),
-      solver: z3.name,
-    };
+    const { link, decide } = CHAIN.find((it) => it.title === title) as ChainCase;
+    const result = await decide({
+      ...request,
+      z3,
+      sources,
+      load: () => kernelOf(sources, "the kernel"),
+      modules: () => (modules ??= Modules.read(request.folder)),
+      solver: () => (solver ??= openSolver("package", request.seed)),
+    });
+    return { ...result, link, solver: z3.name, script: wantsScript ? result.script : "" };
   });
 }

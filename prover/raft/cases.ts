@@ -118,6 +118,7 @@ function judgeStep(subject: Subject, step: Rec, effects: Value): void {
   run.require(shapes.state.fits(n), "the next state has its type");
   subject.claim("invariant.invariant", config, n, past);
   subject.claim("rules.rules", step);
+  subject.claim("reads.readRules", step);
   subject.claim("rules.writeRules", step, writeIn(subject, effects));
   subject.claim("effects.finalRules", step, applied && run.read(applied));
   const { point, rounds } = run;
@@ -127,6 +128,7 @@ function judgeStep(subject: Subject, step: Rec, effects: Value): void {
     run.rounds = own;
     run.require(shapes.effect.fits(value), "an effect has its type");
     subject.claim("effects.effectRules", step, value);
+    subject.claim("reads.readEffectRules", step, value);
   }
   [run.point, run.rounds] = [point, rounds];
 }

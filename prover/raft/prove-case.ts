@@ -39,7 +39,7 @@ export interface CaseResult {
   /** What the solver did not prove. */
   readonly open: readonly string[];
   readonly refutation: Refutation | null;
-  readonly refusal: { readonly place: string; readonly construct: string } | null;
+  readonly refusal: { readonly place: string; readonly reason: string } | null;
   /** The places of the kernel's statements that did not run. */
   readonly unexecuted: readonly string[];
   /** The proved conditions in SMT-LIB. */
@@ -77,21 +77,27 @@ export function explore(sources: Sources, { explore }: Case, run: Execution): Ex
 const isRefusal = (error: unknown): error is Error =>
   error instanceof Unsupported || error instanceof InexactNumber;
 
+export function emptyResult(title: string): Omit<CaseResult, "verdict"> {
+  const nothing = { conditions: 0, mostSteps: 0, open: [], unexecuted: [] };
+  return { title, ...nothing, refutation: null, refusal: null, script: "" };
+}
+
+/** The result of a run that ended with `error`. @throws error, unless it is a refusal. */
+export function refused(title: string, { place }: Execution, error: unknown): CaseResult {
+  if (!isRefusal(error)) throw error;
+  const refusal = { place, reason: `${error.message} is outside the subset` };
+  return { ...emptyResult(title), verdict: "refused", refusal };
+}
+
 export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
   const { z3, sources, steps, seed } = prover;
   const run = new Execution();
-  const nothing = { title: it.title, conditions: 0, mostSteps: 0, open: [], unexecuted: [] };
-  const empty = { ...nothing, refutation: null, refusal: null, script: "" };
+  const empty = emptyResult(it.title);
   let explored: Explored;
   try {
     explored = explore(sources, it, run);
   } catch (error) {
-    if (!isRefusal(error)) throw error;
-    return {
-      ...empty,
-      verdict: "refused",
-      refusal: { place: run.place, construct: error.message },
-    };
+    return refused(it.title, run, error);
   }
   const kernel = await prover.load();
   let found: Refutation | null = null;

@@ -50,7 +50,7 @@ export const configuration = record<Configuration>({
   outgoingVoters: names,
   learners: names,
 });
-const payload = anyVariant(
+export const payload = anyVariant(
   variants<Payload>({ "no-op": {}, command: { command: text }, configuration: { configuration } }),
 );
 const entry = record<Entry>({ index: integer, term: integer, payload });
@@ -133,7 +133,8 @@ export function stateWith(role: Shape<Role>): Shape<State> {
   });
 }
 
-export const state = stateWith(anyVariant(roles));
+export const role = anyVariant(roles);
+export const state = stateWith(role);
 
 export const config = record<KernelConfig>({
   id: text,
@@ -247,6 +248,7 @@ export const effects = variants<Effect>({
 });
 
 export const effect = anyVariant(effects);
+export const effectList = array(effect);
 
 /** For a value named `write`. Its entries end the log, which has no gap. */
 export const writeWithoutGap: Shape = {

@@ -12,13 +12,18 @@ const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.jso
 /** The prover does not read this module, but takes it for a sequence. */
 export const VECTOR = "kernel/vector.ts";
 
+/** The files of `spec/cluster/` that the prover reads. */
+export const CLUSTER = ["link", "members", "messages", "moves", "reads", "theorem"].map(
+  (name) => `spec/cluster/${name}.ts`,
+);
+
 /** The kernel in `folder`, under `kernel/`, with this package's contract and hints. */
 export function sourcesOf(folder = join(ROOT, "kernel")): Sources {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
   const kernel = names
     .filter((name) => name.endsWith(".ts"))
     .map((name) => [`kernel/${name.replaceAll("\\", "/")}`, join(folder, name)] as const);
-  const own = [...CONTRACT, HINTS].map((path) => [path, join(ROOT, path)] as const);
+  const own = [...CONTRACT, ...CLUSTER, HINTS].map((path) => [path, join(ROOT, path)] as const);
   return new Map([...kernel, ...own].map(([path, file]) => [path, readFileSync(file, "utf8")]));
 }
 

@@ -25,7 +25,7 @@ import { vectorModel } from "./vector.ts";
 export const KERNEL = "kernel/index.ts";
 export const HINTS = "prover/raft/hints.ts";
 /** The files of the contract that the prover reads. */
-export const CONTRACT = ["terms", "invariant", "rules", "effects", "storage"].map(
+export const CONTRACT = ["terms", "invariant", "rules", "effects", "reads", "storage"].map(
   (name) => `spec/contract/${name}.ts`,
 );
 

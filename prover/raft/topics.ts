@@ -16,8 +16,8 @@ export const TOPICS: readonly Topic[] = [
     conditions: /Tracked|tracks every|appendAllAsLeader 1: \w+ at first|trackPeers/,
   },
   { facts: /quorumMatchIndex/, conditions: /commitIsJ|members|advanceCommitIndex/ },
-  { facts: /eads\b/, conditions: /eads\b|lease/ },
+  { facts: /eads\b/, conditions: /eads\b|lease|^read/ },
   { facts: /^unfolding/, conditions: /isMajority 1/, isArithmetic: true },
   { facts: /^monotone rank/, conditions: /commitIsJ|members/, isArithmetic: true },
-  { facts: /^monotone result/, conditions: /Elected/, isArithmetic: true },
+  { facts: /^monotone result/, conditions: /Elected|IsConfirmed/, isArithmetic: true },
 ];

@@ -171,6 +171,11 @@ export class Execution {
     return cell;
   }
 
+  /** How many names were made so far. */
+  get symbols(): number {
+    return this.#symbols;
+  }
+
   newName(stem: string): string {
     return `${stem}!${this.#symbols++}`;
   }

@@ -107,6 +107,11 @@ export function namesWith(run: Execution, source: Arr, isMember: (name: Term) =>
   return arrayOfNames(names);
 }
 
+/** The term for a count, of which nothing is stated. Equal predicates share their function. */
+export function countOf(holds: (k: Term) => Term, length: Term): Term {
+  return app(`count${holds(app("position", "Int")).id}`, "Int", [length]);
+}
+
 /** How many positions below `length` satisfy `holds`. */
 export function count(
   run: Execution,
@@ -118,8 +123,7 @@ export function count(
   if (length === ZERO) return ZERO;
   const { v, body } = predicateOn(run, ZERO, length, holds);
   const holdsAt = (k: Term): Term => substitute(body, v, k);
-  // Equal predicates share their function.
-  const upTo = (k: Term): Term => app(`count${holdsAt(app("position", "Int")).id}`, "Int", [k]);
+  const upTo = (k: Term): Term => countOf(holdsAt, k);
   const total = upTo(length);
   if (run.counts.some((it) => it.total === total && it.use === use)) return total;
   run.state(and(le(ZERO, total), le(total, max(ZERO, length))), "");

@@ -98,6 +98,11 @@ export class Rec {
     if (!this.#fields.has(key)) this.#fields.set(key, this.#compute(key));
     return this.#fields.get(key);
   }
+
+  /** The same record with another value in one of its fields. */
+  with(changed: string, value: Value): Rec {
+    return new Rec(this.keys, (key) => (key === changed ? value : this.raw(key)));
+  }
 }
 
 /** A record that lists its keys in their real order. Of other records the order is not known. */

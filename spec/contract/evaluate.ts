@@ -11,6 +11,7 @@ import type {
 } from "../../kernel/index.ts";
 import { appliedAfter, effectRules, finalRules, orderRules } from "./effects.ts";
 import { given, invariant, settings } from "./invariant.ts";
+import { readEffectRules, readRules } from "./reads.ts";
 import { rules, type Step, writeRules } from "./rules.ts";
 import { type Clauses, messageOf, type Past } from "./terms.ts";
 
@@ -28,9 +29,10 @@ export function unmetAssumptions({ config, s, event, past }: Omit<Step, "n">): r
 export function brokenClauses(step: Step, effects: readonly Effect[]): readonly string[] {
   const write = effects[0]?.kind === "persist" ? (effects[0] as PersistEffect) : null;
   const all = [invariant(step.config, step.n, step.past), rules(step), writeRules(step, write)];
+  all.push(readRules(step));
   let applied = step.s.commitIndex;
   for (const effect of effects.slice(write === null ? 0 : 1)) {
-    all.push(effectRules(step, effect), orderRules(applied, effect));
+    all.push(effectRules(step, effect), readEffectRules(step, effect), orderRules(applied, effect));
     applied = appliedAfter(applied, effect);
   }
   return falseIn(...all, finalRules(step, applied));

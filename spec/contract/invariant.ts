@@ -74,7 +74,7 @@ function ofRole({ id }: KernelConfig, s: State, past: Past): Clauses {
   };
 }
 
-function ofLeader({ id }: KernelConfig, s: State, past: Past): Clauses {
+function ofLeader({ id, leaseReads }: KernelConfig, s: State, past: Past): Clauses {
   const { role, currentTerm, commitIndex } = s;
   if (role.kind !== "leader") return IS_NO_LEADER;
   const { durableIndex, peers, reads, transferTo } = role;
@@ -108,6 +108,8 @@ function ofLeader({ id }: KernelConfig, s: State, past: Past): Clauses {
     leaseIsRight:
       (reads.round === null || !reads.lease) &&
       (transferTo === null || (!reads.lease && reads.round?.givesLease !== true)),
+    // §6.4.1
+    leaseWasChosen: leaseReads || (!reads.lease && reads.round?.givesLease !== true),
   };
 }
 
@@ -118,6 +120,7 @@ const IS_NO_LEADER = {
   votersAreTracked: true,
   jointIsLeft: true,
   leaseIsRight: true,
+  leaseWasChosen: true,
 };
 
 /** A peer has stored what its leader believes it has. */

@@ -19,6 +19,7 @@ import {
   isBaseOf,
   isChange,
   isQuorum,
+  isReordered,
   keeps,
   last,
   latest,
@@ -193,13 +194,11 @@ function tookCommands(s: State, n: State, event: Event): boolean {
 }
 
 /** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */
-function areNear(c: Configuration, d: Configuration): boolean {
-  const isNewName = (k: number): boolean =>
-    c.voters.includes(at(d.voters, k)) && d.voters.indexOf(at(d.voters, k)) === k;
+export function areNear(c: Configuration, d: Configuration): boolean {
   return (
     sameNames(d.outgoingVoters, c.voters) ||
     sameNames(d.voters, c.voters) ||
-    (d.voters.length === c.voters.length && all(0, d.voters.length, isNewName))
+    isReordered(d.voters, c.voters)
   );
 }
 

@@ -9,6 +9,7 @@ import type {
   State,
 } from "../../kernel/index.ts";
 import { at } from "./logic.ts";
+import { forwardedBy } from "./reads.ts";
 import { isWriteOf } from "./rules.ts";
 import { areInLog, base, type Clauses, each, isBaseOf, last, sameMembers } from "./terms.ts";
 
@@ -34,6 +35,8 @@ export function recovered(disk: Durable, n: State, effects: readonly Effect[]): 
     startsAsStored: holds(disk, n),
     // §3.8
     startsAsFollower: n.role.kind === "follower" && n.commitIndex === base(n),
+    // §6.4
+    startsWithoutReads: forwardedBy(n).length === 0,
     // §5.1: the state machine begins with the snapshot. Then only timers start.
     loadsItsSnapshot:
       (loads === 0 || (effects.length > 0 && isLoaded(at(effects, 0)))) &&

@@ -59,6 +59,12 @@ export function isChange({ payload }: Entry): boolean {
   return payload.kind === "configuration";
 }
 
+/** Whether `a` has the names of `b`, each once. */
+export function isReordered(a: readonly ServerId[], b: readonly ServerId[]): boolean {
+  const isNewName = (k: number): boolean => b.includes(at(a, k)) && a.indexOf(at(a, k)) === k;
+  return a.length === b.length && all(0, a.length, isNewName);
+}
+
 export function sameMembers(a: Configuration, b: Configuration): boolean {
   return (
     sameNames(a.voters, b.voters) &&

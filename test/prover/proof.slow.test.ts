@@ -41,11 +41,12 @@ function statementAt(place: string): string {
   return `${file.replace("kernel/", "")}: ${text?.split("`")[0]}`;
 }
 
-it("the kernel's source keeps the contract", { timeout: 1_800_000 }, async () => {
+it("every cluster of the kernel is safe", { timeout: 1_800_000 }, async () => {
   const { code, stdout } = await quorateProcess(["prove", "--json", "--quiet", "--workers", "1"]);
   const proof = JSON.parse(stdout);
   expect(proof.cases.filter((it: { verdict: string }) => it.verdict !== "proved")).toEqual([]);
   expect([code, proof.verdict, proof.isWhole]).toEqual([0, "proved", true]);
   expect(proof.unexecuted.map(statementAt).sort()).toEqual(Object.values(UNEXECUTED).flat().sort());
+  expect(Object.keys(proof.theorem.properties)).toContain("State Machine Safety");
   expect(proof.trusted.join()).toContain("kernel/vector.ts behaves as a sequence");
 });

@@ -38,7 +38,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
   tables: ["tables"],
   text: ["text"],
   lib: ["lib"],
-  prover: ["prover", "lib", "spec", "kernel"],
+  prover: ["prover", "tla-checker", "lib", "spec", "kernel"],
   "tla-checker": ["tla-checker", "lib", "tables", "text"],
   linearizability: ["linearizability"],
   "model-checker": [
@@ -63,7 +63,7 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 /** The layers of a folder: each imports from itself and from those before it. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
-  prover: ["smt", "symbolic", "interpreter", "raft"],
+  prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
   "tla-checker": [
     "syntax",
     "values",

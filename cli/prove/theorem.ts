@@ -1,0 +1,39 @@
+/** The theorem of `spec/cluster/theorem.ts` in plain words, with all that it assumes. */
+
+export const THEOREM = {
+  about:
+    "Every cluster of this kernel has these properties. That is so for any number of servers, " +
+    "terms and entries, with slow writes, crashes, snapshots and changes of members, and however " +
+    "messages are lost, delayed, repeated or misdelivered.",
+  properties: {
+    "Election Safety": "A term has at most one leader.",
+    "Leader Append-Only": "A leader only appends to its log, or compacts it.",
+    "Log Matching": "Two logs with the same term at an index agree up to there.",
+    "Leader Completeness": "A leader has every entry that was committed in an earlier term.",
+    "State Machine Safety": "No two servers ever apply different entries at one index.",
+    "Once and in order": "Since its last start, a server has applied each entry once, in order.",
+    "Linearizable reads": "A read's index covers all that was committed when it was asked.",
+  },
+  notProved: "Leases and liveness are not proved. They are model-checked, within bounds.",
+} as const;
+
+/** What the theorem assumes of hosts. */
+export const ASSUMED: readonly string[] = [
+  "Each server has a name of its own, and runs in one process at a time.",
+  "It first starts from initialDurable of the founding voters, in any order, or of no voters.",
+  "step gets the state from the last call of step or recover, and the settings of recover.",
+  "Effects are carried out in order. Only timers, snapshots and early messages overtake a write.",
+  "A write is atomic, and durable before it is reported. No disk is lost or rolled back.",
+  "Each message that arrives was sent by a server of this cluster, and is unchanged.",
+  "A snapshot holds the state machine at its index. It stands for the entries up to there.",
+  "For reads: no server uses leases, and none uses the name of a read twice.",
+];
+
+export const TRUSTED: readonly string[] = [
+  "spec/cluster/theorem.ts says what these words say.",
+  "The induction that joins the conditions is argued, and tested: see docs/source-proof.md.",
+  "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
+  "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
+  "Arguments have their declared types, and integers stay below 2^53.",
+  "Every call ends, within Node's stack and memory. That is not proved.",
+];

@@ -1,0 +1,22 @@
+/**
+ * The cases of the link between the contract and the modules of TLA+. They do not read the kernel.
+ * `docs/source-proof.md` has the induction that joins them.
+ */
+import { COUNTING_CASES } from "./counting.ts";
+import { HOST_CASES } from "./hosts.ts";
+import { LEADER_CASES } from "./leading.ts";
+import { membersCase } from "./members.ts";
+import { READ_CASES } from "./reads.ts";
+import { SAFETY_CASES } from "./safety.ts";
+import type { LinkCase } from "./stage.ts";
+import { STEP_CASES } from "./steps.ts";
+
+export const LINK_CASES: readonly LinkCase[] = [
+  ...STEP_CASES,
+  ...LEADER_CASES,
+  ...HOST_CASES,
+  ...READ_CASES,
+  ...SAFETY_CASES,
+  membersCase,
+  ...COUNTING_CASES,
+];

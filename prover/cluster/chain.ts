@@ -1,0 +1,142 @@
+/** The whole proof, as cases that can be decided apart. The theorem holds if all are proved. */
+import { premisesOf } from "../../tla-checker/proof/module-proof.ts";
+import { prove } from "../../tla-checker/proof/prove.ts";
+import type { Solver } from "../../tla-checker/proof/solver.ts";
+import { vacuityOf } from "../../tla-checker/proof/vacuity.ts";
+import { TlaError } from "../../tla-checker/syntax/tree.ts";
+import { discharge } from "../discharge.ts";
+import { CASES } from "../raft/cases.ts";
+import {
+  type CaseResult,
+  emptyResult,
+  type Prover,
+  proveCase,
+  refused,
+} from "../raft/prove-case.ts";
+import { forgetTerms } from "../smt/terms.ts";
+import { Execution } from "../symbolic/execution.ts";
+import { LINK_CASES } from "./cases.ts";
+import { Link } from "./link.ts";
+import { type ModuleName, type Modules, readModule } from "./modules.ts";
+import type { LinkCase } from "./stage.ts";
+import { TOPICS } from "./topics.ts";
+
+export interface ChainProver extends Prover {
+  /** The folder with the modules of TLA+. */
+  readonly folder: string;
+  /** `Modules.read(folder)`, which may be kept between cases. */
+  readonly modules: () => Promise<Modules>;
+  /** A Z3 of its own, because options are global in Z3. Nothing here closes it. */
+  readonly solver: () => Promise<Solver>;
+}
+
+export type LinkName = "kernel" | "link" | ModuleName;
+
+export interface ChainCase {
+  readonly title: string;
+  readonly link: LinkName;
+  readonly decide: (prover: ChainProver) => Promise<CaseResult>;
+}
+
+/** A symbolic run of a case of the link. */
+export function exploreLink(
+  prover: Pick<Prover, "sources">,
+  modules: Modules,
+  it: LinkCase,
+  run: Execution,
+): void {
+  forgetTerms();
+  it.explore(new Link(run, prover.sources, modules, it.counts ?? false));
+}
+
+async function decideLink(prover: ChainProver, title: string, it: LinkCase): Promise<CaseResult> {
+  const [run, modules] = [new Execution(), await prover.modules()];
+  try {
+    exploreLink(prover, modules, it, run);
+  } catch (error) {
+    return refused(title, run, error);
+  }
+  const { open, ...spent } = discharge(prover.z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
+  return {
+    ...emptyResult(title),
+    ...spent,
+    verdict: open.length === 0 ? "proved" : "unknown",
+    conditions: run.conditions.length,
+    open: open.map(({ label }) => label),
+  };
+}
+
+/** So many cases share the conditions of a module. */
+const SHARES: Readonly<Record<ModuleName, number>> = { RaftCore: 4, RaftHosts: 4, RaftReads: 1 };
+
+async function decideShare(
+  prover: ChainProver,
+  title: string,
+  name: ModuleName,
+  index: number,
+): Promise<CaseResult> {
+  const { linked, statement, hints } = await readModule(prover.folder, name);
+  const solver = await prover.solver();
+  let script = "";
+  const { outcomes, count } = await prove(
+    linked,
+    statement,
+    async () => ({ ...solver, close: async () => {} }),
+    {
+      hints,
+      steps: prover.steps,
+      search: false,
+      shard: { index, count: SHARES[name] },
+      onQuery: (_, text) => {
+        script += `${text}\n(check-sat)\n(reset)\n`;
+      },
+    },
+  );
+  const open = outcomes.flatMap(({ verdict, action, goal }) =>
+    verdict === "proved" ? [] : `${action}: ${goal}`,
+  );
+  if (index === 0) {
+    const vacuity = vacuityOf(await premisesOf(await readModule(prover.folder, name), solver));
+    if (vacuity !== null) open.push(vacuity);
+  }
+  const isProved = open.length === 0 && outcomes.length === count;
+  const verdict = isProved ? "proved" : "unknown";
+  return {
+    ...emptyResult(title),
+    verdict,
+    conditions: count,
+    open,
+    script: isProved ? script : "",
+  };
+}
+
+function caseOf(
+  link: LinkName,
+  title: string,
+  decide: (prover: ChainProver, title: string) => Promise<CaseResult>,
+): ChainCase {
+  const ofModules = (error: unknown): CaseResult => {
+    if (!(error instanceof TlaError)) throw error;
+    const place = error.at === null ? "tla/" : `${error.at.file}:${error.at.line}`;
+    return {
+      ...emptyResult(title),
+      verdict: "refused",
+      refusal: { place, reason: error.reason },
+    };
+  };
+  return { title, link, decide: (prover) => decide(prover, title).catch(ofModules) };
+}
+
+export const CHAIN: readonly ChainCase[] = [
+  ...CASES.map((it) => caseOf("kernel", it.title, (prover) => proveCase(prover, it))),
+  ...LINK_CASES.map((it) =>
+    caseOf("link", `link: ${it.title}`, (prover, title) => decideLink(prover, title, it)),
+  ),
+  ...(["RaftHosts", "RaftCore", "RaftReads"] as const).flatMap((name) =>
+    Array.from({ length: SHARES[name] }, (_, index) =>
+      caseOf(name, `${name}.tla, part ${index + 1} of ${SHARES[name]}`, (prover, title) =>
+        decideShare(prover, title, name, index),
+      ),
+    ),
+  ),
+];

@@ -1,0 +1,144 @@
+/**
+ * The modules of TLA+, and the joints between them and the link. The link may assume only what the
+ * modules' proofs show, and take only steps that `HostNext` allows.
+ */
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { type ModuleProof, outlineOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import type { Definition, Scope } from "../../tla-checker/scopes/scope.ts";
+import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
+import { namesOf } from "./tla-reader.ts";
+
+/** Each assumes what is proved of the one before. */
+export const MODULES = [
+  { name: "RaftCore", init: "Init", next: "Next" },
+  { name: "RaftHosts", init: "HostInit", next: "HostNext" },
+  { name: "RaftReads", init: "ReadInit", next: "ReadNext" },
+] as const;
+
+export type ModuleName = (typeof MODULES)[number]["name"];
+
+/**
+ * No condition shows these sentences: they are read from the text. So each is pinned to a digest of
+ * that text, with all that it refers to. Whoever changes it must read the sentence again.
+ */
+const READ_BY_EYE: Readonly<Record<string, readonly [digest: string, says: string]>> = {
+  ASSUME: [
+    "9af10add1befce05",
+    "they hold of the constants in states.ts, by the cases of counting.ts",
+  ],
+  ReadInit: ["56864bbcdabe5f8f", "it only gives each variable a value, so there is a first state"],
+  ReadNext: [
+    "47f1ed4e7e5d4c20",
+    "it allows Ask at any time, and each step of HostNext with readVars unchanged",
+  ],
+  WasLatest: ["1298bbb263a3397e", "it depends only on readVars"],
+  CoversUpTo: ["80076bb084741388", "it depends only on readVars"],
+};
+
+export async function readModule(folder: string, name: ModuleName): Promise<ModuleProof> {
+  const proof = await readProof(join(folder, `${name}.tla`));
+  const { statement, modules } = proof;
+  const position = MODULES.findIndex((it) => it.name === name);
+  const { init, next } = MODULES[position] as (typeof MODULES)[number];
+  const assumed = MODULES[position - 1]?.name;
+  if (statement.init !== init || statement.next !== next || statement.assumed?.module !== assumed) {
+    const about = `${init} and ${next}, assuming ${assumed ?? "nothing"}`;
+    throw new TlaError(
+      `the proof of ${name} must be about ${about}`,
+      modules.modules[0]?.at ?? null,
+    );
+  }
+  return proof;
+}
+
+/** `x \in S, ... : A(x, ...)` as text. */
+function signatureOf(
+  bounds: readonly (readonly [string, Expression])[],
+  action: Expression,
+): string {
+  return JSON.stringify([bounds, action], (key, value) => (key === "at" ? undefined : value));
+}
+
+export class Modules {
+  readonly scope: Scope;
+  readonly #proved: ReadonlySet<string>;
+
+  static async read(folder: string): Promise<Modules> {
+    const proofs: ModuleProof[] = [];
+    for (const { name } of MODULES) proofs.push(await readModule(folder, name));
+    return new Modules(proofs);
+  }
+
+  /** @throws TlaError for a joint that does not hold. */
+  private constructor(proofs: readonly ModuleProof[]) {
+    const { linked, modules } = proofs.at(-1) as ModuleProof;
+    this.scope = linked.scope;
+    // Without these a name means the same in every module.
+    for (const unit of modules.modules.flatMap(({ units }) => units)) {
+      const isPlain = unit.kind !== "instance" && !("local" in unit && unit.local);
+      if (!isPlain) throw new TlaError("these modules must have no LOCAL and no INSTANCE", unit.at);
+    }
+    this.#proved = new Set(proofs.flatMap((it) => Object.values(outlineOf(it).proved).flat()));
+    const assumptions = linked.linker.assumptions.map(({ body }) => body);
+    for (const [name, [digest, says]] of Object.entries(READ_BY_EYE)) {
+      const texts = name === "ASSUME" ? assumptions : [this.#definitionOf(name).body];
+      const found = this.#digestOf(texts);
+      if (found === digest) continue;
+      const advice = `if it still holds that ${says}, pin ${found} in prover/cluster/modules.ts`;
+      throw new TlaError(`${name} has changed: ${advice}`, texts[0]?.at ?? null);
+    }
+  }
+
+  #definitionOf(name: string): Definition {
+    const meaning = this.scope.lookup(name);
+    if (meaning?.kind === "definition") return meaning.definition;
+    throw new TlaError(`the modules do not define ${name}`, null);
+  }
+
+  /** The text of a definition without parameters. */
+  bodyOf(name: string): Expression {
+    const { parameters, body, at } = this.#definitionOf(name);
+    if (parameters.length === 0) return body;
+    throw new TlaError(`${name} must have no parameters`, at);
+  }
+
+  /** The same, for an invariant, a lemma or a property of steps. */
+  provedBodyOf(name: string): Expression {
+    const body = this.bodyOf(name);
+    if (this.#proved.has(name)) return body;
+    throw new TlaError(`the link uses ${name}, which no proof of the modules shows`, body.at);
+  }
+
+  /** @throws TlaError unless `action` is a step of `HostNext` for all values of `bounds`. */
+  assertIsStep(bounds: readonly (readonly [string, Expression])[], action: Expression): void {
+    const next = this.bodyOf("HostNext");
+    const allowed = (next.kind === "or" ? next.operands : [next]).flatMap((it) =>
+      it.kind === "exists" ? signatureOf(namesOf(it.bounds), it.body) : [],
+    );
+    const isAllowed = (it: Expression): boolean => allowed.includes(signatureOf(bounds, it));
+    if (isAllowed(action) || this.#alternativesOf(action)?.every(isAllowed)) return;
+    throw new TlaError("HostNext does not have this action, for these parameters", action.at);
+  }
+
+  /** Of `A(x)`, where `A(x) == B(x) \/ C(x)`. */
+  #alternativesOf(action: Expression): readonly Expression[] | undefined {
+    const meaning = action.kind === "apply" ? this.scope.lookup(action.name) : undefined;
+    if (action.kind !== "apply" || meaning?.kind !== "definition") return undefined;
+    const { parameters, body } = meaning.definition;
+    const isOwnName = (it: Expression, at: number): boolean =>
+      it.kind === "apply" && it.name === parameters[at]?.name;
+    return action.arguments.every(isOwnName) && body.kind === "or" ? body.operands : undefined;
+  }
+
+  #digestOf(texts: readonly Expression[]): string {
+    const opened = (key: string, value: Expression): unknown => {
+      const isName = value?.kind === "apply" && value.name !== "HostNext";
+      const meaning = isName ? this.scope.lookup(value.name) : undefined;
+      if (meaning?.kind !== "definition") return key === "at" ? undefined : value;
+      const { parameters, body } = meaning.definition;
+      return { ...value, parameters, body };
+    };
+    return createHash("sha256").update(JSON.stringify(texts, opened)).digest("hex").slice(0, 16);
+  }
+}

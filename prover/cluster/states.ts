@@ -1,0 +1,251 @@
+/**
+ * Symbolic states of `RaftReads.tla`, and how its variables stand to `spec/cluster/core.ts`. An
+ * index of the modules is one higher than the kernel's.
+ */
+import { payload } from "../raft/shapes.ts";
+import {
+  add,
+  and,
+  app,
+  eq,
+  le,
+  lt,
+  max,
+  ONE,
+  or,
+  type Sort,
+  sub,
+  Term,
+  TRUE,
+  ZERO,
+} from "../smt/terms.ts";
+import { PATH_ENDS } from "../symbolic/execution.ts";
+import {
+  type Callable,
+  casesOf,
+  merge,
+  Rec,
+  rec,
+  refuse,
+  truthy,
+  type Value,
+} from "../symbolic/values.ts";
+import type { TlaState } from "./tla-reader.ts";
+import { Fn, Members, notRead, Sequence, type Tla } from "./tla-values.ts";
+
+/** Any entry of the core. Its parts are functions of one number, so equality is cheap. */
+export class CodedEntry extends Rec {
+  readonly code: Term;
+
+  constructor(code: Term) {
+    super(["term", "value", "config"], (key) =>
+      key === "value" ? payload.any("valueOf", [code]) : app(`${key}Of`, "Int", [code]),
+    );
+    this.code = code;
+  }
+}
+
+export const founding = (): Rec => new CodedEntry(app("founding", "Int"));
+
+/** A field that some kinds of a record lack is read only where it is there: `tsc` checks that. */
+export function termOf(value: Value): Term {
+  const [only, other] = casesOf(value).filter(([, it]) => it instanceof Term);
+  if (only === undefined) throw PATH_ENDS;
+  return other === undefined ? (only[1] as Term) : refuse("an argument of two types");
+}
+
+export const unknown =
+  (name: string, sort: Sort) =>
+  (...args: Value[]): Term =>
+    app(name, sort, args.map(termOf));
+
+/** A `Core & History` of which nothing is known. */
+export function anyCore(name: string): Rec {
+  const [int, bool] = (["Int", "Bool"] as const).map((sort) => {
+    return (key: string) => unknown(`${name}.${key}`, sort);
+  }) as [(key: string) => (...args: Value[]) => Term, (key: string) => Callable];
+  return rec({
+    last: int("last"),
+    entry: (term, index) => new CodedEntry(int("entry")(term, index)),
+    hasLeader: bool("hasLeader"),
+    isCommitted: bool("isCommitted"),
+    requested: bool("requested"),
+    voted: bool("voted"),
+    stored: (id, term) => max(ZERO, int("stored")(id, term)),
+    termOnDisk: int("termOnDisk"),
+    hasLed: bool("hasLed"),
+    committed: (index) => new CodedEntry(int("committed")(index)),
+    lastCommitted: int("lastCommitted")(),
+  });
+}
+
+/** A `Moment` of which nothing is known. No step of a host changes it. */
+export function anyMoment(): Rec {
+  return rec({
+    termOnDisk: unknown("then.termOnDisk", "Int"),
+    coversUpTo: unknown("then.coversUpTo", "Bool"),
+    lastCommitted: app("then.lastCommitted", "Int"),
+  });
+}
+
+const VIEW: Readonly<Record<string, Sort>> = {
+  ...{ term: "Int", hasVoted: "Bool", vote: "Str", last: "Int", lastTerm: "Int" },
+  ...{ commit: "Int", promise: "Str", upTo: "Int", upToTerm: "Int" },
+};
+
+export function anyView(name: string, ...args: Value[]): Rec {
+  return new Rec(Object.keys(VIEW), (key) => unknown(`${name}.${key}`, VIEW[key] as Sort)(...args));
+}
+
+/** The view at one position in the queue of a server. */
+export interface Known {
+  readonly id: Term;
+  /** `now`: its memory. `done`: its disk. A number: any position. */
+  readonly at: "now" | "done" | Term;
+  readonly view: Value;
+  readonly role?: Value;
+}
+
+export interface Constants {
+  readonly isQuorum: (voters: Term, isMember: Callable) => Term;
+}
+
+export const areNear = (a: Term, b: Term): Term => app("Near", "Bool", [a, b]);
+
+const lower = (index: Value): Term => sub(index as Term, ONE);
+const tuples = (factors: string, has: (...parts: Term[]) => Term): Members =>
+  new Members((it) => has(...(it as Term[])), factors.split(" "));
+
+/**
+ * A state with the given core and server. All else is unknown, and its symbols begin with `name`.
+ */
+export class Cluster implements TlaState {
+  readonly core: Rec;
+  readonly #name: string;
+  readonly #known: Known | undefined;
+  readonly #values: Map<string, Tla>;
+
+  constructor(name: string, core: Rec, constants: Constants, known?: Known) {
+    this.core = core;
+    this.#name = name;
+    this.#known = known;
+    const all = { ...constantsOf(constants), ...this.#ofCore(), ...this.#ofHosts(), ...ofThen() };
+    this.#values = new Map(Object.entries(all));
+  }
+
+  valueOf(name: string): Tla | undefined {
+    return this.#values.get(name);
+  }
+
+  /** Gives a variable another meaning. */
+  with(name: string, value: Tla): this {
+    this.#values.set(name, value);
+    return this;
+  }
+
+  operatorOf(name: string): ((...args: Term[]) => Term) | undefined {
+    return new Map<string, (...args: Term[]) => Term>([
+      ["HasLeader", (t) => truthy(this.#part("hasLeader", t))],
+      ["IsCommitted", (t, i) => truthy(this.#part("isCommitted", t, lower(i)))],
+      ["WasLatest", unknown("then.wasLatest", "Bool")],
+      ["CoversUpTo", (t, i) => (anyMoment().raw("coversUpTo") as Callable)(t, lower(i)) as Term],
+    ]).get(name);
+  }
+
+  view(id: Term, at: "now" | "done"): Rec {
+    return this.#viewAt(id, this.position(at, id));
+  }
+
+  role(id: Value): Value {
+    const [known, any] = [this.#known, unknown(`${this.#name}.role`, "Str")(id)];
+    return known?.role === undefined ? any : merge(eq(id as Term, known.id), known.role, any);
+  }
+
+  /**
+   * `<<id, term, index>> \in stored`. The core has the highest index instead, which is right by the
+   * case "what is stored is a number". It does not count the founding entry.
+   */
+  isStored(id: Term, term: Term, index: Term): Term {
+    const hasFounding = and(eq(index, ONE), unknown(`${this.#name}.founding`, "Bool")(id, term));
+    return or(
+      hasFounding,
+      and(lt(ONE, index), le(lower(index), this.#part("stored", id, term) as Term)),
+    );
+  }
+
+  #part(key: string, ...args: Value[]): Value {
+    const core = this.core.keys.includes(key) ? this.core : anyCore(this.#name);
+    return args.length === 0 ? core.raw(key) : (core.raw(key) as Callable)(...args);
+  }
+
+  position(at: Known["at"], id: Value): Term {
+    return typeof at === "string" ? unknown(`${this.#name}.${at}`, "Int")(id) : at;
+  }
+
+  #viewAt(id: Value, position: Value): Rec {
+    const [known, any] = [this.#known, anyView(`${this.#name}.queue`, id, position)];
+    if (known === undefined) return any;
+    const isIt = and(
+      eq(id as Term, known.id),
+      eq(position as Term, this.position(known.at, known.id)),
+    );
+    return merge(isIt, known.view, any) as Rec;
+  }
+
+  #ofCore(): Readonly<Record<string, Tla>> {
+    const holds = (key: string, ...args: Value[]): Term => truthy(this.#part(key, ...args));
+    const log = (last: Value, at: (index: Term) => Value): Sequence =>
+      new Sequence(add(last as Term, ONE), (i) => at(lower(i)));
+    const anyLog = (key: string, id: Value): Sequence =>
+      log(unknown(`${this.#name}.${key}.last`, "Int")(id), (i) => {
+        return new CodedEntry(unknown(`${this.#name}.${key}`, "Int")(id, i));
+      });
+    // Nothing is asked of these, and a hypothesis about all their elements is left out.
+    const unread = tuples("Unread", () => notRead("an element of this set"));
+    return {
+      currentTerm: new Fn("Server", (id) => this.#part("termOnDisk", id)),
+      votes: tuples("Server Term Server", (...parts) => holds("voted", ...parts)),
+      requests: tuples("Server Term Index Term", (c, t, i, u) =>
+        holds("requested", c, t, lower(i), u),
+      ),
+      leaders: tuples("Term Server", (term, id) => holds("hasLed", id, term)),
+      stored: tuples("Server Term Index", (id, t, i) => this.isStored(id, t, i)),
+      leaderLog: new Fn("Term", (t) =>
+        log(this.#part("last", t), (i) => this.#part("entry", t, i)),
+      ),
+      committed: log(this.#part("lastCommitted"), (i) => this.#part("committed", i)),
+      log: new Fn("Server", (id) => anyLog("log", id)),
+      applied: new Fn("Server", (id) => anyLog("applied", id)),
+      ...{ elections: unread, changes: unread, commits: unread, commitsThen: unread },
+    };
+  }
+
+  #ofHosts(): Readonly<Record<string, Tla>> {
+    return {
+      queue: new Fn("Server", (id) => new Fn("Nat", (position) => this.#viewAt(id, position))),
+      now: new Fn("Server", (id) => this.position("now", id)),
+      done: new Fn("Server", (id) => this.position("done", id)),
+      role: new Fn("Server", (id) => this.role(id)),
+    };
+  }
+}
+
+function ofThen(): Readonly<Record<string, Tla>> {
+  const then = anyMoment();
+  const entryAt = (i: Term): Value => new CodedEntry(unknown("then.committed", "Int")(lower(i)));
+  return {
+    termsThen: new Fn("Server", then.raw("termOnDisk") as Callable),
+    committedThen: new Sequence(add(then.raw("lastCommitted") as Term, ONE), entryAt),
+  };
+}
+
+/** Servers are all names, values all payloads, and `Quorum` has all sets of names. */
+function constantsOf({ isQuorum }: Constants): Readonly<Record<string, Tla>> {
+  const all = new Members(() => TRUE);
+  return {
+    ...{ Server: all, Value: all, Config: all, Quorum: all },
+    Quorums: new Fn("Config", (c) => new Members((it) => isQuorum(c as Term, it as Callable))),
+    Near: new Members((it) => areNear(...(it as [Term, Term]))),
+    Founding: founding(),
+  };
+}

@@ -1,0 +1,87 @@
+/** How the state of a kernel stands to `tla/RaftHosts.tla`. The proof shows that this is kept. */
+import type { Configuration, Entry, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
+import { at } from "../contract/logic.ts";
+import {
+  base,
+  type Clauses,
+  entry,
+  inLog,
+  last,
+  leads,
+  type Past,
+  sameEntry,
+  termAt,
+} from "../contract/terms.ts";
+import type { Core, CoreEntry, History, HostRole, View } from "./core.ts";
+import { votersOf } from "./voters.ts";
+
+export const lastTerm = (s: State): Term => termAt(s, last(s));
+
+export function roleOf({ role }: State): HostRole {
+  return role.kind === "pre-candidate" ? "follower" : role.kind;
+}
+
+/** The view of `s`. What a state does not determine is taken from `rest`. */
+export function viewOf(s: State, rest: View): View {
+  return {
+    ...rest,
+    term: s.currentTerm,
+    hasVoted: s.votedFor !== null,
+    vote: s.votedFor ?? rest.vote,
+    last: last(s) + 1,
+    lastTerm: lastTerm(s),
+    commit: s.commitIndex + 1,
+  };
+}
+
+/** Whether the views agree in all that a state determines. */
+export function sameView(a: View, b: View): boolean {
+  return (
+    a.term === b.term &&
+    a.hasVoted === b.hasVoted &&
+    (!a.hasVoted || a.vote === b.vote) &&
+    a.last === b.last &&
+    a.lastTerm === b.lastTerm &&
+    a.commit === b.commit
+  );
+}
+
+/** The `Past` of the contract of server `self`. */
+export function pastOf(g: Core, self: ServerId): Past {
+  return { stored: g.stored, voted: (id, term) => g.voted(id, term, self) };
+}
+
+export function isEntry({ term, value }: CoreEntry, index: LogIndex, it: Entry): boolean {
+  return sameEntry(it, { index, term, payload: value });
+}
+
+/** A server that joins knows no voters before the first change in its log, and has no quorum. */
+export function areVoters({ config }: CoreEntry, members: Configuration): boolean {
+  return members.voters.length === 0 || votersOf(members) === config;
+}
+
+/** A server's log is a piece of that of the leader of its last entry. */
+export function isLinked(g: Core, s: State): Clauses {
+  const coreEntry = (index: LogIndex): CoreEntry => g.entry(lastTerm(s), index);
+  const isInside = last(s) <= g.last(lastTerm(s));
+  return {
+    length: isInside,
+    baseTerm: !isInside || coreEntry(base(s)).term === s.log.baseTerm,
+    baseVoters: !isInside || areVoters(coreEntry(base(s)), at(s.configurations, 0).configuration),
+    entries: !isInside || inLog(s, (i) => isEntry(coreEntry(i), i, entry(s, i))),
+  };
+}
+
+/** What stays true of each state that server `id` was ever in, beside `isLinked`. */
+export function wasReached(g: Core & History, id: ServerId, s: State): Clauses {
+  const { commitIndex, currentTerm } = s;
+  const isInside = commitIndex === 0 || commitIndex <= g.lastCommitted;
+  const isCommitted = (i: LogIndex): boolean =>
+    i > commitIndex || isEntry(g.committed(i), i, entry(s, i));
+  return {
+    led: !leads(s) || g.hasLed(id, currentTerm),
+    commit: isInside && g.isCommitted(currentTerm, commitIndex),
+    committedBase: !isInside || base(s) === 0 || g.committed(base(s)).term === s.log.baseTerm,
+    committedEntries: !isInside || inLog(s, isCommitted),
+  };
+}

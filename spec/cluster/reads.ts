@@ -1,0 +1,110 @@
+/**
+ * Why ReadIndex is linearizable. One read is watched, which may be any. `tla/RaftReads.tla` notes
+ * how the cluster stood just before it was asked: that is its moment.
+ */
+import type {
+  Effect,
+  Event,
+  LogIndex,
+  Message,
+  ReadName,
+  ServerId,
+  State,
+  Term,
+} from "../../kernel/index.ts";
+import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
+import { type Clauses, each } from "../contract/terms.ts";
+
+/** How the cluster stood at that moment. It means nothing before the watched read is asked. */
+export interface Moment {
+  readonly termOnDisk: (id: ServerId) => Term;
+  /** Whether no leader up to `term` had committed beyond `index`. */
+  readonly coversUpTo: (term: Term, index: LogIndex) => boolean;
+  /** The last index that anybody had committed. */
+  readonly lastCommitted: LogIndex;
+}
+
+/** What has happened to the names of reads. */
+export interface Watch {
+  readonly read: ReadName;
+  readonly moment: Moment;
+  readonly wasAsked: (name: ReadName) => boolean;
+  /** Whether a heartbeat of `leader` may have carried `name` before the watched read was asked. */
+  readonly isEarly: (leader: ServerId, name: ReadName) => boolean;
+}
+
+export const hasBegun = ({ read, wasAsked }: Watch): boolean => wasAsked(read);
+
+/** The watch after server `id` took `event`, and went to the state `n`. */
+export function watchAfter(watch: Watch, id: ServerId, event: Event, n: State): Watch {
+  const wasAsked = (name: ReadName): boolean =>
+    watch.wasAsked(name) ||
+    (event.kind === "read" && name.origin === id && name.read === event.read);
+  const isUnused = (name: ReadName): boolean => name.origin === id && isAmong(waitingIn(n), name);
+  const isEarly = (leader: ServerId, name: ReadName): boolean =>
+    watch.isEarly(leader, name) ||
+    (leader === id && !wasAsked(watch.read) && wasAsked(name) && !isUnused(name));
+  return { ...watch, wasAsked, isEarly };
+}
+
+/** For every leader and name. */
+export function isWatchRight(watch: Watch, leader: ServerId, name: ReadName): boolean {
+  return !watch.isEarly(leader, name) || (watch.wasAsked(name) && !sameRead(name, watch.read));
+}
+
+function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]): boolean {
+  return each(context, (name) => watch.isEarly(leader, name));
+}
+
+/** For the memory of each server. */
+export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
+  const { wasAsked, moment } = watch;
+  const round = roundOf(s);
+  const isWatched = round !== null && isAmong(round.reads, watch.read);
+  return {
+    forwarded: each(forwardedBy(s), (read) => wasAsked({ origin: id, read })),
+    waiting: each(waitingIn(s), wasAsked),
+    unused: each(waitingIn(s), (name) => name.origin !== id || !watch.isEarly(id, name)),
+    inRound: round === null || each(round.reads, wasAsked),
+    earlyContext: round === null || hasBegun(watch) || areEarly(watch, id, round.context),
+    lateContext: !isWatched || !areEarly(watch, id, round.context),
+    responses:
+      !isWatched || each(round.acknowledgedBy, (peer) => moment.termOnDisk(peer) <= s.currentTerm),
+    index: !isWatched || (round.index >= 0 && moment.coversUpTo(s.currentTerm, round.index)),
+  };
+}
+
+/** If it is the watched read: whether `index` has all that was committed when it was asked. */
+export function isFresh({ read, moment }: Watch, name: ReadName, index: LogIndex): boolean {
+  return !sameRead(name, read) || index >= moment.lastCommitted;
+}
+
+/** What is true of a message when it leaves its host, and ever after. */
+export function isTrueOfReads(watch: Watch, m: Message): boolean {
+  switch (m.kind) {
+    case "heartbeat-request":
+      return hasBegun(watch) || areEarly(watch, m.from, m.context);
+    case "heartbeat-response":
+      return (
+        areEarly(watch, m.to, m.context) ||
+        (hasBegun(watch) && watch.moment.termOnDisk(m.from) <= m.term)
+      );
+    case "read-index-request":
+      return watch.wasAsked({ origin: m.from, read: m.read });
+    case "read-index-response":
+      return isFresh(watch, { origin: m.to, read: m.read }, m.index);
+    default:
+      return true;
+  }
+}
+
+/** A host never uses the name of a read twice, not even after a restart. */
+export function mayHappenToReads(watch: Watch, id: ServerId, event: Event): boolean {
+  if (event.kind === "message") return isTrueOfReads(watch, event.message);
+  return event.kind !== "read" || !watch.wasAsked({ origin: id, read: event.read });
+}
+
+export function sendsTheTruthOfReads(watch: Watch, effect: Effect): boolean {
+  const isMessage = effect.kind === "send" || effect.kind === "send-snapshot";
+  return !isMessage || isTrueOfReads(watch, effect.message);
+}

@@ -1,0 +1,14 @@
+/**
+ * What the core knows of a configuration, as Node computes it. The prover does not read this file:
+ * for it, `votersOf` is any function of the two lists of voters.
+ */
+import type { Configuration, ServerId } from "../../kernel/index.ts";
+
+/** Equal for configurations whose voters are the same but for their order. TLA+: Config. */
+export type Voters = string;
+
+export function votersOf({ voters, outgoingVoters }: Configuration): Voters {
+  const inOrder = (names: readonly ServerId[]): readonly ServerId[] =>
+    new Set(names).size === names.length ? names.toSorted() : names;
+  return JSON.stringify([inOrder(voters), inOrder(outgoingVoters)]);
+}
