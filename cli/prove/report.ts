@@ -1,13 +1,13 @@
 /** The outcome of `quorate prove`, as data and in words. */
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
-import { counted, wrapped } from "../../text/format.ts";
+import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
 import { paintVerdict, STOPPED } from "../common/report.ts";
 import type { Paint } from "../common/terminal.ts";
 import { refutationLines, testOf } from "./refutation.ts";
-import { ASSUMED, THEOREM, TRUSTED } from "./theorem.ts";
+import { ASSUMED, THEOREM, TRUSTED, theoremLines } from "./theorem.ts";
 import type { CaseAnswer } from "./worker.ts";
 
 export interface Proof {
@@ -114,19 +114,8 @@ export function proofData(proof: Proof): object {
   };
 }
 
-function theoremLines(): readonly string[] {
-  const { about, properties, notProved } = THEOREM;
-  return [
-    ...wrapped(`Theorem. ${about}`, 0, 96),
-    "",
-    ...Object.entries(properties).map(([name, says]) => `  ${name.padEnd(22)}${says}`),
-    "",
-    notProved,
-    "",
-    "Assumed of hosts:",
-    ...ASSUMED.map((it) => `  ${it}`),
-    "",
-  ];
+function listed(title: string, items: readonly string[]): readonly string[] {
+  return [`${title}:`, ...items.map((it) => `  ${it}`), ""];
 }
 
 export function proofLines(proof: Proof, paint: Paint): readonly string[] {
@@ -154,10 +143,8 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
     ...(last?.refusal ? ["docs/source-proof.md says what the prover reads.", ""] : []),
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
     ...(links.length > 0 ? [...links, ""] : []),
-    ...(hasTheorem(proof) ? theoremLines() : []),
-    "Trusted:",
-    ...TRUSTED.map((it) => `  ${it}`),
-    "",
+    ...(hasTheorem(proof) ? [...theoremLines(), "", ...listed("Assumed of hosts", ASSUMED)] : []),
+    ...listed("Trusted", TRUSTED),
     `Kernel ${kernel.hash.slice(0, 12)}: ${counts}${solver}, ${duration(seconds)}`,
     paintVerdict(proofSentence(proof), EXIT_CODES[verdictOf(proof)], paint),
   ];

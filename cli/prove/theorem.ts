@@ -1,4 +1,5 @@
 /** The theorem of `spec/cluster/theorem.ts` in plain words, with all that it assumes. */
+import { wrapped } from "../../text/format.ts";
 
 export const THEOREM = {
   about:
@@ -17,6 +18,12 @@ export const THEOREM = {
   notProved: "Leases and liveness are not proved. They are model-checked, within bounds.",
 } as const;
 
+export function theoremLines(): readonly string[] {
+  const { about, properties, notProved } = THEOREM;
+  const rows = Object.entries(properties).map(([name, says]) => `  ${name.padEnd(22)}${says}`);
+  return [...wrapped(`Theorem. ${about}`, 0, 96), "", ...rows, "", notProved];
+}
+
 /** What the theorem assumes of hosts. */
 export const ASSUMED: readonly string[] = [
   "Each server has a name of its own, and runs in one process at a time.",
@@ -31,7 +38,7 @@ export const ASSUMED: readonly string[] = [
 
 export const TRUSTED: readonly string[] = [
   "spec/cluster/theorem.ts says what these words say.",
-  "The induction that joins the conditions is argued, and tested: see docs/source-proof.md.",
+  "The induction that joins the conditions is argued, and tested: spec/cluster/README.md.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "Arguments have their declared types, and integers stay below 2^53.",

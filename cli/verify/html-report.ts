@@ -5,6 +5,7 @@ import { escaped } from "../audit/html-report.ts";
 import { duration } from "../common/progress.ts";
 import { ownKernelSentence } from "./own-kernel.ts";
 import { type ListedPart, type Report, type ReportedPart, tallyOf, worstOf } from "./report.ts";
+import { THEOREM_PART } from "./source-part.ts";
 import { subjectSentences } from "./subject.ts";
 
 const STYLE = `:root{color-scheme:light dark;--good:#146c2e;--bad:#b42318;--open:#805400;
@@ -85,6 +86,17 @@ function problems({ parts }: Report): readonly string[] {
       `<a href="#${escaped(id)}">${escaped(id)}</a>: ${escaped(summary)}</li>`,
   );
   return items.length === 0 ? [] : ["<h2>What did not pass</h2>", `<ul>${items.join("\n")}</ul>`];
+}
+
+function theorem({ theorem, parts }: Report): readonly string[] {
+  if (theorem === null) return [];
+  const findings = parts.find(({ id }) => id === THEOREM_PART)?.findings ?? {};
+  return [
+    `<h2>The theorem</h2><p>${escaped(theorem.about)}</p>`,
+    definitions(Object.entries(theorem.properties).map(([name, says]) => [name, escaped(says)])),
+    `<p>${escaped(theorem.notProved)}</p>`,
+    definitions(Object.entries(findings).map(([name, items]) => [name, list(items)])),
+  ];
 }
 
 function chain({ links, parts, leftOut }: Report): readonly string[] {
@@ -188,6 +200,7 @@ export function reportPage(report: Report): string {
     `<p class="dim">quorate verify</p><h1 class="${report.verdict}">${summary}</h1>`,
     ...introduction(report),
     ...problems(report),
+    ...theorem(report),
     ...chain(report),
     `<h2 id="not-covered">What no plan covers</h2>${list(report.notCovered)}`,
     ...subject(report),

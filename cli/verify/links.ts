@@ -24,17 +24,19 @@ const FAIR_SCHEDULE =
 
 export const LINKS = {
   source: {
-    title: "Proof of the source",
-    shows: "The kernel's TypeScript keeps the contract of one server.",
+    title: "The theorem",
+    shows:
+      "Every cluster of the kernel's TypeScript has the safety properties of Raft, applies each " +
+      "entry once and in order, and has linearizable reads.",
     limits:
-      "Every state, event and size. Not shown: that the contract makes a cluster safe. " +
-      "No reads, leases or liveness.",
+      "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
+      "No leases or liveness.",
     assumptions: [],
     hasBug: true,
     page: "docs/source-proof.md",
   },
   proof: {
-    title: "Proof",
+    title: "Proof of the core",
     shows: "An inductive invariant implies the safety of RaftCore.tla, with membership changes.",
     limits:
       "Any number of servers, terms and entries; the instances that test the proof are bounded. " +
@@ -129,8 +131,7 @@ export type LinkName = keyof typeof LINKS;
 
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
-  "Anything beyond the bounds of a claim. Only the core is proved for clusters of any size: " +
-    "the proof of the source is about one server.",
+  "Anything beyond the bounds of a claim. The theorem leaves out leases and client sessions.",
   "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
     "random schedules.",
   "The host: disk, network, timers and the service. The checks assume that it keeps the order of " +

@@ -3,8 +3,8 @@
  * chain, and a small scope on each feature of the kernel.
  */
 export const QUICK_PLAN: Readonly<Record<string, number>> = {
-  "source/kernel": 250,
-  "proof/RaftCore": 85,
+  "source/kernel": 350,
+  "proof/RaftCore": 40,
   "proof/MCRaftCoreRun": 5,
   "proof/MCRaftNear": 5,
   "refinement/RaftImplementsCoreFigure8": 30,

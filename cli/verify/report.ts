@@ -1,6 +1,7 @@
 /** The report as data, with its verdict. The JSON file is exactly this, and the page shows it. */
 import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { THEOREM } from "../prove/theorem.ts";
 import { LINKS, type Link, type LinkName, NOT_COVERED } from "./links.ts";
 import type { OwnKernel } from "./own-kernel.ts";
 import {
@@ -14,6 +15,7 @@ import {
 } from "./part.ts";
 import { isQuick, type Plan, type Request } from "./plan.ts";
 import type { Run } from "./shards.ts";
+import { THEOREM_PART } from "./source-part.ts";
 import type { Subject } from "./subject.ts";
 import { variantArguments, variantOf } from "./variant.ts";
 
@@ -38,6 +40,8 @@ export interface Report extends Subject {
   readonly format: "quorate verify report 1";
   readonly verdict: keyof typeof EXIT_CODES;
   readonly summary: string;
+  /** Null unless its part has passed. */
+  readonly theorem: typeof THEOREM | null;
   readonly plan: Plan["plan"];
   readonly bug: { readonly name: string; readonly about: string } | null;
   readonly kernel: OwnKernel | null;
@@ -80,6 +84,7 @@ export function reportOf(plan: Plan, subject: Subject, runs: readonly Run[]): Re
   return {
     format: "quorate verify report 1",
     ...verdictOf(parts, plan),
+    theorem: parts.some((it) => it.id === THEOREM_PART && it.result === "passed") ? THEOREM : null,
     plan: plan.plan,
     bug: plan.bug && { name: plan.bug.name, about: plan.bug.about },
     command: verifyCommand(plan),

@@ -1,15 +1,18 @@
-/** The part that proves the kernel's source: a run of `quorate prove`. */
+/** The part that proves the theorem: a run of `quorate prove`. */
 import { counted } from "../../text/format.ts";
 import { grouped } from "../common/progress.ts";
 import { commandOf, outcome, type Part, resultOf } from "./part.ts";
 import { type Variant, variantArguments } from "./variant.ts";
 
+export const THEOREM_PART = "source/kernel";
+
 /** What `prove --json` prints. */
 interface Proved {
   readonly verdict: string;
   readonly summary: string;
-  readonly isWhole: boolean;
+  readonly theorem: object | null;
   readonly conditions: number;
+  readonly assumed: readonly string[];
   readonly trusted: readonly string[];
   readonly refutation: { readonly test: string } | null;
   readonly cases: readonly { title: string; verdict: string; open: readonly string[] }[];
@@ -20,21 +23,22 @@ export function sourceParts(variant: Variant): readonly Part[] {
   if (variant !== null && "file" in variant) return [];
   const args = ["prove", ...variantArguments(variant)];
   const part: Part = {
-    id: "source/kernel",
+    id: THEOREM_PART,
     link: "source",
-    claim: "The source of the kernel keeps the contract of one server, in spec/contract/.",
-    bounds: ["none: every state that meets the invariant, and every event"],
+    claim: "Every cluster of this kernel is safe: see spec/cluster/theorem.ts.",
+    bounds: ["none: any number of servers, terms, entries and messages"],
     assumptions: [],
     details: [commandOf(args)],
     needs: "z3-solver",
     async run({ quorate }) {
       const printed = quorate<Proved>([...args, "--workers", "1", "--json", "--quiet"]);
       const { code, data } = await printed;
-      const { verdict, isWhole, cases, conditions } = data;
-      const result = resultOf(code, verdict === "proved" && isWhole);
+      const { verdict, theorem, cases, conditions } = data;
+      const result = resultOf(code, verdict === "proved" && theorem !== null);
       const counts = `${counted(cases.length, "case")}, ${grouped(conditions)} conditions.`;
       return outcome(result, `${data.summary} ${counts}`, {
         findings: {
+          "Assumed of hosts": data.assumed,
           Trusted: data.trusted,
           "Not proved": cases.flatMap(({ title, open }) => open.map((it) => `${title}: ${it}`)),
         },

@@ -3,6 +3,7 @@ import { counted } from "../../text/format.ts";
 import { paintVerdict } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
+import { theoremLines } from "../prove/theorem.ts";
 import { ownKernelSentence } from "./own-kernel.ts";
 import { EXIT_CODES, type Report, tallyOf } from "./report.ts";
 import type { Finished } from "./run-parts.ts";
@@ -31,6 +32,9 @@ export function reportLines(report: Report, paint: Paint): readonly string[] {
     ...(report.kernel === null ? [] : [ownKernelSentence(report.kernel), ""]),
     paintVerdict(summary, EXIT_CODES[verdict], paint),
     "",
+    ...(report.theorem === null
+      ? []
+      : [...theoremLines(), "The report lists what it assumes.", ""]),
     ...tableLines(rows, { words: 3, isIndented: true }),
     ...(shown.length === 0 ? [] : ["", ...partLines]),
     "",

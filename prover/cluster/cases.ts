@@ -1,6 +1,6 @@
 /**
  * The cases of the link between the contract and the modules of TLA+. They do not read the kernel.
- * `docs/source-proof.md` has the induction that joins them.
+ * `spec/cluster/README.md` has the induction that joins them.
  */
 import { COUNTING_CASES } from "./counting.ts";
 import { HOST_CASES } from "./hosts.ts";

@@ -1,0 +1,93 @@
+/** Decides cases of the proof in this process, for sources and modules that a test has changed. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { STEPS } from "../../cli/prove/run-prove.ts";
+import { loadZ3 } from "../../lib/z3.ts";
+import { CHAIN, type ChainCase, type ChainProver } from "../../prover/cluster/chain.ts";
+import { Modules } from "../../prover/cluster/modules.ts";
+import { discharge } from "../../prover/discharge.ts";
+import { nodesOf, parseModule, type Sources } from "../../prover/interpreter/syntax.ts";
+import { CASES } from "../../prover/raft/cases.ts";
+import { explore } from "../../prover/raft/prove-case.ts";
+import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
+import { CONTRACT } from "../../prover/raft/subject.ts";
+import { TOPICS } from "../../prover/raft/topics.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { openSolver } from "../../tla-checker/proof/solver.ts";
+
+const TLA = fileURLToPath(new URL("../../tla", import.meta.url));
+export const z3 = await loadZ3();
+export const real = sourcesOf();
+
+let modules: Promise<Modules> | undefined;
+let solver: ReturnType<typeof openSolver> | undefined;
+
+/** The real proof holds with this share of the steps, under five seeds. */
+export const prover: ChainProver = {
+  ...{ z3, sources: real, steps: Math.floor(STEPS / 3), seed: 0, folder: TLA },
+  load: () => kernelOf(real, "the real kernel"),
+  modules: () => (modules ??= Modules.read(TLA)),
+  solver: () => (solver ??= openSolver("package")),
+};
+
+export async function close(): Promise<void> {
+  await Promise.all([z3.close(), (await solver)?.close()]);
+}
+
+export function caseNamed(title: string): ChainCase {
+  const found = CHAIN.find((it) => it.title === title);
+  if (found === undefined) throw new Error(`no case has the title "${title}"`);
+  return found;
+}
+
+/** Whether a case is proved for these sources. It looks for no refutation. */
+export async function isProved(title: string, sources: Sources, steps = prover.steps) {
+  const ofKernel = CASES.find((it) => it.title === title);
+  if (ofKernel === undefined)
+    return (await caseNamed(title).decide({ ...prover, sources, steps })).verdict === "proved";
+  const { run } = explore(sources, ofKernel, new Execution());
+  return discharge(z3, run, { topics: TOPICS, steps, seed: 0, mostOpen: 1 }).open.length === 0;
+}
+
+function replaced(text: string, find: string, replace: string): string {
+  if (!text.includes(find)) throw new Error(`no text has ${find}`);
+  return text.replace(find, () => replace);
+}
+
+export function edited(path: string, find: string, replace: string): Sources {
+  return new Map(real).set(path, replaced(real.get(path) as string, find, replace));
+}
+
+/** The contract in which `clause` is always true. */
+export function withoutClause(clause: string): Sources {
+  const sources = new Map(real);
+  for (const path of CONTRACT) {
+    let text = real.get(path) as string;
+    const values = nodesOf(parseModule(path, text)).flatMap((it) =>
+      it.type === "Property" && "name" in it.key && it.key.name === clause ? it.value : [],
+    );
+    for (const { start, end } of values.toSorted((a, b) => b.start - a.start))
+      text = `${text.slice(0, start)}true${text.slice(end)}`;
+    sources.set(path, text);
+  }
+  return sources;
+}
+
+/** Decides a case with a copy of the modules, in which one file is edited. */
+export async function withModules(title: string, file: string, find: string, replace: string) {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-modules-"));
+  try {
+    cpSync(TLA, folder, { recursive: true });
+    const path = join(folder, file);
+    writeFileSync(path, replaced(readFileSync(path, "utf8"), find, replace));
+    return await caseNamed(title).decide({
+      ...prover,
+      folder,
+      modules: () => Modules.read(folder),
+    });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

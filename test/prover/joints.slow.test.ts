@@ -1,0 +1,117 @@
+/** Tampering with a joint of the proof must cost the theorem. */
+import { afterAll, describe, expect, it } from "vitest";
+import { LINK_CASES } from "../../prover/cluster/cases.ts";
+import { exploreLink } from "../../prover/cluster/chain.ts";
+import { discharge } from "../../prover/discharge.ts";
+import { FALSE } from "../../prover/smt/terms.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { close, edited, isProved, prover, withModules, z3 } from "./chain.ts";
+
+afterAll(close);
+
+const SLOW = { timeout: 300_000 };
+const VOTE = "link: request-vote-request is a step of the hosts";
+const [CORE, HOSTS, READS] = ["RaftCore.tla", "RaftHosts.tla", "RaftReads.tla"];
+
+describe("modules that prove less than the link uses are refused", () => {
+  it.each([
+    ["a lemma is left out", HOSTS, "    /\\ ServersKnow\n", "", /uses ServersKnow/],
+    ["the lemmas are others", "RaftHosts.proof.json", '"HostNext"', '"Next"', /must be about/],
+    [
+      "a new assumption",
+      CORE,
+      "ASSUME Server # {}",
+      "ASSUME Near = {}\nASSUME Server # {}",
+      /ASSUME has/,
+    ],
+    [
+      "there is no first state",
+      HOSTS,
+      "HostInit ==\n",
+      "HostInit ==\n    /\\ Server = {}\n",
+      /ReadInit has/,
+    ],
+    [
+      "nothing happens while a read waits",
+      READS,
+      "\\/ (HostNext /\\",
+      "\\/ (FALSE /\\ HostNext /\\",
+      /ReadNext has/,
+    ],
+    [
+      "an action is restricted",
+      HOSTS,
+      "Role : Step(s, b, is)",
+      "Role : b.term < 9 /\\ Step(s, b, is)",
+      /HostNext does not/,
+    ],
+    ["a name has two meanings", HOSTS, "\nOldest(s) ==", "\nLOCAL Oldest(s) ==", /LOCAL/],
+  ])("%s", SLOW, async (_, file, find, replace, reason) => {
+    const { verdict, refusal } = await withModules(VOTE, file, find, replace);
+    expect([verdict, refusal?.reason]).toEqual(["refused", expect.stringMatching(reason)]);
+  });
+});
+
+describe("modules that say less do not carry the link", () => {
+  it.each([
+    [
+      "a guard is stronger",
+      VOTE,
+      '    /\\ is # "leader"\n',
+      '    /\\ is # "leader" /\\ b.term < 1000\n',
+    ],
+    [
+      "a promise means nothing",
+      "link: a message that waited for its write is true",
+      '"grant" => <<s, v.term, v.vote>> \\in votes',
+      '"grant" => TRUE',
+    ],
+    ["votes may vanish", "link: the core only grows", "    /\\ votes \\subseteq votes'\n", ""],
+    [
+      "a step goes elsewhere",
+      VOTE,
+      " /\\ Push(s, b, is) /\\ UNCHANGED leaderLog",
+      " /\\ UNCHANGED leaderLog",
+    ],
+  ])("%s", SLOW, async (_, title, find, replace) => {
+    expect((await withModules(title, HOSTS, find, replace)).verdict).toBe("unknown");
+  });
+});
+
+describe("a weaker contract does not carry it", () => {
+  const HEARTBEAT = "link: heartbeat-request is a step of the hosts";
+  it.each([
+    ["a heartbeat for another server commits", "rules", "m.to === config.id && ", "", HEARTBEAT],
+    ["a vote overtakes its write", "effects", '"send" && !effect.early', '"send"', VOTE],
+    [
+      "half of the voters are a quorum",
+      "terms",
+      "* 2 > voters",
+      "* 2 >= voters",
+      "link: the quorums of near configurations meet",
+    ],
+    [
+      "a change to any members",
+      "rules",
+      "sameNames(d.voters, c.voters) ||",
+      "true ||",
+      "link: the quorums of near configurations meet",
+    ],
+  ])("%s", SLOW, async (_, file, find, replace, title) => {
+    expect(await isProved(title, edited(`spec/contract/${file}.ts`, find, replace))).toBe(false);
+  });
+});
+
+it("the facts of no case of the link contradict each other", SLOW, async () => {
+  const modules = await prover.modules();
+  const vacuous = LINK_CASES.filter((it) => {
+    const run = new Execution();
+    exploreLink(prover, modules, it, run);
+    run.conditions.length = 0;
+    run.require(FALSE, "false");
+    return (
+      discharge(z3, run, { topics: [], steps: 100_000, seed: 0, mostOpen: 1 }).open.length === 0
+    );
+  });
+  expect(vacuous.map(({ title }) => title)).toEqual([]);
+});
