@@ -92,7 +92,7 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
   let [known, script, mostSteps] = ["", "(set-logic ALL)\n", 0];
   const isUnsat = (session: Session, attempt: string, limit: number): boolean => {
     session.send(`(push)${attempt}`);
-    const result = session.check(Math.ceil(limit));
+    const result = session.check(limit);
     session.send("(pop)");
     if (result.answer === "unsat") mostSteps = Math.max(mostSteps, result.steps);
     return result.answer === "unsat";

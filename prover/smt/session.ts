@@ -50,7 +50,8 @@ export class Session {
 
   /** The limit counts steps of the solver, so an answer does not depend on the machine. */
   check(mostSteps: number): { readonly answer: Answer; readonly steps: number } {
-    const answer = this.send(`(set-option :rlimit ${mostSteps})(check-sat)(set-option :rlimit 0)`);
+    const limit = Math.min(Math.ceil(mostSteps), 2 ** 32 - 1);
+    const answer = this.send(`(set-option :rlimit ${limit})(check-sat)(set-option :rlimit 0)`);
     const before = this.#spent;
     this.#spent = Number(/\d+/.exec(this.send("(get-info :rlimit)"))?.[0]);
     const steps = this.#spent - before;
