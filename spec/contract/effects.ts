@@ -23,7 +23,7 @@ export function effectRules(step: Step, effect: Effect): Clauses {
         at(effect.entries, 0).index > s.commitIndex &&
         at(effect.entries, 0).index + effect.entries.length - 1 <= n.commitIndex &&
         areInLog(n, at(effect.entries, 0).index, effect.entries)),
-    // §6.1: a client that is refused may take it that its command never runs.
+    // §6.1. The theorem does not need it: a refused client takes it that its command never runs.
     refusesOnlyANewProposal:
       effect.kind !== "reject" ||
       (effect.request !== "propose" && effect.request !== "propose-batch") ||

@@ -144,7 +144,7 @@ export function arePeersRight(
 
 /** `recover` throws for other settings. */
 export function settings(config: KernelConfig): Clauses {
-  // §10.2.2
+  // §10.2.2. The theorem does not need it: without it a leader could send for ever, or never.
   return { windowIsOpen: config.maxEntriesPerMessage >= 1 && config.maxInFlight >= 1 };
 }
 

@@ -77,8 +77,8 @@ export function reported(
   { to, term, snapshot }: InstallSnapshotRequest,
   transfer: SnapshotTransfer,
 ): Clauses {
-  // §5.1
   return {
+    // §5.1. The theorem does not need it: a transfer that is misreported never ends.
     namesItsTransfer:
       transfer.peer === to && transfer.term === term && transfer.lastIndex === snapshot.lastIndex,
   };

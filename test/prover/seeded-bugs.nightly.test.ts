@@ -1,4 +1,4 @@
-/** Each seeded bug of the kernel that harms safety breaks the proof, unless it concerns reads. */
+/** Each seeded bug of the kernel that harms safety breaks the proof, unless it concerns leases. */
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
@@ -20,7 +20,7 @@ const OF_LEASES = [
   "every-campaign-claims-a-transfer",
 ];
 const bugs = bugGroups
-  .filter(({ title }) => !["Reads", "Leases", "Client sessions"].includes(title))
+  .filter(({ title }) => !["Leases", "Client sessions"].includes(title))
   .flatMap((it) => it.bugs)
   .filter(({ harms, name }) => harms === "safety" && !OF_LEASES.includes(name));
 

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { nodesOf, parseModule } from "../../../prover/interpreter/syntax.ts";
 import { CONTRACT } from "../../../prover/raft/subject.ts";
+import { NEEDED, OTHERWISE_NEEDED } from "../../prover/needed-clauses.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 
@@ -20,4 +21,12 @@ it("the ledger has a row for each clause of the contract, and for no other", () 
   const rows = [...table.matchAll(/^\| `(\w+)` \| [\d., ]+ \|/gm)].map(([, name]) => name);
   expect(rows.length).toBeGreaterThan(40);
   expect(rows.sort()).toEqual([...new Set(CONTRACT.flatMap(clausesIn))].sort());
+});
+
+it("a nightly test drops each clause, unless a comment says what else needs it", () => {
+  const listed = [...Object.values(NEEDED).flat(), ...OTHERWISE_NEEDED];
+  expect(listed.sort()).toEqual([...new Set(CONTRACT.flatMap(clausesIn))].sort());
+  const text = CONTRACT.map(read).join("");
+  for (const clause of OTHERWISE_NEEDED)
+    expect(text).toMatch(new RegExp(`The theorem does not need it: .*\\n.*${clause}:`));
 });

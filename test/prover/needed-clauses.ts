@@ -1,0 +1,82 @@
+/** By the title of a case, clauses of the contract without each of which it is not proved. */
+export const NEEDED: Readonly<Record<string, readonly string[]>> = {
+  "append-entries-accepted to leader": ["acknowledgementWasGiven", "durableIndexIsStored"],
+  "request-vote-response to candidate": ["voteWasGiven"],
+  "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
+  "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
+  "link: the listed configurations are in force": [
+    "commitIsInLog",
+    "configurationsBegin",
+    "configurationsAscend",
+    "configurationsAreInLog",
+    "configurationsAreComplete",
+  ],
+  "link: the disk holds the state whose write has ended": [
+    "baseIsRight",
+    "entriesAreRight",
+    "changesAreWrittenFirst",
+    "oneWrite",
+    "diskFollowsTheServer",
+  ],
+  "snapshot-taken to follower": ["termsAscend"],
+  "heartbeat-timeout to follower": ["readsHaveALeader"],
+  "request-vote-request to pre-candidate": ["campaignerHearsNoLeader"],
+  "link: any other event is a step of the hosts": [
+    "candidateVotedForItself",
+    "campaignHasNewTerm",
+    "logChangesByTheRules",
+  ],
+  "link: a leader's step begins and ends at a stage": [
+    "leaderIsItself",
+    "leaderWasElected",
+    "membersChangeByTheRules",
+    "commitNeverFalls",
+  ],
+  "heartbeat-timeout to leader": ["peersAreRight"],
+  "propose-configuration to leader": ["jointIsLeft"],
+  "heartbeat-response to leader": ["leaseIsRight"],
+  "read to leader": ["leaseWasChosen"],
+  "link: request-vote-request is a step of the hosts": [
+    "termNeverFalls",
+    "oneVotePerTerm",
+    "senderIsTrue",
+    "voteIsJustified",
+    "requestNamesTheLog",
+    "acknowledgementIsTrue",
+    "entriesAreTheLeaders",
+    "heartbeatCommitsOnlyWhatMatches",
+    "snapshotIsTheLeaders",
+  ],
+  "link: heartbeat-request is a step of the hosts": ["commitIsJustified"],
+  "link: a step applies each entry once, and in order": [
+    "appliesWhatIsCommitted",
+    "installsItsBase",
+    "appliesInOrder",
+    "snapshotIsAhead",
+    "appliesAllThatIsCommitted",
+  ],
+  "link: a leader's step keeps reads fresh": [
+    "waitingReadsWereAsked",
+    "roundIsRight",
+    "heartbeatNamesItsRound",
+  ],
+  "link: any other step keeps reads fresh": [
+    "forwardedReadsWereAsked",
+    "responseRepeatsTheContext",
+    "forwardsOnlyItsReads",
+    "readIndexIsConfirmed",
+    "readIsConfirmed",
+  ],
+  "link: a server recovers": ["startsAsStored", "startsAsFollower"],
+  "link: a server starts without reads, and a read notes what is committed": ["startsWithoutReads"],
+  "link: a restart loads the snapshot": ["loadsItsSnapshot"],
+  "link: the cluster begins": ["beginsEmpty"],
+};
+
+/** The theorem holds without these. A comment at each says what else needs it. */
+export const OTHERWISE_NEEDED = [
+  "windowIsOpen",
+  "commandsAreAppendedWhole",
+  "refusesOnlyANewProposal",
+  "namesItsTransfer",
+];
