@@ -14,7 +14,7 @@
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 import { tableLines } from "../cli/common/table.ts";
-import { defaultTiming } from "../shell/driver/timers.ts";
+import { defaultTiming } from "../shell/interfaces/timers.ts";
 import { bestRatio, measureAll } from "./shell/compare.ts";
 import { crashFigures, ready } from "./shell/crashes.ts";
 import { startEtcd } from "./shell/etcd.ts";

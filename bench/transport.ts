@@ -3,7 +3,7 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { type Entry, type Message, validateMessage } from "../kernel/index.ts";
-import { type Receiver, Transport } from "../shell/driver/services.ts";
+import { type Receiver, Transport } from "../shell/interfaces/services.ts";
 import { decode, encode } from "../shell/transport/codec.ts";
 import { TransportStatus, tcpTransport } from "../shell/transport/index.ts";
 import { nanoseconds } from "./measure.ts";

@@ -7,9 +7,9 @@
  */
 import { open, readFile } from "node:fs/promises";
 import type { Snapshot } from "../kernel/index.ts";
-import { messageOf } from "../shell/driver/error-message.ts";
-import { Replica, restored } from "../shell/driver/replica.ts";
-import type { Status } from "../shell/driver/server.ts";
+import { messageOf } from "../shell/interfaces/error-message.ts";
+import type { Status } from "../shell/interfaces/server.ts";
+import { Replica, restored } from "../shell/replica/replica.ts";
 import { type Backup, restoreBackup, restoreContents } from "../shell/storage/backup.ts";
 import { fail, storageError } from "../shell/storage/errors.ts";
 import type { Stored } from "../shell/storage/inspect.ts";

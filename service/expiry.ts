@@ -1,7 +1,7 @@
 /** When the certificates of a server expire: a cluster whose certificates have expired is down. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
-import type { LogFunction } from "../shell/driver/log.ts";
+import type { LogFunction } from "../shell/interfaces/log.ts";
 import { chainExpiry } from "../shell/transport/certificates.ts";
 
 const DAY = 86_400_000;

@@ -7,20 +7,20 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import type { Configuration, ServerId } from "../kernel/index.ts";
-import { memberOf } from "../shell/driver/deprecated-members.ts";
 import { transferLeadership } from "../shell/driver/leadership-transfer.ts";
-import { type Logger, logFunctionOf, processLogger } from "../shell/driver/log.ts";
-import { makeServer } from "../shell/driver/make-server.ts";
-import type { Stopped } from "../shell/driver/server.ts";
+import { memberOf } from "../shell/interfaces/deprecated-members.ts";
+import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
+import type { Stopped } from "../shell/interfaces/server.ts";
 import {
   type JournalError,
   Storage,
   type StorageError,
   Transport,
   TransportError,
-} from "../shell/driver/services.ts";
-import type { Timing } from "../shell/driver/timers.ts";
+} from "../shell/interfaces/services.ts";
+import type { Timing } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
+import { makeServer } from "../shell/runtime/make-server.ts";
 import { diskUsage, openStorage } from "../shell/storage/index.ts";
 import {
   PeerRequests,

@@ -1,6 +1,6 @@
 /** A storage that measures how long its writes take. */
 import * as Effect from "effect/Effect";
-import type { Storage } from "../shell/driver/services.ts";
+import type { Storage } from "../shell/interfaces/services.ts";
 import type { Durations } from "./api/durations.ts";
 
 /** The same storage. It adds the time of each successful write to `durations`. */

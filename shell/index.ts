@@ -4,16 +4,9 @@
  * @module quorate/shell
  */
 
-export type { FailureVote, ReplicaReport } from "./divergence/report.ts";
 export type { OnLeader } from "./driver/announcements.ts";
-export type * from "./driver/applied-event.ts";
 export { transferLeadership } from "./driver/leadership-transfer.ts";
-export type { LogFields, LogFunction, Logger, LogLevel } from "./driver/log.ts";
-export { makeServer, type ServerOptions } from "./driver/make-server.ts";
-export * from "./driver/server.ts";
-export * from "./driver/services.ts";
 export type { SnapshotPolicy } from "./driver/snapshots.ts";
-export { defaultTiming, type Timing } from "./driver/timers.ts";
 export type { AsyncEvents } from "./embed/async-iterable.ts";
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
@@ -23,15 +16,22 @@ export {
   serverLayer,
   startServer,
 } from "./embed/start-server.ts";
+export type * from "./interfaces/applied-event.ts";
 export type {
   ClusterIdentity,
   Credentials,
   Introduction,
   PeerRefusal,
   StoredIdentity,
-} from "./identity/identity.ts";
+} from "./interfaces/identity.ts";
+export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
+export type { FailureVote, ReplicaReport } from "./interfaces/replica-report.ts";
+export * from "./interfaces/server.ts";
+export * from "./interfaces/services.ts";
+export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
+export { makeServer, type ServerOptions } from "./runtime/make-server.ts";
 export * from "./storage/index.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";
 export * from "./transport/index.ts";

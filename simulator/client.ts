@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../kernel/index.ts";
 import type { ServerRequest } from "../shell/driver/requests.ts";
-import type { RequestError } from "../shell/driver/server.ts";
+import type { RequestError } from "../shell/interfaces/server.ts";
 import {
   openSession,
   type SessionResponse,

@@ -19,10 +19,10 @@ import {
 } from "../kernel/index.ts";
 import { Driver } from "../shell/driver/driver.ts";
 import type { Host, Input } from "../shell/driver/host.ts";
-import { type Restored, restored } from "../shell/driver/replica.ts";
-import type { Journal } from "../shell/driver/services.ts";
 import type { SnapshotPolicy } from "../shell/driver/snapshots.ts";
-import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/driver/timers.ts";
+import type { Journal } from "../shell/interfaces/services.ts";
+import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/interfaces/timers.ts";
+import { type Restored, restored } from "../shell/replica/replica.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";

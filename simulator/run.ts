@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../kernel/index.ts";
-import type { Journal } from "../shell/driver/services.ts";
+import type { Journal } from "../shell/interfaces/services.ts";
 import type { SessionResponse, Sessions } from "../state-machine/index.ts";
 import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";

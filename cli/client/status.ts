@@ -1,7 +1,7 @@
 /** `quorate status`: every server of the cluster, in a table. */
 import { awaitingBootstrapText } from "../../service/api/handler.ts";
 import { expiryWarning } from "../../service/expiry.ts";
-import { removalText } from "../../shell/driver/server.ts";
+import { removalText } from "../../shell/interfaces/server.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { tableLines } from "../common/table.ts";

@@ -1,5 +1,5 @@
 /** The log of a server: one line an event, for people or for programs. */
-import type { LogFields, Logger, LogLevel } from "../../shell/driver/log.ts";
+import type { LogFields, Logger, LogLevel } from "../../shell/interfaces/log.ts";
 
 /** The forms of a log. */
 export const LOG_FORMATS = ["text", "json"] as const;

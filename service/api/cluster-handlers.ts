@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import { successorOf } from "../../shell/driver/leadership-transfer.ts";
-import { OutcomeUnknown, type Refused, type RequestError } from "../../shell/driver/server.ts";
+import { OutcomeUnknown, type Refused, type RequestError } from "../../shell/interfaces/server.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
 import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";

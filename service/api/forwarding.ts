@@ -7,7 +7,7 @@ import * as Exit from "effect/Exit";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
-import type { RequestError } from "../../shell/driver/server.ts";
+import type { RequestError } from "../../shell/interfaces/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import type { ClientQuota } from "./client-quota.ts";

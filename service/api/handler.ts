@@ -1,7 +1,7 @@
 /** The types of handlers, their requests and their context, and shared helpers. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { RequestError, Server } from "../../shell/driver/server.ts";
+import type { RequestError, Server } from "../../shell/interfaces/server.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";

@@ -5,7 +5,7 @@
 import * as Context from "effect/Context";
 import * as Metric from "effect/Metric";
 import * as PrometheusMetrics from "effect/observability/PrometheusMetrics";
-import type { Counters, Status } from "../../shell/driver/server.ts";
+import type { Counters, Status } from "../../shell/interfaces/server.ts";
 import type { DiskUsage } from "../../shell/storage/inspect.ts";
 import { VERSION } from "../../shell/version.ts";
 import { counterHelp } from "./counter-help.ts";

@@ -2,7 +2,7 @@
 import * as Cause from "effect/Cause";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Refused, RequestError } from "../../shell/driver/server.ts";
+import type { Refused, RequestError } from "../../shell/interfaces/server.ts";
 import type { Operation } from "./operations.ts";
 
 interface ProblemKind {

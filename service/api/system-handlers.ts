@@ -1,6 +1,6 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
-import { removalText, type Status } from "../../shell/driver/server.ts";
+import { removalText, type Status } from "../../shell/interfaces/server.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";

@@ -1,8 +1,8 @@
 /** Logs elections, leader changes and slow writes, and calls the user's callbacks. */
 import type { ServerId, State, Term } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { messageOf } from "./error-message.ts";
-import { type LogFunction, LogThrottle } from "./log.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 
 /** Called when another server leads, with its name, or when none is known, with null. */
 export type OnLeader = (leaderId: ServerId | null, term: Term) => void;

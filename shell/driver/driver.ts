@@ -21,26 +21,32 @@ import {
   transferOf,
 } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
-import { Verifier } from "../divergence/verifier.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import {
+  type Counters,
+  removalText,
+  type Status,
+  Stopped,
+  statusOf,
+} from "../interfaces/server.ts";
+import type { Journal } from "../interfaces/services.ts";
+import { Timers } from "../interfaces/timers.ts";
+import { ConfirmedReplica } from "../replica/confirmed-replica.ts";
+import { type Outcome, Replica, type Restored } from "../replica/replica.ts";
 import { Announcements } from "./announcements.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
-import { messageOf } from "./error-message.ts";
 import { Health } from "./health.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
 import { LastHeard } from "./last-heard.ts";
 import { successorOf } from "./leadership-transfer.ts";
-import type { LogFunction } from "./log.ts";
 import { Members } from "./members.ts";
 import { nonMemberReason } from "./non-member-filter.ts";
 import { QuorumProbe } from "./quorum-probe.ts";
-import { type Outcome, Replica, type Restored } from "./replica.ts";
 import { isRejected, RequestBatcher } from "./request-batcher.ts";
 import { failureOf, Requests, type ServerRequest } from "./requests.ts";
-import { type Counters, removalText, type Status, Stopped, statusOf } from "./server.ts";
-import type { Journal } from "./services.ts";
 import { Snapshots } from "./snapshots.ts";
-import { Timers } from "./timers.ts";
 import { validateRequest } from "./validate-request.ts";
 
 /** An effect, and the request that caused it. */
@@ -59,7 +65,7 @@ export class Driver<S, R> {
   readonly #requests = new Requests<S, R>();
   readonly #snapshots: Snapshots;
   readonly #batcher: RequestBatcher<S, R>;
-  readonly #verifier: Verifier<S, R>;
+  readonly #replica: ConfirmedReplica<S, R>;
   readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
   readonly #log: LogFunction;
@@ -94,7 +100,7 @@ export class Driver<S, R> {
       save: (snapshot) => this.#saveSnapshot(snapshot),
       compact: (lastIndex) => {
         // A diverged replica needs the entries to recover.
-        if (this.#verifier.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
+        if (this.#replica.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
       },
     });
     const isAdded = (): boolean => options.admission?.isAdded ?? false;
@@ -109,7 +115,7 @@ export class Driver<S, R> {
     this.#lastHeard = new LastHeard(options.timing, now);
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
-    this.#verifier = new Verifier(
+    this.#replica = new ConfirmedReplica(
       new Replica(options.machine, restored),
       {
         id: options.config.id,
@@ -148,9 +154,9 @@ export class Driver<S, R> {
         step: (event, request) => this.#step(event, request),
         validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
         takeSnapshot: (answer) =>
-          this.#verifier.whenCompared(this.#now, () => {
-            if (this.#verifier.divergence !== null) return;
-            this.#snapshots.asked(answer, this.#state, this.#verifier.at);
+          this.#replica.whenCompared(this.#now, () => {
+            if (this.#replica.divergence !== null) return;
+            this.#snapshots.asked(answer, this.#state, this.#replica.at);
           }),
         beforeProposing: () => this.#identityProposer?.register(this.#state, proposeRecord),
         count: (name, by) => this.#count(name, by),
@@ -209,11 +215,11 @@ export class Driver<S, R> {
   }
 
   get machineState(): S {
-    return this.#verifier.at.state;
+    return this.#replica.at.state;
   }
 
   get status(): Status {
-    const progress = { appliedIndex: this.#verifier.at.index, removedAt: this.#removedAt };
+    const progress = { appliedIndex: this.#replica.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, progress);
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
     const status = { ...plain, peers, ...this.#options.admission?.status };
@@ -319,10 +325,10 @@ export class Driver<S, R> {
         this.#log("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
         return this.#snapshots.impossible(input.failure);
       case "report":
-        return this.#verifier.reported(input.from, input.report, this.#now);
+        return this.#replica.reported(input.from, input.report, this.#now);
       case "digested":
         this.#count("digests");
-        return this.#verifier.digested(input.digested, this.#now);
+        return this.#replica.digested(input.digested, this.#now);
       case "excluded":
         return this.#withdraw(input.why);
       case "wake":
@@ -370,19 +376,19 @@ export class Driver<S, R> {
     return this.#identityProposer?.mustWait(this.#state, voters) ?? false;
   }
 
-  /** Lets the verifier decide and report, and acts if this replica has diverged. */
+  /** Lets the replica confirm and report, and acts if this replica has diverged. */
   #verify(now: number): void {
-    const { index } = this.#verifier.at;
-    this.#verifier.settle(this.#state, now);
-    const why = this.#health.diverges(this.#verifier.divergence);
+    const { index } = this.#replica.at;
+    this.#replica.settle(this.#state, now);
+    const why = this.#health.diverges(this.#replica.divergence);
     if (why !== undefined) {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
     }
     this.#serve(index);
-    if (this.#verifier.divergence === null || now < this.#nextTransferAt) return;
+    if (this.#replica.divergence === null || now < this.#nextTransferAt) return;
     const { status } = this;
-    const peers = status.peers.filter(({ id }) => this.#verifier.isHealthy(id, now));
+    const peers = status.peers.filter(({ id }) => this.#replica.isHealthy(id, now));
     const to = successorOf({ ...status, peers });
     if (to === null) return;
     this.#nextTransferAt = now + this.#options.timing.electionTimeout;
@@ -410,7 +416,7 @@ export class Driver<S, R> {
   /** Performs the ready effects in order. The journal is flushed before they become visible. */
   #carryOut(): void {
     this.#journal?.flush();
-    const applied = this.#verifier.at.index;
+    const applied = this.#replica.at.index;
     while (this.#ready.length > 0) {
       const items = this.#ready;
       this.#ready = [];
@@ -421,12 +427,12 @@ export class Driver<S, R> {
 
   /** Serves reads and snapshots from the confirmed state. `applied` is its previous index. */
   #serve(applied: LogIndex): void {
-    if (this.#verifier.divergence !== null) return;
-    const { index, state } = this.#verifier.at;
+    if (this.#replica.divergence !== null) return;
+    const { index, state } = this.#replica.at;
     this.#requests.serveReads(index, state);
     if (index === applied) return;
     this.#notifyApplied(state);
-    this.#snapshots.consider(this.#state, this.#verifier.at);
+    this.#snapshots.consider(this.#state, this.#replica.at);
   }
 
   /** Each server of a cluster may throw at the same entry, so none stops for it. */
@@ -447,7 +453,7 @@ export class Driver<S, R> {
           ? this.#host.send(effect.message)
           : undefined;
       case "send-snapshot":
-        if (this.#verifier.divergence === null) return this.#host.sendSnapshot(effect.message);
+        if (this.#replica.divergence === null) return this.#host.sendSnapshot(effect.message);
         return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });
       case "apply":
         for (const entry of effect.entries) this.#apply(entry);
@@ -492,13 +498,13 @@ export class Driver<S, R> {
   #apply(entry: Entry): void {
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
     this.#identityProposer?.applied(entry);
-    this.#verifier.apply(entry, this.#now);
+    this.#replica.apply(entry, this.#now);
   }
 
   /** The outcome of `entry` is confirmed. Returns whether a client has waited for it. */
   #confirm(entry: Entry, outcome: Outcome<R> | undefined): boolean {
     if (outcome && outcome.failure !== null) this.#count("commands_failed");
-    this.#options.subscriptions?.applied(entry, outcome, this.#verifier.at);
+    this.#options.subscriptions?.applied(entry, outcome, this.#replica.at);
     this.#snapshots.applied(entry);
     this.#count("entries_applied");
     return this.#requests.applied(entry, outcome);
@@ -511,7 +517,7 @@ export class Driver<S, R> {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
     this.#members.commit(configuration);
-    if (!this.#verifier.install(restored)) return;
+    if (!this.#replica.install(restored)) return;
     this.#options.subscriptions?.installed(restored);
     this.#requests.installed(lastIndex);
     this.#count("snapshots_installed");
@@ -519,7 +525,7 @@ export class Driver<S, R> {
   }
 
   #saveSnapshot(snapshot: Snapshot): void {
-    const [{ machine }, { state }] = [this.#options, this.#verifier.at];
+    const [{ machine }, { state }] = [this.#options, this.#replica.at];
     // A generator, so that even the first part is made lazily.
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);

@@ -2,7 +2,7 @@
  * Whether a server participates. It pauses while its disk hangs, and stops permanently once it is
  * quarantined. A diverged replica still participates in Raft, but serves no clients.
  */
-import type { LogFunction } from "./log.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 
 /** A disk is slow if a write takes an election timeout, and hangs if it takes this many. */
 const HANGING = 5;
@@ -43,7 +43,7 @@ export class Health {
     return this.#divergence;
   }
 
-  /** Takes the verifier's verdict. Returns the new `divergence` if it began or ended. */
+  /** Takes the replica's verdict. Returns the new `divergence` if it began or ended. */
   diverges(how: string | null): string | null | undefined {
     if ((how === null) === (this.#divergence === null)) return undefined;
     this.#divergence = how;

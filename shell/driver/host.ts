@@ -12,19 +12,19 @@ import type {
   step,
 } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import type { Digested } from "../divergence/digests.ts";
-import type { ReplicaReport } from "../divergence/report.ts";
-import type { Reporting } from "../divergence/verifier.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { ReplicaReport } from "../interfaces/replica-report.ts";
+import type { MachineFailed, Refused } from "../interfaces/server.ts";
+import type { PeerRegistry } from "../interfaces/services.ts";
+import type { Timing } from "../interfaces/timers.ts";
+import type { Reporting } from "../replica/confirmed-replica.ts";
+import type { Digested } from "../replica/digests.ts";
+import type { Restored } from "../replica/replica.ts";
 import type { OnLeader } from "./announcements.ts";
-import type { LogFunction } from "./log.ts";
-import type { Restored } from "./replica.ts";
 import type { ServerRequest } from "./requests.ts";
-import type { MachineFailed, Refused } from "./server.ts";
-import type { PeerRegistry } from "./services.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
 import type { Subscriptions } from "./subscriptions.ts";
-import type { Timing } from "./timers.ts";
 
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }

@@ -1,7 +1,7 @@
 /** When a server last heard each peer, so that leadership goes to one that answers. */
 import type { ServerId } from "../../kernel/index.ts";
-import type { PeerStatus } from "./server.ts";
-import type { Timing } from "./timers.ts";
+import type { PeerStatus } from "../interfaces/server.ts";
+import type { Timing } from "../interfaces/timers.ts";
 
 /** A healthy peer answers each heartbeat. One may be late. */
 const HEARTBEATS = 2;

@@ -1,7 +1,7 @@
 /** Leadership transfer before a leader stops (thesis §3.10). */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { PeerStatus, Server, Status } from "./server.ts";
+import type { PeerStatus, Server, Status } from "../interfaces/server.ts";
 
 const TRANSFER_TIMEOUT = "2 seconds";
 

@@ -3,8 +3,8 @@
  * know only of the removal, and would not listen to it.
  */
 import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
+import type { PeerRegistry } from "../interfaces/services.ts";
 import type { ServerRequest } from "./requests.ts";
-import type { PeerRegistry } from "./services.ts";
 
 function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly ServerId[] {
   return [...voters, ...outgoingVoters, ...learners];

@@ -10,9 +10,9 @@ import {
   type Message,
   type State,
 } from "../../kernel/index.ts";
+import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { QuorumProbe } from "./quorum-probe.ts";
 import { type Answer, type Requests, refused, type ServerRequest } from "./requests.ts";
-import { OutcomeUnknown, Stopped } from "./server.ts";
 
 type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
 

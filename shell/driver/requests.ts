@@ -12,8 +12,14 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import type { Outcome } from "./replica.ts";
-import { NotLeader, OutcomeUnknown, Refused, type RequestError, Stopped } from "./server.ts";
+import {
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  type RequestError,
+  Stopped,
+} from "../interfaces/server.ts";
+import type { Outcome } from "../replica/replica.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 

@@ -13,9 +13,9 @@ import {
   type State,
   termAt,
 } from "../../kernel/index.ts";
-import type { Restored } from "./replica.ts";
+import { type RequestError, Stopped } from "../interfaces/server.ts";
+import type { Restored } from "../replica/replica.ts";
 import { type Answer, refused } from "./requests.ts";
-import { type RequestError, Stopped } from "./server.ts";
 
 /**
  * When a server takes snapshots by itself. The work grows with the state, so the server waits until

@@ -14,9 +14,9 @@ import type {
   FailedCommand,
   Gap,
   SubscribeOptions,
-} from "./applied-event.ts";
-import type { Outcome, Restored } from "./replica.ts";
-import type { Stopped } from "./server.ts";
+} from "../interfaces/applied-event.ts";
+import type { Stopped } from "../interfaces/server.ts";
+import type { Outcome, Restored } from "../replica/replica.ts";
 
 /** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;

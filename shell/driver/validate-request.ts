@@ -2,7 +2,7 @@
 import type { StateMachine } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { isReserved } from "../identity/record.ts";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import type { ServerRequest } from "./requests.ts";
 
 /** Extra stack frames for `check`, so that it overflows the stack before `apply` would. */

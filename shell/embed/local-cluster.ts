@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../driver/server.ts";
-import type { Storage } from "../driver/services.ts";
-import type { Timing } from "../driver/timers.ts";
+import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/server.ts";
+import type { Storage } from "../interfaces/services.ts";
+import type { Timing } from "../interfaces/timers.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
 import { type PromiseServer, startServer } from "./start-server.ts";

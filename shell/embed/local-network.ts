@@ -6,9 +6,9 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
-import type { ReplicaReport } from "../divergence/report.ts";
-import { OutcomeUnknown } from "../driver/server.ts";
-import { type Receiver, Transport, TransportError } from "../driver/services.ts";
+import type { ReplicaReport } from "../interfaces/replica-report.ts";
+import { OutcomeUnknown } from "../interfaces/server.ts";
+import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type AnswerPeer, PeerRequests } from "../transport/requests.ts";
 
 interface Reported {

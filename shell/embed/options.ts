@@ -7,7 +7,6 @@ import {
   type TypedMachineOptions,
   typedMachine,
 } from "../../state-machine/index.ts";
-import type { ServerOptions } from "../driver/make-server.ts";
 import type {
   Journal,
   JournalError,
@@ -15,7 +14,8 @@ import type {
   StorageError,
   Transport,
   TransportError,
-} from "../driver/services.ts";
+} from "../interfaces/services.ts";
+import type { ServerOptions } from "../runtime/make-server.ts";
 import { sqliteStorage } from "../storage/sqlite.ts";
 import { parseAddress, type TlsOptions } from "../transport/options.ts";
 import { tcpTransport } from "../transport/transport.ts";

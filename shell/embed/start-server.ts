@@ -7,10 +7,9 @@ import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Json, StateMachine, TypedMachineOptions } from "../../state-machine/index.ts";
-import type { AppliedEvent, SubscribeOptions } from "../driver/applied-event.ts";
-import { messageOf } from "../driver/error-message.ts";
 import { transferLeadership } from "../driver/leadership-transfer.ts";
-import { makeServer, type ServerOptions } from "../driver/make-server.ts";
+import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import {
   type Counters,
   type MembersWanted,
@@ -18,8 +17,14 @@ import {
   type Server,
   type Status,
   type Stopped,
-} from "../driver/server.ts";
-import { Storage, type StorageError, Transport, type TransportError } from "../driver/services.ts";
+} from "../interfaces/server.ts";
+import {
+  Storage,
+  type StorageError,
+  Transport,
+  type TransportError,
+} from "../interfaces/services.ts";
+import { makeServer, type ServerOptions } from "../runtime/make-server.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
   checkSimple,

@@ -3,10 +3,10 @@
  * programs that work may pass more than the options.
  */
 import { kernelConfig } from "../../kernel/index.ts";
-import { logFunctionOf, processLogger } from "../driver/log.ts";
-import type { ServerOptions } from "../driver/make-server.ts";
 import type { SnapshotPolicy } from "../driver/snapshots.ts";
-import { defaultTiming } from "../driver/timers.ts";
+import { logFunctionOf, processLogger } from "../interfaces/log.ts";
+import { defaultTiming } from "../interfaces/timers.ts";
+import type { ServerOptions } from "../runtime/make-server.ts";
 import type { TlsOptions } from "../transport/options.ts";
 import type { SimpleOptions, StartOptions } from "./options.ts";
 

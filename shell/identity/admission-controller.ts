@@ -14,9 +14,16 @@ import {
   type ServerId,
   type State,
 } from "../../kernel/index.ts";
-import type { LogFunction } from "../driver/log.ts";
-import { removalText } from "../driver/server.ts";
-import type { IdentityStore, PeerAdmission } from "../driver/services.ts";
+import {
+  type Credentials,
+  type DataIdentity,
+  hasWritten,
+  type PeerRefusal,
+  valueFor,
+} from "../interfaces/identity.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { removalText } from "../interfaces/server.ts";
+import type { IdentityStore, PeerAdmission } from "../interfaces/services.ts";
 import {
   type Admission,
   afterFinalRefusal,
@@ -28,13 +35,6 @@ import {
   started,
 } from "./admission.ts";
 import { awaitedMembers } from "./bootstrap.ts";
-import {
-  type Credentials,
-  type DataIdentity,
-  hasWritten,
-  type PeerRefusal,
-  valueFor,
-} from "./identity.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
 
 export interface AdmissionHost {

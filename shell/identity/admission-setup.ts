@@ -1,9 +1,9 @@
 /** Builds a server's admission controller from the capabilities of its storage and transport. */
 import { createHash } from "node:crypto";
 import { type Durable, otherMembers, type ServerId } from "../../kernel/index.ts";
-import type { IdentityStore, PeerRegistry, Receiver } from "../driver/services.ts";
+import { hasWritten, type StoredIdentity } from "../interfaces/identity.ts";
+import type { IdentityStore, PeerRegistry, Receiver } from "../interfaces/services.ts";
 import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";
-import { hasWritten, type StoredIdentity } from "./identity.ts";
 
 export interface AdmissionOptions
   extends Pick<AdmissionHost, "isChecked" | "log" | "wallClock" | "exclude"> {

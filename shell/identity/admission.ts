@@ -6,7 +6,6 @@
  * and excludes only itself. So an empty or foreign server expels nobody.
  */
 import type { ServerId } from "../../kernel/index.ts";
-import { afterBootstrapStep, type Blank } from "./bootstrap.ts";
 import {
   type ClusterIdentity,
   type Credentials,
@@ -17,7 +16,8 @@ import {
   type PeerRefusal,
   type StoredIdentity,
   valueFor,
-} from "./identity.ts";
+} from "../interfaces/identity.ts";
+import { afterBootstrapStep, type Blank } from "./bootstrap.ts";
 
 /** The state of one server. Only `stored` and `data` outlive a restart. */
 export interface Admission {

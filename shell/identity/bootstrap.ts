@@ -11,7 +11,12 @@
  * So does a bootstrap member that finds a running cluster, which has never known it.
  */
 import type { ServerId } from "../../kernel/index.ts";
-import { type Credentials, type DataIdentity, type StoredIdentity, valueFor } from "./identity.ts";
+import {
+  type Credentials,
+  type DataIdentity,
+  type StoredIdentity,
+  valueFor,
+} from "../interfaces/identity.ts";
 
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {

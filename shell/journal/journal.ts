@@ -1,7 +1,7 @@
 /** `Journal` in files. */
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { Journal, type JournalError } from "../driver/services.ts";
+import { Journal, type JournalError } from "../interfaces/services.ts";
 import { makeDirectory } from "../storage/files.ts";
 import { previousRun } from "./previous-run.ts";
 import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";

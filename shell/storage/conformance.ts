@@ -15,7 +15,7 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../kernel/index.ts";
-import { type Storage, StorageError } from "../driver/services.ts";
+import { type Storage, StorageError } from "../interfaces/services.ts";
 import { randomWrites } from "./random-writes.ts";
 
 /** The location of one server's storage, such as a directory. */

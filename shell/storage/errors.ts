@@ -1,5 +1,5 @@
 /** The errors of a storage. Each says what is wrong, where, and what an operator can do. */
-import { StorageError } from "../driver/services.ts";
+import { StorageError } from "../interfaces/services.ts";
 
 /** Throws a `StorageError`. `where` names the file, and the table and index if there is one. */
 export function fail(where: string, what: string, advice: string): never {

@@ -16,9 +16,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { ServerId } from "../../kernel/index.ts";
-import type { IdentityStore, PeerRegistry } from "../driver/services.ts";
 import { detectDataLoss, withMark } from "../identity/admission.ts";
-import type { StoredIdentity } from "../identity/identity.ts";
+import type { StoredIdentity } from "../interfaces/identity.ts";
+import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
 import { checksumOf } from "./records.ts";

@@ -3,8 +3,8 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
-import { withAliases } from "../driver/deprecated-members.ts";
-import { Storage, StorageError } from "../driver/services.ts";
+import { withAliases } from "../interfaces/deprecated-members.ts";
+import { Storage, StorageError } from "../interfaces/services.ts";
 import { storageError } from "./errors.ts";
 import { type StorageOptions, Store } from "./store.ts";
 

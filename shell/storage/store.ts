@@ -14,7 +14,7 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
-import { StorageError } from "../driver/services.ts";
+import { StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
   createTables,

@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { TransportError } from "../driver/services.ts";
+import type { TransportError } from "../interfaces/services.ts";
 import type { TlsOptions } from "./options.ts";
 
 /** The certificates that a transport uses. */

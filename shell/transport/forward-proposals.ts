@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
-import { messageOf } from "../driver/error-message.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -12,7 +12,7 @@ import {
   Refused,
   type RequestError,
   type Server,
-} from "../driver/server.ts";
+} from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
 import { PeerRequests } from "./requests.ts";
 

@@ -1,8 +1,8 @@
 /** How a follower asks its leader: for the proposals of embedders, and for the service's API. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import { OutcomeUnknown, type Status } from "../driver/server.ts";
-import { TransportError } from "../driver/services.ts";
+import { OutcomeUnknown, type Status } from "../interfaces/server.ts";
+import { TransportError } from "../interfaces/services.ts";
 import { NotServed, type PeerRequests } from "./requests.ts";
 
 /** How often a waiting request checks who leads. */

@@ -1,9 +1,9 @@
 /** The identity part of a handshake: the credentials to present, and whether to admit a peer. */
 
 import type { ServerId } from "../../kernel/index.ts";
-import { memberOf } from "../driver/deprecated-members.ts";
-import type { Receiver } from "../driver/services.ts";
-import type { Credentials, PeerRefusal } from "../identity/identity.ts";
+import { memberOf } from "../interfaces/deprecated-members.ts";
+import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
+import type { Receiver } from "../interfaces/services.ts";
 import type { Greeting } from "./schema.ts";
 
 /** Asks the receiver's `admission`. A receiver without it gets the checks of earlier releases. */

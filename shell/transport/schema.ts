@@ -4,8 +4,8 @@
  */
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
-import { MAX_DIGESTS } from "../divergence/digests.ts";
-import { MAX_REPORTED } from "../divergence/failures.ts";
+import { MAX_DIGESTS } from "../replica/digests.ts";
+import { MAX_REPORTED } from "../replica/failures.ts";
 import { parseAddress } from "./options.ts";
 
 const Name = Schema.String.check(Schema.isMinLength(1));

@@ -2,8 +2,8 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { ServerId } from "../../kernel/index.ts";
-import type { LogFunction } from "../driver/log.ts";
-import type { ElectionTimeouts, PeerRegistry } from "../driver/services.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { ElectionTimeouts, PeerRegistry } from "../interfaces/services.ts";
 import { validateIdentity, validatePem } from "./certificates.ts";
 import {
   defaultLimits,

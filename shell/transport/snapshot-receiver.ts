@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Receiver } from "../driver/services.ts";
+import type { Receiver } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
 import { type ConnectionHandler, type FrameHandler, refuse } from "./inbound.ts";

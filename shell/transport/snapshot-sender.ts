@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
-import { TransportError } from "../driver/services.ts";
+import { TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";

@@ -64,6 +64,17 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
   prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
+  shell: [
+    "interfaces",
+    "identity",
+    "replica",
+    "storage",
+    "transport",
+    "journal",
+    "driver",
+    "runtime",
+    "embed",
+  ],
   "tla-checker": [
     "syntax",
     "values",

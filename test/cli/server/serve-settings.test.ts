@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
-import { defaultTiming } from "../../../shell/driver/timers.ts";
+import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
 import { makeAuthority } from "../../shell/transport/certificates.ts";
 

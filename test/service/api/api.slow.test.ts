@@ -11,7 +11,7 @@ import { type Operation, operations, ProblemDetails } from "../../../service/api
 import { PROBLEMS } from "../../../service/api/problem.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
-import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/driver/server.ts";
+import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/server.ts";
 import { readExposition } from "./exposition.ts";
 import { type Hosted, type HostOptions, host, hostOwn, stub } from "./host.ts";
 

@@ -9,10 +9,10 @@ import type { KeyValueServer } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
-import { makeServer } from "../../../shell/driver/make-server.ts";
-import { NotLeader, type RequestError } from "../../../shell/driver/server.ts";
-import { Storage } from "../../../shell/driver/services.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
+import { NotLeader, type RequestError } from "../../../shell/interfaces/server.ts";
+import { Storage } from "../../../shell/interfaces/services.ts";
+import { makeServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
 
 export interface Hosted {

@@ -1,6 +1,6 @@
 /** The membership routes, over a stub server that commits every change. */
 import { afterEach, expect, it } from "vitest";
-import { NotLeader, Refused, type RequestError } from "../../../shell/driver/server.ts";
+import { NotLeader, Refused, type RequestError } from "../../../shell/interfaces/server.ts";
 import { committing, type Hosted, host, type Refusals } from "./host.ts";
 
 const hosts: Hosted[] = [];

@@ -6,8 +6,8 @@ import type { Data } from "../../../linearizability/data.ts";
 import type { Operation, RegisterInput } from "../../../linearizability/index.ts";
 import type { Input } from "../../../shell/driver/host.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/driver/server.ts";
-import type { Journal } from "../../../shell/driver/services.ts";
+import type { RequestError } from "../../../shell/interfaces/server.ts";
+import type { Journal } from "../../../shell/interfaces/services.ts";
 import * as simulator from "../../../simulator/cluster.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 

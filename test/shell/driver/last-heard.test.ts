@@ -1,7 +1,7 @@
 /** A peer counts as silent once it has missed two heartbeats. */
 import { expect, it } from "vitest";
 import { LastHeard } from "../../../shell/driver/last-heard.ts";
-import { defaultTiming } from "../../../shell/driver/timers.ts";
+import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 
 it("only peers that have missed heartbeats are silent, one never heard since the start", () => {
   const lastHeard = new LastHeard({ ...defaultTiming, heartbeatInterval: 100 }, 1000);

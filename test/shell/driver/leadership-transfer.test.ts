@@ -5,8 +5,8 @@ import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it } from "vitest";
 import { successorOf, transferLeadership } from "../../../shell/driver/leadership-transfer.ts";
-import type { PeerStatus, Status } from "../../../shell/driver/server.ts";
-import { OutcomeUnknown } from "../../../shell/driver/server.ts";
+import type { PeerStatus, Status } from "../../../shell/interfaces/server.ts";
+import { OutcomeUnknown } from "../../../shell/interfaces/server.ts";
 import { stub } from "../../service/api/host.ts";
 import { readyCluster } from "../embed/servers.ts";
 

@@ -5,7 +5,7 @@ import * as Result from "effect/Result";
 import { describe, expect, it } from "vitest";
 import type { Message, ServerId, Snapshot } from "../../../kernel/index.ts";
 import type { Answer, ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/driver/server.ts";
+import type { RequestError } from "../../../shell/interfaces/server.ts";
 import { Cluster, type Register, registerMachine } from "./cluster.ts";
 
 type Parts<K extends Message["kind"]> = Omit<

@@ -8,7 +8,7 @@
 import type { Protocol, Reaction } from "../../../model-checker/index.ts";
 import type { Admission } from "../../../shell/identity/admission.ts";
 import * as admission from "../../../shell/identity/admission.ts";
-import type { Credentials, StoredIdentity } from "../../../shell/identity/identity.ts";
+import type { Credentials, StoredIdentity } from "../../../shell/interfaces/identity.ts";
 
 export type Code = Pick<typeof admission, "started" | "meet" | "introduction" | "afterRecord">;
 export const rightCode: Code = admission;

@@ -17,7 +17,7 @@ import {
 } from "../../../kernel/index.ts";
 import { audit } from "../../../model-checker/raft/audit/audit.ts";
 import * as read from "../../../model-checker/raft/audit/format.ts";
-import { Journal, JournalError } from "../../../shell/driver/services.ts";
+import { Journal, JournalError } from "../../../shell/interfaces/services.ts";
 import { fileJournal } from "../../../shell/journal/journal.ts";
 import { previousRun } from "../../../shell/journal/previous-run.ts";
 import { digestOf, fileName, NO_HASH } from "../../../shell/journal/record.ts";

@@ -6,7 +6,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as Effect from "effect/Effect";
 import type { Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import type { Storage } from "../../../shell/driver/services.ts";
+import type { Storage } from "../../../shell/interfaces/services.ts";
 import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 
 /** What `fill` prints. */

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Snapshot } from "../../../kernel/index.ts";
-import type { Storage } from "../../../shell/driver/services.ts";
+import type { Storage } from "../../../shell/interfaces/services.ts";
 import {
   conformanceConfiguration,
   type StoragePlace,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { onTestFinished } from "vitest";
-import type { Storage } from "../../../shell/driver/services.ts";
+import type { Storage } from "../../../shell/interfaces/services.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
 

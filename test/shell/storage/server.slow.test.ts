@@ -3,9 +3,9 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
-import { makeServer } from "../../../shell/driver/make-server.ts";
-import type { Server } from "../../../shell/driver/server.ts";
-import { Transport } from "../../../shell/driver/services.ts";
+import type { Server } from "../../../shell/interfaces/server.ts";
+import { Transport } from "../../../shell/interfaces/services.ts";
+import { makeServer } from "../../../shell/runtime/make-server.ts";
 import {
   inspectStorage,
   readBackup,

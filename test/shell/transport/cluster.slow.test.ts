@@ -6,9 +6,9 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ServerId } from "../../../kernel/index.ts";
-import { makeServer } from "../../../shell/driver/make-server.ts";
-import type { Server } from "../../../shell/driver/server.ts";
-import { Storage, Transport } from "../../../shell/driver/services.ts";
+import type { Server } from "../../../shell/interfaces/server.ts";
+import { Storage, Transport } from "../../../shell/interfaces/services.ts";
+import { makeServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
 import {
   identityUri,

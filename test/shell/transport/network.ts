@@ -12,7 +12,7 @@ import {
   type Received,
   Transport,
   type TransportError,
-} from "../../../shell/driver/services.ts";
+} from "../../../shell/interfaces/services.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
 import {

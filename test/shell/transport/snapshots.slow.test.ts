@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
-import { TransportError } from "../../../shell/driver/services.ts";
+import { TransportError } from "../../../shell/interfaces/services.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import {

@@ -3,7 +3,7 @@ import * as Effects from "effect/Effect";
 import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { Host, Input } from "../../../shell/driver/host.ts";
-import { defaultTiming } from "../../../shell/driver/timers.ts";
+import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import type { HostEnvironment, HostUnderTest } from "../../../simulator/index.ts";
 
 type Answer = (commands: readonly string[]) => void;

@@ -18,14 +18,9 @@ import type {
   Snapshot,
   State,
 } from "../../kernel/index.ts";
-import type { ReplicaReport } from "../divergence/report.ts";
-import type {
-  Credentials,
-  DataIdentity,
-  PeerRefusal,
-  StoredIdentity,
-} from "../identity/identity.ts";
+import type { Credentials, DataIdentity, PeerRefusal, StoredIdentity } from "./identity.ts";
 import type { LogFunction } from "./log.ts";
+import type { ReplicaReport } from "./replica-report.ts";
 
 /**
  * The storage cannot be read, written or trusted. The message says what is wrong, where, and what

@@ -2,7 +2,6 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { memberOf } from "../../../shell/driver/deprecated-members.ts";
 import {
   memoryStorage,
   type PeerRegistry,
@@ -11,6 +10,7 @@ import {
   startServer,
   Transport,
 } from "../../../shell/index.ts";
+import { memberOf } from "../../../shell/interfaces/deprecated-members.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { owned, sum } from "../embed/servers.ts";
 import { newFolder, newOptions, using } from "../storage/directories.ts";

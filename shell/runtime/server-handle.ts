@@ -2,12 +2,12 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Queue from "effect/Queue";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Driver } from "./driver.ts";
-import type { Input } from "./host.ts";
-import type { Answer, ServerRequest } from "./requests.ts";
-import { Refused, type RequestError, type Server, type Stopped } from "./server.ts";
-import type { Subscriptions } from "./subscriptions.ts";
-import type { Timing } from "./timers.ts";
+import type { Driver } from "../driver/driver.ts";
+import type { Input } from "../driver/host.ts";
+import type { Answer, ServerRequest } from "../driver/requests.ts";
+import type { Subscriptions } from "../driver/subscriptions.ts";
+import { Refused, type RequestError, type Server, type Stopped } from "../interfaces/server.ts";
+import type { Timing } from "../interfaces/timers.ts";
 
 /** A defensive copy. A value that is no array is rejected later. */
 function ownList(names: readonly ServerId[]): readonly ServerId[] {

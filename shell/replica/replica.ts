@@ -4,8 +4,8 @@ import { validateResult } from "../../state-machine/contract.ts";
 import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { recordOf } from "../identity/record.ts";
-import { messageOf } from "./error-message.ts";
-import { MachineFailed } from "./server.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { MachineFailed } from "../interfaces/server.ts";
 import { sharedFailure } from "./shared-failure.ts";
 
 /** The machine's state after the entry (`index`, `term`). */

@@ -19,24 +19,18 @@ import {
 } from "../../kernel/index.ts";
 import { validateMachine } from "../../state-machine/contract.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
-import { Digester } from "../divergence/digester.ts";
-import type { Reporting } from "../divergence/verifier.ts";
+import type { OnLeader } from "../driver/announcements.ts";
+import { Driver } from "../driver/driver.ts";
+import type { Input } from "../driver/host.ts";
+import type { SnapshotPolicy } from "../driver/snapshots.ts";
+import { Subscriptions } from "../driver/subscriptions.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { type AdmissionOptions, setUpAdmission } from "../identity/admission-setup.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
-import { forwardingProposals } from "../transport/forward-proposals.ts";
-import type { OnLeader } from "./announcements.ts";
-import { memberOf, withAliases } from "./deprecated-members.ts";
-import { Driver } from "./driver.ts";
-import { messageOf } from "./error-message.ts";
-import type { Input } from "./host.ts";
-import { type LogFunction, type Logger, logFunctionOf } from "./log.ts";
-import { receiverOf } from "./receiver.ts";
-import { type Restored, restored } from "./replica.ts";
-import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
-import { hostOf } from "./runtime-host.ts";
-import type { Server } from "./server.ts";
-import { serverOf } from "./server-handle.ts";
+import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
+import type { Server } from "../interfaces/server.ts";
 import {
   Journal,
   type Owner,
@@ -45,10 +39,16 @@ import {
   StorageError,
   Transport,
   type TransportError,
-} from "./services.ts";
-import type { SnapshotPolicy } from "./snapshots.ts";
-import { Subscriptions } from "./subscriptions.ts";
-import { type Timing, timingOf, validateTiming, withTiming } from "./timers.ts";
+} from "../interfaces/services.ts";
+import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
+import type { Reporting } from "../replica/confirmed-replica.ts";
+import { Digester } from "../replica/digester.ts";
+import { type Restored, restored } from "../replica/replica.ts";
+import { forwardingProposals } from "../transport/forward-proposals.ts";
+import { receiverOf } from "./receiver.ts";
+import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
+import { hostOf } from "./runtime-host.ts";
+import { serverOf } from "./server-handle.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {

@@ -1,9 +1,9 @@
 /** Hashes the text of a state in slices, so that the event loop is not blocked. */
 import { createHash } from "node:crypto";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { messageOf } from "../driver/error-message.ts";
-import type { LogFunction } from "../driver/log.ts";
-import { CHUNK, MAX_SNAPSHOT_BYTES } from "../driver/snapshot-chunks.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-chunks.ts";
 import type { Digested } from "./digests.ts";
 
 export interface DigesterOptions<S> {

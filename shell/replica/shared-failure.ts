@@ -3,8 +3,8 @@
  * the server: it would stop all servers, and each again after its restart.
  */
 
-import { messageOf } from "./error-message.ts";
-import { MachineFailed } from "./server.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { MachineFailed } from "../interfaces/server.ts";
 
 /** Node's messages for exhausted memory or stack. */
 const EXHAUSTED =

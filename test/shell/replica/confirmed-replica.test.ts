@@ -1,10 +1,10 @@
-/** Verifiers of one log, in virtual time, whose reports arrive at once or not at all. */
+/** Replicas of one log, in virtual time, whose reports arrive at once or not at all. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts";
-import { Verifier } from "../../../shell/divergence/verifier.ts";
-import { Replica } from "../../../shell/driver/replica.ts";
-import { defaultTiming } from "../../../shell/driver/timers.ts";
+import { defaultTiming } from "../../../shell/interfaces/timers.ts";
+import { ConfirmedReplica } from "../../../shell/replica/confirmed-replica.ts";
+import { Replica } from "../../../shell/replica/replica.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 const machineOf = (tenfold: (n: number) => number): StateMachine<number, number> => ({
@@ -36,18 +36,18 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
   const cut = new Set<string>();
   const make = (id: string, machine: StateMachine<number, number>) => {
     const digests: number[] = [];
-    const verifier: Verifier<number, number> = new Verifier(
+    const replica: ConfirmedReplica<number, number> = new ConfirmedReplica(
       new Replica(machine, null),
       {
         ...{ id, run: `${id} ${runs++}`, timing: defaultTiming, log: () => {} },
         reporting: {
           send: (to, report) => {
             if (down.has(to) || cut.has([id, to].sort().join(" "))) return;
-            network.push(() => all[to]?.verifier.reported(id, report, now));
+            network.push(() => all[to]?.replica.reported(id, report, now));
           },
           digest: ({ index, state }) => {
             digests.push(index);
-            network.push(() => verifier.digested({ index, digest: `${state}`, chars: 1 }, now));
+            network.push(() => replica.digested({ index, digest: `${state}`, chars: 1 }, now));
           },
         },
         confirm: (_, outcome) => {
@@ -61,7 +61,7 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
       ...recover(kernelConfig(id), durable).state,
       leaderId: id === "n1" ? null : "n1",
     };
-    return { verifier, state, digests, applied: 0 };
+    return { replica, state, digests, applied: 0 };
   };
   const all = Object.fromEntries(voters.map((id, at) => [id, make(id, machines[at]!)]));
   /** Everything happens that needs no time. */
@@ -72,9 +72,9 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
         if (down.has(id)) continue;
         for (; it.applied < log.length; it.applied++) {
           const payload = { kind: "command", command: log[it.applied]! } as const;
-          it.verifier.apply({ index: it.applied + 1, term: 1, payload }, now);
+          it.replica.apply({ index: it.applied + 1, term: 1, payload }, now);
         }
-        it.verifier.settle(it.state, now);
+        it.replica.settle(it.state, now);
       }
     } while (network.length > 0);
   };
@@ -97,7 +97,7 @@ function replicas(...machines: readonly StateMachine<number, number>[]) {
     },
     /** What each would answer to a linearizable read. */
     reads: () =>
-      Object.values(all).map(({ verifier: { divergence, at } }) =>
+      Object.values(all).map(({ replica: { divergence, at } }) =>
         divergence !== null ? "refused" : at.index < log.length ? "waits" : at.state,
       ),
   };
@@ -128,7 +128,7 @@ describe("a command that throws", () => {
     it.pass(3900);
     expect([it.told, it.reads()[0]]).toEqual([[], "waits"]);
     it.pass(200);
-    expect(it.all["n1"]!.verifier.divergence).toContain("too few servers say whether theirs did");
+    expect(it.all["n1"]!.replica.divergence).toContain("too few servers say whether theirs did");
     it.down.clear();
     it.pass(200);
     expect([it.told, it.reads()]).toEqual([["failed"], [0, 0, 0]]);
@@ -147,14 +147,14 @@ describe("a command that throws", () => {
     it.commit("add", "tenfold");
     it.restart("n3", newer);
     it.pass(100);
-    expect(it.all["n3"]!.verifier.divergence).toContain("entry 2 succeeded here");
+    expect(it.all["n3"]!.replica.divergence).toContain("entry 2 succeeded here");
   });
 
   it("needs no vote of an earlier release", () => {
     const it = replicas(newer, newer, newer);
     for (const id of ["n2", "n3"]) {
       it.down.add(id);
-      it.all["n1"]!.verifier.reported(id, null, 0);
+      it.all["n1"]!.replica.reported(id, null, 0);
     }
     it.commit("bad");
     expect(it.told).toEqual(["failed"]);
@@ -198,7 +198,7 @@ describe("digests", () => {
     it.commit("add", "tenfold");
     it.pass(600);
     expect(it.reads()).toEqual([10, "refused", 10]);
-    expect(it.all["n2"]!.verifier.divergence).toContain(
+    expect(it.all["n2"]!.replica.divergence).toContain(
       "its state after entry 2 differs from that of n1, n3",
     );
   });
@@ -240,13 +240,13 @@ describe("digests", () => {
           else if (kind === "pass") it.pass(Number(what));
           else if (kind === "restart") it.restart(what, newer);
           else it.down[kind === "down" ? "add" : "delete"](what);
-          for (const { verifier } of Object.values(it.all)) {
-            expect(verifier.divergence ?? "").not.toContain("diverged");
+          for (const { replica } of Object.values(it.all)) {
+            expect(replica.divergence ?? "").not.toContain("diverged");
           }
         }
         it.down.clear();
         it.pass(1000);
-        expect(it.reads()).toEqual(Array(3).fill(it.all["n1"]!.verifier.at.state));
+        expect(it.reads()).toEqual(Array(3).fill(it.all["n1"]!.replica.at.state));
       }),
     );
   });

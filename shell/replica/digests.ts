@@ -6,7 +6,7 @@
  * a power of two, which grows with the load. When idle, all have applied the same entry.
  */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
-import type { ReplicaReport, ReplicaSet } from "./report.ts";
+import type { ReplicaReport, ReplicaSet } from "../interfaces/replica-report.ts";
 
 /** Digests that a replica keeps and reports. */
 export const MAX_DIGESTS = 8;

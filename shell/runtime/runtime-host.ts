@@ -1,14 +1,14 @@
 /** The driver's `Host` on a `Storage` and a `Transport`. Each I/O operation runs in a fiber. */
 import * as Effect from "effect/Effect";
 import { transferOf } from "../../kernel/index.ts";
+import type { Host } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
-import { memberOf } from "./deprecated-members.ts";
-import type { Host } from "./host.ts";
-import type { LogFunction } from "./log.ts";
-import { nextTurn } from "./next-turn.ts";
+import { memberOf } from "../interfaces/deprecated-members.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { nextTurn } from "../interfaces/next-turn.ts";
+import type { Storage, Transport } from "../interfaces/services.ts";
+import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import type { Runtime } from "./runtime.ts";
-import type { Storage, Transport } from "./services.ts";
-import { SnapshotEncoder } from "./snapshot-chunks.ts";
 
 export function hostOf<S, R>(
   { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,

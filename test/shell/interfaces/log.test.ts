@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { lineLogger } from "../../../cli/server/log.ts";
 import { Announcements } from "../../../shell/driver/announcements.ts";
-import { logFunctionOf } from "../../../shell/driver/log.ts";
+import { logFunctionOf } from "../../../shell/interfaces/log.ts";
 
 const lines: string[] = [];
 const write = (line: string): void => void lines.push(line);

@@ -6,7 +6,7 @@
  * mostly code that does not know the command.
  */
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
-import type { FailureVote, ReplicaReport, ReplicaSet } from "./report.ts";
+import type { FailureVote, ReplicaReport, ReplicaSet } from "../interfaces/replica-report.ts";
 
 /** The maximum number of failures in one report. */
 export const MAX_REPORTED = 1024;

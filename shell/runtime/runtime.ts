@@ -6,10 +6,10 @@ import * as Exit from "effect/Exit";
 import * as Fiber from "effect/Fiber";
 import * as Queue from "effect/Queue";
 import * as Scope from "effect/Scope";
-import type { Driver } from "./driver.ts";
-import type { Input } from "./host.ts";
-import { Stopped } from "./server.ts";
-import { JournalError, StorageError } from "./services.ts";
+import type { Driver } from "../driver/driver.ts";
+import type { Input } from "../driver/host.ts";
+import { Stopped } from "../interfaces/server.ts";
+import { JournalError, StorageError } from "../interfaces/services.ts";
 
 export interface Runtime<S, R> {
   /** The driver is constructed later, because its host needs the runtime. */

@@ -1,13 +1,13 @@
 import * as Effect from "effect/Effect";
 import * as Queue from "effect/Queue";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { Driver } from "../driver/driver.ts";
+import type { Input } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
-import type { Driver } from "./driver.ts";
-import { messageOf } from "./error-message.ts";
-import type { Input } from "./host.ts";
-import { restored } from "./replica.ts";
-import { type Receiver, type Storage, TransportError } from "./services.ts";
-import { chunksOfBytes } from "./snapshot-chunks.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
+import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
+import { restored } from "../replica/replica.ts";
 
 /** Queues inbound messages. A snapshot is restored and stored before the kernel sees it. */
 export function receiverOf<S, R>(

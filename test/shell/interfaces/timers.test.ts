@@ -2,7 +2,7 @@
  * Timers honour a follower's lease promise, and a lease ends by the monotonic or the wall clock.
  */
 import { expect, it } from "vitest";
-import { defaultTiming, Timers, timingOf } from "../../../shell/driver/timers.ts";
+import { defaultTiming, Timers, timingOf } from "../../../shell/interfaces/timers.ts";
 
 it("a timer does not run out before a promise ends, however often it is started again", () => {
   const timers = new Timers(defaultTiming, () => 0.5);

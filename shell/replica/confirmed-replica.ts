@@ -4,12 +4,12 @@
  * Clients, reads and snapshots see only what is confirmed. `docs/divergence.md` explains the rules.
  */
 import type { Entry, LogIndex, ServerId, State } from "../../kernel/index.ts";
-import type { LogFunction } from "../driver/log.ts";
-import type { Outcome, Replica, Restored } from "../driver/replica.ts";
-import type { Timing } from "../driver/timers.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { type ReplicaReport, ReplicaSet } from "../interfaces/replica-report.ts";
+import type { Timing } from "../interfaces/timers.ts";
 import { type Digested, Digests } from "./digests.ts";
 import { type ConflictingVote, Failures, type OpenFailure } from "./failures.ts";
-import { type ReplicaReport, ReplicaSet } from "./report.ts";
+import type { Outcome, Replica, Restored } from "./replica.ts";
 
 /** Election timeouts after which requests no longer wait for a failure to be confirmed. */
 const UNCONFIRMED = 10;
@@ -21,7 +21,7 @@ export interface Reporting<S> {
   readonly digest: ((at: Restored<S>) => void) | null;
 }
 
-export interface VerifierHost<S, R> {
+export interface ReplicaHost<S, R> {
   readonly id: ServerId;
   /** A unique name of this run of the server. */
   readonly run: string;
@@ -46,9 +46,9 @@ interface Heard {
   readonly report: ReplicaReport | null;
 }
 
-export class Verifier<S, R> {
+export class ConfirmedReplica<S, R> {
   readonly #replica: Replica<S, R>;
-  readonly #host: VerifierHost<S, R>;
+  readonly #host: ReplicaHost<S, R>;
   readonly #digests: Digests;
   readonly #heard = new Map<ServerId, Heard>();
   readonly #startedAt: number;
@@ -69,7 +69,7 @@ export class Verifier<S, R> {
   #lastRound: { readonly at: number; readonly index: LogIndex };
   #waiting: { index: LogIndex; until: number; done: () => void }[] = [];
 
-  constructor(replica: Replica<S, R>, host: VerifierHost<S, R>, now: number) {
+  constructor(replica: Replica<S, R>, host: ReplicaHost<S, R>, now: number) {
     this.#replica = replica;
     this.#host = host;
     this.#at = replica.at;
