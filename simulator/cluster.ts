@@ -69,6 +69,14 @@ export interface InFlight {
 /** What a crash leaves of the write in flight: all of it, nothing, or its first entries. */
 export type CrashKind = "kept" | "lost" | "torn";
 
+/** Is told what hosts do beside calling their kernels, at the moment when they do it. */
+export interface HostObserver {
+  /** So many more writes of the kernel are durable, and the disk holds `disk`. */
+  readonly stored: (id: ServerId, disk: Durable, writes: number) => void;
+  readonly sent: (id: ServerId, message: Message) => void;
+  readonly crashed: (id: ServerId) => void;
+}
+
 export interface ClusterOptions<S, R> {
   readonly machineOf: (id: ServerId) => StateMachine<S, R>;
   readonly show?: (state: S) => string;
@@ -85,6 +93,7 @@ export interface ClusterOptions<S, R> {
   readonly diskBugs?: DiskBugs & Pick<Bugs, "ignoresWallClock">;
   /** Makes the journal of one run of a server. */
   readonly journalOf?: (id: ServerId) => typeof Journal.Service;
+  readonly observer?: HostObserver | undefined;
 }
 
 /** How many writes a disk without fsync acknowledges before they are really on the disk. */
@@ -239,12 +248,12 @@ export class Cluster<S, R> {
         else if (!sent.early && sent.barrier > server.done) {
           this.find("Durability", `${id} sends ${message.kind} before its write is durable`);
         }
-        this.network.push({ message, data: null });
+        this.#send(id, { message, data: null });
       },
       sendSnapshot: (message: InstallSnapshotRequest) => {
         const data = server.snapshots.get(keyOf(message.snapshot));
         if (data === undefined) this.find("Storage", `${id} has no bytes of the snapshot it sends`);
-        else this.network.push({ message, data });
+        else this.#send(id, { message, data });
       },
       write: (write) => {
         if (server.writing !== null) this.find("Effects", `${id} begins two writes at once`);
@@ -254,6 +263,11 @@ export class Cluster<S, R> {
         server.saving = { snapshot, parts };
       },
     };
+  }
+
+  #send(id: ServerId, flight: InFlight): void {
+    this.#options.observer?.sent(id, flight.message);
+    this.network.push(flight);
   }
 
   /** What the clock of a server shows, in milliseconds. */
@@ -334,6 +348,7 @@ export class Cluster<S, R> {
     server.done += count;
     server.durable = together;
     if (!isCached) server.synced = together;
+    this.#options.observer?.stored(server.id, together, count);
     this.input(server, { kind: "written" });
   }
 
@@ -365,6 +380,9 @@ export class Cluster<S, R> {
       server.durable = { ...rest, entries: entries.slice(0, Math.floor(entries.length / 2)) };
     }
     server.synced = server.durable;
+    const { observer } = this.#options;
+    if (kind === "kept" && writing) observer?.stored(server.id, server.durable, writing.count);
+    observer?.crashed(server.id);
   }
 
   /** The server that leads in the highest term. */

@@ -9,7 +9,7 @@ import type { SessionResponse, Sessions } from "../state-machine/index.ts";
 import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
 import { Client, type Operation } from "./client.ts";
-import { Cluster, type Server } from "./cluster.ts";
+import { Cluster, type HostObserver, type Server } from "./cluster.ts";
 import { EventQueue } from "./event-queue.ts";
 import { type Counts, FaultInjector } from "./fault-injector.ts";
 import { Faults } from "./faults.ts";
@@ -58,7 +58,11 @@ class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
 }
 
 /** Runs `plan` until a violation is found or all work is done. */
-export function runPlan<S, R>(system: SystemUnderTest<S, R>, given: Plan): Run {
+export function runPlan<S, R>(
+  system: SystemUnderTest<S, R>,
+  given: Plan,
+  observer?: HostObserver,
+): Run {
   const { machine } = system;
   // The leader refuses some commands before they are in the log.
   const planned = given.orders.filter(({ command }) => {
@@ -68,15 +72,15 @@ export function runPlan<S, R>(system: SystemUnderTest<S, R>, given: Plan): Run {
   const commands = planned.flatMap(({ command }) => (command === null ? [] : [command]));
   const finding = checkWithoutCluster(system, commands);
   if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
-  return withPurityChecks(() => runCluster(system, plan));
+  return withPurityChecks(() => runCluster(system, plan, observer));
 }
 
-function runCluster<S, R>(system: SystemUnderTest<S, R>, plan: Plan): Run {
+function runCluster<S, R>(system: SystemUnderTest<S, R>, plan: Plan, observer?: HostObserver): Run {
   // Every refusal of a request is an error, and most of its cost is the stack that nobody reads.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return new SimulationRun(system, plan).run();
+    return new SimulationRun(system, plan, observer).run();
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
@@ -101,7 +105,7 @@ class SimulationRun<S, R> {
   #clients: readonly Client<S>[] = [];
   #leader = "";
 
-  constructor(system: SystemUnderTest<S, R>, plan: Plan) {
+  constructor(system: SystemUnderTest<S, R>, plan: Plan, observer?: HostObserver) {
     this.#system = system;
     this.#plan = plan;
     this.#ids = Array.from({ length: plan.servers + 1 }, (_, at) => `n${at + 1}`);
@@ -115,6 +119,7 @@ class SimulationRun<S, R> {
       joining: 1,
       seed: plan.seed,
       kernel: { leaseReads: plan.leases },
+      observer,
       diskBugs: system.bugs ?? {},
       timing: { leaseDuration: LEASE, ...timing },
       ...(kernel === undefined ? {} : { code: kernel }),

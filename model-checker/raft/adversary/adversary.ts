@@ -110,13 +110,18 @@ export interface Plan {
 /** Plays `plan` with `kernel`, then ends all faults and checks liveness. */
 export function simulate(plan: Plan, reached?: Set<string>, kernel = realKernel): Simulation {
   const run = startSimulation(plan.bounds, reached, kernel);
-  for (const [kind, which] of plan.choices) {
-    if (run.violation !== null) return run;
-    const tactics = tacticsFor(run, kindFor(plan.weights, kind));
-    tactics[which % tactics.length]?.(run);
-  }
+  playChoices(run, plan);
   if (run.violation === null) checkLiveness(run, plan.core);
   return run;
+}
+
+/** Continues `run` with the choices of `plan`, up to the first violation. */
+export function playChoices(run: Simulation, { choices, weights }: Plan): void {
+  for (const [kind, which] of choices) {
+    if (run.violation !== null) return;
+    const tactics = tacticsFor(run, kindFor(weights, kind));
+    tactics[which % tactics.length]?.(run);
+  }
 }
 
 /** The kind that `number`, below `CHOICE_RANGE`, stands for: each has a share by its weight. */

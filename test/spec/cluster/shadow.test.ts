@@ -1,0 +1,26 @@
+/** Real runs are behaviours of `tla/RaftHosts.tla`, and keep the invariant of the cluster's proof. */
+import { expect, it } from "vitest";
+import { modelled, simulated } from "./host-events.ts";
+import { failuresOf, missedBy, modelPlans, sendsBeforeTheWrite, stormyPlan } from "./runs.ts";
+import { shadow } from "./shadow.ts";
+
+it("the real shell takes every action of the modules, and keeps the invariant", () => {
+  const { events, finding } = simulated(stormyPlan);
+  const outcomes = [shadow(events, { every: 500 })];
+  expect([finding, failuresOf(outcomes)]).toEqual([null, []]);
+  const situations = ["a crash loses a write", "a commit before the own write", "Ask"];
+  expect(missedBy(outcomes, situations)).toEqual([]);
+});
+
+it("the model checker's cluster keeps the modules' invariants after every event", () => {
+  const runs = modelPlans(1, 4, 20).map((plan) => modelled(plan).events);
+  const outcomes = runs.map((events) => shadow(events, { every: 1 }));
+  expect(failuresOf(outcomes)).toEqual([]);
+  expect(outcomes.flatMap(({ reached }) => [...reached])).toContain("Commit");
+});
+
+it("a host that sends before its write sends what is not true", () => {
+  const { events } = simulated(stormyPlan, { host: sendsBeforeTheWrite });
+  const [first] = shadow(events, { every: 500 }).failures.keys();
+  expect(first).toBe("isTrue request-vote-request");
+});
