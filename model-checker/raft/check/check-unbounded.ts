@@ -18,7 +18,7 @@ import { isHeld, lifted, raftPartitioning, unboundedCluster } from "../model/unb
 import { type Action, perform, serverActionOf, type WorldStep } from "../model/world.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
-import { ReductionError } from "./kernel-contract.ts";
+import { type PassedCalls, ReductionError } from "./kernel-contract.ts";
 import { BEYOND_A_THROW } from "./property-results.ts";
 import type { CheckRequest } from "./result.ts";
 import { type Claim, claimOf } from "./unbounded-claim.ts";
@@ -50,11 +50,19 @@ export interface UnboundedResult extends UnboundedOutcome {
  * allows one. Servers, terms, log and clients' requests stay bounded. `maxStates` counts boxes.
  * @throws RangeError for options that make no sense, or that need the bounded search.
  */
-export async function checkUnbounded(request: CheckRequest): Promise<UnboundedResult> {
-  const claim = await claimOf(request, request?.symmetry ?? true);
+export function checkUnbounded(request: CheckRequest): Promise<UnboundedResult> {
+  return checkUnboundedWith(new Map(), request);
+}
+
+/** As `checkUnbounded`. It notes in `passed` the calls of the kernel that it has tested. */
+export async function checkUnboundedWith(
+  passed: PassedCalls,
+  request: CheckRequest,
+): Promise<UnboundedResult> {
+  const claim = await claimOf(request, request?.symmetry ?? true, passed);
   const withoutReduction = async (breach: Error): Promise<UnboundedResult> => {
     if (!(breach instanceof ReductionError)) throw breach;
-    const result = await checkUnbounded({ ...request, ...breach.without });
+    const result = await checkUnboundedWith(passed, { ...request, ...breach.without });
     return { ...result, ...breach.note };
   };
   const { contract, options } = claim;

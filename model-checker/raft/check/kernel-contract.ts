@@ -11,7 +11,7 @@ import { encode, isEqual } from "../../search/canonical.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import type { StopReason } from "../../search/verdict.ts";
 import type { Kernel } from "../model/kernel.ts";
-import { mergedCounts, prunedState, type Silence, statesLike } from "../model/pruning.ts";
+import { type Counts, countsLike, mergedCounts } from "../model/pruning.ts";
 import { permutations, renamed } from "../model/symmetry.ts";
 import type { World } from "../model/world.ts";
 import {
@@ -22,6 +22,7 @@ import {
   type Subject,
   subjectText,
 } from "./kernel-calls.ts";
+import { MergedStates } from "./merged-states.ts";
 
 /** The kernel breaks the premise of a reduction. A search without that reduction is still sound. */
 export class ReductionError extends ProtocolError {
@@ -44,12 +45,24 @@ export interface ContractResult {
   readonly seconds: number;
 }
 
+/** By the least text of an orbit of subjects: the texts of the events that were tested there. */
+type Tested = Map<string, Set<string>>;
+
+/**
+ * The calls that kept the premises of the reductions, by the reductions. Checks of one kernel in
+ * the same bounds may share it. A later check then tests those calls only for determinism.
+ */
+export type PassedCalls = Map<string, Tested>;
+
 const CHANGES = "it changes what it is given";
 const IMPURE =
   "it is not deterministic. It uses randomness, a clock, or a variable outside of its arguments";
 /** Up to so many pairs of a permutation and a merged state, a call is repeated for each pair. */
 const MOST_PAIRS = 64;
 const NO_COUNTS = { distinct: 0, generated: 0, depth: 0, queue: 0 };
+
+/** Calls of a subject, by whether an earlier check has tested them. */
+type Places = Readonly<Record<"fresh" | "passed", number[]>>;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -62,12 +75,17 @@ export class KernelContract {
   private readonly group: readonly NamePermutation[];
   /** By permutation and id: the id of the image of an event, or of a list of effects. */
   private readonly images: number[][];
-  /** By the least text of an orbit of subjects: the events that were tested there. */
-  private readonly tested = new Map<string, Set<number>>();
+  private readonly tested: Tested = new Map();
+  private readonly countsLike = new Map<string, readonly Counts[]>();
   private readonly prune: boolean;
+  private readonly passed: PassedCalls;
+  /** The key in `passed`. */
+  private readonly reductions: string;
 
-  constructor(world: World, symmetry: boolean, prune = true) {
+  constructor(world: World, symmetry: boolean, prune = true, passed: PassedCalls = new Map()) {
     this.prune = prune;
+    this.passed = passed;
+    this.reductions = encode({ symmetry, prune });
     this.kernel = world.kernel;
     this.calls = new KernelCalls(world.kernel);
     this.world = { ...world, kernel: this.calls.kernel };
@@ -100,17 +118,21 @@ export class KernelContract {
       if (subjectText(name, config, state) !== text) {
         throw new ProtocolError(`the kernel's ${name}: ${CHANGES}, such as ${text}`);
       }
-      const calls = this.untested(subject);
-      if (calls.length > 0) for (const r of this.group.keys()) this.repeat(subject, calls, r);
+      const { fresh, passed } = this.untested(subject);
+      if (passed.length > 0) this.repeat(subject, passed, 0, false);
+      if (fresh.length > 0) {
+        for (const r of this.group.keys()) this.repeat(subject, fresh, r, this.prune);
+      }
       yield;
     }
     const changed = texts.find((text, id) => encode(values[id]) !== text);
     if (changed !== undefined)
       throw new ProtocolError(`the kernel: ${CHANGES}, such as ${changed}`);
+    this.passed.set(this.reductions, this.tested);
   }
 
-  /** The places of the calls of `subject` that are no images of calls which were tested. */
-  private untested({ name, config, state, text, events }: Subject): readonly number[] {
+  /** The places of the calls of `subject` that are no images of calls which this test has seen. */
+  private untested({ name, config, state, text, events }: Subject): Places {
     const imageOfId = (names: NamePermutation): string => renamed(config?.id ?? "", names);
     const [leastId] = this.group.map(imageOfId).sort();
     let [least, toLeast]: [string | null, number] = [null, 0];
@@ -122,21 +144,25 @@ export class KernelContract {
     }
     const tested = this.tested.get(least as string) ?? new Set();
     this.tested.set(least as string, tested);
-    return [...events.keys()].filter(
-      (at) => tested.size < tested.add(this.image(events[at] as number, toLeast)).size,
-    );
+    const earlier = this.passed.get(this.reductions)?.get(least as string);
+    const places: Places = { fresh: [], passed: [] };
+    for (const [at, id] of events.entries()) {
+      const event = this.calls.texts[this.image(id, toLeast)] as string;
+      if (tested.size === tested.add(event).size) continue;
+      places[earlier?.has(event) ? "passed" : "fresh"].push(at);
+    }
+    return places;
   }
 
   /** @throws ProtocolError unless permutation `r` maps each result to that of the mapped call. */
-  private repeat(subject: Subject, calls: readonly number[], r: number): void {
+  private repeat(subject: Subject, calls: readonly number[], r: number, prune: boolean): void {
     const { name, events, effects, nextStates } = subject;
     const { values } = this.calls;
     const rename = <T>(value: T): T =>
       r === 0 ? value : renamed(value, this.group[r] as NamePermutation);
     const [config, state] = [rename(subject.config), rename(subject.state)];
     const merged =
-      this.prune && name === "step" ? mergedCounts(config as KernelConfig, this.world.bounds) : [];
-    const others = merged.length === 0 ? [] : this.share(statesLike(state as State, merged), r);
+      prune && name === "step" ? this.mergedWith(config as KernelConfig, state as State, r) : null;
     for (const at of calls) {
       const event = values[this.image(events[at] as number, r)];
       const found = resultOf(this.kernel, name, config, state, event);
@@ -148,9 +174,8 @@ export class KernelContract {
         isEqual(found.state, expected.state) &&
         isEqual(canonicalEffects(found.effects), expected.effects);
       if (!isSame) throw this.breach(subject, events[at] as number, r);
-      const isAlike = (other: State): boolean =>
-        isSamePruned(resultOf(this.kernel, name, config, other, event), found, merged);
-      if (others.every(isAlike)) continue;
+      const step = (other: State): Result => resultOf(this.kernel, name, config, other, event);
+      if (merged === null || merged.areAlike(step, found)) continue;
       const call = this.callText(subject, events[at] as number);
       throw new ReductionError("prune", `${call}, depends on how long a peer was silent`);
     }
@@ -158,8 +183,19 @@ export class KernelContract {
     throw new ProtocolError(`the kernel's ${name}: ${CHANGES}, such as ${subject.text}`);
   }
 
+  /** Null if the search merges no state with this one. */
+  private mergedWith(config: KernelConfig, state: State, r: number): MergedStates | null {
+    if (state.role.kind !== "leader") return null;
+    const merged = mergedCounts(config, this.world.bounds);
+    const own = state.role.peers.map(({ silentFor }) => silentFor);
+    const key = `${own} of ${merged}`;
+    const others = this.countsLike.get(key) ?? countsLike(own, merged);
+    this.countsLike.set(key, others);
+    return others.length === 0 ? null : new MergedStates(state, merged, this.share(others, r));
+  }
+
   /** The merged states for permutation `r`. If pairs are many, the identity alone gets them all. */
-  private share(states: readonly State[], r: number): readonly State[] {
+  private share(states: readonly Counts[], r: number): readonly Counts[] {
     const isAll = r === 0 || states.length * this.group.length <= MOST_PAIRS;
     return isAll ? states : states.filter((_, at) => at === r % states.length);
   }
@@ -188,12 +224,6 @@ export class KernelContract {
     const why = `${call}, has another result when ${names} exchange their names`;
     return new ReductionError("symmetry", why);
   }
-}
-
-/** Whether two steps have the same effects, and states that the search merges. */
-function isSamePruned(one: Result, other: Result, merged: readonly Silence[]): boolean {
-  const kept = ({ state }: Result): State | null => state && prunedState(state as State, merged);
-  return isEqual(one.effects, other.effects) && isEqual(kept(one), kept(other));
 }
 
 /** `rename(next)`, given the image of the state `before` it, with which it shares most fields. */

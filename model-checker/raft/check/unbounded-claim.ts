@@ -4,7 +4,7 @@ import type { Bounds } from "../model/bounds.ts";
 import { type ClusterProtocol, clusterProtocol } from "../model/cluster-protocol.ts";
 import type { Start } from "../trace/prefix.ts";
 import { optionsOf } from "./check-options.ts";
-import { KernelContract } from "./kernel-contract.ts";
+import { KernelContract, type PassedCalls } from "./kernel-contract.ts";
 import type { CheckOptions, CheckRequest } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";
 
@@ -23,7 +23,11 @@ export interface Claim {
 const BOUNDED_ONLY = ["progress", "fair", "exact", "checkpoint", "spill"] as const;
 
 /** @throws RangeError if `request` makes no sense, or needs the bounded search. */
-export async function claimOf(request: CheckRequest, symmetry: boolean): Promise<Claim> {
+export async function claimOf(
+  request: CheckRequest,
+  symmetry: boolean,
+  passed: PassedCalls,
+): Promise<Claim> {
   const options = optionsOf(request);
   const other = BOUNDED_ONLY.find((name) => options[name]);
   if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
@@ -31,7 +35,7 @@ export async function claimOf(request: CheckRequest, symmetry: boolean): Promise
   const bounds: Bounds = { ...options.bounds, network: "unordered" };
   const conformance = await conformanceFor({ ...options, bounds });
   const start = startFor({ ...options, bounds }, conformance);
-  const contract = new KernelContract(start.world, symmetry, prune);
+  const contract = new KernelContract(start.world, symmetry, prune, passed);
   const protocol = clusterProtocol(contract.world, { conformance, properties, witnesses, prune });
   return { options, bounds, start, conformance, contract, protocol };
 }

@@ -4,6 +4,7 @@ import type { Certificate } from "../../unbounded/certificate-format.ts";
 import { type CertificateResult, runVerification } from "../../unbounded/run-verification.ts";
 import { KERNEL_THROWS } from "../model/cluster-protocol.ts";
 import { unboundedCluster } from "../model/unbounded-cluster.ts";
+import type { PassedCalls } from "./kernel-contract.ts";
 import type { CheckRequest } from "./result.ts";
 import { claimOf } from "./unbounded-claim.ts";
 
@@ -13,20 +14,33 @@ type Any = Protocol<unknown, unknown, unknown, unknown, unknown, unknown>;
  * Whether `certificate` proves what `checkUnbounded(request)` claims, witnesses aside. The claim
  * comes from `request` alone.
  */
-export async function verifyCertificate(
+export function verifyCertificate(
   request: CheckRequest,
   certificate: Certificate,
 ): Promise<CertificateResult> {
-  const result = await verify(request, certificate);
+  return verifyCertificateWith(new Map(), request, certificate);
+}
+
+/** As `verifyCertificate`, but it does not test symmetry and pruning again on `passed`. */
+export async function verifyCertificateWith(
+  passed: PassedCalls,
+  request: CheckRequest,
+  certificate: Certificate,
+): Promise<CertificateResult> {
+  const result = await verify(passed, request, certificate);
   if (result.verdict !== "rejected" || request.prune !== undefined) return result;
   // A certificate does not say whether its search pruned. Either kind proves the claim.
-  const unpruned = await verify({ ...request, prune: false }, certificate);
+  const unpruned = await verify(passed, { ...request, prune: false }, certificate);
   return unpruned.verdict === "rejected" ? result : unpruned;
 }
 
-async function verify(request: CheckRequest, certificate: Certificate): Promise<CertificateResult> {
+async function verify(
+  passed: PassedCalls,
+  request: CheckRequest,
+  certificate: Certificate,
+): Promise<CertificateResult> {
   const symmetry = request?.symmetry !== false && usesSymmetry(certificate);
-  const { options, bounds, start, contract, protocol } = await claimOf(request, symmetry);
+  const { options, bounds, start, contract, protocol } = await claimOf(request, symmetry, passed);
   if (start.violation !== null) {
     const reason = `the prefix violates "${start.violation}"`;
     return { verdict: "rejected", reason, stoppedBy: null, boxes: 0, steps: 0, seconds: 0 };

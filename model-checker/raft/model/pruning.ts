@@ -12,6 +12,8 @@ import { settingsOf } from "./step-process.ts";
 import type { World } from "./world.ts";
 
 export type Silence = Peer["silentFor"];
+/** How long each peer of a leader was silent, in the order of the peers. */
+export type Counts = readonly Silence[];
 
 /** The counts that the search takes for one. It keeps the last. */
 export function mergedCounts(
@@ -22,7 +24,8 @@ export function mergedCounts(
   return config.checkQuorum ? [1, 2] : [0, 1, 2];
 }
 
-function withPeers(state: State, peers: readonly Peer[]): State {
+/** `state` with other peers, if it is a leader's. */
+export function withPeers(state: State, peers: readonly Peer[]): State {
   return state.role.kind === "leader" ? { ...state, role: { ...state.role, peers } } : state;
 }
 
@@ -48,15 +51,12 @@ export function prunedWorld(world: World): World {
   return { ...world, processes: kept };
 }
 
-/** The other states for which a search keeps the same one as for `state`. */
-export function statesLike(state: State, merged: readonly Silence[]): readonly State[] {
-  if (state.role.kind !== "leader" || merged.length === 0) return [];
-  const own = state.role.peers;
-  let lists: readonly (readonly Peer[])[] = [[]];
-  for (const peer of own) {
-    const counts = merged.includes(peer.silentFor) ? merged : [peer.silentFor];
-    const peers = counts.map((silentFor): Peer => ({ ...peer, silentFor }));
-    lists = lists.flatMap((list) => peers.map((it) => [...list, it]));
+/** The other counts for which a search keeps the same state as for `own`. */
+export function countsLike(own: Counts, merged: readonly Silence[]): readonly Counts[] {
+  let lists: readonly Counts[] = [[]];
+  for (const count of own) {
+    const counts = merged.includes(count) ? merged : [count];
+    lists = lists.flatMap((list) => counts.map((it) => [...list, it]));
   }
-  return lists.filter((peers) => !isEqual(peers, own)).map((peers) => withPeers(state, peers));
+  return lists.filter((counts) => !isEqual(counts, own));
 }

@@ -4,7 +4,10 @@ import { checkScope, countTwice } from "../../../../cli/verify/scope-checks.ts";
 import { recover, step } from "../../../../kernel/index.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../../model-checker/raft/check/check-unbounded.ts";
-import { KernelContract } from "../../../../model-checker/raft/check/kernel-contract.ts";
+import {
+  KernelContract,
+  type PassedCalls,
+} from "../../../../model-checker/raft/check/kernel-contract.ts";
 import { verifyCertificate } from "../../../../model-checker/raft/check/verify-cluster-certificate.ts";
 import { kernelConfigOf } from "../../../../model-checker/raft/model/bounds.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
@@ -119,6 +122,27 @@ describe("the contract", () => {
       return { state: Object.assign(state, { currentTerm: 1 }), effects: [] };
     };
     expect(await breachOf({ step: writes })).toContain("it changes what it is given");
+  });
+
+  it("repeats under other names only the calls that no earlier check has passed", async () => {
+    const passed: PassedCalls = new Map();
+    const spy = vi.fn<Kernel["step"]>((config, state, event) =>
+      config.id === "n4" && "command" in event && event.command === "bad"
+        ? { state, effects: [] }
+        : step(config, state, event),
+    );
+    const test = async (command: string, symmetry = true) => {
+      const world = initialWorld(five, { ...realKernel, step: spy });
+      const contract = new KernelContract(world, symmetry, true, passed);
+      const { state } = world.processes[0] as Up;
+      contract.world.kernel.step(kernelConfigOf(five, "n1"), state, { kind: "propose", command });
+      spy.mockClear();
+      const { breach } = await contract.test({});
+      return breach === null ? spy.mock.calls.length : "breach";
+    };
+    expect([await test("a"), await test("a"), await test("b")]).toEqual([120, 1, 120]);
+    expect(await test("bad", false)).toBe(1);
+    expect([await test("bad"), await test("bad")]).toEqual(["breach", "breach"]);
   });
 
   it("says that it was interrupted, and not that it holds", async () => {

@@ -13,7 +13,16 @@ import {
   traceOf,
   verifyCertificate,
 } from "../../../../model-checker/index.ts";
+import { KernelContract } from "../../../../model-checker/raft/check/kernel-contract.ts";
+import type { Up } from "../../../../model-checker/raft/model/process.ts";
+import { prunedWorld } from "../../../../model-checker/raft/model/pruning.ts";
 import { basic, N1_LEADS } from "../../../../model-checker/raft/model/scopes/scope.ts";
+import {
+  type Prefix,
+  parsePrefix,
+  type Start,
+  startAfter,
+} from "../../../../model-checker/raft/trace/prefix.ts";
 
 const withStep = (changed: Kernel["step"]): Kernel => ({ ...realKernel, step: changed });
 const peersOf = ({ role }: State) => (role.kind === "leader" ? role.peers : []);
@@ -58,6 +67,30 @@ describe("how long a peer was silent", () => {
       expect((await verifyCertificate(request, certificate!)).verdict).toBe("rejected");
     },
   );
+
+  it.each([
+    [0, 0],
+    [0, 1],
+    [1, 0],
+    [1, 1],
+  ])("is kept if the second count is read only where the first is %i, and is %i", async (a, b) => {
+    const kernel = withStep((config, state, event) => {
+      const [first, second] = peersOf(state);
+      const isHit = event.kind === "propose" && first?.silentFor === a && second?.silentFor === b;
+      return isHit ? { state, effects: [] } : step(config, state, event);
+    });
+    const { world } = startAfter(
+      parsePrefix(N1_LEADS.join("\n")) as Prefix,
+      basic,
+      kernel,
+      null,
+    ) as Start;
+    const contract = new KernelContract(prunedWorld(world), false);
+    const { configs, processes } = contract.world;
+    const propose = { kind: "propose", command: "a" } as const;
+    contract.world.kernel.step(configs[0]!, (processes[0] as Up).state, propose);
+    expect((await contract.test({})).breach?.message).toContain("how long a peer was silent");
+  });
 
   it("costs a kernel that reads it without harm only states, and the result says so", async () => {
     const kernel = withStep((config, state, event) => {
