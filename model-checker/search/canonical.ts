@@ -6,7 +6,10 @@ import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 const crypto = globalThis.process?.getBuiltinModule?.("node:crypto");
 
 /** A field's name and how it begins in the text. */
-type Field = readonly [name: string, start: string];
+interface Field {
+  readonly name: string;
+  readonly start: string;
+}
 
 /** Objects whose fields were added in the same order: few, so each sorts its fields once. */
 interface Shape {
@@ -25,7 +28,7 @@ function fieldsOf(value: object): readonly Field[] {
     shape = shape.usual === name ? (shape.usualShape as Shape) : longer(shape, name);
   shape.fields ??= Object.keys(value)
     .sort()
-    .map((name, i) => [name, `${i === 0 ? "" : ","}${JSON.stringify(name)}:`]);
+    .map((name, i) => ({ name, start: `${i === 0 ? "{" : ","}${JSON.stringify(name)}:` }));
   return shape.fields;
 }
 
@@ -36,27 +39,42 @@ function longer(shape: Shape, name: string): Shape {
   return result;
 }
 
+/** Names and kinds recur, and to look one up is faster than to quote it. */
+const quotations = new Map<string, string>();
+const MOST_QUOTATIONS = 4096;
+const LONGEST_QUOTATION = 40;
+
+function quoted(text: string): string {
+  if (text.length > LONGEST_QUOTATION) return JSON.stringify(text);
+  const known = quotations.get(text);
+  if (known !== undefined) return known;
+  if (quotations.size === MOST_QUOTATIONS) quotations.clear();
+  const result = JSON.stringify(text);
+  quotations.set(text, result);
+  return result;
+}
+
 /**
  * Canonical JSON: keys sorted, every field covered, equal texts only for equal data.
  * @throws TypeError for anything but plain data: all Maps, say, would have one text.
  */
 export function encode(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "string") return quoted(value);
   if (value === null || value === undefined) return String(value);
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   if (typeof value === "number" || typeof value === "boolean") return String(value);
   let text = "";
   if (Array.isArray(value)) {
-    for (let i = 0; i < value.length; i++) text += (i === 0 ? "" : ",") + encode(value[i]);
-    return `[${text}]`;
+    for (let i = 0; i < value.length; i++) text += (i === 0 ? "[" : ",") + encode(value[i]);
+    return text === "" ? "[]" : `${text}]`;
   }
   if (Object.getPrototypeOf(value) !== Object.prototype) {
     throw new TypeError(`expected plain data, found a ${value.constructor.name}`);
   }
-  for (const [name, start] of fieldsOf(value)) {
+  for (const { name, start } of fieldsOf(value)) {
     text += start + encode((value as Record<string, unknown>)[name]);
   }
-  return `{${text}}`;
+  return text === "" ? "{}" : `${text}}`;
 }
 
 /** Whether `encode` would give one text. It skips the parts that both share. */
