@@ -1,6 +1,5 @@
 /** `--kernel FILE`: a changed kernel, loaded from a user's module. */
 import { join, resolve, sep } from "node:path";
-import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { misspelledExport } from "../../model-checker/raft/model/misspelled-export.ts";
 import { changedSince, readBuildRecord } from "../common/build-record.ts";
@@ -72,11 +71,4 @@ export function kernelFileLines(given: KernelFile | undefined): readonly string[
 /** The same for `--json`. */
 export function kernelFileData(given: KernelFile | undefined): object {
   return given === undefined ? {} : { kernel: { file: given.file, exports: given.exports } };
-}
-
-/** Rethrows `error`. A kernel that is not pure is the user's error, also one in `kernel/`. */
-export function blameKernelFile(file: string | undefined, error: unknown): never {
-  throw error instanceof ProtocolError
-    ? new UsageError(`${file ?? "kernel/"}: ${error.message}`)
-    : error;
 }

@@ -1,27 +1,46 @@
 /** `quorate check` without arguments: both searches of the scope `default`, and the verifier. */
+import { availableParallelism } from "node:os";
 import { check } from "../../model-checker/raft/check/check.ts";
-import { checkUnbounded } from "../../model-checker/raft/check/check-unbounded.ts";
-import { conformanceFor } from "../../model-checker/raft/check/setup.ts";
-import { verifyCertificate } from "../../model-checker/raft/check/verify-cluster-certificate.ts";
+import { checkUnboundedWith } from "../../model-checker/raft/check/check-unbounded.ts";
+import type { PassedCalls } from "../../model-checker/raft/check/kernel-contract.ts";
+import {
+  type verifyCertificate,
+  verifyCertificateWith,
+} from "../../model-checker/raft/check/verify-cluster-certificate.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import { printReport } from "../common/report.ts";
-import { checkReport, type Settings } from "./run-check.ts";
-import { unboundedReport, verifierReport } from "./run-unbounded.ts";
+import { optimizeForShortRun } from "../common/short-run.ts";
+import { OverlappingSearches } from "./overlapping-searches.ts";
+import { type Checker, checkReport, type Settings } from "./run-check.ts";
+import { type UnboundedChecker, unboundedReport, verifierReport } from "./run-unbounded.ts";
+
+interface Checks {
+  readonly check: Checker;
+  readonly checkUnbounded: UnboundedChecker;
+  readonly verifyCertificate: typeof verifyCertificate;
+}
+
+/** With a second core, the searches run at the same time. */
+export async function runMainCheck(settings: Settings): Promise<void> {
+  optimizeForShortRun();
+  const passed: PassedCalls = new Map();
+  const checkUnbounded = checkUnboundedWith.bind(null, passed);
+  const overlapping = availableParallelism() > 1 ? new OverlappingSearches(checkUnbounded) : null;
+  await runStages(settings, {
+    check: overlapping?.check ?? check,
+    checkUnbounded: overlapping?.checkUnbounded ?? checkUnbounded,
+    verifyCertificate: verifyCertificateWith.bind(null, passed),
+  }).finally(() => overlapping?.end());
+}
 
 /**
- * The bounded search goes first, since its counterexamples are shortest. The exit code is 0 only if
- * both searches verify and the certificate is accepted. JSON has the fields of the first search,
+ * The bounded search counts first, since its counterexamples are shortest. The exit code is 0 only
+ * if both searches verify and the certificate is accepted. JSON has the fields of the first search,
  * the second as `unbounded`, and the verifier's as `certificate`.
  */
-export async function runMainCheck(
-  given: Settings,
-  checks = { check, checkUnbounded, verifyCertificate },
-): Promise<void> {
-  // Both searches share the compiled actions of the specification.
-  const conform = (await conformanceFor(given.options)) ?? false;
-  const settings = { ...given, options: { ...given.options, conform } };
+export async function runStages(settings: Settings, checks: Checks): Promise<void> {
   const bounded = await stage(() => checkReport(checks.check, settings));
   if (!goesOn()) return printReport(settings, bounded);
   const unbounded = await stage(() => unboundedReport(null, settings, checks.checkUnbounded));

@@ -40,6 +40,9 @@ export async function runUnbounded(mode: UnboundedMode, given: Settings): Promis
   printReport(settings, await report);
 }
 
+/** `checkUnbounded`, or a stand-in. */
+export type UnboundedChecker = (options: CheckOptions) => Promise<UnboundedResult>;
+
 /** A report of the search, with what a verifier needs. */
 export interface SearchReport extends Report {
   readonly certificate: Certificate | null;
@@ -50,7 +53,7 @@ export interface SearchReport extends Report {
 export async function unboundedReport(
   certificateFile: string | null,
   settings: Settings,
-  search = checkUnbounded,
+  search: UnboundedChecker = checkUnbounded,
 ): Promise<SearchReport> {
   const { traceFile, svgFile, bug } = settings;
   for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);

@@ -1,6 +1,9 @@
 /** `quorate check` without arguments, with both searches in tiny bounds. */
+import { once } from "node:events";
 import { expect, it, vi } from "vitest";
-import { runMainCheck } from "../../../cli/check/run-main-check.ts";
+import { OverlappingSearches } from "../../../cli/check/overlapping-searches.ts";
+import { runStages } from "../../../cli/check/run-main-check.ts";
+import type { UnboundedChecker } from "../../../cli/check/run-unbounded.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../model-checker/raft/check/check-unbounded.ts";
 import { verifyCertificate } from "../../../model-checker/raft/check/verify-cluster-certificate.ts";
@@ -27,7 +30,7 @@ async function runWith(one: object, two: object, interrupted: number) {
   };
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   try {
-    await runMainCheck({ ...settings, ...NO_FILES }, searches);
+    await runStages({ ...settings, ...NO_FILES }, searches);
     return { code: process.exitCode, codes, word: /\w+/.exec(`${write.mock.calls[0]?.[0]}`)?.[0] };
   } finally {
     write.mockRestore();
@@ -61,9 +64,30 @@ it.each([
   });
 });
 
-it("the command runs both searches of the scope default, and the verifier", async () => {
+it("overlapping searches give the results of both, and stop the second on request", async () => {
+  const searches = new OverlappingSearches(checkUnbounded);
+  expect((await searches.check(options)).distinct).toBe(first.distinct);
+  expect((await searches.checkUnbounded(options)).boxes).toBe(second.boxes);
+  searches.end();
+
+  const untilStopped: UnboundedChecker = async ({ signal }) => {
+    await once(signal!, "abort");
+    return { ...second, verdict: "limit" };
+  };
+  const [endless, user] = [new OverlappingSearches(untilStopped), new AbortController()];
+  await endless.check(options);
+  const stopped = endless.checkUnbounded({ ...options, signal: user.signal });
+  user.abort();
+  expect((await stopped).verdict).toBe("limit");
+});
+
+it.each([1, 2])("the command runs both searches, and the verifier, on %i cores", async (cores) => {
   const scopes = new URL("../../../model-checker/raft/model/scopes.ts", import.meta.url);
   const preload = moduleOf(`import { scopeNamed } from "${scopes}";
+    import { syncBuiltinESMExports } from "node:module";
+    import os from "node:os";
+    os.availableParallelism = () => ${cores};
+    syncBuiltinESMExports();
     const scope = scopeNamed("default");
     const bounds = { ...scope.bounds, servers: 1, terms: 1 };
     Object.assign(scope, { bounds, prefix: ["timeout n1"], witnesses: [], conform: false });`);

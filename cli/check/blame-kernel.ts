@@ -1,0 +1,10 @@
+/** Whose error it is if a kernel breaks its contract. Workers load this without the flags. */
+import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
+import { UsageError } from "../common/exit-codes.ts";
+
+/** Rethrows `error`. A kernel that is not pure is the user's error, also one in `kernel/`. */
+export function blameKernelFile(file: string | undefined, error: unknown): never {
+  throw error instanceof ProtocolError
+    ? new UsageError(`${file ?? "kernel/"}: ${error.message}`)
+    : error;
+}
