@@ -33,7 +33,7 @@ export function settingsOf(id: ServerId, draw: Draw): KernelConfig {
     ...(!draw.oneIn(5) && { minimumElectionTimeout: draw.of(DURATIONS) }),
   };
   if (draw.oneIn(4)) return kernelConfig(id, switches);
-  return kernelConfig(id, {
+  const { maxPendingReads: _, ...others } = kernelConfig(id, {
     ...switches,
     maxEntriesPerMessage: draw.of([1, 2, 3, 64, 1000, UNLIMITED]),
     maxCharsPerMessage: draw.of([0, 5, 100, 1 << 20, UNLIMITED]),
@@ -41,8 +41,10 @@ export function settingsOf(id: ServerId, draw: Draw): KernelConfig {
     maxCharsInFlight: draw.of([0, 5, 100, 1 << 23, UNLIMITED]),
     maxCommandChars: draw.of([0, 8, 300, 300, UNLIMITED, UNLIMITED]),
     maxUncommittedChars: draw.of([0, 12, 1000, 1 << 26, UNLIMITED]),
-    maxPendingReads: draw.of([1, 2, 16, UNLIMITED]),
   });
+  const maxPendingReads = draw.of([1, 1, 2, 2, 16, 16, UNLIMITED, null]);
+  // A host of the first release builds its settings without this limit.
+  return (maxPendingReads === null ? others : { ...others, maxPendingReads }) as KernelConfig;
 }
 
 /** Where an index or a term gains a digit, a byte, or a level of the log's tree. */

@@ -33,6 +33,11 @@ it.each([
     "[...reads.waiting, name]",
     "[...reads.waiting, name].slice(-12)",
   ],
+  [
+    "no read at a follower whose settings lack the limit",
+    "role.reads.length >= t.config.maxPendingReads",
+    "!(role.reads.length < t.config.maxPendingReads)",
+  ],
   ["names of reads cut short", "a.read === b.read", "a.read.slice(0, 32) === b.read.slice(0, 32)"],
   ["a context of at most four reads", "? reads : [own]", "? reads.slice(0, 4) : [own]"],
   ["reads told apart as objects", "isSame(name, b[at] as ReadName)", "name === b[at]"],
