@@ -1,20 +1,28 @@
 /** Reachability properties of client sessions: retries and late commands. Thesis §6.3. */
+import type { Log } from "../kernel/index.ts";
 import { parseSessionCommand } from "../state-machine/index.ts";
 import { entriesOf } from "./logs.ts";
+import { once } from "./memoise.ts";
 import type { KernelStep, Sometimes } from "./property.ts";
 
 interface Numbered {
+  readonly index: number;
   readonly client: number;
   readonly sequence: number;
 }
 
-/** The commands of sessions that a server knows to be committed after a step, in order. */
-function committedCommands({ after }: KernelStep): readonly Numbered[] {
-  return entriesOf(after.log).flatMap(({ index, payload }) => {
-    if (index > after.commitIndex || payload.kind !== "command") return [];
+/** The commands of sessions in a log, in order. Most steps leave the log as it is. */
+const commandsIn = once((log: Log): readonly Numbered[] =>
+  entriesOf(log).flatMap(({ index, payload }) => {
+    if (payload.kind !== "command") return [];
     const command = parseSessionCommand(payload.command);
-    return command.kind === "command" ? [command] : [];
-  });
+    return command.kind === "command" ? [{ ...command, index }] : [];
+  }),
+);
+
+/** Those that a server knows to be committed after a step. */
+function committedCommands({ after }: KernelStep): readonly Numbered[] {
+  return commandsIn(after.log).filter(({ index }) => index <= after.commitIndex);
 }
 
 function sometimes(
