@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { buildPage } from "../../explorer/build.ts";
 import { initialRun } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
@@ -15,6 +15,13 @@ import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 
 const MOST_BYTES = 310_000;
+
+/** Playback leaves time to read each step. With this clock it plays the same steps much sooner. */
+const FAST_CLOCK = `{
+  const [now, request] = [performance.now.bind(performance), requestAnimationFrame];
+  performance.now = () => 30 * now();
+  window.requestAnimationFrame = (tick) => request((time) => tick(30 * time));
+}`;
 
 describe.skipIf(!hasChromium)("the page of the explorer", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-explorer-"));
@@ -37,7 +44,9 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   /** A page of its own, as another user would see it. */
   async function visit(end: string, url = address): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
+    onTestFinished(() => context.close());
     context.setDefaultTimeout(PAGE_TIMEOUT_MS);
+    await context.addInitScript(FAST_CLOCK);
     const page = await context.newPage();
     page.on("pageerror", (error) => errors.push(error.message));
     page.on("console", (line) => line.type() === "error" && errors.push(line.text()));
