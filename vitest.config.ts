@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import type { ProjectConfig } from "vitest/node";
+import { SHORT_RUN_FLAGS } from "./cli/common/short-run.ts";
 import { filesNamed, type Tier, testFiles, tierOf } from "./test/tools/tiers.ts";
 
 const SLOW = "test/**/*.slow.test.ts";
@@ -28,7 +29,7 @@ function project(name: string, minutes: number, own: ProjectConfig): { test: Pro
       hookTimeout: minutes * 60_000,
       setupFiles: ["test/tools/setup.ts"],
       // Examples import the package by its name: here that means its sources.
-      execArgv: ["--conditions=quorate-source"],
+      execArgv: ["--conditions=quorate-source", ...SHORT_RUN_FLAGS],
       experimental: NATIVE,
       ...own,
     },
