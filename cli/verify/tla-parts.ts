@@ -207,6 +207,8 @@ export function tlaParts(): readonly Part[] {
   const ofProof = Object.entries({
     MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
     MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
+    MCRaftHosts: "What is proved of RaftHosts.tla also holds when the model checker evaluates it.",
+    MCRaftHostsRun: "RaftHosts.tla and RaftReads.tla have a run that takes every action.",
     MCRaftNear: "With four servers, the configurations of Raft.tla meet what the proof assumes.",
   }).map(([config, claim]): Instance => ({ link: "proof", claim, module: config, config }));
   const ofRefinement = ["RaftImplementsCore", "RaftWalks"].flatMap((module) =>

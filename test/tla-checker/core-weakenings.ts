@@ -16,8 +16,8 @@ import { linkOpen } from "../../tla-checker/scopes/link.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
 import { substitute } from "./raft.ts";
 
-export const CORE = join(FOLDERS.raft, "RaftCore.tla");
-export const STATEMENT: Statement = {
+const CORE = join(FOLDERS.raft, "RaftCore.tla");
+const STATEMENT: Statement = {
   init: "Init",
   next: "Next",
   invariants: ["TypeOK", "Inv"],

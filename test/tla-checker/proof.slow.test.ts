@@ -1,25 +1,17 @@
 /**
- * Raft's core is proved for any size, the proof notices bugs, and its formulas are true of runs.
+ * The proof of Raft's core notices bugs, and its formulas are true of runs. The proof itself runs
+ * as a part of `quorate prove`.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { explore, type TlaResult } from "../../tla-checker/exploration/explore.ts";
-import { loadFile, readModules } from "../../tla-checker/load.ts";
-import { type Hints, prove } from "../../tla-checker/proof/prove.ts";
+import { loadFile } from "../../tla-checker/load.ts";
 import { openSolver } from "../../tla-checker/proof/solver.ts";
-import { linkOpen } from "../../tla-checker/scopes/link.ts";
 import { sampled } from "../tools/seed.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
-import {
-  CORE,
-  type Run,
-  refutedAction,
-  STATEMENT,
-  weakened,
-  weakenings,
-} from "./core-weakenings.ts";
+import { type Run, refutedAction, weakened, weakenings } from "./core-weakenings.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-core-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -34,18 +26,6 @@ it("the package z3-solver names the hypotheses that a refutation needs", async (
 });
 
 describe("the core of Raft", () => {
-  it("is proved to be safe for any size", async () => {
-    const { root, find } = await readModules(CORE);
-    const hints: Hints = JSON.parse(
-      readFileSync(join(FOLDERS.raft, "RaftCore.hints.json"), "utf8"),
-    );
-    const open = () => openSolver("package");
-    const { outcomes, count } = await prove(linkOpen(root, find), STATEMENT, open, { hints });
-    expect(outcomes.filter(({ verdict }) => verdict !== "proved")).toEqual([]);
-    expect(outcomes).toHaveLength(count);
-    expect(count).toBeGreaterThan(200);
-  });
-
   it("keeps its invariant in a run with three changes of members and two leaders", async () => {
     const file = join(FOLDERS.raft, "MCRaftCoreRun.tla");
     const { verdict, distinct } = await explore(await loadFile(file, file.replace(".tla", ".cfg")));

@@ -122,6 +122,16 @@ export function livenessCases(): readonly LivenessCase[] {
   });
 }
 
+/** The entries of `tla/hostCounts.json`. */
+export function hostCases(): readonly TlaCase[] {
+  type Entry = Pick<TlaCase, "config" | "generated" | "distinct" | "depth">;
+  return readEntries<Entry>("hostCounts.json").map((entry) => {
+    const module = entry.config.replace(/cfg$/, "tla");
+    const result = { verdict: "ok", violated: null, error: null, trace: null, ...entry } as const;
+    return { ...result, folder: FOLDERS.raft, module, hasGraph: false };
+  });
+}
+
 /** The entries of `tla/livenessWeakenings.json`. */
 export function weakenedLivenessCases(): readonly (TlaCase & { weakening: LivenessWeakening })[] {
   return readEntries<LivenessWeakening>("livenessWeakenings.json").map((weakening) => {

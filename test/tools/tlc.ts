@@ -12,6 +12,7 @@ import { type GraphDigest, graphOfDot } from "../../tla-checker/exploration/grap
 import {
   cornerCases,
   graphsFile,
+  hostCases,
   livenessCases,
   pathsOf,
   raftCases,
@@ -155,7 +156,7 @@ async function main(args: readonly string[]): Promise<void> {
     names.length === 0 || names.some((name) => `${config} ${weakening?.name ?? ""}`.includes(name));
   let differing = 0;
   const liveness = [...livenessCases(), ...weakenedLivenessCases()];
-  const models = [...cornerCases(), ...raftCases(), ...liveness].filter(isNamed);
+  const models = [...cornerCases(), ...raftCases(), ...hostCases(), ...liveness].filter(isNamed);
   console.log(`${"configuration".padEnd(42)} generated  distinct     depth  states/edges     time`);
   for (const model of models) {
     const ran = await runTlc(jar, model);

@@ -96,7 +96,11 @@ export interface Obligations {
 }
 
 /** Selects the conditions to translate; the rest of the translation is unaffected. */
-export type ConditionFilter = (action: string, goal: string) => boolean;
+export interface ConditionFilter {
+  (action: string, goal: string): boolean;
+  /** No lemma is translated as a hypothesis: in a finite universe that takes long. */
+  readonly withoutLemmas?: boolean;
+}
 
 /** Translates a module. @throws TlaError if it is invalid or outside the subset. */
 export function obligationsOf(
@@ -347,7 +351,8 @@ class ConditionBuilder {
       const isOwn = !isAmong(inherited, lemma);
       const claim = { kind: "lemma", action, hypotheses: [...known], step: null } as const;
       if (isOwn) conditions.push(...this.claimed(lemma, claim, now));
-      // A finite universe serves counterexamples, which need no lemma that is too large for it.
+      if (this.wanted.withoutLemmas) continue;
+      // A finite universe only gives hints, so it may lack a lemma that is too large for it.
       const fact = this.c.universe === null ? this.named(lemma, now) : this.ifSmall(lemma, now);
       if (fact !== null) known.push({ ...fact, isLemma: true });
     }
@@ -402,8 +407,9 @@ class ConditionBuilder {
     const conditions = found
       .filter(({ goal }) => goal.term !== TRUE && this.wanted(action, goal.name))
       .map(({ goal }) => ({ kind: "refinement" as const, action, goal, hypotheses, step }));
-    const lemmas = found.flatMap((each) => each.lemmas).map((each) => this.named(each, now));
-    return { conditions, lemmas: lemmas.map((each) => ({ ...each, isLemma: true })) };
+    const lemmas = this.wanted.withoutLemmas ? [] : found.flatMap((each) => each.lemmas);
+    const known = lemmas.map((each) => ({ ...this.named(each, now), isLemma: true }));
+    return { conditions, lemmas: known };
   }
 
   private step(
@@ -413,10 +419,12 @@ class ConditionBuilder {
     now: State,
   ): readonly VerificationCondition[] {
     const { action, lemma } = step;
+    const { withoutLemmas = false } = this.wanted;
     const refined = this.refinedStep(step, before, now);
     const known = [...before, ...refined.lemmas];
     const conditions: VerificationCondition[] = [...refined.conditions];
     for (const each of lemma === null ? [] : conjunctsOf(lemma, `${action}Lemma`)) {
+      if (withoutLemmas && !this.wanted(action, each.name)) continue;
       const goal = this.named(each, now);
       if (refined.lemmas.some(({ term }) => term.text === goal.term.text)) continue;
       const hypotheses = [...known];

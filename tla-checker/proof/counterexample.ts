@@ -61,8 +61,10 @@ function queriesIn<T>(
   { linked, statement, sorts, limited = (work) => work() }: ProofTask,
   { action, goal }: VerificationCondition,
   question: (condition: VerificationCondition, obligations: Obligations) => T,
+  withoutLemmas = false,
 ): readonly T[] | null {
-  const wanted = (own: string, name: string) => own === action && name === goal.name;
+  const isIt = (own: string, name: string) => own === action && name === goal.name;
+  const wanted = Object.assign(isIt, { withoutLemmas });
   try {
     return limited(() => {
       const obligations = obligationsOf(linked, statement, sorts, world, wanted);
@@ -82,7 +84,7 @@ export async function findCounterexample(
   steps: number,
 ): Promise<Counterexample | null> {
   for (const world of UNIVERSES) {
-    const questions = queriesIn(world, subject, condition, counterexampleQuery);
+    const questions = queriesIn(world, subject, condition, counterexampleQuery, true);
     if (questions === null) break;
     for (const { problem, read } of questions) {
       const answer = await solver.check(problem, steps);

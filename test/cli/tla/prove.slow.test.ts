@@ -169,3 +169,44 @@ Flip == x' = 1 - x  Dead == x = 5 /\\ x' = 0  Next == Flip \\/ Dead  Jump == x' 
     expect(code).toBe(exit);
   });
 });
+
+describe("quorate tla prove, where the module extends a proved one", () => {
+  const system = "TypeOK == x \\in Nat  Init == x = 0  Next == x' = x + 2  Inv == x % 2 = 0";
+  const extension = (next: string) => {
+    counting("Even", system);
+    const units = `VARIABLE y  Start == Init /\\ y = 0  Step == ${next} /\\ y' = x
+Old == y \\in Nat /\\ y # 1  NotOne == x # 1  Grows == x' > x`;
+    return file("Late.tla", `---- MODULE Late ----\nEXTENDS Even\n${units}\n====\n`);
+  };
+  const flags = "--init Start --next Step --invariant Old --lemmas NotOne".split(" ");
+
+  it("takes the other's invariant for granted, and says so", async () => {
+    const more = ["--assume", "Even", "--step-properties", "Grows"];
+    const { code, stdout } = await quorate(["tla", "prove", extension("Next"), ...flags, ...more]);
+    expect(stdout).toMatch(
+      /^Proved: .* and Grows of every step, .* given what is proved of Even\n/,
+    );
+    expect(stdout).toContain("`quorate tla prove Even.tla` proves TypeOK, Inv");
+    expect(code).toBe(0);
+  });
+
+  it("shows a step that the other does not allow", async () => {
+    const words = ["tla", "prove", extension("x' = x + 1"), ...flags, "--assume", "Even"];
+    const { code, stdout } = await quorate(words);
+    expect(stdout).toMatch(/^Not proved: Even may not allow the step \(Step\)\n/);
+    expect(stdout).toContain("\nState 2: <Step ");
+    expect(code).toBe(1);
+  });
+
+  it("refuses to assume a module that is not extended", async () => {
+    const words = ["tla", "prove", extension("Next"), ...flags, "--assume", "Odd"];
+    const { code, stderr } = await quorate(words);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("Odd cannot be assumed")]);
+  });
+
+  it("refuses a field of FILE.proof.json that it does not know", async () => {
+    file("Misspelt.proof.json", '{ "invariant": "Inv" }');
+    const { code, stderr } = await quorate(["tla", "prove", counting("Misspelt", system)]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('wrong field "invariant"')]);
+  });
+});

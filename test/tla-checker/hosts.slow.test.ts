@@ -1,0 +1,61 @@
+/** RaftHosts.tla and RaftReads.tla: their instances, their weakenings, and their proofs in shards. */
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { explore } from "../../tla-checker/exploration/explore.ts";
+import { loadFile } from "../../tla-checker/load.ts";
+import { assumedBy } from "../../tla-checker/proof/conditions.ts";
+import { outlineOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import { prove, type Shard } from "../../tla-checker/proof/prove.ts";
+import type { Solver } from "../../tla-checker/proof/solver.ts";
+import { FOLDERS, hostCases, pathsOf } from "../tools/tla-cases.ts";
+import { guardsOfHosts, weakenings } from "./host-weakenings.ts";
+
+describe("RaftHosts.tla", () => {
+  it.each(hostCases())("$config has TLC's counts, and reaches its witnesses", async (model) => {
+    const { module, config } = pathsOf(model);
+    const result = await explore(await loadFile(module, config));
+    const { generated, distinct, depth } = model;
+    expect(result.violation).toBe(null);
+    expect(result).toMatchObject({ verdict: "exhausted", generated, distinct, depth });
+    expect(result.witnesses.length).toBeGreaterThan(8);
+  });
+
+  it("has for each guard a condition that fails without it, or another reason", async () => {
+    const guards = (await guardsOfHosts()).map(({ definition, drop }) => ({ definition, drop }));
+    expect(weakenings.map(({ definition, drop }) => ({ definition, drop }))).toEqual(guards);
+    expect(weakenings.filter(({ breaks, neededBy }) => !breaks === !neededBy)).toEqual([]);
+  });
+});
+
+describe("the proof of RaftReads.tla", async () => {
+  const proof = await readProof(join(FOLDERS.raft, "RaftReads.tla"));
+
+  /** By condition, the first query that a solver would get. */
+  async function queriesOf(shard: Shard): Promise<readonly string[]> {
+    const texts: string[] = [];
+    const check: Solver["check"] = async () => {
+      return { verdict: "unknown", unsatCore: [], values: new Map() };
+    };
+    const open = async () => ({ name: "no solver", check, close: async () => {} });
+    const onQuery = (_: unknown, text: string) => texts.push(text);
+    const { linked, statement, hints } = proof;
+    await prove(linked, statement, open, { hints, shard, search: false, onQuery });
+    return texts;
+  }
+
+  it("assumes the hosts and the core, and names what it proves", () => {
+    const modules = assumedBy(proof.statement).map(({ module }) => module);
+    expect(modules).toEqual(["RaftCore", "RaftHosts"]);
+    const { proved, actions } = outlineOf(proof);
+    expect(proved.lemmas).toContain("ReadsAreFresh");
+    expect(Object.values(proved).flat()).not.toContain("WasLatest");
+    expect(actions).toEqual(expect.arrayContaining(["Ask", "Elect", "Crash"]));
+  });
+
+  it("asks the same queries in a shard as in the whole", async () => {
+    const all = await queriesOf({ index: 0, count: 1 });
+    expect(all).toHaveLength(outlineOf(proof).conditions.length);
+    expect(await queriesOf({ index: 1, count: 3 })).toEqual(all.filter((_, i) => i % 3 === 1));
+    await expect(queriesOf({ index: 3, count: 3 })).rejects.toThrow("no shard 3 of 3");
+  });
+});
