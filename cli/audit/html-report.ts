@@ -2,6 +2,7 @@
 
 import { duration } from "../common/progress.ts";
 import {
+  ASSUMPTIONS_HEADING,
   type AuditRun,
   auditSentence,
   checksOf,
@@ -39,6 +40,10 @@ export function auditPage(run: AuditRun): string {
   const checks = checksOf(run).map(
     ([count, about]) => `<tr><td class="n">${count}</td><td>${escaped(about)}</td></tr>`,
   );
+  const assumptions = report.assumptions.map(
+    ({ assumes, status, detail }) =>
+      `<li>${escaped(assumes)}<br><strong>${status}</strong>: ${escaped(detail)}</li>`,
+  );
   const lines = [
     "<!doctype html>",
     '<html lang="en"><head><meta charset="utf-8">',
@@ -55,6 +60,7 @@ export function auditPage(run: AuditRun): string {
     `<h2>Servers</h2><ul>${servers.join("\n")}</ul>`,
     `<h2>Checked${violation === null ? "" : " before the violation"}</h2>`,
     `<table>${checks.join("\n")}</table>`,
+    `<h2>${ASSUMPTIONS_HEADING}</h2><ul>${assumptions.join("\n")}</ul>`,
     "<h2>Not covered</h2>",
     `<ul>${notCoveredOf(run)
       .map((line) => `<li>${escaped(line)}</li>`)

@@ -90,6 +90,13 @@ export function notCoveredOf({ report, history }: AuditRun): readonly string[] {
   return [...report.notCovered, "No client history was given (--history)."];
 }
 
+export const ASSUMPTIONS_HEADING = "What the theorem of quorate prove assumes";
+
+/** For each assumption: its name, its status, and why. */
+function assumptionsOf({ report }: AuditRun): readonly (readonly string[])[] {
+  return report.assumptions.map(({ name, status, detail }) => [name, status, detail]);
+}
+
 export function serverLine(it: ServerReport): string {
   const parts = [
     `${grouped(it.steps)} steps`,
@@ -131,6 +138,9 @@ export function auditLines(run: AuditRun, paint: Paint): readonly string[] {
     "",
     violation === null ? "Checked" : "Checked before the violation",
     ...tableLines(checksOf(run), { isIndented: true }),
+    "",
+    ASSUMPTIONS_HEADING,
+    ...tableLines(assumptionsOf(run), { isIndented: true }),
     "",
     "Not covered",
     ...notCoveredOf(run).map((line) => `  ${line}`),

@@ -1,4 +1,5 @@
 /** The theorem of `spec/cluster/theorem.ts` in plain words, with all that it assumes. */
+import { ASSUMPTIONS } from "../../spec/assumptions.ts";
 import { wrapped } from "../../text/format.ts";
 
 export const THEOREM = {
@@ -24,17 +25,7 @@ export function theoremLines(): readonly string[] {
   return [...wrapped(`Theorem. ${about}`, 0, 96), "", ...rows, "", notProved];
 }
 
-/** What the theorem assumes of hosts. */
-export const ASSUMED: readonly string[] = [
-  "Each server has a name of its own, and runs in one process at a time.",
-  "It first starts from initialDurable of the founding voters, in any order, or of no voters.",
-  "step gets the state from the last call of step or recover, and the settings of recover.",
-  "Effects are carried out in order. Only timers, snapshots and early messages overtake a write.",
-  "A write is atomic, and durable before it is reported. No disk is lost or rolled back.",
-  "Each message that arrives was sent by a server of this cluster, and is unchanged.",
-  "A snapshot holds the state machine at its index. It stands for the entries up to there.",
-  "For reads: no server uses leases, and none uses the name of a read twice.",
-];
+export const ASSUMED: readonly string[] = Object.values(ASSUMPTIONS);
 
 export const TRUSTED: readonly string[] = [
   "spec/cluster/theorem.ts says what these words say.",

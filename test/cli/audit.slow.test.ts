@@ -147,6 +147,7 @@ describe("quorate audit", () => {
       servers: [],
       counts: { ...counts, ...rest },
       actionsExercised: [],
+      assumptions: [],
       notCovered: ["<script>"],
       fault,
     };

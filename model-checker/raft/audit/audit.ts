@@ -6,6 +6,7 @@
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { loadConformanceOf } from "../conformance/conformance.ts";
 import type { Conformance } from "../conformance/contract.ts";
+import { AssumptionFacts } from "./assumptions.ts";
 import { ClusterFacts } from "./cluster-facts.ts";
 import { type Shard, StepCheck, type StepCheckOptions, type StepCounts } from "./conform.ts";
 import { EventLoopYield, type YieldOptions } from "./event-loop-yield.ts";
@@ -32,6 +33,7 @@ export interface AuditOptions extends YieldOptions {
 
 interface AuditState {
   readonly facts: ClusterFacts;
+  readonly assumptions: AssumptionFacts;
   readonly steps: StepCheck | null;
   readonly replays: Map<string, ServerReplay>;
   readonly yielder: EventLoopYield;
@@ -59,6 +61,7 @@ export async function auditPart(options: AuditOptions, shard: Shard): Promise<Au
   const scanned = await runPrescan(servers, yielder);
   const state: AuditState = {
     facts: new ClusterFacts(servers.keys()),
+    assumptions: new AssumptionFacts(),
     steps:
       options.conformance === false
         ? null
@@ -67,14 +70,27 @@ export async function auditPart(options: AuditOptions, shard: Shard): Promise<Au
     yielder,
   };
   let violation: AuditViolation | null = null;
+  let failure: AuditFailure | null = null;
   try {
     await run(servers, scanned.cluster, state);
     if (!yielder.isStopped) state.facts.finish(missingOf(state));
   } catch (error) {
     if (!(error instanceof AuditFailure)) throw error;
+    failure = error;
     violation = await withDivergence(error, scanned.cluster, servers, state);
   }
-  return partOf(servers, scanned, state, violation, options);
+  const part = partOf(servers, scanned, state, violation, options);
+  const isWhole = part.verdict === "verified" && hasAllJournals(scanned, state);
+  const hasUnprovenMessages = state.facts.unproven.size > 0;
+  return {
+    ...part,
+    assumptions: state.assumptions.report({ isWhole, hasUnprovenMessages, failure }),
+  };
+}
+
+/** Whether each member and each sender has a journal that begins with its first start. */
+function hasAllJournals({ members }: Prescan, { facts, replays }: AuditState): boolean {
+  return [...members, ...facts.withoutJournal].every((id) => replays.get(id)?.beginsLate === null);
 }
 
 /** The violation of `failure`. If logs diverge, it lists each server's entry. */
@@ -129,16 +145,21 @@ async function stepCheck(
 async function run(
   servers: ReadonlyMap<string, readonly JournalFile[]>,
   cluster: string,
-  { facts, steps, replays, yielder }: AuditState,
+  { facts, assumptions, steps, replays, yielder }: AuditState,
 ): Promise<void> {
   const observer: Observer = {
     started: (place, config, host, isFirst) => {
       facts.started(place, config, host, isFirst);
+      assumptions.started(place, config, host);
       steps?.started(place, config, host);
     },
-    skipped: (event, place) => facts.skipped(event, place),
+    skipped: (event, place) => {
+      facts.skipped(event, place);
+      assumptions.skipped(event, place);
+    },
     stepped: (transition) => {
       facts.stepped(transition);
+      assumptions.stepped(transition);
       steps?.stepped(transition);
     },
   };
@@ -160,7 +181,7 @@ function partOf(
   { facts, steps, replays, yielder }: AuditState,
   violation: AuditViolation | null,
   { wholeLogs = false }: AuditOptions,
-): AuditPart {
+): Omit<AuditPart, "assumptions"> {
   const reports = [...replays].map(([server, replay]) => replay.report(servers.get(server) ?? []));
   const divergences = [...replays.values()].flatMap((it) => it.divergences);
   const finished = divergences.length > 0 ? "incomplete" : "verified";

@@ -12,11 +12,11 @@ import {
 } from "../../../kernel/index.ts";
 import { entriesOf, payloadText } from "../../../spec/index.ts";
 import { encode } from "../../search/canonical.ts";
-import type { Host } from "./host.ts";
+import type { Host, Write } from "./host.ts";
 import { KeySet, keyOf } from "./key-set.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Observer, Transition } from "./replay.ts";
-import { fail, type JournalGaps, type JournalPosition } from "./report.ts";
+import { fail, failAssumption, type JournalGaps, type JournalPosition } from "./report.ts";
 
 /** A message that came before its sender's journal was read. */
 interface Awaited {
@@ -62,6 +62,8 @@ export class ClusterFacts implements Observer {
   >();
   readonly #sent = new KeySet();
   #awaited: Awaited[] = [];
+  /** For each run, the writes that were not confirmed at its last step. */
+  readonly #unfinished: (readonly Write[])[] = [];
   elections = 0;
   votes = 0;
   restarts = 0;
@@ -75,6 +77,7 @@ export class ClusterFacts implements Observer {
 
   started(place: JournalPosition, _config: unknown, { disk }: Host, isFirst: boolean): void {
     const { snapshot, log } = disk;
+    this.#unfinished.push([]);
     this.logs.snapshot(snapshot, place);
     // Later runs start with entries whose writes were observed already.
     if (isFirst) this.logs.hold(entriesOf(log), snapshot.lastTerm, place);
@@ -82,7 +85,8 @@ export class ClusterFacts implements Observer {
   }
 
   stepped(transition: Transition): void {
-    const { event, sent, place } = transition;
+    const { event, sent, place, after } = transition;
+    this.#unfinished.splice(-1, 1, after.writes);
     for (const message of sent) {
       this.#sent.add(keyOf(textOf(message)));
       this.#voted(message, place);
@@ -112,13 +116,24 @@ export class ClusterFacts implements Observer {
       const { from } = message;
       const gap = missing.get(from);
       if (gap === undefined || !mayBeFrom(gap, message)) {
-        fail("Messages Were Sent", `${from} never sent this`, place, message);
+        this.#failUnsent(message, place);
       }
       this.received--;
       this.unproven.set(from, (this.unproven.get(from) ?? 0) + 1);
     }
     this.#awaited = [];
     this.logs.finish();
+  }
+
+  #failUnsent(message: Message, place: JournalPosition): never {
+    const [rule, text] = ["Messages Were Sent", textOf(message)];
+    const never = `${message.from} never sent this`;
+    const waited = this.#unfinished.flatMap((writes) => writes.flatMap(({ held }) => held));
+    if (!waited.some((it) => textOf(it) === text)) {
+      failAssumption("messages", rule, never, place, message);
+    }
+    const what = `${never} in order: it had to wait for a write that was never reported durable`;
+    return failAssumption("order", rule, what, place, message);
   }
 
   /** A vote counts once it is sent: one that a crash lost before was never given (§3.8). */

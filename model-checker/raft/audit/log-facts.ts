@@ -12,7 +12,7 @@ import {
 import { payloadText } from "../../../spec/index.ts";
 import { knownTerm } from "./host.ts";
 import { keyOf } from "./key-set.ts";
-import { AuditFailure, fail, type JournalPosition } from "./report.ts";
+import { AuditFailure, fail, failAssumption, type JournalPosition } from "./report.ts";
 
 const BLOCK = 1024;
 
@@ -137,7 +137,9 @@ export class LogFacts {
     else if (known.text !== text) {
       const what = index === 0 ? "the cluster was founded" : `a snapshot stands for entry ${index}`;
       const other = `and with ${known.text} at ${known.place.file}:${known.place.line}`;
-      fail("Snapshots Are Committed", `${what} with ${text} here, ${other}`, place);
+      const failure = ["Snapshots Are Committed", `${what} with ${text} here, ${other}`] as const;
+      if (index === 0) failAssumption("founders", ...failure, place);
+      fail(...failure, place);
     }
   }
 

@@ -31,6 +31,7 @@ import { diskOf, type Host, isPossibleAfterCrash, performEffects, type Write } f
 import {
   AuditFailure,
   fail,
+  failAssumption,
   type JournalGaps,
   type JournalPosition,
   type ServerReport,
@@ -78,6 +79,7 @@ export class ServerReplay {
   readonly #server: string;
   readonly #cluster: string;
   readonly #observer: Observer;
+  #files: readonly JournalFile[] = [];
   #hash = NO_HASH;
   #host: Host | null = null;
   #config: KernelConfig | null = null;
@@ -103,6 +105,7 @@ export class ServerReplay {
 
   /** Replays the files of the server, in order; gives the steps so far after each line. */
   *replay(files: readonly JournalFile[]): Generator<number> {
+    this.#files = files;
     let previous: JournalFile | null = null;
     for (const file of files) {
       this.#follows(file, previous);
@@ -191,6 +194,7 @@ export class ServerReplay {
     if (line.number === 1 && file.file === 1 && !this.#isComplete && this.#runs === 0) {
       this.#hash = linkOf(line) ?? this.#hash;
     }
+    if (line.number === 1 && file.file === 1) this.#checkOverlap(linkOf(line), place);
     const { record, hash } = readLine(line, this.#hash, place);
     if (record.kind === "header" ? line.number > 1 : line.number === 1) {
       fail("Format", "a file begins with its header, which is nowhere else", place);
@@ -203,6 +207,15 @@ export class ServerReplay {
       throw error;
     }
     this.#hash = hash;
+  }
+
+  /** `link` is the last line of the run before, as this run found it at its start. */
+  #checkOverlap(link: string | null, place: JournalPosition): void {
+    if (link === null || link === this.#hash) return;
+    const before = this.#files.filter(({ run }) => run === place.run - 1);
+    if (!before.some(({ path }) => hasLine(path, link))) return;
+    const what = "the run before went on after this one had begun: two processes ran at once";
+    failAssumption("names", "Hash Chain", what, place);
   }
 
   #consume(record: Record, file: JournalFile, place: JournalPosition): void {
@@ -241,7 +254,12 @@ export class ServerReplay {
       }
       if (this.#divergence === null && !isPossibleAfterCrash(this.#host, durable)) {
         const what = "the durable state is not between what the previous run knew to be";
-        fail("Durable State", `${what} stored and what it had asked to be stored`, place);
+        failAssumption(
+          "writes",
+          "Durable State",
+          `${what} stored and what it had asked to be stored`,
+          place,
+        );
       }
     }
     const isFirst = this.#host === null;
@@ -251,7 +269,8 @@ export class ServerReplay {
       const { state } = recover(config, durable);
       this.#host = { state, disk: diskOf(durable), writes: [] };
     } catch (error) {
-      fail("Durable State", `the kernel refuses it: ${(error as Error).message}`, place);
+      const what = `the kernel refuses it: ${(error as Error).message}`;
+      failAssumption("writes", "Durable State", what, place);
     }
     this.#config = config;
     this.#runs++;
@@ -305,7 +324,7 @@ export class ServerReplay {
     }
     if (digestOf(state, effects, this.#version) !== digest) {
       const what = "the kernel comes to another state or other effects than the journal has";
-      fail("Reproducible Step", what, place, event);
+      failAssumption("states", "Reproducible Step", what, place, event);
     }
   }
 
@@ -316,6 +335,11 @@ export class ServerReplay {
     }
     this.#isSealed = true;
   }
+}
+
+function hasLine(path: string, hash: string): boolean {
+  for (const line of linesOf(path)) if (claimedHash(line) === hash) return true;
+  return false;
 }
 
 function isEmpty({ currentTerm, votedFor, snapshot, entries }: Durable): boolean {
@@ -345,7 +369,8 @@ function confirmed(
     write.effect.currentTerm === event.currentTerm &&
     write.effect.lastIndex === event.lastIndex &&
     write.effect.lastTerm === event.lastTerm;
-  return isIt ? write : fail("Durable State", "no such write was asked for", place, event);
+  if (isIt) return write;
+  return failAssumption("writes", "Durable State", "no such write was asked for", place, event);
 }
 
 function stepped(config: KernelConfig, state: State, event: Event, place: JournalPosition) {

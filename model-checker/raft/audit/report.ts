@@ -1,4 +1,5 @@
 /** The types of an audit's report. */
+import type { Assumption } from "../../../spec/assumptions.ts";
 
 /** A line of a journal. */
 export interface JournalPosition {
@@ -59,6 +60,18 @@ export interface AuditCounts {
   readonly received: number;
 }
 
+/** What the journals show of one assumption of the theorem of `quorate prove`. */
+export interface AssumptionReport {
+  readonly name: Assumption;
+  readonly assumes: string;
+  /**
+   * `partly checked`: it holds in what was read, but something is missing. `outside`: the cluster
+   * did something legal that the theorem is not about. `not visible`: journals cannot confirm it.
+   */
+  readonly status: "checked" | "partly checked" | "broken" | "outside" | "not visible";
+  readonly detail: string;
+}
+
 export interface AuditReport {
   /** `incomplete`: no violation, but some steps of an older kernel could not be replayed. */
   readonly verdict: "verified" | "violated" | "interrupted" | "incomplete";
@@ -68,6 +81,7 @@ export interface AuditReport {
   readonly actionsExercised: readonly string[];
   /** The limits of this audit, in whole sentences. */
   readonly notCovered: readonly string[];
+  readonly assumptions: readonly AssumptionReport[];
   readonly fault: AuditViolation | null;
 }
 
@@ -83,6 +97,8 @@ export class AuditFailure extends Error {
   readonly violation: AuditViolation;
   /** The entry that logs disagree about, if that is the violation. */
   readonly divergentEntry: EntryName | null;
+  /** The assumption of the theorem that the violation shows to be false, if any. */
+  assumption: Assumption | null = null;
 
   constructor(violation: AuditViolation, divergentEntry: EntryName | null = null) {
     super(`${violation.rule}: ${violation.what}`);
@@ -96,13 +112,19 @@ export class AuditInputError extends Error {
   override readonly name = "AuditInputError";
 }
 
-/** Ends an audit: `rule` is broken at `place`. */
-export function fail(
-  rule: string,
-  what: string,
-  place: JournalPosition | null,
-  event?: unknown,
-): never {
+type Failure = [rule: string, what: string, place: JournalPosition | null, event?: unknown];
+
+function failureOf(...[rule, what, place, event]: Failure): AuditFailure {
   const text = event === undefined ? null : JSON.stringify(event);
-  throw new AuditFailure({ rule, what, place, event: text });
+  return new AuditFailure({ rule, what, place, event: text });
+}
+
+/** Ends an audit: `rule` is broken at `place`. */
+export function fail(...failure: Failure): never {
+  throw failureOf(...failure);
+}
+
+/** The same, where a host has broken an assumption of the theorem. */
+export function failAssumption(assumption: Assumption, ...failure: Failure): never {
+  throw Object.assign(failureOf(...failure), { assumption });
 }

@@ -1,0 +1,19 @@
+/**
+ * What the theorem of `cluster/theorem.ts` assumes of hosts. `quorate prove` prints it, and
+ * `quorate audit` looks for it in journals.
+ */
+export const ASSUMPTIONS = {
+  names: "Each server has a name of its own, and runs in one process at a time.",
+  founders:
+    "It first starts from initialDurable of the founding voters, in any order, or of no voters.",
+  states: "step gets the state from the last call of step or recover, and the settings of recover.",
+  order:
+    "Effects are carried out in order. Only timers, snapshots and early messages overtake a write.",
+  writes: "A write is atomic, and durable before it is reported. No disk is lost or rolled back.",
+  messages: "Each message that arrives was sent by a server of this cluster, and is unchanged.",
+  snapshots:
+    "A snapshot holds the state machine at its index. It stands for the entries up to there.",
+  reads: "For reads: no server uses leases, and none uses the name of a read twice.",
+} as const;
+
+export type Assumption = keyof typeof ASSUMPTIONS;
