@@ -6,13 +6,18 @@
 import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { pathToFileURL } from "node:url";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
+import { sizeOf } from "./files.ts";
 
 export const FORMAT = 1;
 /** A flag that is added to the format: the log needs a release that knows identity records. */
 const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
 const APPLICATION = 0x51756f72;
+
+/** After a checkpoint, the write-ahead log is cut back to this size. It is usually smaller. */
+const KEPT_LOG_BYTES = 8 << 20;
 
 const SCHEMA = `
   PRAGMA application_id = ${APPLICATION};
@@ -37,16 +42,20 @@ export function openDatabase(directory: string): DatabaseSync {
     // SQLite would create a file that everybody can read. An existing file must not be opened here:
     // closing it would release all locks that this process has on it.
     if (!existsSync(path)) closeSync(openSync(path, "wx", 0o600));
+    // It can be chosen only before the first page is written: see `reclaim.ts`.
+    const shrinks = sizeOf(path) === 0 ? "PRAGMA auto_vacuum = INCREMENTAL;" : "";
     const database = new DatabaseSync(path, { timeout: 0 });
     try {
       // On macOS a plain fsync leaves data in the cache of the drive. Node's own calls flush it.
       database.exec(`
         PRAGMA locking_mode = EXCLUSIVE;
+        ${shrinks}
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = FULL;
         PRAGMA fullfsync = ON;
         PRAGMA checkpoint_fullfsync = ON;
         PRAGMA wal_autocheckpoint = 0;
+        PRAGMA journal_size_limit = ${KEPT_LOG_BYTES};
         PRAGMA cell_size_check = ON;
         BEGIN EXCLUSIVE;
         COMMIT;
@@ -76,17 +85,35 @@ export function takeOverFsync(database: DatabaseSync, directory: string): number
   return log;
 }
 
+function beginReading(path: string, settings = ""): DatabaseSync {
+  const database = new DatabaseSync(path, { timeout: 0, readOnly: true });
+  try {
+    database.exec(`${settings} BEGIN; SELECT count(*) FROM sqlite_schema;`);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** SQLite's results for a file that cannot be made or grown: read-only, I/O, full, cannot open. */
+const CANNOT_WRITE = [8, 10, 13, 14];
+
+/** It needs no room on the disk, and no right to write there. */
 export function openToRead(directory: string): DatabaseSync {
   const path = databasePath(directory);
   if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");
   return withErrorContext(path, () => {
-    const database = new DatabaseSync(path, { timeout: 0, readOnly: true });
     try {
-      database.exec("BEGIN; SELECT count(*) FROM sqlite_schema;");
-      return database;
+      return beginReading(path);
     } catch (error) {
-      database.close();
-      throw error;
+      if (!CANNOT_WRITE.includes(((error as { errcode?: number }).errcode ?? 0) & 0xff))
+        throw error;
+      // No server runs: its lock would have come first. A reader without locks needs no file for
+      // the index of the write-ahead log. Without such a log it need not make an empty one either.
+      const vfs = process.platform === "win32" ? "win32-none" : "unix-none";
+      const query = sizeOf(`${path}-wal`) === 0 ? "immutable=1" : `vfs=${vfs}`;
+      return beginReading(`${pathToFileURL(path)}?${query}`, "PRAGMA locking_mode = EXCLUSIVE;");
     }
   });
 }
@@ -96,7 +123,7 @@ export function createTables(database: DatabaseSync): void {
   database.exec(SCHEMA);
 }
 
-function pragma(database: DatabaseSync, name: string): unknown {
+export function pragma(database: DatabaseSync, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
 }
 

@@ -26,11 +26,12 @@ import {
 } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
-import { makeDirectory } from "./files.ts";
+import { makeDirectory, syncDirectoryAsync } from "./files.ts";
 import { checkIdentity, checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
 import { Mark, markPath } from "./mark.ts";
 import { openPeerRegistry } from "./peer-registry.ts";
 import { checkQuarantine, quarantine } from "./quarantine.ts";
+import { hasPagesToReturn, rebuildIfMostlyFree, returnSomePages } from "./reclaim.ts";
 import { chainStart, encodeEntry, encodeMeta, type Meta, ownerOf } from "./records.ts";
 import {
   readSnapshotFile,
@@ -56,6 +57,8 @@ export interface StorageOptions {
 const MAX_DELETED = 1024;
 /** Pages of 4 KiB in SQLite's write-ahead log, as estimated, at which a checkpoint is due. */
 const CHECKPOINT_PAGES = 1000;
+/** Milliseconds between two steps that give back the space of compacted entries. */
+const RECLAIM_PAUSE = 10;
 
 function fsyncData(file: number): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -110,6 +113,8 @@ export class Store {
   /** The index of the first entry in the table, or beyond: entries before the log are waste. */
   #firstStored: number;
   #pages = 0;
+  #isWriting = false;
+  #reclaiming: NodeJS.Timeout | undefined;
   #poison: StorageError | null = null;
   readonly #statements: ReturnType<typeof prepare>;
 
@@ -149,6 +154,7 @@ export class Store {
     removeTemporaryFiles(directory);
     removeOldSnapshots(directory, meta.snapshot);
     this.#statements = prepare(database);
+    rebuildIfMostlyFree(database, () => this.#statements.compact.run(meta.snapshot.lastIndex));
     const least = database.prepare(`SELECT min("index") AS least FROM entries`).get();
     this.#firstStored = Number(least?.["least"] ?? meta.lastIndex + 1);
     this.#mark = Mark.open(directory, meta, meta.sequence);
@@ -159,6 +165,7 @@ export class Store {
     );
     this.#log = takeOverFsync(database, directory);
     openStores.add(this);
+    this.#reclaimLater();
   }
 
   /** What is durable now. Throws StorageError if an entry cannot be trusted. */
@@ -177,13 +184,60 @@ export class Store {
   async write(write: PersistEffect): Promise<void> {
     const { snapshot } = write;
     const meta = this.#guarded(() => this.#commit(write));
+    this.#isWriting = true;
     await fsyncData(this.#log).catch((error) => Promise.reject(this.#poisoned(error)));
+    this.#isWriting = false;
     this.#guarded(() => {
       this.#meta = meta;
       this.#mark.note(meta.sequence);
       if (snapshot !== null) removeOldSnapshots(this.directory, snapshot);
+      // Under load one write follows the other, and the timer finds no gap.
+      if (this.#reclaiming !== undefined) this.#returnPages();
       if (this.#pages >= CHECKPOINT_PAGES) this.#checkpoint();
+      if (snapshot !== null || this.#reclaiming !== undefined) this.#reclaimLater();
     });
+  }
+
+  get #hasWaste(): boolean {
+    return this.#firstStored <= this.#meta.snapshot.lastIndex || hasPagesToReturn(this.#database);
+  }
+
+  #reclaimLater(): void {
+    clearTimeout(this.#reclaiming);
+    const step = (): void => {
+      try {
+        if (!this.#isWriting) this.#guarded(() => this.#reclaim());
+      } catch {
+        // The store is poisoned, so its next call fails with the reason.
+      }
+    };
+    this.#reclaiming = this.#hasWaste ? setTimeout(step, RECLAIM_PAUSE).unref() : undefined;
+  }
+
+  /** A small step toward a file without compacted entries. It needs no fsync: a crash undoes it. */
+  #reclaim(): void {
+    if (this.#firstStored <= this.#meta.snapshot.lastIndex) {
+      this.#pages += this.#deleteCompacted(this.#meta.snapshot);
+    }
+    this.#returnPages();
+    if (this.#pages >= CHECKPOINT_PAGES) this.#checkpoint();
+    this.#reclaimLater();
+  }
+
+  /** Only once all compacted entries are deleted, so that few pages must move. */
+  #returnPages(): void {
+    if (this.#firstStored <= this.#meta.snapshot.lastIndex) return;
+    if (!hasPagesToReturn(this.#database)) return;
+    this.#pages += returnSomePages(this.#database);
+    if (!hasPagesToReturn(this.#database)) this.#pages = CHECKPOINT_PAGES;
+  }
+
+  /** Deletes some entries from before the log. Returns about how many pages that writes. */
+  #deleteCompacted({ lastIndex }: Snapshot): number {
+    const end = Math.min(lastIndex, this.#firstStored + MAX_DELETED - 1);
+    this.#statements.compact.run(end);
+    this.#firstStored = end + 1;
+    return MAX_DELETED / 32;
   }
 
   /** Commits `write` without an fsync, and returns the new meta record. */
@@ -211,11 +265,12 @@ export class Store {
     const path = snapshotPath(this.directory, snapshot);
     // A damaged file is written anew.
     const isStored = existsSync(path) && (await readSnapshotFile(path, "").catch(() => null));
-    if (isStored) return;
     try {
-      await writeSnapshotFile(path, this.#meta, snapshot, chunks, signal);
+      // A crash may have come between its rename and the fsync that makes the name durable.
+      if (isStored) await syncDirectoryAsync(snapshotsFolder(this.directory));
+      else await writeSnapshotFile(path, this.#meta, snapshot, chunks, signal);
     } catch (error) {
-      throw error instanceof StorageError ? this.#poisoned(error) : error;
+      throw isStored || error instanceof StorageError ? this.#poisoned(error) : error;
     }
   }
 
@@ -234,6 +289,7 @@ export class Store {
 
   close(): void {
     openStores.delete(this);
+    clearTimeout(this.#reclaiming);
     this.peerRegistry.close();
     this.#mark.close();
     closeSync(this.#log);
@@ -272,12 +328,7 @@ export class Store {
       last = row.checksum;
       pages += (row.body.length + 64) / 4096;
     }
-    if (this.#firstStored <= at.lastIndex) {
-      const end = Math.min(at.lastIndex, this.#firstStored + MAX_DELETED - 1);
-      statements.compact.run(end);
-      this.#firstStored = end + 1;
-      pages += MAX_DELETED / 32;
-    }
+    if (this.#firstStored <= at.lastIndex) pages += this.#deleteCompacted(at);
     const chain = { baseChecksum: base, lastChecksum: last };
     const end = { lastIndex: write.lastIndex, lastTerm: write.lastTerm };
     const hard = { currentTerm, votedFor, snapshot: at };

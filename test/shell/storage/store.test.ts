@@ -7,7 +7,7 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import fc from "fast-check";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import {
   durableAfter,
   initialDurable,
@@ -83,6 +83,9 @@ function appendAll(from: number, to: number): PersistEffect {
 }
 
 it("compacted entries are deleted incrementally, and their space is reused", async () => {
+  // Between writes a timer deletes more.
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
   const options = newOptions();
   const count = (): number => {
     const database = new DatabaseSync(join(options.directory, "log.sqlite"));

@@ -52,3 +52,13 @@ it.each(["fullfsync", "checkpoint_fullfsync"])("SQLite uses %s, which macOS need
   using database = openDatabase(newFolder());
   expect(database.prepare(`PRAGMA ${name}`).get()).toEqual({ [name]: 1 });
 });
+
+it("a snapshot that is found stored gets the sync of its directory, which a crash may have cut off", async () => {
+  const options = newOptions();
+  const snapshot = { lastIndex: 1, lastTerm: 1, configuration: options.founding };
+  const save = () => using(options, (it) => it.saveSnapshot(snapshot, [new Uint8Array(1)]));
+  await save();
+  refuseDirectories("EIO");
+  vi.mocked(fs.fsyncSync).mockImplementation(() => {});
+  await expect(save()).rejects.toThrow("EIO");
+});
