@@ -7,17 +7,19 @@
  */
 import { open, readFile } from "node:fs/promises";
 import type { Snapshot } from "../kernel/index.ts";
+import { isReserved } from "../shell/identity/record.ts";
 import { messageOf } from "../shell/interfaces/error-message.ts";
 import type { Status } from "../shell/interfaces/server.ts";
-import { Replica, restored } from "../shell/replica/replica.ts";
+import { replay } from "../shell/replica/replay.ts";
 import { type Backup, restoreBackup, restoreContents } from "../shell/storage/backup.ts";
 import { fail, storageError } from "../shell/storage/errors.ts";
 import type { Stored } from "../shell/storage/inspect.ts";
 import type { StorageOptions } from "../shell/storage/store.ts";
-import { SnapshotError, snapshotParts } from "../state-machine/index.ts";
+import { parseSessionCommand, SnapshotError, snapshotParts } from "../state-machine/index.ts";
 import { serviceMachine } from "./machine.ts";
 import type { ClusterState } from "./machines/cluster.ts";
 import { type KeyValueState, keyValueMachine } from "./machines/key-value.ts";
+import { keyValueLimits, parseKeyValueCommand } from "./machines/key-value-command.ts";
 
 const FORMAT = "quorate backup 1";
 
@@ -30,21 +32,40 @@ interface Head {
   readonly configuration: Snapshot["configuration"];
 }
 
+/** Whether the service can have proposed `text`. It checks a command on keys before it does. */
+function isOfService(text: string): boolean {
+  if (text.startsWith("address ")) return "id" in Object(parsed(text.slice(8)));
+  const ofSession = parseSessionCommand(text);
+  if (ofSession.kind === "open") return true;
+  const bare = text.startsWith("bare ") ? text.slice(5) : null;
+  const inner = ofSession.kind === "command" ? ofSession.command : bare;
+  return inner !== null && parseKeyValueCommand(inner, keyValueLimits).command !== null;
+}
+
 /**
- * The backup of a server that does not run, from its whole log. It may lack commands that were
- * confirmed but never reached this server, and may have some that were not confirmed.
+ * The backup of a server that does not run, from its whole log: see `replay`. Throws StorageError
+ * if it has anything that the service does not write, because the backup would lack that.
  */
-export function backupOfStored({ cluster, durable, data }: Stored): string {
-  const machine = serviceMachine();
-  const { snapshot, entries } = durable;
-  const replica = new Replica(machine, data === null ? null : restored(machine, snapshot, data));
-  let { configuration } = snapshot;
-  for (const entry of entries) {
-    replica.apply(entry);
-    if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
+export function backupOfStored({ cluster, server, durable, data }: Stored): string {
+  const refuse = (what: string): never =>
+    fail(
+      `server ${server} of cluster ${cluster}`,
+      `${what}, so it has another state machine than quorate serve`,
+      "a program backs up its own with backupDirectory of quorate/shell",
+    );
+  const foreign = durable.entries.find(
+    ({ payload }) =>
+      payload.kind === "command" && !isReserved(payload.command) && !isOfService(payload.command),
+  );
+  if (foreign !== undefined) refuse(`entry ${foreign.index} is no command on keys`);
+  try {
+    const { state, snapshot } = replay(serviceMachine(), durable, data);
+    const { lastIndex: appliedIndex, lastTerm: term, configuration } = snapshot;
+    return [...backupOf(cluster, state, { appliedIndex, term, configuration })].join("");
+  } catch (error) {
+    if (!(error instanceof SnapshotError)) throw error;
+    return refuse(`its snapshot is not one of keys (${error.message})`);
   }
-  const { index, term, state } = replica.at;
-  return [...backupOf(cluster, state, { appliedIndex: index, term, configuration })].join("");
 }
 
 /**

@@ -8,6 +8,12 @@ export type { OnLeader } from "./driver/announcements.ts";
 export { transferLeadership } from "./driver/leadership-transfer.ts";
 export type { SnapshotPolicy } from "./driver/snapshots.ts";
 export type { AsyncEvents } from "./embed/async-iterable.ts";
+export {
+  type BackupSummary,
+  backupDirectory,
+  backupServer,
+  restoreDirectory,
+} from "./embed/backup.ts";
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";

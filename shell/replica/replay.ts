@@ -1,0 +1,36 @@
+/** The state of a server that does not run, from all that it has stored. */
+import type { Durable, Snapshot } from "../../kernel/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import type { MachineFailed } from "../interfaces/server.ts";
+import { Replica, restored } from "./replica.ts";
+
+export interface Replayed<S> {
+  readonly state: S;
+  /** The end of the log, with the configuration in force there. */
+  readonly snapshot: Snapshot;
+  /** How many commands the log has, and why those failed that did. */
+  readonly commands: number;
+  readonly failures: readonly MachineFailed[];
+}
+
+/**
+ * Applies the whole log. It may lack commands that were confirmed but never reached this server,
+ * and may have some that were not confirmed. Throws what `restore` throws for the bytes `data`.
+ */
+export function replay<S, R>(
+  machine: StateMachine<S, R>,
+  { snapshot, entries }: Durable,
+  data: Uint8Array | null,
+): Replayed<S> {
+  const replica = new Replica(machine, data === null ? null : restored(machine, snapshot, data));
+  const failures: MachineFailed[] = [];
+  let [{ configuration }, commands] = [snapshot, 0];
+  for (const entry of entries) {
+    const outcome = replica.apply(entry);
+    if (outcome !== undefined) commands += 1;
+    if (outcome?.failure) failures.push(outcome.failure);
+    if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
+  }
+  const { index: lastIndex, term: lastTerm, state } = replica.at;
+  return { state, snapshot: { lastIndex, lastTerm, configuration }, commands, failures };
+}

@@ -1,0 +1,125 @@
+/** Backups of embedded servers, and what `quorate backup --data-dir` does with their directories. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import {
+  backupDirectory,
+  backupServer,
+  restoreDirectory,
+  startServer,
+} from "../../../shell/index.ts";
+import {
+  openSession,
+  type StateMachine,
+  sessionCommand,
+  withSessions,
+} from "../../../state-machine/index.ts";
+import { quorate } from "../../cli/run.ts";
+import { FAST, newFolder } from "../storage/directories.ts";
+import { owned, sum } from "./servers.ts";
+
+/** A server alone that has taken `commands`. */
+async function shop<S, R>(machine: StateMachine<S, R>, ...commands: string[]) {
+  const folder = newFolder(FAST);
+  const placeOf = (cluster: string) => {
+    const members = { n1: "127.0.0.1:0" };
+    return {
+      id: "n1",
+      cluster,
+      members,
+      dataDir: join(folder, cluster),
+      machine,
+      timing: { electionTimeout: 50 },
+    };
+  };
+  const start = async (cluster: string) => {
+    const server = owned(await startServer(placeOf(cluster)));
+    await server.ready();
+    return server;
+  };
+  const server = await start("old");
+  for (const command of commands) await server.propose(command).catch(() => {});
+  const file = join(folder, "backup");
+  const restored = async () => {
+    await restoreDirectory(file, placeOf("new"));
+    return (await start("new")).read();
+  };
+  return { server, file, options: placeOf("old"), placeOf, restored };
+}
+
+it("a backup of a running server has what was answered before", async () => {
+  const { server, file, options, restored } = await shop(sum, "5", "7");
+  const { lastIndex } = await backupServer(file, server, options);
+  expect(lastIndex).toBe(server.status().appliedIndex);
+  await server.propose("100");
+  expect(await restored()).toBe(12);
+});
+
+it("a backup of a stopped server has its snapshot and the log after it", async () => {
+  const { server, file, options, restored } = await shop(sum, "5");
+  await server.takeSnapshot();
+  await server.propose("tea").catch(() => {});
+  await server.propose("7");
+  await expect(backupDirectory(file, options)).rejects.toThrow("another process has it open");
+  await server.crash();
+  expect(await backupDirectory(file, options)).toMatchObject({ failedCommands: 1 });
+  expect(await restored()).toBe(12);
+});
+
+describe("another machine", () => {
+  const refuse = (): never => {
+    throw new Error("not mine");
+  };
+  const other = { ...sum, apply: refuse, restore: refuse };
+
+  it.each([false, true])("gets no backup of a directory (snapshot: %s)", async (hasSnapshot) => {
+    const { server, file, options } = await shop(sum, "5");
+    if (hasSnapshot) await server.takeSnapshot();
+    await server.stop();
+    await expect(backupDirectory(file, { ...options, machine: other })).rejects.toThrow("not mine");
+    expect(existsSync(file)).toBe(false);
+  });
+
+  it("writes no backup that it cannot read, and restores none", async () => {
+    const { server, file, options, placeOf } = await shop(sum, "5");
+    await expect(backupServer(file, server, { ...options, machine: other })).rejects.toThrow(
+      "not mine",
+    );
+    await backupServer(file, server, options);
+    const place = { ...placeOf("new"), machine: other };
+    await expect(restoreDirectory(file, place)).rejects.toThrow("not mine");
+    expect(existsSync(place.dataDir)).toBe(false);
+  });
+});
+
+describe("quorate backup --data-dir refuses the directory of a program", () => {
+  const list: StateMachine<string[], null> = {
+    initial: [],
+    apply: (all, it) => ({ state: [...all, it], response: null }),
+    snapshot: JSON.stringify,
+    restore: JSON.parse,
+  };
+  const put = sessionCommand(1, 1, '{"op":"put","key":"a","value":{"n":1}}');
+
+  it.each([
+    ["with commands of its own", list, ["tea"], false],
+    ["with only a snapshot", list, ["tea"], true],
+    ["with commands that begin as the service's do", list, ["bare feet", "address book"], false],
+    [
+      "with sessions, and puts of its own",
+      withSessions(list, { maxSessions: 9 }),
+      [openSession, put],
+      false,
+    ],
+  ])("%s", async (_, machine, commands, hasSnapshot) => {
+    const { server, file, options } = await shop<unknown, unknown>(machine as never, ...commands);
+    if (hasSnapshot) await server.takeSnapshot();
+    await server.stop();
+    const { code, stderr } = await quorate(["backup", file, "--data-dir", options.dataDir]);
+    expect([code, stderr, existsSync(file)]).toEqual([
+      2,
+      expect.stringContaining("backupDirectory"),
+      false,
+    ]);
+  });
+});
