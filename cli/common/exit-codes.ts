@@ -34,7 +34,7 @@ const LIMIT = "stopped at a limit before everything was visited";
 /** The further codes of each subcommand. */
 const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   cluster: SERVING,
-  serve: { ...SERVING, 1: "an address to listen on is not there yet: start it again" },
+  serve: { ...SERVING, 1: "an address to listen on is busy, or not there yet: start it again" },
   check: {
     ...INTERRUPTED,
     0: "every property holds in every state within the bounds, or in every run of --random",
@@ -51,7 +51,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   },
   prove: {
     ...INTERRUPTED,
-    0: "Proved: every selected case keeps the contract",
+    0: "Proved: every selected case holds",
     1: "Refuted: a call breaks the contract",
     2: "Refused: the source is outside the subset; or bad usage or input",
     3: "Unknown: some condition is neither proved nor refuted, or stopped at a limit",

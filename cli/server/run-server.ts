@@ -38,8 +38,10 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
     await Effect.runPromise(Scope.close(scope, Exit.void));
     const reason = reasonOf(started);
     log("error", "failed", `cannot serve: ${reason}`, { reason });
-    // While a machine starts, its addresses may not be there yet.
-    process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN/.test(reason) ? EXIT.violated : EXIT.failed;
+    // While a machine starts, its addresses may not be there yet. A port may be busy for a moment.
+    process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN|EADDRINUSE/.test(reason)
+      ? EXIT.violated
+      : EXIT.failed;
     return done(interruption, hangUp);
   }
   service = started.value;

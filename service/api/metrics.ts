@@ -91,7 +91,7 @@ function addStatus(registry: Registry, status: Status): void {
   }
   const isIn = status.trouble === undefined && status.removedAt === null;
   const gauges: readonly [name: string, value: number, description: string][] = [
-    ["has_leader", status.leaderId === null ? 0 : 1, "Whether this server knows the leader"],
+    ["has_leader", isIn && status.leaderId !== null ? 1 : 0, "Whether it serves under a leader"],
     ["in_trouble", isIn ? 0 : 1, "Whether it takes no part: see /health"],
     ["term", status.term, "The current term"],
     ["commit_index", status.commitIndex, "The last entry known to be committed"],

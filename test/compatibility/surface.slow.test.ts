@@ -1,13 +1,31 @@
 /** A program written against a release keeps working: the part that needs a compiler or servers. */
 import { describe, expect, it } from "vitest";
 import { jsonFacts } from "./json.ts";
+import { knownBreaks, pinned, RELEASES } from "./releases.ts";
 import { commandFacts, routeFacts } from "./surface.ts";
 import { expectSuperset, today } from "./today.ts";
 import { typeFacts } from "./types.ts";
 
+let read: string[] | undefined;
+const types = () => (read ??= typeFacts(today));
+
 describe("of every release, the working tree keeps", () => {
   it("the exported types, their members and the argument counts", () => {
-    expectSuperset("types", typeFacts(today));
+    expectSuperset("types", types());
+  });
+
+  it("what a mock or another implementation of an interface must have", () => {
+    const names = "Server|PromiseServer|typeof (?:Storage|Transport|Journal)\\.Service";
+    const isRequired = new RegExp(
+      `^quorate/(?:shell (?:${names})|state-machine StateMachine)\\.\\w+$`,
+    );
+    for (const release of RELEASES) {
+      const before = pinned(release, "types");
+      const isNew = (it: string) =>
+        before.includes(it.replace(/\.\w+$/, "")) && !before.includes(it);
+      const added = types().filter((it) => isRequired.test(it) && isNew(it));
+      expect.soft(added.sort(), release).toEqual(knownBreaks(release, "mocks"));
+    }
   });
 
   it("the HTTP routes, their parameters and their fields", async () => {

@@ -44,7 +44,7 @@ describe("the comparison with a release", () => {
   });
 
   it("reads every line of known-breaks.txt", () => {
-    const sections = "exports|types|commands|names|json|routes|stored";
+    const sections = "exports|types|mocks|commands|names|json|routes|stored";
     const read = new RegExp(`^(${RELEASES.join("|")}) (${sections}) `);
     expect(KNOWN_BREAKS.filter((line) => !read.test(line))).toEqual([]);
   });

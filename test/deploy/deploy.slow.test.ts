@@ -1,4 +1,5 @@
 /** The files of `deploy/` are valid, and what they start works, without Docker and systemd. */
+
 import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -11,6 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { get } from "node:https";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -19,6 +21,7 @@ import { validate } from "dockerfile-utils";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { tokenHash } from "../../service/api/auth.ts";
+import { quorateProcess } from "../cli/run.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { freePort } from "../tools/free-port.ts";
 
@@ -187,4 +190,18 @@ it("the systemd unit starts a server, which ends when it is told to", async () =
   running.push(server);
   expect(await server.begun, server.said.join("\n")).toBe("serves");
   expect(await server.end("SIGTERM")).toEqual({ code: 0, signal: null });
+});
+
+it("the systemd unit starts a server again after an early reload, or a busy port", async () => {
+  const listed = (key: string) =>
+    new RegExp(`^${key}=(.*)$`, "m").exec(read("quorate.service"))?.[1]?.split(" ");
+  expect(listed("RestartForceExitStatus")).toContain("SIGHUP");
+  const port = await freePort();
+  await using busy = createServer().listen(port, "127.0.0.1");
+  await once(busy, "listening");
+  const members = `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`;
+  const place = ["--id", "n1", "--data-dir", join(folder, "busy"), "--members", members];
+  const { code, stdout, stderr } = await quorateProcess(["serve", ...place, "--insecure"]);
+  expect(stdout + stderr).toContain("EADDRINUSE");
+  expect(["0", ...(listed("RestartPreventExitStatus") ?? [])]).not.toContain(`${code}`);
 });

@@ -33,6 +33,12 @@ describe("metrics", () => {
     for (const { name, help } of families) expect(help, name).not.toBeNull();
   });
 
+  it("report no leader of a server that is in trouble, so that the alert can fire", () => {
+    const hasLeader = (more: object) =>
+      scrape({ status: { ...follower, leaderId: "n2", ...more } }).values("quorate_has_leader");
+    expect([hasLeader({}), hasLeader({ trouble: "an old copy" })]).toEqual([[["", 1]], [["", 0]]]);
+  });
+
   it("have a HELP line for every counter, also for one of a later version", () => {
     const counters = { writes: 1, ignored_stale_term: 1, transport_dropped_no_room: 1, new_one: 1 };
     const { families, text } = scrape({ counters });
