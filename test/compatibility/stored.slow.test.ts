@@ -102,6 +102,10 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
     await expect(storageAt(today, at("quarantined"))).rejects.toThrow(QUARANTINE_REASON);
   },
   "backup file": (at) => expectRestored(at, "backup"),
+  "backup of a crashed server's directory": async (at) => {
+    await output(today, ["backup", at("salvaged"), "--data-dir", at("crashed")]);
+    await expectRestored(at, "salvaged");
+  },
   "HTTP backup": (at) => expectRestored(at, "http-backup"),
   "HTTP backup through quorate backup": async (at) => {
     // `quorate backup` converts the response of a server of that release.
