@@ -2,13 +2,18 @@
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
-import { bugGroups } from "../../model-checker/raft/bugs/index.ts";
+import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import { bugGroups, scopeOf } from "../../model-checker/raft/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
 import { withBug } from "../../model-checker/raft/bugs/patch.ts";
-import type { Sources } from "../../prover/interpreter/syntax.ts";
+import { check } from "../../model-checker/raft/check/check.ts";
+import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import { CASES } from "../../prover/raft/cases.ts";
 import { explore, proveCase } from "../../prover/raft/prove-case.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
+import { brokenClauses, leastPast, unmetAssumptions } from "../../spec/contract/evaluate.ts";
+import { latest, messageOf } from "../../spec/contract/terms.ts";
 
 const z3 = await loadZ3();
 afterAll(z3.close);
@@ -43,11 +48,36 @@ function casesFor(text: string) {
   return explored.toSorted((a, b) => missed(a) - missed(b) || a.size - b.size).map(({ it }) => it);
 }
 
-async function verdictOn(sources: Sources, name: string, text: string) {
-  const prover = { z3, sources, load: () => kernelOf(sources, name), steps: STEPS / 4, seed: 0 };
+/** The title of the case with the first step that breaks the contract in the bug's scope, if any. */
+async function caseInScope(bug: Bug): Promise<string | null> {
+  const [kernel, stop] = [await kernelWith(bug), new AbortController()];
+  let title: string | null = null;
+  const step: typeof kernel.step = (config, s, event) => {
+    const result = kernel.step(config, s, event);
+    const taken = { config, s, event, n: result.state, past: leastPast(config, s, event) };
+    if (title !== null || unmetAssumptions(taken).length > 0) return result;
+    if (brokenClauses(taken, result.effects).length === 0) return result;
+    const m = messageOf(event);
+    const newer = m !== null && m.term > s.currentTerm ? " (newer term)" : "";
+    const whole = `${m?.kind ?? event.kind} to ${s.role.kind}${newer}`;
+    const isJoint = latest(s).configuration.outgoingVoters.length > 0;
+    title =
+      isJoint && CASES.some((it) => it.title === `${whole} (joint)`) ? `${whole} (joint)` : whole;
+    stop.abort();
+    return result;
+  };
+  const options = { ...scopeOptions(scopeOf(bug)), conform: false, signal: stop.signal };
+  await check({ ...options, kernel: { ...kernel, step } });
+  return title;
+}
+
+async function verdictOn(bug: Bug) {
+  const sources = withBug(real, bug);
+  const load = () => kernelOf(sources, bug.name);
+  const title = await caseInScope(bug);
   let verdict = "proved";
-  for (const it of casesFor(text)) {
-    const result = await proveCase(prover, it);
+  for (const it of [...CASES.filter((it) => it.title === title), ...casesFor(bug.find)]) {
+    const result = await proveCase({ z3, sources, load, steps: STEPS / 4, seed: 0 }, it);
     if (result.verdict === "refuted" || result.verdict === "refused") return result.verdict;
     if (result.verdict === "unknown") verdict = "unknown";
   }
@@ -55,5 +85,5 @@ async function verdictOn(sources: Sources, name: string, text: string) {
 }
 
 it.each(bugs)("$name", { timeout: 3_600_000 }, async (bug) => {
-  expect(await verdictOn(withBug(real, bug), bug.name, bug.find)).toBe("refuted");
+  expect(await verdictOn(bug)).toBe("refuted");
 });
