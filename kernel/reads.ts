@@ -28,7 +28,7 @@ import {
   update,
   updateLeader,
 } from "./transition.ts";
-import type { LogIndex, ServerId } from "./types.ts";
+import type { KernelConfig, LogIndex, ServerId } from "./types.ts";
 
 /** The reads of a new leader: none. */
 export const noReads: LeaderReads = { round: null, waiting: [], lease: false };
@@ -49,7 +49,7 @@ export function onRead(t: Transition, { read }: Extract<Event, { kind: "read" }>
   if (role.kind !== "follower" || leaderId === null)
     return reject(t, "read", "not-leader", { read });
   if (role.reads.includes(read)) return reject(t, "read", "repeated", { read });
-  if (role.reads.length >= t.config.maxPendingReads) {
+  if (role.reads.length >= mostPending(t.config)) {
     return reject(t, "read", "overloaded", { read });
   }
   if (role.reads.length === 0) resetTimer(t, "heartbeat");
@@ -188,7 +188,12 @@ function pendingOf({ round, waiting }: LeaderReads): readonly ReadName[] {
 /** Whether the server that asks for `name` has as many reads pending here as it may have. */
 function hasTooMany({ config }: Transition, reads: LeaderReads, name: ReadName): boolean {
   const others = pendingOf(reads).filter(({ origin }) => origin === name.origin);
-  return others.length >= config.maxPendingReads;
+  return others.length >= mostPending(config);
+}
+
+/** The settings of a host of the first release lack this limit. */
+function mostPending({ maxPendingReads = Number.POSITIVE_INFINITY }: KernelConfig): number {
+  return maxPendingReads;
 }
 
 function isPending(reads: LeaderReads, name: ReadName): boolean {

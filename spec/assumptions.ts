@@ -8,12 +8,14 @@ export const ASSUMPTIONS = {
     "It first starts from initialDurable of the founding voters, in any order, or of no voters.",
   states: "step gets the state from the last call of step or recover, and the settings of recover.",
   order:
-    "Effects are carried out in order. Only timers, snapshots and early messages overtake a write.",
-  writes: "A write is atomic, and durable before it is reported. No disk is lost or rolled back.",
+    "Effects are done in order. Only reset-timer, send-snapshot and early sends overtake a write.",
+  writes:
+    "A write is atomic, and durable before persisted repeats its fields. recover gets what " +
+    "durableAfter gives: no disk is lost or rolled back.",
   messages: "Each message that arrives was sent by a server of this cluster, and is unchanged.",
   snapshots:
     "A snapshot holds the state machine at its index. It stands for the entries up to there.",
-  reads: "For reads: no server uses leases, and none uses the name of a read twice.",
+  reads: "For reads: no server sets leaseReads, and none uses the name of a read twice.",
 } as const;
 
 export type Assumption = keyof typeof ASSUMPTIONS;

@@ -366,7 +366,9 @@ WritesCanEnd ==
     \A s \in Server : done[s] < now[s] => ENABLED (EndWrite(s) /\ Pop(s) /\ UNCHANGED leaderLog)
 ServersCanCrash ==
     \A s \in Server :
-      ENABLED (Crash(s) /\ Memory(s)' = Disk(s) /\ role'[s] = "follower" /\ UNCHANGED leaderLog)
+      ENABLED (/\ Crash(s)
+               /\ now' = [now EXCEPT ![s] = done[s]] /\ role' = [role EXCEPT ![s] = "follower"]
+               /\ UNCHANGED <<queue, done, leaderLog>>)
 
 (* Step properties. What is true of the core stays true, so a message may arrive at any time. *)
 CoreGrows ==

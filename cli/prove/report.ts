@@ -1,7 +1,7 @@
 /** The outcome of `quorate prove`, as data and in words. */
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
-import { counted } from "../../text/format.ts";
+import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
 import { paintVerdict, STOPPED } from "../common/report.ts";
@@ -115,7 +115,7 @@ export function proofData(proof: Proof): object {
 }
 
 function listed(title: string, items: readonly string[]): readonly string[] {
-  return [`${title}:`, ...items.map((it) => `  ${it}`), ""];
+  return [`${title}:`, ...items.flatMap((it) => wrapped(it, 2, 100, 2)), ""];
 }
 
 export function proofLines(proof: Proof, paint: Paint): readonly string[] {

@@ -28,7 +28,7 @@ export function theoremLines(): readonly string[] {
 export const ASSUMED: readonly string[] = Object.values(ASSUMPTIONS);
 
 export const TRUSTED: readonly string[] = [
-  "spec/cluster/theorem.ts says what these words say.",
+  "spec/cluster/ says what these words say, of the theorem and of hosts.",
   "The induction that joins the conditions is argued, and tested: spec/cluster/README.md.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",

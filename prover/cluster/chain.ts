@@ -1,4 +1,5 @@
 /** The whole proof, as cases that can be decided apart. The theorem holds if all are proved. */
+
 import { premisesOf } from "../../tla-checker/proof/module-proof.ts";
 import { prove } from "../../tla-checker/proof/prove.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
@@ -18,6 +19,7 @@ import { Execution } from "../symbolic/execution.ts";
 import { LINK_CASES } from "./cases.ts";
 import { Link } from "./link.ts";
 import { type ModuleName, type Modules, readModule } from "./modules.ts";
+import { changedSource } from "./pinned.ts";
 import type { LinkCase } from "./stage.ts";
 import { TOPICS } from "./topics.ts";
 
@@ -50,6 +52,8 @@ export function exploreLink(
 }
 
 async function decideLink(prover: ChainProver, title: string, it: LinkCase): Promise<CaseResult> {
+  const refusal = changedSource(prover.sources);
+  if (refusal !== null) return { ...emptyResult(title), verdict: "refused", refusal };
   const [run, modules] = [new Execution(), await prover.modules()];
   try {
     exploreLink(prover, modules, it, run);

@@ -157,7 +157,7 @@ const near: LinkCase = {
     link.show("those of one configuration meet", not(isQuorum(link, c, q)));
     for (const key of ["voters", "outgoingVoters"])
       assumeEmbeddings(link, [listOf(d, key), q], [voters, q]);
-    link.show("those of two meet", not(isQuorum(link, d, q)), link.holds("rules.areNear", c, d));
+    link.show("those of two meet", not(isQuorum(link, d, q)), link.holds("terms.areNear", c, d));
   },
 };
 

@@ -13,15 +13,17 @@ import {
   or,
   str,
   type Term,
+  within,
   ZERO,
 } from "../smt/terms.ts";
-import type { Rec, Value } from "../symbolic/values.ts";
+import type { Arr, Rec, Value } from "../symbolic/values.ts";
 import { agreement, grown, partOf } from "./growth.ts";
 import { anyEvent } from "./leading.ts";
 import type { Link } from "./link.ts";
+import { takeOwnMove } from "./queues.ts";
 import { anyInt, anyName, anyServer, anyStep, higher, type LinkCase, Server } from "./stage.ts";
 import { anyCore, anyView, type Cluster, founding } from "./states.ts";
-import { eventShapes, sameLength, takeStep } from "./steps.ts";
+import { eventShapes, takeStep } from "./steps.ts";
 import { Members } from "./tla-values.ts";
 
 /** A server after `recover`, with what the kernel's proof shows of it. */
@@ -51,36 +53,22 @@ const start: LinkCase = {
     for (const at of ["now", "done"] as const)
       link.claim("cluster/link.sameView", now.view(link.id, at), n.view("n"));
     link.show("it has the first role", eq(now.role(link.id) as Term, n.role));
+    link.show(
+      "no write is pending",
+      eq(now.position("done", link.id), now.position("now", link.id)),
+    );
     link.claim("cluster/link.isLinked", now.core, n.state);
+    link.claim("storage.holds", disk, n.state);
     link.where(le(ZERO, t), () => link.claim("cluster/members.votersFollowChanges", now.core, t));
   },
 };
-
-/**
- * Claims that a lemma lets the server take a step that keeps the leaders' logs. Returns its effect.
- */
-function takeOwn(link: Link, name: string, now: Cluster, next: Cluster): Term {
-  const t = anyInt("t");
-  const effect = link.take(name, [link.id], now, next, { Server: [link.id], Term: [t] });
-  link.show("the leaders' logs stay", sameLength(now, next, t), and(effect, le(ZERO, t)));
-  return effect;
-}
 
 const crash: LinkCase = {
   title: "a server crashes",
   explore(link) {
     const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
-    const effect = takeOwn(link, "ServersCanCrash", now, next);
-    const isDisk = link.goal(
-      "cluster/link.sameView",
-      next.view(link.id, "now"),
-      now.view(link.id, "done"),
-    );
-    link.show(
-      "it has what its disk has",
-      and(isDisk, eq(next.role(link.id) as Term, str("follower"))),
-      effect,
-    );
+    const effect = takeOwnMove(link, { lemma: "ServersCanCrash", does: "crash", now, next });
+    link.show("it is a follower", eq(next.role(link.id) as Term, str("follower")), effect);
   },
 };
 
@@ -106,8 +94,7 @@ const writeEnds: LinkCase = {
     const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
     const [done, end] = [now.position("done", link.id), now.position("now", link.id)];
     link.run.assume(lt(done, end));
-    const effect = takeOwn(link, "WritesCanEnd", now, next);
-    link.show("the queue moves on", eq(next.position("done", link.id), add(done, ONE)), effect);
+    takeOwnMove(link, { lemma: "WritesCanEnd", does: "pop", now, next });
   },
 };
 
@@ -122,6 +109,19 @@ const diskFollows: LinkCase = {
     const holds = (it: Value): Term => link.goal("storage.holds", it, n.state);
     link.show("without a write", holds(disk), link.holds("rules.writeRules", step, null));
     link.assume("rules.writeRules", step, write);
+    // The kernel's case is about a disk and a write without a gap.
+    const hasNoGap = (entries: Value, first: Term): Term => {
+      const [{ length, at }, k] = [entries as Arr, anyInt("k")];
+      return implies(within(ZERO, k, length), eq(link.field(at(k), "index"), add(first, k)));
+    };
+    link.show(
+      "the disk has no gap",
+      hasNoGap(link.field(disk, "entries"), higher(link.field(disk, "snapshot", "lastIndex"))),
+    );
+    link.show(
+      "the write has no gap",
+      hasNoGap(link.field(write, "entries"), link.field(write, "replaceFrom")),
+    );
     link.assume("storage.written", s.state, n.state, disk, write, result);
     link.show("after durableAfter", holds(result));
     link.show("there is no second write", not(link.holds("effects.effectRules", step, write)));

@@ -20,6 +20,7 @@ import { oneOf } from "../symbolic/shapes.ts";
 import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
 import { agreement, partOf } from "./growth.ts";
 import type { Link } from "./link.ts";
+import { takeMove } from "./queues.ts";
 import {
   anyInt,
   anyServer,
@@ -141,15 +142,10 @@ class Walk {
   /** Where `when` holds, claims that the lemma `name` takes the cluster from `now` to `stage`. */
   take(when: Term, name: string, args: readonly Value[], now: Cluster, stage: Rec): void {
     const [link, next] = [this.#link, this.#link.cluster("h", anyCore("h"))];
-    const position = next.position("now", link.id);
     link.where(when, () =>
-      this.arrives(name, next, stage, ({ instances }) => {
-        const effect = link.take(name, [link.id, ...args], now, next, {
-          ...instances,
-          Nat: [position],
-        });
-        return and(effect, le(ZERO, position));
-      }),
+      this.arrives(name, next, stage, ({ instances }) =>
+        takeMove(link, { lemma: name, args, does: "push", now, next, instances }),
+      ),
     );
   }
 }

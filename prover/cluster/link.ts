@@ -48,7 +48,8 @@ export class Link {
         "spec/contract/logic.ts": logicModel(run),
         "spec/cluster/voters.ts": { votersOf: quorums.votersOf },
       },
-      replace: (name, declared) => (counts ? declared : quorums.replace(name, declared)),
+      replace: (name, declared, _, file) =>
+        counts || file !== "spec/contract/terms.ts" ? declared : quorums.replace(name, declared),
     });
     for (const file of [...CONTRACT, ...CLUSTER]) this.#program.load(file);
     this.#reader = new TlaReader(modules.scope, {

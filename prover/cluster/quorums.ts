@@ -71,7 +71,7 @@ export class Quorums {
     this.#run.state(implies(isOnly, and(a.isMember(more), not(b.isMember(more)))), "quorums grow");
   }
 
-  /** What runs in the place of a function of the contract. */
+  /** What runs in the place of a function of `spec/contract/terms.ts`. */
   replace(name: string, declared: Callable): Callable {
     const run = this.#run;
     if (name === "isQuorum") {

@@ -1,4 +1,4 @@
-/** The cases for `spec/cluster/reads.ts`. They assume that no server uses leases. */
+/** The cases for `spec/cluster/reads.ts`. They assume that no server sets `leaseReads`. */
 import * as shapes from "../raft/shapes.ts";
 import { and, eq, le, not, type Term } from "../smt/terms.ts";
 import { oneOf } from "../symbolic/shapes.ts";

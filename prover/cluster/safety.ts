@@ -68,7 +68,7 @@ const loads: LinkCase = {
     const { n, effects } = recovered(link, anyCore("g"), shapes.durable.any("disk", []));
     const [{ length, at }, k] = [effects as Arr, anyInt("k")];
     const after = (applied: Term, position: Term): Term =>
-      link.value("effects.appliedAfter", applied, at(position)) as Term;
+      link.value("terms.appliedAfter", applied, at(position)) as Term;
     // The state machine is empty before the first effect, and at the commit index after it.
     link.show("without effects there is nothing to load", eq(n.commit, ZERO), eq(length, ZERO));
     link.where(lt(ZERO, length), () => {

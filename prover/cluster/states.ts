@@ -152,7 +152,7 @@ export class Cluster implements TlaState {
     ]).get(name);
   }
 
-  view(id: Term, at: "now" | "done"): Rec {
+  view(id: Term, at: Known["at"]): Rec {
     return this.#viewAt(id, this.position(at, id));
   }
 

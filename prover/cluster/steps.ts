@@ -1,18 +1,11 @@
 /** The cases for a step that does not end as a leader, and for what a step may assume. */
 import * as shapes from "../raft/shapes.ts";
-import { and, eq, le, type Term, ZERO } from "../smt/terms.ts";
+import { and, eq, type Term } from "../smt/terms.ts";
 import { literal, oneOf, record, type Shape } from "../symbolic/shapes.ts";
-import type { Callable, Rec, Value } from "../symbolic/values.ts";
+import type { Rec, Value } from "../symbolic/values.ts";
 import type { Link } from "./link.ts";
-import {
-  anyInt,
-  anyServer,
-  anyStep,
-  higher,
-  type LinkCase,
-  recallServer,
-  type Server,
-} from "./stage.ts";
+import { takeOwnMove } from "./queues.ts";
+import { anyServer, anyStep, higher, type LinkCase, recallServer, type Server } from "./stage.ts";
 import { anyCore, type Cluster } from "./states.ts";
 
 const arrival = (message: Shape): Shape =>
@@ -96,21 +89,13 @@ export function claimMessages(link: Link, step: Rec, core: Value, view: Value): 
  * Claims that the step is one `Step` of the module, to the view `b`. It keeps the leaders' logs.
  */
 export function takeStep(link: Link, now: Cluster, b: Value, role: Term): void {
-  const [{ id }, next, t] = [link, link.cluster("h", anyCore("h")), anyInt("t")];
-  const position = next.position("now", id);
-  const instances = { Server: [id], Nat: [position], Term: [t] };
-  const effect = link.take("ServersCanStep", [id, b, role], now, next, instances);
+  const [{ id }, next] = [link, link.cluster("h", anyCore("h"))];
+  const move = { lemma: "ServersCanStep", args: [b, role], does: "push", now, next } as const;
   const isThere = and(
     link.sameRecord(next.view(id, "now"), b as Rec),
     eq(next.role(id) as Term, role),
   );
-  link.show("the step leads to the view", isThere, and(effect, le(ZERO, position)));
-  link.show("the leaders' logs stay", sameLength(now, next, t), and(effect, le(ZERO, t)));
-}
-
-export function sameLength(now: Cluster, next: Cluster, term: Term): Term {
-  const [a, b] = [now, next].map(({ core }) => (core.raw("last") as Callable)(term) as Term);
-  return eq(a as Term, b as Term);
+  link.show("the step leads to the view", isThere, takeOwnMove(link, move));
 }
 
 function stepCase(kind: string, shape: Shape): LinkCase {

@@ -147,7 +147,7 @@ export class Program implements Interpreter {
     if (node.type === "FunctionDeclaration" && node.id) {
       const { name } = node.id;
       const declared = closureOf(node, scope);
-      const replaced = this.hooks.replace?.(name, declared, node) ?? declared;
+      const replaced = this.hooks.replace?.(name, declared, node, scope.file) ?? declared;
       scope.bind(name, Object.defineProperty(replaced, "length", { value: declared.length }));
       return [name];
     }

@@ -20,7 +20,7 @@ export interface Hooks {
   /** A module whose exports are given here, and whose text is not read. */
   readonly models?: Readonly<Record<string, Readonly<Record<string, Value>>>>;
   /** The function to run in place of the one that a module declares under `name`. */
-  readonly replace?: (name: string, declared: Callable, node: AnyNode) => Callable;
+  readonly replace?: (name: string, declared: Callable, node: AnyNode, file: string) => Callable;
   /** The invariant of a loop, by `FILE FUNCTION NUMBER`. It gets a `Loop` of `hints.ts`. */
   readonly invariantOf?: (loop: string) => Callable | undefined;
   readonly stateInLoops?: StateInLoops;

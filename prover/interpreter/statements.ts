@@ -33,6 +33,7 @@ import {
   casesOf,
   isType,
   OrderedRec,
+  OTHER_FIELDS,
   refuse,
   same,
   truthy,
@@ -218,7 +219,9 @@ function forIn(node: ForInStatement, scope: Scope): undefined {
     (it) => it.type === "Identifier" && names.includes(it.name),
   );
   const leaves = nodesOf(node.body).some(({ type }) => type === "BreakStatement");
-  if (leaves || (isRead && !(record instanceof OrderedRec))) refuse("this loop over keys");
+  const isOpen = record.keys.includes(OTHER_FIELDS);
+  if (isOpen || leaves || (isRead && !(record instanceof OrderedRec)))
+    refuse("this loop over keys");
   for (const key of record.keys) {
     const one = new Arr(ONE, () => str(key));
     run.branch(

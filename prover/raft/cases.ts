@@ -21,7 +21,7 @@ import {
 } from "../smt/terms.ts";
 import { stateFilterIsSlice } from "../symbolic/arrays.ts";
 import { field } from "../symbolic/operators.ts";
-import { literal, record, type Shape } from "../symbolic/shapes.ts";
+import { literal, open, record, type Shape, text } from "../symbolic/shapes.ts";
 import {
   type Arr,
   Builtin,
@@ -35,7 +35,7 @@ import {
   type Value,
 } from "../symbolic/values.ts";
 import * as shapes from "./shapes.ts";
-import type { Subject } from "./subject.ts";
+import { KERNEL, type Subject } from "./subject.ts";
 import { emitted } from "./transition.ts";
 
 export interface Case {
@@ -190,9 +190,9 @@ function stepCases(): readonly Case[] {
     };
     return [
       ...Object.entries(messages).flatMap(([name, it]) =>
-        halves(NEWER).flatMap((side) => casesOfKind(name, arrival(it), side)),
+        halves(NEWER).flatMap((side) => casesOfKind(name, open(arrival(it)), side)),
       ),
-      ...Object.entries(local).flatMap(([name, it]) => casesOfKind(name, it)),
+      ...Object.entries(local).flatMap(([name, it]) => casesOfKind(name, open(it))),
     ];
   });
 }
@@ -202,7 +202,7 @@ function recoverCase(hasGap: boolean): Case {
     title: hasGap ? "recover with a gap" : "recover",
     explore(subject, begin) {
       const { run, config, past } = subject;
-      const disk = (hasGap ? shapes.durable : shapes.durableWithoutGap).any("disk", []);
+      const disk = open(hasGap ? shapes.durable : shapes.durableWithoutGap).any("disk", []);
       if (hasGap)
         assumeGap(
           subject,
@@ -229,13 +229,12 @@ const durableAfter: Case = {
   title: "durableAfter",
   explore(subject, begin) {
     const { run } = subject;
-    const follower = shapes.stateWith(shapes.roles.follower);
-    const [s, n] = [follower.any("s", []), follower.any("n", [])];
+    const [s, n] = [shapes.state.any("s", []), shapes.state.any("n", [])];
     const [disk, write] = [
-      shapes.durableWithoutGap.any("disk", []),
+      open(shapes.durableWithoutGap).any("disk", []),
       shapes.writeWithoutGap.any("write", []),
     ];
-    // Roles do not matter here. A disk and a write without a gap are all that `written` is about.
+    // The link shows that a disk and a write have no gap.
     for (const state of [s, n])
       subject.assume("invariant.invariant", subject.config, state, subject.past);
     begin({ name: str("durableAfter"), state: s, next: n, disk, write });
@@ -251,30 +250,67 @@ const durableAfter: Case = {
         sub(int(subject, write, "replaceFrom"), first),
       );
     }
+    run.require(open(shapes.durable).fits(result), "the disk has its type");
     subject.claim("storage.written", s, n, disk, write, result);
     return result;
   },
 };
 
 /** A function of one argument, and the clauses about its argument and its result. */
-function simpleCase(name: ContractCall["name"], shape: Shape, clauses: string): Case {
+function simpleCase(name: ContractCall["name"], from: Shape, to: Shape, clauses: string): Case {
   return {
     title: name,
     explore(subject, begin) {
-      const argument = shape.any("argument", []);
+      const argument = from.any("argument", []);
       begin({ name: str(name), argument });
       const result = subject.kernel(name)(argument);
+      subject.run.require(to.fits(result), "the result has its type");
       subject.claim(clauses, argument, result);
       return result;
     },
   };
 }
 
+function settingsCase(hasOptions: boolean): Case {
+  return {
+    title: hasOptions ? "kernelConfig" : "kernelConfig without options",
+    explore(subject, begin) {
+      const id = text.any("id", []);
+      const options = hasOptions ? shapes.options.any("options", []) : undefined;
+      begin({ name: str("kernelConfig"), id, options });
+      subject.mayThrow = (calls) => calls.includes("checkSettings");
+      const config = subject.kernel("kernelConfig")(id, options);
+      subject.run.require(shapes.config.fits(config), "the result has its type");
+      subject.claim("storage.configured", id, options, config);
+      return config;
+    },
+  };
+}
+
+const noConfiguration: Case = {
+  title: "noConfiguration",
+  explore(subject, begin) {
+    begin({ name: str("noConfiguration") });
+    const members = subject.program.exported(KERNEL, "noConfiguration");
+    subject.run.require(shapes.configuration.fits(members), "it has its type");
+    subject.claim("storage.ofNewcomer", members);
+    return members;
+  },
+};
+
 export const CASES: readonly Case[] = [
   ...stepCases(),
   recoverCase(false),
   recoverCase(true),
   durableAfter,
-  simpleCase("initialDurable", shapes.configuration, "storage.bootstrapped"),
-  simpleCase("transferOf", shapes.messages["install-snapshot-request"], "storage.reported"),
+  simpleCase("initialDurable", shapes.configuration, shapes.durable, "storage.bootstrapped"),
+  simpleCase(
+    "transferOf",
+    shapes.messages["install-snapshot-request"],
+    shapes.transfer,
+    "storage.reported",
+  ),
+  settingsCase(true),
+  settingsCase(false),
+  noConfiguration,
 ];

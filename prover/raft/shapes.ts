@@ -21,10 +21,11 @@ import type {
   ReadRound,
   Role,
   Snapshot,
+  SnapshotTransfer,
   State,
   Vector,
 } from "../../kernel/index.ts";
-import { add, app, every, FALSE, len, num, ONE, type Term, ZERO } from "../smt/terms.ts";
+import { add, and, app, bool, every, FALSE, len, num, ONE, type Term, ZERO } from "../smt/terms.ts";
 import {
   anyVariant,
   array,
@@ -35,14 +36,16 @@ import {
   literal,
   names,
   nullable,
+  omissible,
   oneOf,
+  open,
   optional,
   record,
   type Shape,
   text,
   variants,
 } from "../symbolic/shapes.ts";
-import { Arr, CONTENT, Rec, type Value } from "../symbolic/values.ts";
+import { Arr, CONTENT, NOTHING, Rec, same, type Value } from "../symbolic/values.ts";
 import { contentOf, vectorOf } from "./vector.ts";
 
 export const configuration = record<Configuration>({
@@ -72,7 +75,7 @@ function entriesAfter(previous: string): Shape<readonly Entry[]> {
   return { any, fits: () => FALSE };
 }
 
-/** The invariant says that the entries have these indexes. */
+/** Each entry has the index of its position. */
 const vector: Shape<Vector<Entry>> = {
   any: (name) =>
     vectorOf(app(`${name}.start`, "Int"), app(`${name}.length`, "Int"), (k) =>
@@ -81,7 +84,9 @@ const vector: Shape<Vector<Entry>> = {
   fits(value) {
     if (!(value instanceof Rec) || !value.keys.includes(CONTENT)) return FALSE;
     const { start, length, at } = contentOf(value);
-    return every(start, length, (k) => entry.fits(at(k)));
+    const isAt = (k: Term, it: Value): Term =>
+      it instanceof Rec ? same(it.raw("index"), add(k, ONE)) : bool(it === NOTHING);
+    return every(start, length, (k) => and(entry.fits(at(k)), isAt(k, at(k))));
   },
 };
 
@@ -136,7 +141,7 @@ export function stateWith(role: Shape<Role>): Shape<State> {
 export const role = anyVariant(roles);
 export const state = stateWith(role);
 
-export const config = record<KernelConfig>({
+const settings: Fields<KernelConfig> = {
   id: text,
   preVote: boolean,
   checkQuorum: boolean,
@@ -146,10 +151,21 @@ export const config = record<KernelConfig>({
   maxCharsInFlight: limit,
   maxCommandChars: limit,
   maxUncommittedChars: limit,
-  maxPendingReads: limit,
+  // A host of the first release does not know it, and `recover` allows that.
+  maxPendingReads: omissible(limit),
   leaseReads: boolean,
-  minimumElectionTimeout: optional(integer),
-});
+  minimumElectionTimeout: omissible(integer),
+};
+
+export const config = open(record<KernelConfig>(settings));
+/** The options of `kernelConfig`. */
+export const options = open(
+  record<never>(
+    Object.fromEntries(
+      Object.entries<Shape>(settings).map(([key, it]) => [key, omissible(it)]),
+    ) as never,
+  ),
+);
 
 const stored = { currentTerm: integer, votedFor: nullable(text), leasePromise: optional(integer) };
 export const durable = record<Durable>({ ...stored, snapshot, entries: array(entry) });
@@ -201,6 +217,7 @@ export const requestWithoutGap = record<AppendEntriesRequest>({
 });
 
 const report = { peer: text, term: integer, lastIndex: integer };
+export const transfer = record<SnapshotTransfer>(report);
 
 export const events = variants<Event>({
   message: { message },
@@ -212,7 +229,7 @@ export const events = variants<Event>({
   campaign: {},
   propose: { command: text },
   "propose-batch": { commands: names },
-  "propose-configuration": { voters: names, learners: names, force: optional(boolean) },
+  "propose-configuration": { voters: names, learners: names, force: omissible(boolean) },
   read: { read: text },
   "transfer-leadership": { to: text },
   "snapshot-taken": { lastIndex: integer },

@@ -142,7 +142,7 @@ export class Subject {
     run.output(effect);
     this.claim("effects.orderRules", before, effect);
     const { value, isDefined } = run.formula("claim", () =>
-      this.contract("effects.appliedAfter")(before, effect),
+      this.contract("terms.appliedAfter")(before, effect),
     );
     run.require(isDefined, "appliedAfter is defined");
     if (run.narrow(value) !== run.narrow(before)) run.write(applied, value);

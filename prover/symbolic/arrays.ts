@@ -1,4 +1,5 @@
 /** The methods of arrays. Each gives a new value; the interpreter makes some assignments. */
+
 import {
   add,
   and,
@@ -26,6 +27,7 @@ import {
   ZERO,
 } from "../smt/terms.ts";
 import type { Execution } from "./execution.ts";
+import { FieldList } from "./field-list.ts";
 import { element, someText } from "./operators.ts";
 import { count, first, includes, namesOf, namesWith, predicateOn } from "./searching.ts";
 import {
@@ -339,5 +341,8 @@ export function callArrayMethod(
   const [most, method] =
     (Object.hasOwn(METHODS, name) && METHODS[name]) || refuse(`the method ${name}`);
   if (args.length > most) refuse(`${name} with ${args.length} arguments`);
+  const [keeps] = args;
+  if (array instanceof FieldList && name === "filter" && typeof keeps === "function")
+    return array.filter(run, keeps);
   return method(run, array, ...args);
 }

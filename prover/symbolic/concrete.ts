@@ -1,7 +1,17 @@
 /** From symbolic values to those of JavaScript. */
 import type { Model } from "../smt/search.ts";
 import { num, Term } from "../smt/terms.ts";
-import { ABSENT, Arr, CONTENT, FRACTION, INFINITY, Rec, Union, type Value } from "./values.ts";
+import {
+  ABSENT,
+  Arr,
+  CONTENT,
+  FRACTION,
+  INFINITY,
+  OTHER_FIELDS,
+  Rec,
+  Union,
+  type Value,
+} from "./values.ts";
 
 /** What `value` is in `model`. A record with a content is `{ start, items }`. */
 export function concrete(value: Value, model: Model): unknown {
@@ -18,7 +28,8 @@ export function concrete(value: Value, model: Model): unknown {
     return { start, items: itemsOf(value.raw(CONTENT) as Arr, start) };
   }
   if (value instanceof Rec) {
-    const fields = value.keys.map((key) => [key, concrete(value.raw(key), model)]);
+    const keys = value.keys.filter((it) => it !== OTHER_FIELDS);
+    const fields = keys.map((key) => [key, concrete(value.raw(key), model)]);
     return Object.fromEntries(fields.filter(([, it]) => it !== ABSENT));
   }
   return value === INFINITY ? Number.POSITIVE_INFINITY : value === FRACTION ? Number.NaN : value;

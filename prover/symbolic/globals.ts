@@ -1,4 +1,5 @@
 /** The global names of JavaScript that the subset has, and the objects that they make. */
+
 import {
   add,
   and,
@@ -11,7 +12,6 @@ import {
   min,
   not,
   num,
-  ONE,
   str,
   type Term,
   TRUE,
@@ -20,10 +20,10 @@ import {
 } from "../smt/terms.ts";
 import { areDistinct } from "./arrays.ts";
 import type { Execution } from "./execution.ts";
+import { FieldList } from "./field-list.ts";
 import { onNumbers, plainRecord, someText, truncated } from "./operators.ts";
 import { includes, namesWith } from "./searching.ts";
 import {
-  ABSENT,
   Arr,
   Builtin,
   type Callable,
@@ -37,6 +37,7 @@ import {
   merge,
   OrderedRec,
   Quotient,
+  rec,
   refuse,
   same,
   typeOf,
@@ -197,15 +198,21 @@ export function fieldsOf(
 ): Arr {
   const record = plainRecord(run, value);
   if (record instanceof OrderedRec) return list(record.keys.map((key) => f(key, record.raw(key))));
-  const present = record.keys.map((key) => ite(isType(record.raw(key), ABSENT), ZERO, ONE));
-  return new Arr(add(...present), () => refuse("the order of the keys of this record"));
+  return new FieldList(run, record, f);
 }
+
+const entryOf = (key: string, field: Value): Value => list([str(key), field]);
 
 function objectOf(run: Execution): Namespace {
   return new Namespace("Object", {
     keys: (value) => fieldsOf(run, value, (key) => str(key)),
     values: (value) => fieldsOf(run, value, (_, it) => it),
-    entries: (value) => fieldsOf(run, value, (key, it) => list([str(key), it])),
+    entries: (value) => fieldsOf(run, value, entryOf),
+    fromEntries(value) {
+      if (value instanceof Arr && value.length === ZERO) return rec({});
+      const isOfRecord = value instanceof FieldList && value.elementOf === entryOf;
+      return isOfRecord ? value.record : refuse("Object.fromEntries of this");
+    },
   });
 }
 

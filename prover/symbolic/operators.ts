@@ -96,7 +96,7 @@ export function spread(run: Execution, into: Rec, source: Value): Rec {
   return new Rec([...new Set([...into.keys, ...from.keys])], (key) => {
     const value = from.raw(key);
     const isAbsent = isType(value, ABSENT);
-    if (isAbsent === FALSE || !into.keys.includes(key)) return value;
+    if (isAbsent === FALSE || into.raw(key) === ABSENT) return value;
     return merge(isAbsent, into.raw(key), union(casesOf(value).filter(([, it]) => it !== ABSENT)));
   });
 }

@@ -29,6 +29,7 @@ import {
   isType,
   merge,
   NOTHING,
+  OTHER_FIELDS,
   Rec,
   refuse,
   type Value,
@@ -154,6 +155,35 @@ export function record<T>(fields: Fields<T>): Shape<T> {
       ),
     fits: (value) => inEachCase(value, fits),
   };
+}
+
+/** The records of `shape`, with any further fields: an argument that a host has made. */
+export function open<T>(shape: Shape<T>): Shape<T> {
+  const closed = (one: Value): Value =>
+    one instanceof Rec
+      ? new Rec(
+          one.keys.filter((it) => it !== OTHER_FIELDS),
+          (key) => one.raw(key),
+        )
+      : one;
+  return {
+    any(name, positions) {
+      const known = shape.any(name, positions) as Rec;
+      const other = optional(literal(true)).any(`${name}.(other)`, positions);
+      return new Rec([...known.keys, OTHER_FIELDS], (key) =>
+        key === OTHER_FIELDS ? other : known.raw(key),
+      );
+    },
+    fits: (value) => inEachCase(value, (one) => shape.fits(closed(one))),
+  };
+}
+
+/** A field of such an argument that may be absent, or `undefined`. */
+export function omissible<T>(shape: Shape<T>): Shape<T | undefined> {
+  return oneOf(
+    optional(shape),
+    exactly<undefined>(() => undefined),
+  ) as Shape<T | undefined>;
 }
 
 type OfKind<T, K> = T extends { readonly kind: infer Own } ? (K extends Own ? T : never) : never;

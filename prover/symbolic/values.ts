@@ -81,6 +81,9 @@ export class Builtin {
 /** The key under which a model keeps its content. Code can read only the other fields of it. */
 export const CONTENT = "(content)";
 
+/** A record with this key may have any further fields. So only its known ones may be read. */
+export const OTHER_FIELDS = "(other fields)";
+
 export class Rec {
   /** The fields that it may have. */
   readonly keys: readonly string[];
@@ -94,7 +97,10 @@ export class Rec {
 
   /** The field, which may be `ABSENT`. */
   raw(key: string): Value {
-    if (!this.keys.includes(key)) return ABSENT;
+    if (!this.keys.includes(key)) {
+      const isOpen = this.keys.includes(OTHER_FIELDS);
+      return isOpen ? refuse(`the field ${key}, which the type of an input lacks,`) : ABSENT;
+    }
     if (!this.#fields.has(key)) this.#fields.set(key, this.#compute(key));
     return this.#fields.get(key);
   }

@@ -13,7 +13,7 @@ import type {
 import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
 import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./evaluate.ts";
 import { invariant, settings } from "./invariant.ts";
-import { bootstrapped, recovered, reported, written } from "./storage.ts";
+import { bootstrapped, configured, ofNewcomer, recovered, reported, written } from "./storage.ts";
 
 /** The functions that the contract is about. */
 export type ContractKernel = Pick<typeof kernel, ContractCall["name"]>;
@@ -42,7 +42,13 @@ export type ContractCall =
       readonly write: PersistEffect;
     }
   | { readonly name: "initialDurable"; readonly argument: Configuration }
-  | { readonly name: "transferOf"; readonly argument: InstallSnapshotRequest };
+  | { readonly name: "transferOf"; readonly argument: InstallSnapshotRequest }
+  | {
+      readonly name: "kernelConfig";
+      readonly id: string;
+      readonly options?: Partial<KernelConfig> | undefined;
+    }
+  | { readonly name: "noConfiguration" };
 
 export interface Judgement {
   /** The assumptions that the arguments do not meet. If there is one, the kernel was not called. */
@@ -115,21 +121,35 @@ function made(subject: ContractKernel, call: ContractCall): Omit<Judgement, "unm
       const result = subject.transferOf(call.argument);
       return { broken: falseIn(reported(call.argument, result)), result };
     }
+    case "kernelConfig": {
+      const result = unlessRefused(() => subject.kernelConfig(call.id, call.options));
+      if (result === null) return { broken: [] };
+      return { broken: falseIn(configured(call.id, call.options, result)), result };
+    }
+    case "noConfiguration":
+      return {
+        broken: falseIn(ofNewcomer(subject.noConfiguration)),
+        result: subject.noConfiguration,
+      };
   }
 }
 
-/** `recover` may refuse its arguments. */
+/** Null if the function refuses its arguments, as `recover` and `kernelConfig` may. */
+function unlessRefused<T>(call: () => T): T | null {
+  try {
+    return call();
+  } catch {
+    return null;
+  }
+}
+
 function recovery(
   subject: ContractKernel,
   config: KernelConfig,
   disk: Durable,
 ): Omit<Judgement, "unmet"> {
-  let result: ReturnType<ContractKernel["recover"]>;
-  try {
-    result = subject.recover(config, disk);
-  } catch {
-    return { broken: [] };
-  }
+  const result = unlessRefused(() => subject.recover(config, disk));
+  if (result === null) return { broken: [] };
   const { state, effects } = result;
   const past = { stored: () => 0, voted: () => false };
   const broken = falseIn(

@@ -109,11 +109,6 @@ export function orderRules(applied: LogIndex, effect: Effect): Clauses {
   };
 }
 
-export function appliedAfter(applied: LogIndex, effect: Effect): LogIndex {
-  if (effect.kind === "apply") return applied + effect.entries.length;
-  return effect.kind === "install-snapshot" ? effect.snapshot.lastIndex : applied;
-}
-
 /** After the last effect. */
 export function finalRules({ n }: Step, applied: LogIndex): Clauses {
   // §3.5

@@ -9,11 +9,11 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { appliedAfter, effectRules, finalRules, orderRules } from "./effects.ts";
+import { effectRules, finalRules, orderRules } from "./effects.ts";
 import { given, invariant, settings } from "./invariant.ts";
 import { readEffectRules, readRules } from "./reads.ts";
 import { rules, type Step, writeRules } from "./rules.ts";
-import { type Clauses, messageOf, type Past } from "./terms.ts";
+import { appliedAfter, type Clauses, messageOf, type Past } from "./terms.ts";
 
 /** The names of the clauses that are false. */
 export function falseIn(...all: readonly Clauses[]): readonly string[] {

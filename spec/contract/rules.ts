@@ -9,9 +9,10 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { all, at, first, sameNames, some } from "./logic.ts";
+import { all, at, first, some } from "./logic.ts";
 import {
   areInLog,
+  areNear,
   base,
   type Clauses,
   entry,
@@ -19,7 +20,6 @@ import {
   isBaseOf,
   isChange,
   isQuorum,
-  isReordered,
   keeps,
   last,
   latest,
@@ -182,24 +182,19 @@ function appended(s: State, n: State): boolean {
   );
 }
 
-/** If `event` is a proposal: whether the new entries are exactly its commands. */
+/** Whether a leader's new commands are exactly those that `event` proposes. */
 function tookCommands(s: State, n: State, event: Event): boolean {
-  if (event.kind !== "propose" && event.kind !== "propose-batch") return true;
+  if (event.kind !== "propose" && event.kind !== "propose-batch") {
+    return (
+      !leads(n) || all(last(s) + 1, last(n) + 1, (i) => entry(n, i).payload.kind !== "command")
+    );
+  }
   const commands = event.kind === "propose" ? [event.command] : event.commands;
   const isAt = (k: number): boolean => {
     const { payload } = entry(n, last(s) + 1 + k);
     return payload.kind === "command" && payload.command === at(commands, k);
   };
   return sameBase(s, n) && last(n) === last(s) + commands.length && all(0, commands.length, isAt);
-}
-
-/** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */
-export function areNear(c: Configuration, d: Configuration): boolean {
-  return (
-    sameNames(d.outgoingVoters, c.voters) ||
-    sameNames(d.voters, c.voters) ||
-    isReordered(d.voters, c.voters)
-  );
 }
 
 /** AdvanceCommitIndex: a quorum has stored an entry of the leader's own term. */

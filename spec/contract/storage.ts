@@ -4,7 +4,9 @@ import type {
   Durable,
   Effect,
   InstallSnapshotRequest,
+  KernelConfig,
   PersistEffect,
+  ServerId,
   SnapshotTransfer,
   State,
 } from "../../kernel/index.ts";
@@ -81,5 +83,27 @@ export function reported(
     // §5.1. The theorem does not need it: a transfer that is misreported never ends.
     namesItsTransfer:
       transfer.peer === to && transfer.term === term && transfer.lastIndex === snapshot.lastIndex,
+  };
+}
+
+/** `kernelConfig(id, options)` gave `config`. It throws for settings that it refuses. */
+export function configured(
+  id: ServerId,
+  options: Partial<KernelConfig> | undefined,
+  config: KernelConfig,
+): Clauses {
+  return {
+    // §3.3. The theorem does not need it: it assumes that names differ, and this keeps them so.
+    keepsItsName: config.id === id,
+    // §6.4.1. The theorem does not need it: it assumes that leases are off, as they are by default.
+    leasesAreAskedFor: !config.leaseReads || options?.leaseReads === true,
+  };
+}
+
+/** Of the constant `noConfiguration`. */
+export function ofNewcomer(members: Configuration): Clauses {
+  return {
+    // §4.4. The theorem does not need it: it assumes that a server joins without voters.
+    joinsWithoutVoters: members.voters.length === 0,
   };
 }

@@ -2,6 +2,7 @@
 import type {
   Configuration,
   ConfigurationAt,
+  Effect,
   Entry,
   Event,
   LogIndex,
@@ -115,6 +116,15 @@ export function isQuorum(members: Configuration, holds: (id: ServerId) => boolea
   );
 }
 
+/** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */
+export function areNear(c: Configuration, d: Configuration): boolean {
+  return (
+    sameNames(d.outgoingVoters, c.voters) ||
+    sameNames(d.voters, c.voters) ||
+    isReordered(d.voters, c.voters)
+  );
+}
+
 /** Whether `n` has the entries of `s` up to `index`, as far as it has not compacted them. */
 export function keeps(s: State, n: State, index: LogIndex): boolean {
   return (
@@ -153,4 +163,10 @@ export function areInLog(n: State, from: LogIndex, entries: readonly Entry[]): b
       from + entries.length <= last(n) + 1 &&
       all(0, entries.length, (k) => sameEntry(at(entries, k), entry(n, from + k))))
   );
+}
+
+/** The last entry that the state machine has after `effect`, if it was `applied` before. */
+export function appliedAfter(applied: LogIndex, effect: Effect): LogIndex {
+  if (effect.kind === "apply") return applied + effect.entries.length;
+  return effect.kind === "install-snapshot" ? effect.snapshot.lastIndex : applied;
 }

@@ -1,11 +1,13 @@
 /** Tampering with a joint of the proof must cost the theorem. */
+
 import { afterAll, describe, expect, it } from "vitest";
 import { LINK_CASES } from "../../prover/cluster/cases.ts";
 import { exploreLink } from "../../prover/cluster/chain.ts";
+import { changedSource } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { FALSE } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
-import { close, edited, isProved, prover, withModules, z3 } from "./chain.ts";
+import { caseNamed, close, edited, isProved, prover, real, withModules, z3 } from "./chain.ts";
 
 afterAll(close);
 
@@ -78,24 +80,51 @@ describe("modules that say less do not carry the link", () => {
   });
 });
 
+it("a step that changes the roles of others is no step of the link", SLOW, async () => {
+  const demotes = `role' = [p \\in Server |-> IF p = s THEN is ELSE "follower"]`;
+  const { open } = await withModules(VOTE, HOSTS, "role' = [role EXCEPT ![s] = is]", demotes);
+  expect(open).toEqual(["ServersCanStep changes nothing else"]);
+});
+
+it.each([
+  ["spec/cluster/messages.ts", " && !effect.early", ""],
+  ["spec/cluster/theorem.ts", "!isAnswer ||", "true ||"],
+  ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
+])("a change of the trusted %s is refused", async (file, find, replace) => {
+  const sources = edited(file, find, replace);
+  const { verdict, refusal } = await caseNamed(VOTE).decide({ ...prover, sources });
+  expect([verdict, refusal?.place]).toEqual(["refused", file]);
+  expect(changedSource(edited(file, "export", "// A comment.\nexport"))).toBeNull();
+});
+
+it("a function of the contract is not taken for another of its name", SLOW, async () => {
+  const file = "spec/contract/reads.ts";
+  const text = real.get(file)?.replace(" isQuorum,", "");
+  const sources = new Map(real).set(file, `${text}\nfunction isQuorum(_, __) { return true; }`);
+  expect(await isProved("link: any other step keeps reads fresh", sources)).toBe(false);
+});
+
+it("what the link assumes of durableAfter is proved for leaders too", SLOW, async () => {
+  const find = "    replaceFrom + entries.length === last(n) + 1 &&";
+  const sources = edited(
+    "spec/contract/rules.ts",
+    find,
+    "(leads(n) || replaceFrom + entries.length === last(n) + 1) &&",
+  );
+  expect(await isProved("durableAfter", sources)).toBe(false);
+});
+
 describe("a weaker contract does not carry it", () => {
   const HEARTBEAT = "link: heartbeat-request is a step of the hosts";
   it.each([
     ["a heartbeat for another server commits", "rules", "m.to === config.id && ", "", HEARTBEAT],
     ["a vote overtakes its write", "effects", '"send" && !effect.early', '"send"', VOTE],
     [
-      "half of the voters are a quorum",
-      "terms",
-      "* 2 > voters",
-      "* 2 >= voters",
-      "link: the quorums of near configurations meet",
-    ],
-    [
       "a change to any members",
       "rules",
-      "sameNames(d.voters, c.voters) ||",
-      "true ||",
-      "link: the quorums of near configurations meet",
+      "areNear(configuration, latest(n).configuration) &&",
+      "",
+      "link: a leader's step appends",
     ],
   ])("%s", SLOW, async (_, file, find, replace, title) => {
     expect(await isProved(title, edited(`spec/contract/${file}.ts`, find, replace))).toBe(false);

@@ -79,4 +79,7 @@ export const OTHERWISE_NEEDED = [
   "commandsAreAppendedWhole",
   "refusesOnlyANewProposal",
   "namesItsTransfer",
+  "keepsItsName",
+  "leasesAreAskedFor",
+  "joinsWithoutVoters",
 ];

@@ -27,10 +27,6 @@ const UNEXECUTED = {
     "step.ts: return unreachable(event);",
     "step.ts: return unreachable(message);",
   ],
-  "kernelConfig is not proved: recover checks the settings again": [
-    "settings.ts: checkSettings(config);",
-    "settings.ts: return config;",
-  ],
 };
 
 function statementAt(place: string): string {

@@ -204,7 +204,7 @@ export const reads: readonly Bug[] = [
   {
     name: "follower-holds-too-many-reads",
     about: "a follower takes reads without a limit while its leader does not answer",
-    find: `if (role.reads.length >= t.config.maxPendingReads) {`,
+    find: `if (role.reads.length >= mostPending(t.config)) {`,
     replace: `if (false) {`,
     harms: "design",
     within: "more reads than may be pending",

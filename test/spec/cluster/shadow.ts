@@ -17,13 +17,12 @@ import { isTrue, mayHappen, sendsTheTruth } from "../../../spec/cluster/messages
 import * as moves from "../../../spec/cluster/moves.ts";
 import * as reads from "../../../spec/cluster/reads.ts";
 import { application, reading, safety, stepSafety } from "../../../spec/cluster/theorem.ts";
-import { appliedAfter } from "../../../spec/contract/effects.ts";
 import { brokenClauses, falseIn, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 import { invariant } from "../../../spec/contract/invariant.ts";
 import { all } from "../../../spec/contract/logic.ts";
 import { sameRead } from "../../../spec/contract/reads.ts";
 import { bootstrapped, holds, recovered } from "../../../spec/contract/storage.ts";
-import { type Clauses, last, leads } from "../../../spec/contract/terms.ts";
+import { appliedAfter, type Clauses, last, leads } from "../../../spec/contract/terms.ts";
 import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";

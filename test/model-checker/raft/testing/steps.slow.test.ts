@@ -35,7 +35,7 @@ it.each([
   ],
   [
     "no read at a follower whose settings lack the limit",
-    "role.reads.length >= t.config.maxPendingReads",
+    "role.reads.length >= mostPending(t.config)",
     "!(role.reads.length < t.config.maxPendingReads)",
   ],
   ["names of reads cut short", "a.read === b.read", "a.read.slice(0, 32) === b.read.slice(0, 32)"],

@@ -1,0 +1,52 @@
+/** What `Object.keys` and the like give of a record whose order is not known. */
+import { add, FALSE, ite, max, ONE, type Term, ZERO } from "../smt/terms.ts";
+import type { Execution } from "./execution.ts";
+import { all } from "./searching.ts";
+import {
+  ABSENT,
+  Arr,
+  type Callable,
+  casesOf,
+  isType,
+  merge,
+  OTHER_FIELDS,
+  Rec,
+  refuse,
+  union,
+  type Value,
+} from "./values.ts";
+
+/** It can be counted and filtered. None of its elements can be read. */
+export class FieldList extends Arr {
+  readonly record: Rec;
+  readonly elementOf: (key: string, field: Value) => Value;
+
+  constructor(run: Execution, record: Rec, elementOf: FieldList["elementOf"]) {
+    const countOf = (key: string): Term =>
+      key === OTHER_FIELDS
+        ? max(ZERO, run.fresh("Int", "fields"))
+        : ite(isType(record.raw(key), ABSENT), ZERO, ONE);
+    super(add(...record.keys.map(countOf)), () => refuse("the order of the keys of this record"));
+    this.record = record;
+    this.elementOf = elementOf;
+  }
+
+  filter(run: Execution, keeps: Callable): FieldList {
+    if (keeps.length > 1) refuse("the order of the keys of this record");
+    const kept = (key: string): Value => {
+      const field = this.record.raw(key);
+      if (key === OTHER_FIELDS || field === ABSENT) return field;
+      const present = union(casesOf(field).filter(([, it]) => it !== ABSENT));
+      const test = (): Value => keeps(this.elementOf(key, present));
+      // As a search over one position, so that the callback must change nothing.
+      const isKept = run.branch(
+        isType(field, ABSENT),
+        () => FALSE,
+        () => all(run, ZERO, ONE, test),
+      );
+      return merge(isKept as Term, present, ABSENT);
+    };
+    const fields = new Map(this.record.keys.map((key) => [key, kept(key)]));
+    return new FieldList(run, new Rec(this.record.keys, (key) => fields.get(key)), this.elementOf);
+  }
+}
