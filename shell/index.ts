@@ -7,6 +7,7 @@
 export type { OnLeader } from "./driver/announcements.ts";
 export { transferLeadership } from "./driver/leadership-transfer.ts";
 export type { SnapshotPolicy } from "./driver/snapshots.ts";
+export type { CallOptions } from "./embed/abort.ts";
 export type { AsyncEvents } from "./embed/async-iterable.ts";
 export {
   type BackupSummary,
@@ -18,6 +19,7 @@ export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
 export {
+  type Abortable,
   type PromiseServer,
   serverLayer,
   startServer,

@@ -183,18 +183,24 @@ class SimulationRun<S, R> {
     if (this.#finding !== null) return true;
     const { now } = this.#events;
     if (now < end) return false;
-    if (this.#injector.isIdle && this.#clients.every((it) => it.isDone) && this.#hasCaughtUp()) {
-      return true;
-    }
+    const isIdle = this.#injector.isIdle && this.#clients.every((it) => it.isDone);
+    if (isIdle && this.#hasCaughtUp() && this.#withOpenRequest() === undefined) return true;
     if (now < end + TIME_TO_RECOVER) return false;
-    const waiting = this.#operations.find(({ answer }) => answer === null);
-    const what =
-      waiting === undefined
-        ? "a server does not catch up"
-        : `${waiting.client} gets no answer to ${waiting.command ?? "a read"}`;
     const since = `${TIME_TO_RECOVER / 1000} s after the last fault`;
-    this.#findings.push({ rule: "Progress", what: `${what}, ${since}`, details: [] });
+    this.#findings.push({ rule: "Progress", what: `${this.#unfinished()}, ${since}`, details: [] });
     return true;
+  }
+
+  #unfinished(): string {
+    const waiting = this.#operations.find(({ answer }) => answer === null);
+    if (waiting) return `${waiting.client} gets no answer to ${waiting.command ?? "a read"}`;
+    const server = this.#hasCaughtUp() ? this.#withOpenRequest() : undefined;
+    return server ? `${server.id} leaves a request open` : "a server does not catch up";
+  }
+
+  /** Clients retry elsewhere, so their progress does not show a request that never ends. */
+  #withOpenRequest(): Outer<S> | undefined {
+    return this.#cluster.servers.find(({ driver }) => driver?.counters["requests_pending"]);
   }
 
   /** Whether all members have applied all that is committed. */

@@ -36,6 +36,7 @@ import { Timers } from "../interfaces/timers.ts";
 import { ConfirmedReplica } from "../replica/confirmed-replica.ts";
 import { type Outcome, Replica, type Restored } from "../replica/replica.ts";
 import { Announcements } from "./announcements.ts";
+import { AwakeClock } from "./awake-clock.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
 import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
@@ -45,6 +46,7 @@ import { Members } from "./members.ts";
 import { nonMemberReason } from "./non-member-filter.ts";
 import { QuorumProbe } from "./quorum-probe.ts";
 import { isRejected, RequestBatcher } from "./request-batcher.ts";
+import { RequestTimeouts } from "./request-timeouts.ts";
 import { failureOf, Requests, type ServerRequest } from "./requests.ts";
 import { Snapshots } from "./snapshots.ts";
 import { validateRequest } from "./validate-request.ts";
@@ -72,6 +74,8 @@ export class Driver<S, R> {
   readonly #announcements: Announcements;
   readonly #health: Health;
   readonly #lastHeard: LastHeard;
+  readonly #awake: AwakeClock;
+  readonly #timeouts: RequestTimeouts;
   readonly #counters: Record<string, number> = {};
   #state: State;
   #now: number;
@@ -113,6 +117,8 @@ export class Driver<S, R> {
       options.onLeader ?? (() => {}),
     );
     this.#lastHeard = new LastHeard(options.timing, now);
+    this.#awake = new AwakeClock(options.timing, now);
+    this.#timeouts = new RequestTimeouts(options.config.id, options.timing);
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
     this.#replica = new ConfirmedReplica(
@@ -151,6 +157,7 @@ export class Driver<S, R> {
         run,
         quorumProbe: new QuorumProbe(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
+        now: () => this.#awake.now,
         step: (event, request) => this.#step(event, request),
         validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
         takeSnapshot: (answer) =>
@@ -171,6 +178,7 @@ export class Driver<S, R> {
     let taken = 0;
     try {
       this.#now = now;
+      this.#awake.advance(now);
       // A lease ends before anything that came after its end.
       if (this.#timers.takeLease(now)) this.#step({ kind: "lease-timeout" });
       for (const input of inputs) {
@@ -204,9 +212,19 @@ export class Driver<S, R> {
     // Reads that came while the last one was open have waited for this.
     if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
     this.#noticeRemoval();
+    this.#expireRequests();
     const write = this.#stream.takeWrite();
     if (write !== null) this.#write(write);
     if (this.#unavailableReason === null) this.#announcements.at(this.#state);
+  }
+
+  #expireRequests(): void {
+    if (this.#batcher.pending === 0 || !this.#timeouts.isDue(this.#awake.now)) return;
+    const hears = (peer: ServerId): boolean =>
+      this.#lastHeard.silentMs(peer, this.#now) <= 2 * this.#options.timing.electionTimeout;
+    const seen = { state: this.#state, appliedIndex: this.#replica.at.index, hears };
+    this.#timeouts.observe(seen, this.#awake.now);
+    this.#batcher.expire(this.#timeouts);
   }
 
   /** When `handle` is due even without input. */
@@ -305,6 +323,7 @@ export class Driver<S, R> {
   #take(input: Input<S, R>): void {
     switch (input.kind) {
       case "event":
+        this.#timeouts.noteTransfer(input.event);
         if (this.#admits(input.event)) this.#step(input.event);
         return;
       case "request":
@@ -519,7 +538,7 @@ export class Driver<S, R> {
     this.#members.commit(configuration);
     if (!this.#replica.install(restored)) return;
     this.#options.subscriptions?.installed(restored);
-    this.#requests.installed(lastIndex);
+    this.#requests.installed(lastIndex, lastTerm);
     this.#count("snapshots_installed");
     this.#logSnapshot("received", snapshot);
   }

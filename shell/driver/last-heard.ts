@@ -20,10 +20,14 @@ export class LastHeard {
     this.#times.set(peer, now);
   }
 
+  silentMs(peer: ServerId, now: number): number {
+    return now - (this.#times.get(peer) ?? this.#startedAt);
+  }
+
   /** The same peers, with `silentMs` for each that has missed heartbeats. */
   annotate(peers: readonly PeerStatus[], now: number): readonly PeerStatus[] {
     return peers.map((peer) => {
-      const silentMs = Math.round(now - (this.#times.get(peer.id) ?? this.#startedAt));
+      const silentMs = Math.round(this.silentMs(peer.id, now));
       return silentMs > this.#usualMs ? { ...peer, silentMs } : peer;
     });
   }

@@ -12,6 +12,7 @@ import {
 } from "../../kernel/index.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { QuorumProbe } from "./quorum-probe.ts";
+import type { RequestTimeouts } from "./request-timeouts.ts";
 import { type Answer, type Requests, refused, type ServerRequest } from "./requests.ts";
 
 type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
@@ -23,6 +24,8 @@ export interface BatcherHost<S, R> {
   readonly run: string;
   readonly quorumProbe: QuorumProbe<RequestOf<S, R, "propose-configuration">>;
   readonly state: () => State;
+  /** The time of the driver's `AwakeClock`. */
+  readonly now: () => number;
   /** Steps the kernel. If it rejects `request`, the driver answers in effect order. */
   readonly step: (event: Event, request?: ServerRequest<S, R>) => readonly KernelEffect[];
   /** The validation error of a request, independent of the kernel; null if there is none. */
@@ -36,8 +39,8 @@ export interface BatcherHost<S, R> {
 export class RequestBatcher<S, R> {
   readonly #host: BatcherHost<S, R>;
   readonly #requests: Requests<S, R>;
-  /** Requests that are not answered yet. */
-  readonly #open = new Set<ServerRequest<S, R>>();
+  /** Requests that are not answered yet, and when each was taken. */
+  readonly #open = new Map<ServerRequest<S, R>, number>();
   #proposals: RequestOf<S, R, "propose">[] = [];
   #reads: Answer<S>[] = [];
   #readCount = 0;
@@ -96,6 +99,24 @@ export class RequestBatcher<S, R> {
     this.#requests.abandon(message);
   }
 
+  /** Ends each request that has waited too long. Only a read certainly has no effect. */
+  expire(timeouts: RequestTimeouts): void {
+    const expired = new Set<unknown>();
+    for (const [{ kind, answer }, since] of this.#open) {
+      const expiry = timeouts.expiry(kind, since);
+      if (expiry === null) continue;
+      const { limit, message } = expiry;
+      const reason = limit === "contact" ? "leader-lost" : "timed-out";
+      expired.add(answer);
+      if (kind === "read") answer(refused(reason, this.#host.state(), message));
+      else answer(Effect.fail(new OutcomeUnknown({ message })));
+    }
+    if (expired.size === 0) return;
+    this.#reads = this.#reads.filter((answer) => !expired.has(answer));
+    this.#requests.forgetReads(expired);
+    this.#host.count("requests_timed_out", expired.size);
+  }
+
   propose(): void {
     const [host, proposals] = [this.#host, this.#proposals];
     this.#proposals = [];
@@ -133,7 +154,7 @@ export class RequestBatcher<S, R> {
     this.#requests.stop(reason);
     // These were handled, but their answers still waited for a write.
     const lost = new OutcomeUnknown({ message: `the server stopped meanwhile: ${reason}` });
-    for (const request of this.#open)
+    for (const request of this.#open.keys())
       request.answer(
         Effect.fail(request.kind === "take-snapshot" ? new Stopped({ message: reason }) : lost),
       );
@@ -160,7 +181,7 @@ export class RequestBatcher<S, R> {
         if (this.#open.delete(tracked)) (request.answer as (it: unknown) => void)(outcome);
       },
     };
-    this.#open.add(tracked);
+    this.#open.set(tracked, this.#host.now());
     return tracked;
   }
 }

@@ -76,6 +76,7 @@ export class Requests<S, R> {
   /** An index has several if a later leader replaced the entry and this server led again. */
   readonly #proposals = new Map<LogIndex, readonly Appended<R>[]>();
   #change: Change | null = null;
+  #appliedTerm: Term = 0;
   #transfer: (Appended<void> & { readonly to: ServerId }) | null = null;
   readonly #reads = new Map<string, readonly Answer<S>[]>();
   #waiting: WaitingRead<S>[] = [];
@@ -114,33 +115,54 @@ export class Requests<S, R> {
         else answer(Effect.succeed(outcome.response));
       }
     }
-    if (this.#change !== null && entry.index >= this.#change.index) this.#proceed(entry);
+    if (this.#change !== null) this.#proceed(entry);
+    this.#outdate(entry.term);
     return proposals?.some(({ term }) => term === entry.term) ?? false;
+  }
+
+  /**
+   * An entry of `term` is committed before all that still wait. Terms never fall along a log, so no
+   * entry of an earlier term can follow it, however long the cluster stays idle.
+   */
+  #outdate(term: Term): void {
+    if (term <= this.#appliedTerm) return;
+    this.#appliedTerm = term;
+    for (const [index, proposals] of this.#proposals) {
+      const left = proposals.filter((it) => it.term >= term);
+      if (left.length > 0) this.#proposals.set(index, left);
+      else this.#proposals.delete(index);
+      for (const it of proposals) if (it.term < term) it.answer(replaced);
+    }
   }
 
   /** A change is complete when a configuration that is not joint is committed. */
   #proceed(entry: Entry): void {
     const { index, term, answer } = this.#change as Change;
-    if (entry.index === index && entry.term !== term) {
+    const isReplaced =
+      entry.index === index ? entry.term !== term : entry.index < index && entry.term > term;
+    if (isReplaced) {
       this.#change = null;
       return answer(replaced);
     }
-    if (entry.payload.kind !== "configuration") return;
+    if (entry.index < index || entry.payload.kind !== "configuration") return;
     if (entry.payload.configuration.outgoingVoters.length > 0) return;
     this.#change = null;
     answer(Effect.void);
   }
 
   /** A snapshot replaced the state up to `index`, so the responses to its entries are unknown. */
-  installed(index: LogIndex): void {
+  installed(index: LogIndex, term: Term): void {
     const answer = unknown("this server was given a snapshot instead of the entries");
     for (const [at, proposals] of this.#proposals) {
       if (at > index) continue;
       this.#proposals.delete(at);
       for (const proposal of proposals) proposal.answer(answer);
     }
-    if (this.#change === null || this.#change.index > index) return;
-    this.#change.answer(answer);
+    this.#outdate(term);
+    if (this.#change === null) return;
+    if (this.#change.index <= index) this.#change.answer(answer);
+    else if (this.#change.term < term) this.#change.answer(replaced);
+    else return;
     this.#change = null;
   }
 
@@ -164,6 +186,12 @@ export class Requests<S, R> {
     for (const { answers } of ready) {
       for (const answer of answers) answer(Effect.succeed(state));
     }
+  }
+
+  /** Frees the waiting reads that are all `answered`: this server may never catch up. */
+  forgetReads(answered: ReadonlySet<unknown>): void {
+    // The last read of a round is the youngest.
+    this.#waiting = this.#waiting.filter(({ answers }) => !answered.has(answers.at(-1)));
   }
 
   /** The kernel refuses a request that it had accepted. */

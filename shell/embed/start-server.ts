@@ -25,6 +25,7 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { makeServer, type ServerOptions } from "../runtime/make-server.ts";
+import { type CallOptions, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
   checkSimple,
@@ -34,6 +35,12 @@ import {
   type StartOptions,
 } from "./options.ts";
 import { warnOfUnknownOptions } from "./unknown-options.ts";
+
+/** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
+export interface Abortable<Arguments extends readonly unknown[], A> {
+  (...given: Arguments): Promise<A>;
+  (...given: [...Arguments, options?: CallOptions]): Promise<A>;
+}
 
 /**
  * A running server. Its promises reject with `NotLeader`, `Refused` or `Stopped` if nothing
@@ -46,11 +53,11 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
    * Resolves when this server knows a leader and has applied all that was committed before. Rejects
    * with `Stopped` if the server stops before that.
    */
-  readonly ready: () => Promise<void>;
+  readonly ready: Abortable<[], void>;
   /** Returns the machine's response once the command is committed and applied. */
-  readonly propose: (command: C) => Promise<R>;
+  readonly propose: Abortable<[command: C], R>;
   /** The machine's state. It includes every command that was answered before this call (§6.4). */
-  readonly read: () => Promise<S>;
+  readonly read: Abortable<[], S>;
   /** The machine's state on this server, which may be old. */
   readonly stale: () => S;
   /**
@@ -60,11 +67,11 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
    */
   readonly subscribe: (options?: SubscribeOptions) => AsyncEvents<AppliedEvent<S, R, A>>;
   /** Changes the members. Resolves when the new configuration is committed (§4.3). */
-  readonly changeMembers: (members: MembersWanted) => Promise<void>;
+  readonly changeMembers: Abortable<[members: MembersWanted], void>;
   /** Transfers leadership to `to`. Resolves when this server follows it (§3.10). */
-  readonly transfer: (to: ServerId) => Promise<void>;
+  readonly transfer: Abortable<[to: ServerId], void>;
   /** Stores a snapshot now, and compacts the log up to it (§5.1). */
-  readonly takeSnapshot: () => Promise<Snapshot>;
+  readonly takeSnapshot: Abortable<[], Snapshot>;
   readonly status: () => Status;
   readonly counters: () => Counters;
   /** Sets the addresses of the servers, `host:port` each. */
@@ -113,7 +120,7 @@ export async function startServer<S, R, I, O extends Json>(
   const general = generalOptions({ ...simple, machine });
   if (encode === null) return start(general);
   const server = await start(general, (text) => JSON.parse(text) as O);
-  const propose = async (command: I): Promise<R> => {
+  const propose = async (command: I, call?: CallOptions): Promise<R> => {
     let text: string;
     try {
       text = encode(command);
@@ -121,7 +128,7 @@ export async function startServer<S, R, I, O extends Json>(
       const detail = messageOf(error);
       throw new Refused({ reason: "malformed", leaderId: server.status().leaderId, detail });
     }
-    return server.propose(text);
+    return server.propose(text, call);
   };
   return { ...server, propose };
 }
@@ -190,14 +197,15 @@ function withPromises<S, R, A>(
   };
   return {
     id: server.id,
-    ready: () => Effect.runPromise(ready(server)),
-    propose: (command) => Effect.runPromise(server.propose(command)),
-    read: () => Effect.runPromise(server.read),
+    ready: (call?: CallOptions) => runQuery(ready(server), call),
+    propose: (command: string, call?: CallOptions) => runChange(server.propose(command), call),
+    read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),
     subscribe: (options) => eagerIterable(Stream.map(server.subscribe(options), decoded)),
-    changeMembers: (members) => Effect.runPromise(server.changeMembers(members)),
-    transfer: (to) => Effect.runPromise(server.transfer(to)),
-    takeSnapshot: () => Effect.runPromise(server.takeSnapshot),
+    changeMembers: (members: MembersWanted, call?: CallOptions) =>
+      runChange(server.changeMembers(members), call),
+    transfer: (to: ServerId, call?: CallOptions) => runChange(server.transfer(to), call),
+    takeSnapshot: (call?: CallOptions) => runChange(server.takeSnapshot, call),
     status: () => Effect.runSync(server.status),
     counters: () => Effect.runSync(server.counters),
     setPeers,
