@@ -54,11 +54,20 @@ export class Announcements {
   }
 
   slowWrite(ms: number, now: number): void {
-    const missed = this.#throttle.missed("slow-disk", now);
+    this.#warnOfDelay("slow-disk", `waited ${Math.round(ms)} ms for its disk`, ms, now);
+  }
+
+  blockedWrite(ms: number, now: number): void {
+    const what = `had its event loop blocked for ${Math.round(ms)} ms during a write`;
+    const text = `${what} (by synchronous code or I/O, or a pause of the process)`;
+    this.#warnOfDelay("blocked-event-loop", text, ms, now);
+  }
+
+  #warnOfDelay(event: string, text: string, ms: number, now: number): void {
+    const missed = this.#throttle.missed(event, now);
     if (missed === null) return;
     const more = missed === 0 ? "" : `, and ${missed} times since the last warning`;
-    const text = `waited ${Math.round(ms)} ms for its disk${more}`;
-    this.#log("warn", "slow-disk", text, { ms: Math.round(ms) });
+    this.#log("warn", event, text + more, { ms: Math.round(ms) });
   }
 
   /** Calls a user's callback. Logs an exception, and then returns false. */

@@ -154,6 +154,7 @@ export class Driver<S, R> {
       {
         maxRequests,
         maxCommandChars,
+        oversizeReason: (command) => this.#oversizeReason(command),
         run,
         quorumProbe: new QuorumProbe(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
@@ -170,6 +171,14 @@ export class Driver<S, R> {
       },
       this.#requests,
     );
+  }
+
+  /** A server that leads alone sends no entry, so every command fits. */
+  #oversizeReason(command: string): string | null {
+    const { config, oversizeReason } = this.#options;
+    const reason = oversizeReason?.(command) ?? null;
+    if (reason === null || this.#state.role.kind !== "leader") return reason;
+    return this.#state.role.peers.some(({ id }) => id !== config.id) ? reason : null;
   }
 
   /** Handles `inputs` in order at the time `now` (ms). Throws if an invariant is broken. */
@@ -194,7 +203,7 @@ export class Driver<S, R> {
   }
 
   #finish(now: number): void {
-    const hanging = this.#health.beginsToHang(now);
+    const hanging = this.#health.beginsToHang(this.#awake.now);
     if (hanging !== null) this.#abandon(hanging);
     this.#batcher.propose();
     this.#batcher.change();
@@ -415,8 +424,9 @@ export class Driver<S, R> {
   }
 
   #written(): void {
-    const tooLong = this.#health.writeEnds(this.#now);
-    if (tooLong !== null) this.#announcements.slowWrite(tooLong, this.#now);
+    const slow = this.#health.writeEnds(this.#now, this.#awake.now);
+    if (slow?.cause === "disk") this.#announcements.slowWrite(slow.ms, this.#now);
+    if (slow?.cause === "event-loop") this.#announcements.blockedWrite(slow.ms, this.#now);
     this.#stream.written(({ currentTerm, lastIndex, lastTerm }, released) => {
       for (const item of released) this.#ready.push(item);
       this.#step({ kind: "persisted", currentTerm, lastIndex, lastTerm });
@@ -426,7 +436,7 @@ export class Driver<S, R> {
   #write(write: PersistEffect): void {
     // The journal must contain every step that a restart can find on the disk.
     this.#journal?.flush();
-    this.#health.writeBegins(this.#now);
+    this.#health.writeBegins(this.#now, this.#awake.now);
     this.#count("writes");
     this.#count("entries_written", write.entries.length);
     this.#host.write(write);

@@ -7,11 +7,18 @@ import type { LogFunction } from "../interfaces/log.ts";
 /** A disk is slow if a write takes an election timeout, and hangs if it takes this many. */
 const HANGING = 5;
 
+/** What delayed a write, and for how long. */
+export interface SlowWrite {
+  readonly cause: "disk" | "event-loop";
+  readonly ms: number;
+}
+
+/** Each `awake` is the time of an `AwakeClock`. */
 export class Health {
   readonly #electionTimeout: number;
   readonly #log: LogFunction;
   /** When the write in flight began; null if there is none. */
-  #writingSince: number | null = null;
+  #writingSince: { readonly now: number; readonly awake: number } | null = null;
   #hanging: string | null = null;
   #quarantined: string | null = null;
   #divergence: string | null = null;
@@ -52,23 +59,28 @@ export class Health {
     return this.#divergence;
   }
 
-  writeBegins(now: number): void {
-    this.#writingSince = now;
+  writeBegins(now: number, awake: number): void {
+    this.#writingSince = { now, awake };
   }
 
-  /** Returns how long the write took, if that is too long; else null. */
-  writeEnds(now: number): number | null {
-    const elapsed = now - (this.#writingSince ?? now);
+  /** Returns null unless the write took too long. */
+  writeEnds(now: number, awake: number): SlowWrite | null {
+    const since = this.#writingSince ?? { now, awake };
     this.#writingSince = null;
-    return elapsed > this.#electionTimeout ? elapsed : null;
+    const [elapsed, waited] = [now - since.now, awake - since.awake];
+    if (elapsed <= this.#electionTimeout) return null;
+    const blocked = elapsed - waited;
+    // The awake clock also counts the beginning of each block.
+    const isDisk = waited > this.#electionTimeout ? waited > blocked : blocked < elapsed / 10;
+    return isDisk ? { cause: "disk", ms: waited } : { cause: "event-loop", ms: blocked };
   }
 
   /**
    * Returns the reason if the disk has just begun to hang. Heartbeats need no disk, so such a
    * leader would lead for ever and commit nothing. It stops sending, and another one is elected.
    */
-  beginsToHang(now: number): string | null {
-    const elapsed = this.#writingSince === null ? 0 : now - this.#writingSince;
+  beginsToHang(awake: number): string | null {
+    const elapsed = this.#writingSince === null ? 0 : awake - this.#writingSince.awake;
     const isHanging = elapsed > HANGING * this.#electionTimeout;
     if (isHanging === (this.#hanging !== null)) return null;
     this.#hanging = isHanging ? `the disk has not finished a write for ${~~elapsed} ms` : null;

@@ -76,6 +76,8 @@ export interface DriverOptions<S, R> {
   readonly maxRequests: number;
   /** The limit for the commands of clients, if it is below the kernel's. */
   readonly maxCommandChars?: number;
+  /** Why no message to a peer can carry `command`; null if one can. */
+  readonly oversizeReason?: (command: string) => string | null;
   readonly peerRegistry?: PeerRegistry;
   readonly admission?: AdmissionController;
   /** Without it, this replica is not compared with others. */

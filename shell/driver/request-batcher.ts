@@ -20,6 +20,7 @@ type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
 export interface BatcherHost<S, R> {
   readonly maxRequests: number;
   readonly maxCommandChars: number;
+  readonly oversizeReason: (command: string) => string | null;
   /** A unique name of this run of the server. The names of reads begin with it. */
   readonly run: string;
   readonly quorumProbe: QuorumProbe<RequestOf<S, R, "propose-configuration">>;
@@ -64,17 +65,22 @@ export class RequestBatcher<S, R> {
     if (request.kind === "take-snapshot") return host.takeSnapshot(request.answer);
     const error = host.validate(request);
     if (error !== null) return request.answer(refused("malformed", host.state(), error));
-    if (request.kind === "propose") {
-      if (request.command.length <= host.maxCommandChars) return void this.#proposals.push(request);
-      host.count("rejected_too-large", 1);
-      return request.answer(refused("too-large", host.state()));
-    }
+    if (request.kind === "propose") return this.#takeProposal(request);
     // Requests reach the kernel in the order of their arrival.
     this.propose();
     const isHeld =
       request.kind === "propose-configuration" && host.quorumProbe.holds(request, host.state());
     if (isHeld) host.step({ kind: "heartbeat-timeout" });
     else this.#submit(request);
+  }
+
+  #takeProposal(request: RequestOf<S, R, "propose">): void {
+    const [host, { command }] = [this.#host, request];
+    const isLong = command.length > host.maxCommandChars;
+    const oversize = isLong ? null : host.oversizeReason(command);
+    if (!isLong && oversize === null) return void this.#proposals.push(request);
+    host.count("rejected_too-large", 1);
+    request.answer(refused("too-large", host.state(), oversize ?? undefined));
   }
 
   heard(message: Message): void {

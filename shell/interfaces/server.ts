@@ -56,6 +56,8 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }) {
   override get message(): string {
     const { reason, detail } = this;
+    // Only the detail knows what is too large: a command or a snapshot.
+    if (reason === "too-large" && detail !== undefined) return detail;
     return detail === undefined ? REFUSALS[reason] : `${REFUSALS[reason]}: ${detail}`;
   }
 }

@@ -185,6 +185,8 @@ export class Transport extends Context.Service<
     readonly owner?: Owner;
     /** Whether it shows peers the data of this server, and uses `admission` or calls `welcomed`. */
     readonly introduces?: boolean;
+    /** The size of its largest message, as JSON in UTF-8. Larger commands are refused. */
+    readonly maxMessageBytes?: number;
     /**
      * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it
      * cannot listen.

@@ -51,7 +51,8 @@ export class SnapshotEncoder {
       for (const chunk of chunksOfText(this.#parts)) {
         this.bytes += chunk.length;
         if (this.bytes > MAX_SNAPSHOT_BYTES) {
-          this.failure = new Refused({ reason: "too-large", leaderId: null });
+          const detail = `the snapshot is too large: the limit is ${MAX_SNAPSHOT_BYTES} bytes`;
+          this.failure = new Refused({ reason: "too-large", leaderId: null, detail });
           throw this.failure;
         }
         yield chunk;

@@ -45,6 +45,7 @@ import type { Reporting } from "../replica/confirmed-replica.ts";
 import { Digester } from "../replica/digester.ts";
 import { type Restored, restored } from "../replica/replica.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
+import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { receiverOf } from "./receiver.ts";
 import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
 import { hostOf } from "./runtime-host.ts";
@@ -148,7 +149,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const subscriptions = new Subscriptions<S, R>(applied);
   const driver: Driver<S, R> = new Driver(
     {
-      ...settingsOf(options, timing, admission !== undefined),
+      ...settingsOf(options, timing, admission !== undefined, transport, log),
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
@@ -166,12 +167,13 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), runtime.ended));
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
-  const { reported, ...receiver } = receiverOf(storage, driver, admission, options, inbox);
+  const { reported, ...receiver } = receiverOf(storage, driver, admission, options, inbox, log);
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
   startFibers(runtime, clock, timing, admission);
   const server = serverOf(options.id, driver, timing, inbox, runtime.failed, subscriptions);
-  return options.forwardProposals === true ? yield* forwardingProposals(server) : server;
+  if (options.forwardProposals !== true) return server;
+  return yield* forwardingProposals(server, (it) => oversizeReason(it, transport) === null);
 });
 
 function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
@@ -203,11 +205,15 @@ const load = Effect.fnUntraced(function* <S, R>(
 });
 
 /** The driver's settings, with defaults. */
-function settingsOf<S, R>(options: ServerOptions<S, R>, timing: Timing, hasAdmission: boolean) {
-  const config = withTiming(
-    kernelConfig(options.id, { ...kernelDefaults, ...options.kernel }),
-    timing,
-  );
+function settingsOf<S, R>(
+  options: ServerOptions<S, R>,
+  timing: Timing,
+  hasAdmission: boolean,
+  transport: typeof Transport.Service,
+  log: LogFunction,
+) {
+  const given = kernelConfig(options.id, { ...kernelDefaults, ...options.kernel });
+  const config = fittedTo(transport, withTiming(given, timing), log);
   const { maxCommandChars } = config;
   return {
     // The user's limit is for commands. An identity record must always fit.
@@ -216,6 +222,7 @@ function settingsOf<S, R>(options: ServerOptions<S, R>, timing: Timing, hasAdmis
         ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
         : config,
     maxCommandChars,
+    oversizeReason: (command: string) => oversizeReason(command, transport),
     machine: options.stateMachine,
     timing,
     snapshots: { ...snapshotDefaults, ...options.snapshots },

@@ -1,10 +1,12 @@
 import * as Effect from "effect/Effect";
 import * as Queue from "effect/Queue";
+import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { restored } from "../replica/replica.ts";
@@ -16,10 +18,24 @@ export function receiverOf<S, R>(
   admission: AdmissionController | undefined,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
   inbox: Queue.Queue<Input<S, R>>,
+  log: LogFunction,
 ): Required<Pick<Receiver, "receive" | "reported" | "receiveSnapshot">> {
   const [machine, maxArrivals] = [options.stateMachine, options.maxArrivals ?? 10_000];
   const isBlank = (): boolean => admission?.isOpen === false;
   const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
+  const throttle = new LogThrottle();
+  /** The leader sends the same snapshot again and again, so only an operator can help. */
+  const unrestorable = (
+    { from, snapshot }: InstallSnapshotRequest,
+    why: string,
+  ): TransportError => {
+    if (throttle.missed(from, performance.now()) !== null) {
+      const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
+      const text = `${what}, and cannot catch up without it: ${why}`;
+      log("error", "snapshot", text, { from, lastIndex: snapshot.lastIndex });
+    }
+    return new TransportError({ message: why });
+  };
   return {
     receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
     reported: (from, report) => {
@@ -34,7 +50,7 @@ export function receiverOf<S, R>(
       }
       const state = yield* Effect.try({
         try: () => restored(machine, message.snapshot, data),
-        catch: (error) => new TransportError({ message: messageOf(error) }),
+        catch: (error) => unrestorable(message, messageOf(error)),
       });
       yield* storage
         .saveSnapshot(message.snapshot, chunksOfBytes(data))

@@ -1,12 +1,12 @@
 /** The driver's `Host` on a `Storage` and a `Transport`. Each I/O operation runs in a fiber. */
 import * as Effect from "effect/Effect";
-import { transferOf } from "../../kernel/index.ts";
+import { type InstallSnapshotRequest, transferOf } from "../../kernel/index.ts";
 import type { Host } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
-import type { LogFunction } from "../interfaces/log.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { nextTurn } from "../interfaces/next-turn.ts";
-import type { Storage, Transport } from "../interfaces/services.ts";
+import type { Storage, Transport, TransportError } from "../interfaces/services.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -17,6 +17,7 @@ export function hostOf<S, R>(
   admission: AdmissionController | undefined,
   log: LogFunction,
 ): Host {
+  const logFailure = transferFailureLog(log);
   return {
     log,
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
@@ -52,7 +53,11 @@ export function hostOf<S, R>(
               ? stop(`the storage failed: ${error.message}`)
               : Effect.void,
           ),
-          Effect.flatMap((data) => transport.sendSnapshot(message, data)),
+          Effect.flatMap((data) =>
+            Effect.tapError(transport.sendSnapshot(message, data), (error) =>
+              logFailure(message, error),
+            ),
+          ),
           Effect.tap(() =>
             Effect.sync(() => {
               const { to, snapshot } = message;
@@ -68,4 +73,17 @@ export function hostOf<S, R>(
         ),
       ),
   };
+}
+
+/** The kernel retries a failed transfer for ever. This logs each reason once a minute. */
+function transferFailureLog(
+  log: LogFunction,
+): (request: InstallSnapshotRequest, error: TransportError) => Effect.Effect<void> {
+  const throttle = new LogThrottle();
+  return ({ to, snapshot: { lastIndex } }, { message }) =>
+    Effect.sync(() => {
+      const kind = `${to} ${message.replace(/\d+/g, "")}`;
+      if (throttle.missed(kind, performance.now()) === null) return;
+      log("warn", "snapshot", `will try again after a failure: ${message}`, { to, lastIndex });
+    });
 }

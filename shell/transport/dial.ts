@@ -11,6 +11,7 @@ import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
 import { parseAddress } from "./options.ts";
 import type { PeerCheck } from "./peer-check.ts";
+import { pingIntervalMs } from "./pings.ts";
 import {
   type Greeting,
   GreetingSchema,
@@ -68,7 +69,10 @@ export function dial(
       const known = settings.peerCheck.greeting(peer);
       const electionTimeout = settings.timeouts?.own;
       const timing = electionTimeout === undefined ? {} : { electionTimeout };
-      const hello: Hello = { cluster, from, to: peer, purpose, ...ownAddress, ...timing, ...known };
+      // A snapshot's transfer has time limits of its own.
+      const pings = purpose === "snapshots" ? {} : { pingMs: pingIntervalMs(settings) };
+      const optional = { ...ownAddress, ...timing, ...known, ...pings };
+      const hello: Hello = { cluster, from, to: peer, purpose, ...optional };
       const connected = settings.tls === null ? "connect" : "secureConnect";
       return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);
     }),

@@ -32,9 +32,12 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
 
 /**
  * The same server, which forwards proposals and answers those of other members. Throws RangeError
- * if the transport does not provide `PeerRequests`.
+ * if the transport does not provide `PeerRequests`. `fits` says whether it can carry a command.
  */
-export function forwardingProposals<S, R>(server: Server<S, R>): Effect.Effect<Server<S, R>> {
+export function forwardingProposals<S, R>(
+  server: Server<S, R>,
+  fits: (command: string) => boolean,
+): Effect.Effect<Server<S, R>> {
   return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
     if (Option.isNone(found)) {
       throw new RangeError("forwardProposals: the transport does not provide PeerRequests");
@@ -44,8 +47,9 @@ export function forwardingProposals<S, R>(server: Server<S, R>): Effect.Effect<S
     const propose: Server<S, R>["propose"] = (command) =>
       Effect.flatMap(server.status, (status) => {
         const leaderId = leaderToAsk(status);
-        // This server refuses what is no text, and says why.
-        if (leaderId === null || typeof command !== "string") return server.propose(command);
+        // This server refuses what is no text or too large, and says why.
+        if (leaderId === null || typeof command !== "string" || !fits(command))
+          return server.propose(command);
         return askLeader(server.status, peers, leaderId, { propose: command }).pipe(
           // It was not sent, so nothing happened.
           Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),

@@ -31,6 +31,9 @@ export const FRAME = {
   /** These two go only to a peer whose welcome shows that it knows them. */
   credentials: 11,
   report: 12,
+  /** These two are used only if the hello has `pingMs`, and the welcome `pongs`. */
+  ping: 13,
+  pong: 14,
 } as const;
 
 export class FrameError extends Error {

@@ -12,6 +12,7 @@ import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
+import { answerPings } from "./pings.ts";
 import {
   CredentialsSchema,
   type Greeting,
@@ -141,6 +142,7 @@ export class Inbound {
       // One piece may hold frames from after the moment at which the peer was refused.
       if (socket.destroyed) return false;
       if (handler !== null) {
+        if (type === FRAME.ping) return true;
         return type === FRAME.credentials ? this.introduced(socket, body) : handler(type, body);
       }
       clearTimeout(timer);
@@ -154,9 +156,10 @@ export class Inbound {
       } catch (error) {
         if (!(error instanceof FrameError)) throw error;
         counts.add(`refused_${error.reason.replace("-", "_")}`);
-        if (handler !== null) return void socket.destroy();
-        this.logRefused(error.reason, error.message, socket.remoteAddress);
-        refuse(socket, error.message);
+        const advice = handler === null ? "" : "; give all servers the same limits.maxFrameBytes";
+        this.logRefused(error.reason, error.message + advice, socket.remoteAddress);
+        if (handler === null) refuse(socket, error.message);
+        else socket.destroy();
       }
     });
     socket.on("close", () => clearTimeout(timer));
@@ -184,7 +187,7 @@ export class Inbound {
       refuse(socket, why, { ...(isFinal && { isFinal }), ...presented });
       return null;
     }
-    const { from, purpose } = hello.success;
+    const { from, purpose, pingMs } = hello.success;
     this.unauthenticated.leave(socket);
     this.enter(this.authenticated, socket);
     const key = `${purpose} ${from}`;
@@ -195,7 +198,9 @@ export class Inbound {
       this.credentials.delete(socket);
       if (this.current.get(key) === socket) this.current.delete(key);
     });
-    const answer = peerCheck.answer(from, hello.success);
+    const greeting = peerCheck.answer(from, hello.success);
+    const answer = pingMs === undefined ? greeting : { ...greeting, pongs: true };
+    if (pingMs !== undefined) answerPings(socket, pingMs);
     socket.write(frame(FRAME.welcome, answer === null ? undefined : encode(answer)));
     this.settings.counts.add("accepts");
     return this.handlers[purpose](from, socket, reader, hello.success);
@@ -241,7 +246,11 @@ export class Inbound {
   }
 }
 
-export function refuse(socket: Socket, reason: string, more: object = {}): false {
+/** Characters of a reason. The dialler reads no refusal above `MAX_HANDSHAKE_BYTES`. */
+const MAX_REASON = 600;
+
+export function refuse(socket: Socket, why: string, more: object = {}): false {
+  const reason = why.slice(0, MAX_REASON);
   socket.end(frame(FRAME.refusal, encode({ reason, ...more })), () => socket.destroy());
   return false;
 }

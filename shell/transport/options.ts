@@ -1,9 +1,10 @@
 /** The options of a transport, its limits, and the check of both. */
 import type { ServerId } from "../../kernel/index.ts";
+import { FRAME_OVERHEAD } from "./frames.ts";
 
 /** Limits on the resources that peers can use. All are positive integers. */
 export interface TransportLimits {
-  /** Bytes of one message: 16 MiB, more than the kernel's own limits allow. */
+  /** Bytes of one message: 16 MiB. A server refuses a command that does not fit in one. */
   readonly maxFrameBytes: number;
   /** Milliseconds until a connection must have authenticated: 5,000. */
   readonly handshakeMs: number;
@@ -20,7 +21,10 @@ export interface TransportLimits {
   readonly maxSnapshotBytes: number;
   /** Bytes of a snapshot in one frame: 64 KiB. */
   readonly snapshotChunkBytes: number;
-  /** Milliseconds that a connection may stall with unsent bytes: 10,000. */
+  /**
+   * Milliseconds that a connection may stall with unsent bytes: 10,000. It may be silent for as
+   * long, or for three election timeouts if that is longer.
+   */
   readonly stallMs: number;
   /** Milliseconds before the first new attempt to connect: 50. The wait doubles, with jitter. */
   readonly backoffMs: number;
@@ -40,6 +44,11 @@ export const defaultLimits: TransportLimits = {
   backoffMs: 50,
   maxBackoffMs: 2_000,
 };
+
+/** The bytes of the largest message that can ever be sent. */
+export function maxMessageBytesOf({ maxFrameBytes, maxQueuedBytes }: TransportLimits): number {
+  return Math.max(0, Math.min(maxFrameBytes, maxQueuedBytes - FRAME_OVERHEAD));
+}
 
 /** A server's certificate and key, and the authority of its cluster, as PEM texts. */
 export interface TlsOptions {

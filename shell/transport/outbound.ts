@@ -6,11 +6,14 @@ import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
+import { LogThrottle } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { TransportError } from "../interfaces/services.ts";
 import { encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
-import { FRAME, FRAME_OVERHEAD, frame, frameHead } from "./frames.ts";
+import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.ts";
+import { maxMessageBytesOf } from "./options.ts";
+import { endIfSilent } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
@@ -37,6 +40,7 @@ export class Outbound {
   private welcome: Greeting = {};
   /** The connection errors that were logged since the peer was last connected. */
   private readonly logged = new Set<string>();
+  private readonly throttle = new LogThrottle();
   private attachedAt = 0;
   private pending: Buffer[] = [];
   private pendingBytes = 0;
@@ -61,7 +65,8 @@ export class Outbound {
     const { counts, limits } = this.settings;
     const { socket } = this;
     if (socket === null) return counts.add("dropped_not_connected");
-    if (body.length > limits.maxFrameBytes) return counts.add("dropped_too_large");
+    if (body.length > limits.maxFrameBytes) return this.neverFits("too_large", body);
+    if (body.length > maxMessageBytesOf(limits)) return this.neverFits("queue_full", body);
     const bytes = body.length + FRAME_OVERHEAD;
     if (this.pendingBytes + socket.writableLength + bytes > limits.maxQueuedBytes) {
       return counts.add("dropped_queue_full");
@@ -69,6 +74,17 @@ export class Outbound {
     if (this.pending.length === 0) setImmediate(() => this.flush());
     this.pending.push(frameHead(FRAME.message, body.length), body);
     this.pendingBytes += bytes;
+  }
+
+  /** Drops a message that no retry can send, such as an entry from a run with higher limits. */
+  private neverFits(reason: "too_large" | "queue_full", { length }: Buffer): void {
+    const { counts, limits, log } = this.settings;
+    counts.add(`dropped_${reason}`);
+    if (this.throttle.missed(reason, performance.now()) === null) return;
+    const limit = reason === "too_large" ? "maxFrameBytes" : "maxQueuedBytes";
+    const what = `cannot send ${this.peer} a message of ${length} bytes`;
+    const text = `${what}: limits.${limit} is ${limits[limit]}; raise it on all servers`;
+    log("error", "message-too-large", text, { peer: this.peer, bytes: length });
   }
 
   /** Sends a report at once, if the peer takes reports and keeps up. */
@@ -184,8 +200,19 @@ export class Outbound {
   private attach(socket: Socket): void {
     this.socket = socket;
     this.attachedAt = performance.now();
-    // After the welcome, a peer has nothing to say on this connection.
-    socket.on("data", () => socket.destroy());
+    // After the welcome, a peer sends nothing but pongs on this connection.
+    const reader = new FrameReader(0, false, (type) => {
+      if (type !== FRAME.pong) socket.destroy();
+      return !socket.destroyed;
+    });
+    socket.on("data", (piece: Buffer) => {
+      try {
+        reader.push(piece);
+      } catch {
+        socket.destroy();
+      }
+    });
+    if (this.welcome.pongs === true) endIfSilent(socket, this.settings, this.peer);
     endIfStalled(socket, this.settings);
   }
 

@@ -13,6 +13,7 @@ import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
 import { type ConnectionHandler, refuse } from "./inbound.ts";
+import { endIfSilent } from "./pings.ts";
 import type { Settings } from "./settings.ts";
 
 /** Answers a request of `peer`, which is authenticated. Both are any JSON. */
@@ -60,6 +61,7 @@ class RequestChannel {
   #socket: Socket | null = null;
   /** How all requests end once there is no connection any more. */
   #ended: Outcome | null = null;
+  #answersPings = false;
   #bytes = 0;
   #count = 0;
 
@@ -92,16 +94,19 @@ class RequestChannel {
 
   /** Connects, and completes when the connection is lost. */
   readonly run = (peer: ServerId, address: string): Effect.Effect<void> =>
-    dial(this.#settings, peer, address, "requests").pipe(
-      Effect.flatMap((socket) => this.#exchange(socket)),
+    dial(this.#settings, peer, address, "requests", ({ pongs }) => {
+      this.#answersPings = pongs === true;
+    }).pipe(
+      Effect.flatMap((socket) => this.#exchange(peer, socket)),
       Effect.catch((error) => Effect.sync(() => this.#end(Effect.fail(error)))),
       Effect.scoped,
     );
 
-  #exchange(socket: Socket): Effect.Effect<void> {
+  #exchange(peer: ServerId, socket: Socket): Effect.Effect<void> {
     return Effect.callback<void>((resume) => {
       let isRefused = false;
       const reader = new FrameReader(this.#settings.limits.maxFrameBytes, false, (type, body) => {
+        if (type === FRAME.pong) return true;
         const { id, answer, reason } = (decode(body) ?? {}) as Readonly<Record<string, unknown>>;
         isRefused ||= type === FRAME.refusal && reason === NOT_SERVED;
         if (type !== FRAME.answer || typeof id !== "number") return false;
@@ -125,6 +130,7 @@ class RequestChannel {
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
+      if (this.#answersPings) endIfSilent(socket, this.#settings, peer);
       if (socket.closed) return ended();
       socket.once("close", ended);
       this.#socket = socket;

@@ -60,6 +60,8 @@ export const CredentialsSchema = Schema.Struct({
 export const GreetingSchema = Schema.Struct({
   ...credentials,
   reports: Schema.optionalKey(Schema.Boolean),
+  /** In a welcome, if the hello had `pingMs`: it answers pings. */
+  pongs: Schema.optionalKey(Schema.Boolean),
 });
 export type Greeting = typeof GreetingSchema.Type;
 
@@ -75,6 +77,8 @@ export const HelloSchema = Schema.Struct({
   purpose: PurposeSchema,
   address: Schema.optionalKey(Address),
   electionTimeout: Schema.optionalKey(Schema.Finite),
+  /** The dialler offers to send a ping at this interval. */
+  pingMs: Schema.optionalKey(Schema.Finite),
   ...GreetingSchema.fields,
 });
 export type Hello = typeof HelloSchema.Type;

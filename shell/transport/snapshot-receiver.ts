@@ -7,6 +7,7 @@ import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { ServerId } from "../../kernel/index.ts";
+import { LogThrottle } from "../interfaces/log.ts";
 import type { Receiver } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
@@ -35,6 +36,7 @@ export class SnapshotReceiver {
   private readonly fork: (effect: Effect.Effect<void>) => void;
   /** At most one of each peer, so that memory is bounded. */
   private readonly partials = new Map<ServerId, Partial>();
+  private readonly throttle = new LogThrottle();
 
   constructor(
     settings: Settings,
@@ -64,6 +66,13 @@ export class SnapshotReceiver {
       counts.add(`refused_${kind}`);
       return refuse(socket, reason);
     };
+    const tooLarge = (reason: string): false => {
+      if (this.throttle.missed(peer, performance.now()) !== null) {
+        const text = `refuses a snapshot of ${peer} that is too large: ${reason}`;
+        this.settings.log("error", "snapshot", text, { from: peer });
+      }
+      return refused("snapshot_size", reason);
+    };
     return (type, body) => {
       if (take !== null) return take(type, body);
       const read =
@@ -78,11 +87,11 @@ export class SnapshotReceiver {
         return refused("malformed", `${message.kind} brings no snapshot`);
       }
       if (bytes > limits.maxSnapshotBytes) {
-        return refused("snapshot_size", `${bytes} bytes, at most ${limits.maxSnapshotBytes}`);
+        return tooLarge(`${bytes} bytes, at most ${limits.maxSnapshotBytes}`);
       }
       const header = { ...read.success, message };
       const partial = this.partialOf(peer, header);
-      if (partial === null) return refused("snapshot_size", `${bytes} bytes: no memory for them`);
+      if (partial === null) return tooLarge(`${bytes} bytes: no memory for them`);
       take = this.taking(peer, socket, header, partial, refused);
       return true;
     };

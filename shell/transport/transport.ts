@@ -15,7 +15,7 @@ import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { encode } from "./codec.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { MessageFilter } from "./message-filter.ts";
-import { parseAddress, type TransportOptions } from "./options.ts";
+import { maxMessageBytesOf, parseAddress, type TransportOptions } from "./options.ts";
 import { Outbound } from "./outbound.ts";
 import { PeerCheck } from "./peer-check.ts";
 import { PeerRequests, Requests } from "./requests.ts";
@@ -52,6 +52,7 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
   return Context.make(Transport, {
     owner: transport.owner,
     introduces: true,
+    maxMessageBytes: transport.maxMessageBytes,
     start: transport.start,
     send: transport.send,
     report: transport.report,
@@ -74,6 +75,8 @@ class TcpTransport {
   private addresses: ReadonlyMap<ServerId, string> = new Map();
   private readonly claimed = new ClaimedAddresses(() => this.connect());
   private readonly outbound = new Map<ServerId, readonly [Outbound, Fiber.Fiber<never>]>();
+  /** Since when messages to each peer have lacked an address; infinite once that is logged. */
+  private readonly unaddressed = new Map<ServerId, number>();
   readonly requests: Requests;
   private running: Running | null = null;
   private wasStarted = false;
@@ -87,6 +90,10 @@ class TcpTransport {
 
   get owner(): Owner {
     return { cluster: this.settings.cluster, server: this.settings.id };
+  }
+
+  get maxMessageBytes(): number {
+    return maxMessageBytesOf(this.settings.limits);
   }
 
   get address(): AddressInfo | null {
@@ -156,12 +163,24 @@ class TcpTransport {
   readonly send = (message: Message): void => {
     const { counts } = this.settings;
     const [outbound] = this.outbound.get(message.to) ?? [];
-    if (outbound === undefined) return counts.add("dropped_no_address");
+    if (outbound === undefined) return this.lacksAddress(message.to);
     this.filter.sent(message.term);
     // Encoding the message would be wasted work.
     if (!outbound.isConnected) return counts.add("dropped_not_connected");
     outbound.send(encode(message));
   };
+
+  /** A program may give the address a moment after it adds a member, so this warns late. */
+  private lacksAddress(peer: ServerId): void {
+    const { counts, limits, log } = this.settings;
+    counts.add("dropped_no_address");
+    const now = performance.now();
+    const since = this.unaddressed.get(peer) ?? now;
+    const isLong = now - since > limits.stallMs;
+    this.unaddressed.set(peer, isLong ? Number.POSITIVE_INFINITY : since);
+    if (isLong)
+      log("warn", "peer-unreachable", `cannot reach ${peer}: it has no address`, { peer });
+  }
 
   readonly report = (peer: ServerId, report: ReplicaReport): void => {
     this.outbound.get(peer)?.[0].report(report);
@@ -226,6 +245,7 @@ class TcpTransport {
       const onLost = (): void => {
         receiver.receive({ kind: "peer-unreachable", peer });
       };
+      this.unaddressed.delete(peer);
       const outbound = new Outbound(this.settings, peer, address, onLost);
       this.outbound.set(peer, [outbound, fork(outbound.run)]);
     }

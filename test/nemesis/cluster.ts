@@ -262,6 +262,19 @@ export class Cluster {
     await this.works();
   }
 
+  /** No server leaves a request open. Clients pause between requests, so each is idle at times. */
+  async answersAll(): Promise<void> {
+    for (const { id, place } of this.servers) {
+      await this.until(`${id} answers every request that it took`, async () => {
+        const headers = { authorization: `Bearer ${TOKEN}` };
+        const text = await fetch(`${place.client}/metrics`, { headers })
+          .then((response) => response.text())
+          .catch(() => "");
+        return /^quorate_requests_pending 0$/m.test(text) || null;
+      });
+    }
+  }
+
   /** Starts a server on data that may be corrupt, and waits for the outcome. */
   async startOutcome(
     server: Server,

@@ -75,6 +75,7 @@ async function injectAndHeal(cluster: Cluster, fault: Fault, random: Prng): Prom
   else await wait(500 + random.below(3_000));
   await heal();
   await cluster.isWell();
+  await cluster.answersAll();
   // Some logs are compacted, so that servers that come back need a snapshot.
   if (random.below(2) === 0) await cluster.takesSnapshot(random.oneOf(cluster.servers));
 }

@@ -107,6 +107,20 @@ export class Namespaces implements Network {
     // The kernel drops a route with its device.
     run(`ip -n ${from} route replace ${addressOf(to)} dev ${device} src ${addressOf(from)}`);
   };
+
+  /**
+   * Drops the packets of the connections that `host` has dialled to its peers, and tells neither
+   * end, as a firewall that has lost its table. New connections work. Each result undoes one.
+   */
+  readonly forgetConnections = (host: string): readonly (() => void)[] => {
+    const open = run(`ip netns exec ${host} ss -Htn state established dport = :9101`);
+    return [...open.matchAll(/:(\d+)\s+\S+:9101\b/g)].map(([, port]) => {
+      const rule = `priority 1 ipproto tcp sport ${port} dport 9101 blackhole`;
+      run(`ip -n ${host} rule add ${rule}`);
+      return () => void run(`ip -n ${host} rule del ${rule}`);
+    });
+  };
+
   readonly lost = (from: string, to: string): number => {
     const queues = JSON.parse(run(`tc -n ${from} -s -j qdisc show dev to-${to}`));
     return (queues as readonly { readonly drops: number }[])[0]?.drops ?? 0;

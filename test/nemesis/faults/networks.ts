@@ -66,6 +66,18 @@ export const networkFaults: readonly Fault[] = [
     inject: async (cluster) => broken(cluster, "all links", pairsOf(cluster), "slow"),
   },
   {
+    name: "open connections fall silent",
+    staysAvailable: true,
+    inject: async ({ servers, network }) => {
+      const undo = servers.flatMap(({ host }) => network.forgetConnections(host));
+      if (undo.length === 0) throw new Error("no connection between servers was found");
+      const heal = async (): Promise<void> => {
+        for (const remember of undo) remember();
+      };
+      return { what: `${undo.length} connections`, heal };
+    },
+  },
+  {
     name: "flapping links",
     staysAvailable: false,
     inject: async (cluster, random) => {

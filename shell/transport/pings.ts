@@ -1,0 +1,56 @@
+/**
+ * Finds connections that have fallen silent. TCP does not, if a proxy acknowledges the bytes, and
+ * needs minutes if a firewall drops them. The dialler sends pings. The other end answers any bytes
+ * with a pong, so a large frame on a slow link keeps its connection.
+ */
+import type { Socket } from "node:net";
+import type { ServerId } from "../../kernel/index.ts";
+import { FRAME, frame } from "./frames.ts";
+import type { Settings } from "./settings.ts";
+
+/** A connection is silent after so many pings in a row without a byte in return. */
+const PINGS = 5;
+/** A peer that is too busy to answer for so many election timeouts is lost to Raft anyway. */
+const ELECTION_TIMEOUTS = 3;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+const [PING, PONG] = [frame(FRAME.ping), frame(FRAME.pong)];
+
+export function pingIntervalMs({ limits, timeouts }: Settings): number {
+  const silenceMs = Math.max(limits.stallMs, ELECTION_TIMEOUTS * (timeouts?.own ?? 0));
+  return Math.min(Math.ceil(silenceMs / PINGS), LONGEST_TIMER_MS);
+}
+
+/** Pings `peer`, which has agreed to answer, and closes the connection if it does not. */
+export function endIfSilent(socket: Socket, settings: Settings, peer: ServerId): void {
+  if (socket.destroyed) return;
+  const intervalMs = pingIntervalMs(settings);
+  // A count and not a time: while this event loop is blocked, the answers wait unread.
+  let unanswered = 0;
+  const timer = setInterval(() => {
+    if (unanswered++ < PINGS) {
+      // Bytes that wait do the work of a ping.
+      if (socket.writableLength === 0) socket.write(PING);
+      return;
+    }
+    settings.counts.add("silent");
+    const text = `closes a connection on which ${peer} was silent for ${PINGS * intervalMs} ms`;
+    settings.log("warn", "peer-silent", text, { peer });
+    socket.destroy();
+  }, intervalMs);
+  socket.on("data", () => {
+    unanswered = 0;
+  });
+  socket.once("close", () => clearInterval(timer));
+}
+
+/** Answers the bytes that arrive with pongs: at most two in each of the dialler's intervals. */
+export function answerPings(socket: Socket, intervalMs: number): void {
+  let answeredAt = performance.now();
+  socket.on("data", () => {
+    const now = performance.now();
+    if (now - answeredAt < intervalMs / 2 || !socket.writable || socket.writableLength > 0) return;
+    answeredAt = now;
+    socket.write(PONG);
+  });
+}
