@@ -116,7 +116,7 @@ export class Requests<S, R> {
       }
     }
     if (this.#change !== null) this.#proceed(entry);
-    this.#outdate(entry.term);
+    this.outdate(entry.term);
     return proposals?.some(({ term }) => term === entry.term) ?? false;
   }
 
@@ -124,7 +124,7 @@ export class Requests<S, R> {
    * An entry of `term` is committed before all that still wait. Terms never fall along a log, so no
    * entry of an earlier term can follow it, however long the cluster stays idle.
    */
-  #outdate(term: Term): void {
+  outdate(term: Term): void {
     if (term <= this.#appliedTerm) return;
     this.#appliedTerm = term;
     for (const [index, proposals] of this.#proposals) {
@@ -158,7 +158,7 @@ export class Requests<S, R> {
       this.#proposals.delete(at);
       for (const proposal of proposals) proposal.answer(answer);
     }
-    this.#outdate(term);
+    this.outdate(term);
     if (this.#change === null) return;
     if (this.#change.index <= index) this.#change.answer(answer);
     else if (this.#change.term < term) this.#change.answer(replaced);

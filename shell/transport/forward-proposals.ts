@@ -36,7 +36,7 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
  */
 export function forwardingProposals<S, R>(
   server: Server<S, R>,
-  fits: (command: string) => boolean,
+  fits: (command: string) => boolean = () => true,
 ): Effect.Effect<Server<S, R>> {
   return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
     if (Option.isNone(found)) {

@@ -419,6 +419,8 @@ test("a server keeps the log where a snapshot would be longer than any server co
   await server.propose("a");
   const refused = await failureOf(server.takeSnapshot());
   expect(refused).toMatchObject({ _tag: "Refused", reason: "too-large" });
+  const message = `the snapshot is too large: the limit is ${constants.MAX_STRING_LENGTH} bytes`;
+  expect(refused).toHaveProperty("message", message);
   expect(await server.propose("b")).toBe(2);
   expect(server.status().snapshotIndex).toBe(0);
   expect(server.counters()["snapshots_too_large"]).toBe(1);
