@@ -8,6 +8,7 @@ const BY_NAME: Readonly<Record<string, string>> = {
   entries_written: "Entries written to the log",
   kernel_steps: "Events that the kernel has handled",
   reads: "Linearizable reads asked of this server",
+  requests_timed_out: "Requests that ended because they could get no closer to an answer",
   snapshots_failed: "Snapshots that the state machine could not make",
   snapshots_installed: "Snapshots of a leader that replaced this server's state",
   snapshots_taken: "Snapshots that this server began to store",
@@ -28,6 +29,7 @@ const BY_NAME: Readonly<Record<string, string>> = {
   transport_snapshots_resumed: "Transfers of snapshots that continued after a break",
   transport_snapshots_sent: "Snapshots sent to peers",
   transport_stalled: "Connections closed because the peer took no more bytes",
+  transport_silent: "Connections closed because the peer answered no ping",
   transport_writes: "Writes to the connections to peers, each of one message or more",
 };
 

@@ -64,7 +64,7 @@ describe("healthy use", () => {
     for (const outcome of outcomes) {
       const held = run(40_000, hasEntries);
       expect(outcome()).toBe("open");
-      for (const flight of held.slice(-2)) cluster.deliver(flight);
+      for (const flight of held) cluster.deliver(flight);
     }
     run(1_000);
     expect(outcomes.map((it) => it())).toEqual(["done", "done", "done"]);
