@@ -2,8 +2,18 @@
  * The build steps after `tsc`, which keep the package's dependencies few: bundles of the command
  * and of the simulator, the explorer's page, and the TLA+ parser.
  */
-import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import {
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
@@ -107,8 +117,25 @@ function assertKernelCompiled(): void {
   }
 }
 
+/** `tsc` declares every module, but a user's compiler reads only those that an entry leads to. */
+function removeUnusedDeclarations(): void {
+  const { exports } = JSON.parse(readFileSync("package.json", "utf8"));
+  const entries = Object.values<{ types?: string }>(exports).flatMap(({ types }) => types ?? []);
+  const used = new Set(entries.map((it) => join(it)));
+  for (const file of used) {
+    for (const [, path] of readFileSync(file, "utf8").matchAll(
+      /(?:from |import ?\(?)"(\.[^"]*)\.[jt]s"/g,
+    )) {
+      const declaration = join(dirname(file), `${path}.d.ts`);
+      if (existsSync(declaration)) used.add(declaration);
+    }
+  }
+  for (const file of globSync("dist/**/*.d.ts")) if (!used.has(file)) rmSync(file);
+}
+
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
+removeUnusedDeclarations();
 const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
