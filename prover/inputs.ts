@@ -1,5 +1,7 @@
 /** Finds concrete inputs of a symbolic run. No proof rests on this file: Node replays them. */
+
 import type { Z3Package } from "../lib/z3.ts";
+import { TooLarge } from "./smt/expansion.ts";
 import { type Model, Search } from "./smt/search.ts";
 import { add, and, eq, ite, lt, not, ONE, type Term, ZERO } from "./smt/terms.ts";
 import type { Condition, Execution } from "./symbolic/execution.ts";
@@ -44,6 +46,9 @@ export function findInputs<T>(
       if (found !== null) return found;
     }
     return null;
+  } catch (error) {
+    if (error instanceof TooLarge) return null;
+    throw error;
   } finally {
     search.close();
   }

@@ -25,6 +25,11 @@ import {
 /** The length of every string that is no literal. */
 const TEXT_LENGTH = 2;
 
+/** The terms of one search. More would need gigabytes, and the solver could not finish. */
+const MOST_TERMS = 400_000;
+
+export class TooLarge extends Error {}
+
 export class Expansion {
   /** The bounds that the terms so far rest on. Whoever asserts them takes them out. */
   readonly bounds: Term[] = [];
@@ -44,6 +49,7 @@ export class Expansion {
     if (t.args.length === 0) return t;
     const isQuantifier = t.op === "forall" || t.op === "forall-names";
     const result = this.#done.get(t) ?? (isQuantifier ? this.#instances(t) : this.#inside(t));
+    if (result.id > MOST_TERMS) throw new TooLarge();
     this.#done.set(t, result);
     return result;
   }
