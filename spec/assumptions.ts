@@ -6,7 +6,9 @@ export const ASSUMPTIONS = {
   names: "Each server has a name of its own, and runs in one process at a time.",
   founders:
     "It first starts from initialDurable of the founding voters, in any order, or of no voters.",
-  states: "step gets the state from the last call of step or recover, and the settings of recover.",
+  states:
+    "step gets the state from the last call of step or recover, and the settings of recover. " +
+    "No value is changed once the kernel has taken or given it.",
   order:
     "Effects are done in order. Only reset-timer, send-snapshot and early sends overtake a write.",
   writes:

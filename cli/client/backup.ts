@@ -36,6 +36,7 @@ export const command = clientCommand(
       const cluster = given ?? reported;
       await saveBackup(file, cluster, snapshot, data);
       const { lastIndex, lastTerm } = snapshot;
+      const warnings = stored?.warnings ?? [];
       const end = `entry ${lastIndex} of term ${lastTerm}`;
       return {
         text: `${file}: everything up to ${end}, ${data.length} bytes`,
@@ -46,8 +47,9 @@ export const command = clientCommand(
           lastTerm,
           bytes: data.length,
           isComplete: stored === null,
+          warnings,
         },
-        ...(stored === null ? {} : { note: INCOMPLETE }),
+        ...(stored === null ? {} : { note: [...warnings, INCOMPLETE].join("\n") }),
       };
     } catch (error) {
       return asUsageError(error);

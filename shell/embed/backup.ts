@@ -85,10 +85,17 @@ export async function backupServer<S, R, I, O extends Json>(
  */
 export async function backupDirectory<S, R, I, O extends Json>(
   file: string,
-  options: Pick<Options<S, R, I, O>, "dataDir" | "machine">,
+  options: Pick<Options<S, R, I, O>, "dataDir" | "machine"> & {
+    /** Also take a directory that is known to have lost writes, or is quarantined. */
+    readonly force?: boolean;
+  },
 ): Promise<BackupSummary> {
   const [{ dataDir }, { machine }] = [options, encodingMachine(options.machine)];
-  const { cluster, durable, data } = await readStored(dataDir);
+  const { cluster, durable, data, warnings } = await readStored(dataDir);
+  if (warnings !== undefined && options.force !== true) {
+    const advice = "back up another server's, or give `force: true` if no better one is left";
+    fail(dataDir, `it cannot be trusted (${warnings.join("; ")})`, advice);
+  }
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data),
   );

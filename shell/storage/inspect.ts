@@ -83,11 +83,13 @@ export interface Stored {
   readonly durable: Durable;
   /** Null if the log begins with the cluster. */
   readonly data: Uint8Array | null;
+  /** Why its server would not start from it: writes are known to be lost, or it is quarantined. */
+  readonly warnings?: readonly string[];
 }
 
 /**
  * Reads all that the server of `directory` has stored. Rejects with StorageError if the server
- * runs, or if anything is damaged.
+ * runs, or if a record is damaged.
  */
 export async function readStored(directory: string): Promise<Stored> {
   const database = openToRead(directory);
@@ -100,7 +102,10 @@ export async function readStored(directory: string): Promise<Stored> {
     const hasData = snapshot.lastIndex > 0;
     const advice = "use the directory of another server";
     const data = hasData ? await loadSnapshot(directory, meta, snapshot, advice) : null;
-    return { cluster, server, durable, data };
+    const warnings: string[] = [];
+    checked(warnings, directory, () => checkMark(meta, directory));
+    checked(warnings, directory, () => checkQuarantine(directory));
+    return { cluster, server, durable, data, ...(warnings.length > 0 && { warnings }) };
   } finally {
     database.close();
   }

@@ -88,6 +88,8 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
     cpSync(at("stopped/mark"), at("crashed/mark"));
     const { faults } = await json(["inspect", at("crashed")], 1);
     expect(faults).toEqual([expect.stringMatching(new RegExp(` ${writes}\\b`))]);
+    const { warnings } = await json(["backup", at("salvaged"), "--data-dir", at("crashed")]);
+    expect(warnings).toEqual(faults);
   },
   "peers.json": async (at) => {
     await using storage = await storageAt(today, at("stopped"));

@@ -1,5 +1,5 @@
 /** Backups of embedded servers, and what `quorate backup --data-dir` does with their directories. */
-import { existsSync } from "node:fs";
+import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
@@ -64,6 +64,19 @@ it("a backup of a stopped server has its snapshot and the log after it", async (
   await server.crash();
   expect(await backupDirectory(file, options)).toMatchObject({ failedCommands: 1 });
   expect(await restored()).toBe(12);
+});
+
+it("a directory that has lost writes is backed up only by force", async () => {
+  const { server, file, options } = await shop(sum, "5");
+  const dataDir = newFolder(FAST);
+  cpSync(options.dataDir, dataDir, { recursive: true });
+  await server.propose("7");
+  await server.stop();
+  cpSync(join(options.dataDir, "mark"), join(dataDir, "mark"));
+  await expect(backupDirectory(file, { ...options, dataDir })).rejects.toThrow("were made durable");
+  expect(await backupDirectory(file, { ...options, dataDir, force: true })).toMatchObject({
+    bytes: 1,
+  });
 });
 
 describe("another machine", () => {
