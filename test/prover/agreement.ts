@@ -25,6 +25,27 @@ function withoutBuiltStrings(model: Model): Model {
   return value;
 }
 
+/** The server that an element of a list stands for, or goes to. */
+function serverOf(it: unknown): unknown {
+  return typeof it === "string" ? it : (Object(it).id ?? Object(it).message?.to);
+}
+
+/**
+ * Nor does it claim an order of a set of names, or of sorted ones. So in each list the elements
+ * about servers are sorted among their own places. Those about one server keep their order.
+ */
+function byServer(value: unknown): unknown {
+  if (Array.isArray(value)) {
+    const isNamed = (it: unknown) => typeof serverOf(it) === "string";
+    const named = value
+      .filter(isNamed)
+      .sort((a, b) => `${serverOf(a)}`.localeCompare(`${serverOf(b)}`));
+    return value.map((it) => byServer(isNamed(it) ? named.shift() : it));
+  }
+  if (value?.constructor !== Object) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, it]) => [key, byServer(it)]));
+}
+
 /** For any input of the case, and one for each effect that it can have. Returns how many. */
 export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Promise<number> {
   const kernel = await kernelOf(sources, "agreement");
@@ -41,13 +62,10 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
       const { state, effects } = judged.result as { state: object; effects: { kind: string }[] };
       const emitted = run.outputs.filter(({ when }) => model(when));
       const known = withoutBuiltStrings(model);
-      expect(
-        [state, effects.filter(({ kind }) => kind !== "persist")],
-        JSON.stringify(call),
-      ).toEqual([
-        concrete(field(run, result, "state"), known),
-        emitted.map((it) => concrete(it.value, known)),
-      ]);
+      const real = [state, effects.filter(({ kind }) => kind !== "persist")];
+      const symbolic = [field(run, result, "state"), ...emitted.map((it) => it.value)];
+      const [after, ...outputs] = symbolic.map((it) => concrete(it, known));
+      expect(byServer(real), JSON.stringify(call)).toEqual(byServer([after, outputs]));
     }
     compared += 1;
     return null;
