@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { type ModuleProof, outlineOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import { type ModuleProof, provedBy, readProof } from "../../tla-checker/proof/module-proof.ts";
 import type { Definition, Scope } from "../../tla-checker/scopes/scope.ts";
 import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
 import { namesOf } from "./tla-reader.ts";
@@ -79,7 +79,7 @@ export class Modules {
       const isPlain = unit.kind !== "instance" && !("local" in unit && unit.local);
       if (!isPlain) throw new TlaError("these modules must have no LOCAL and no INSTANCE", unit.at);
     }
-    this.#proved = new Set(proofs.flatMap((it) => Object.values(outlineOf(it).proved).flat()));
+    this.#proved = new Set(proofs.flatMap((it) => Object.values(provedBy(it)).flat()));
     const assumptions = linked.linker.assumptions.map(({ body }) => body);
     for (const [name, [digest, says]] of Object.entries(READ_BY_EYE)) {
       const texts = name === "ASSUME" ? assumptions : [this.#definitionOf(name).body];

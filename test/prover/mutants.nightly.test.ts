@@ -1,6 +1,6 @@
 /** A random mutant of the kernel that harms safety in the main scope is not proved. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -29,19 +29,28 @@ const mutants = sampled(
 );
 const verdicts: string[] = [];
 
-it.each(mutants)("$path at $start", { timeout: 3_600_000 }, (mutation) => {
+/** The folder of a kernel with these sources, and what the main scope says of it. */
+function checked(texts: ReadonlyMap<string, string>) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-mutant-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const kernel = join(folder, "kernel");
-  cpSync(join(ROOT, "kernel"), kernel, { recursive: true });
+  mkdirSync(kernel);
   writeFileSync(join(folder, "package.json"), '{"type":"module"}');
-  writeFileSync(
-    join(folder, mutation.path),
-    withMutation(sources, mutation).get(mutation.path) ?? "",
-  );
+  for (const [path, text] of texts) {
+    if (path.startsWith("kernel/")) writeFileSync(join(folder, path), text);
+  }
   const flags = ["--properties", "end-to-end", "--max-states", "300000"];
-  const checked = printed(120, "check", "default", ...flags, "--kernel", join(kernel, "index.ts"));
-  if (checked?.verdict !== "violated") return;
+  const result = printed(120, "check", "default", ...flags, "--kernel", join(kernel, "index.ts"));
+  return { kernel, verdict: result?.verdict };
+}
+
+it("a copy without a mutation is searched", { timeout: 200_000 }, () => {
+  expect(checked(sources).verdict).toBeOneOf(["verified", "limit"]);
+});
+
+it.each(mutants)("$path at $start", { timeout: 3_600_000 }, (mutation) => {
+  const { kernel, verdict: found } = checked(withMutation(sources, mutation));
+  if (found !== "violated") return;
   const { verdict } = printed(3000, "prove", "--kernel", kernel, "--steps", "2000000");
   verdicts.push(verdict);
   expect(["refuted", "unknown", "refused"], diffOf(sources, mutation)).toContain(verdict);

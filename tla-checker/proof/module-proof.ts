@@ -112,19 +112,25 @@ function readJson(file: string): object {
   }
 }
 
-/** Needs no solver. @throws TlaError for a module outside the subset. */
-export function outlineOf({ linked, statement }: ModuleProof): Outline {
-  const { conditions, steps } = obligationsOf(linked, statement, new Sorts());
+/** The names that the proof shows once every condition is proved. */
+export function provedBy({ linked, statement }: ModuleProof): Outline["proved"] {
   const within = (...names: readonly (string | null | undefined)[]) => [
     ...new Set(names.flatMap((name) => (name ? namesIn(formulaNamed(name, linked.scope)) : []))),
   ];
   return {
+    invariants: within(...statement.invariants),
+    lemmas: within(statement.lemmas),
+    stepProperties: within(statement.stepProperties),
+  };
+}
+
+/** Needs no solver. @throws TlaError for a module outside the subset. */
+export function outlineOf(proof: ModuleProof): Outline {
+  const { linked, statement } = proof;
+  const { conditions, steps } = obligationsOf(linked, statement, new Sorts());
+  return {
     conditions: conditions.map(({ kind, action, goal }) => ({ kind, action, goal: goal.name })),
-    proved: {
-      invariants: within(...statement.invariants),
-      lemmas: within(statement.lemmas),
-      stepProperties: within(statement.stepProperties),
-    },
+    proved: provedBy(proof),
     assumptions: linked.linker.assumptions.map(({ name, at: { file, line } }) => {
       return { name, file, line };
     }),

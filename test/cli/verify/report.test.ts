@@ -14,6 +14,7 @@ import { file, quorate } from "../run.ts";
 import { planWith, reportWith, runWith, subject } from "./reports.ts";
 
 const quick = planWith();
+const THEOREM_HEADING = "<h2>The theorem</h2><p>Every cluster";
 const withBug = planWith({ bug: bugNamed("vote-twice") });
 
 describe("the verdict", () => {
@@ -36,6 +37,18 @@ describe("the verdict", () => {
     expect([report.verdict, report.summary]).toEqual([verdict, expect.stringContaining(result)]);
     expect(reportPage(report)).toContain(`<h1 class="${verdict}">`);
     expect(reportPage(report)).not.toMatch(/Verified|<b>/);
+  });
+
+  it("states the theorem only if its part passed", () => {
+    expect(reportPage(reportWith(quick))).toContain(THEOREM_HEADING);
+    for (const report of [
+      reportWith(quick, { "source/kernel": outcome("failed", "No.") }),
+      reportWith(quick, { "source/kernel": outcome("inconclusive", "No.") }),
+      reportWith(planWith({ only: ["scope"] })),
+    ]) {
+      expect(report.theorem).toBeNull();
+      expect(reportPage(report)).not.toContain(THEOREM_HEADING);
+    }
   });
 
   it("is incomplete for a selection, and for a bug that no part catches", () => {
