@@ -33,13 +33,25 @@ export async function openSolver(name: SolverName, seed = 0): Promise<Solver> {
 
 type Z3Module = Z3Package["Z3"];
 
+/**
+ * The share of the steps for each attempt, and what it adds to the seed. A search that has gone
+ * astray rarely comes back, so short new ones help more than a longer one.
+ */
+const ATTEMPTS = [
+  { share: 0.1, round: 0 },
+  { share: 1, round: 0 },
+  { share: 0.1, round: 1 },
+  { share: 0.1, round: 2 },
+  { share: 0.1, round: 3 },
+] as const;
+
 async function openPackage(seed: number): Promise<Solver> {
   const { Z3, name, close } = await loadZ3(", or use --solver z3");
   // Z3 has two solvers for this. Where one diverges, the other often answers at once.
   const check: Solver["check"] = async (problem, steps, signal) => {
-    for (const share of [0.1, 1]) {
+    for (const { share, round } of ATTEMPTS) {
       for (const make of [Z3.mk_simple_solver, Z3.mk_solver]) {
-        const settings = { rlimit: Math.ceil(share * steps), random_seed: seed };
+        const settings = { rlimit: Math.ceil(share * steps), random_seed: seed + round };
         const answer = await askPackage(Z3, make, problem, settings, signal);
         if (answer.verdict !== "unknown" || signal?.aborted === true) return answer;
       }
