@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -12,6 +12,7 @@ const INPUTS = [
   "tsconfig.json",
   "dist/kernel",
   "dist/state-machine",
+  ...globSync("dist/**/*.d.ts", { cwd: ROOT }),
   "docs/images",
   "examples",
   "tla",
