@@ -5,10 +5,10 @@
 
 export * from "./protocol-check/index.ts";
 export { check } from "./raft/check/check.ts";
-export * from "./raft/check/check-unbounded.ts";
+export { checkUnbounded, type UnboundedResult } from "./raft/check/check-unbounded.ts";
 export type * from "./raft/check/result.ts";
 export { scopeOptions } from "./raft/check/scope-options.ts";
-export * from "./raft/check/verify-cluster-certificate.ts";
+export { verifyCertificate } from "./raft/check/verify-cluster-certificate.ts";
 export { SPEC_ACTIONS } from "./raft/conformance/actions.ts";
 export { loadConformance, loadConformanceOf } from "./raft/conformance/conformance.ts";
 export * from "./raft/conformance/contract.ts";

@@ -10,6 +10,7 @@ export type { SnapshotPolicy } from "./driver/snapshots.ts";
 export type { CallOptions } from "./embed/abort.ts";
 export type { AsyncEvents } from "./embed/async-iterable.ts";
 export {
+  type BackupOptions,
   type BackupSummary,
   backupDirectory,
   backupServer,

@@ -19,7 +19,8 @@ import { readStored } from "../storage/inspect.ts";
 import { checkSimple, encodingMachine, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./start-server.ts";
 
-type Options<S, R, I, O extends Json> = SimpleOptions<
+/** The options of `startServer`. Each function of a backup takes some of them. */
+export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
   StateMachine<S, R> | TypedMachineOptions<S, R, I, O>
 >;
 
@@ -66,7 +67,7 @@ async function save<S, R>(
 export async function backupServer<S, R, I, O extends Json>(
   file: string,
   server: Pick<PromiseServer<S, R, never>, "read" | "stale" | "status">,
-  { cluster, machine }: Pick<Options<S, R, I, O>, "cluster" | "machine">,
+  { cluster, machine }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine">,
 ): Promise<BackupSummary> {
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
@@ -85,7 +86,7 @@ export async function backupServer<S, R, I, O extends Json>(
  */
 export async function backupDirectory<S, R, I, O extends Json>(
   file: string,
-  options: Pick<Options<S, R, I, O>, "dataDir" | "machine"> & {
+  options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
     /** Also take a directory that is known to have lost writes, or is quarantined. */
     readonly force?: boolean;
   },
@@ -114,7 +115,7 @@ export async function backupDirectory<S, R, I, O extends Json>(
  */
 export async function restoreDirectory<S, R, I, O extends Json>(
   file: string,
-  options: Pick<Options<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
+  options: Pick<BackupOptions<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
 ): Promise<void> {
   checkSimple(options);
   const { id, cluster, members, dataDir, machine } = options;
