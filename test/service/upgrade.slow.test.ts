@@ -56,6 +56,11 @@ it("a cluster is upgraded server by server under load, and one goes back", async
     const url = `${urls[IDS.indexOf(id)]}/ready`;
     while ((await request("GET", url)).status !== 200);
   };
+  /** The leader fills the address book a moment after it has begun to serve. */
+  const listsAllAddresses = async (url: string): Promise<boolean> => {
+    const reply = await request("GET", `${url}/v1/members`);
+    return reply.status === 200 && (reply.body["addresses"] as unknown[]).length === IDS.length;
+  };
   const versionOf = async (id: string): Promise<unknown> => {
     const reply = await request("GET", `${urls[IDS.indexOf(id)]}/v1/status`);
     return reply.status === 200 ? reply.body["version"] : reply;
@@ -64,6 +69,7 @@ it("a cluster is upgraded server by server under load, and one goes back", async
   await Promise.all(IDS.map((id) => run(id, earlier)));
   const load = new Load(urls, 4, { staying: 3, restMs: 10 });
   await load.progress(50);
+  for (const url of urls) while (!(await listsAllAddresses(url)));
   for (const id of IDS) {
     expect(await versionOf(id)).toBeUndefined();
     for (const command of ["status", "members"]) {
