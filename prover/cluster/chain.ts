@@ -79,7 +79,8 @@ async function decideShare(
   name: ModuleName,
   index: number,
 ): Promise<CaseResult> {
-  const { linked, statement, hints } = await readModule(prover.folder, name);
+  const proof = await readModule(prover.folder, name);
+  const { linked, statement, hints } = proof;
   const solver = await prover.solver();
   let script = "";
   const { outcomes, count } = await prove(
@@ -100,7 +101,7 @@ async function decideShare(
     verdict === "proved" ? [] : `${action}: ${goal}`,
   );
   if (index === 0) {
-    const vacuity = vacuityOf(await premisesOf(await readModule(prover.folder, name), solver));
+    const vacuity = vacuityOf(await premisesOf(proof, solver));
     if (vacuity !== null) open.push(vacuity);
   }
   const isProved = open.length === 0 && outcomes.length === count;

@@ -10,6 +10,7 @@ import {
   elem,
   eq,
   every,
+  forAllNames,
   implies,
   ite,
   le,
@@ -19,8 +20,6 @@ import {
   pos,
   type Term,
   TRUE,
-  term,
-  variable,
   within,
   ZERO,
 } from "../smt/terms.ts";
@@ -119,11 +118,6 @@ const inList =
   (list: Arr, set: Callable): Holds =>
   (k) =>
     set(list.at(k)) as Term;
-
-function forAllNames(holds: (name: Term) => Term): Term {
-  const v = variable("Str");
-  return term("forall-names", "Bool", [v, holds(v)]);
-}
 
 /** Instances of `embeds`: a list's positions go to the same ones, or to those of the same names. */
 function assumeEmbeddings(

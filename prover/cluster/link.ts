@@ -7,7 +7,7 @@ import * as shapes from "../raft/shapes.ts";
 import { CLUSTER } from "../raft/sources.ts";
 import { type Clause, CONTRACT } from "../raft/subject.ts";
 import { vectorModel } from "../raft/vector.ts";
-import { and, eq, implies, Term, TRUE, term, variable, ZERO } from "../smt/terms.ts";
+import { and, eq, forAllNames, implies, Term, TRUE, ZERO } from "../smt/terms.ts";
 import type { Execution, Mode } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import {
@@ -214,10 +214,10 @@ export class Link {
    * Claims `goal` of an arbitrary name, for which `recall` may assume lemmas. Then it holds of all.
    */
   establishForAll(label: string, goal: (name: Term) => Term, recall: (name: Term) => void): void {
-    const [name, v] = [this.run.fresh("Str", "any"), variable("Str")];
+    const name = this.run.fresh("Str", "any");
     recall(name);
     this.run.require(goal(name), label);
-    this.run.assume(term("forall-names", "Bool", [v, goal(v)]), label);
+    this.run.assume(forAllNames(goal), label);
   }
 
   /** Makes a condition of each conjunct of `goal`: the solver is steadier with small ones. */

@@ -10,6 +10,7 @@ import {
   eq,
   every,
   FALSE,
+  forAllNames,
   implies,
   le,
   lt,
@@ -21,8 +22,6 @@ import {
   sub,
   Term,
   TRUE,
-  term,
-  variable,
   ZERO,
 } from "../smt/terms.ts";
 import { list, Rec, rec, same, truthy, type Value } from "../symbolic/values.ts";
@@ -238,7 +237,7 @@ export class TlaReader {
     if (first.kind === "field") {
       const record = of(Rec, old);
       const changed = plain(this.#except(record.raw(first.name), path, to, context));
-      return new Rec(record.keys, (key) => (key === first.name ? changed : record.raw(key)));
+      return record.with(first.name, changed);
     }
     const [f, at] = [of(Fn, old), this.#argument(first.arguments, context)];
     const changed = this.#except(f.at(at), path, to, context);
@@ -266,8 +265,7 @@ export class TlaReader {
     if (typeof context.bound.get(nameOf(set)) !== "function") {
       return this.#over([nameOf(set)], context, polarity, ([x]) => at(x));
     }
-    const v = variable("Str");
-    return term("forall-names", "Bool", [v, implies(this.isIn(v, set, context), at(v))]);
+    return forAllNames((v) => implies(this.isIn(v, set, context), at(v)));
   }
 
   /** A consequence of: `body` holds for all elements of the named sets. */

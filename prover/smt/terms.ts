@@ -227,6 +227,11 @@ export function every(from: Term, to: Term, body: (k: Term) => Term, hint?: Rang
   return forall(v, from, to, body(v), hint);
 }
 
+export function forAllNames(holds: (name: Term) => Term): Term {
+  const v = variable("Str");
+  return term("forall-names", "Bool", [v, holds(v)]);
+}
+
 /** `t` with other arguments, simplified. */
 export function rebuilt(t: Term, args: readonly Term[]): Term {
   const [a, b, c] = args as readonly [Term, Term, Term];

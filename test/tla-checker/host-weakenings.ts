@@ -4,13 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { obligationsOf } from "../../tla-checker/proof/conditions.ts";
 import { findCounterexample } from "../../tla-checker/proof/counterexample.ts";
-import { type ModuleProof, outlineOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import { type ModuleProof, readProof } from "../../tla-checker/proof/module-proof.ts";
 import { prove, STEPS } from "../../tla-checker/proof/prove.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
 import { Sorts } from "../../tla-checker/proof/vocabulary.ts";
 import { ACTION, dependence } from "../../tla-checker/scopes/dependence.ts";
 import type { Expression, Span } from "../../tla-checker/syntax/tree.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
+import { outlineOf } from "./proof-outline.ts";
 
 const FILE = join(FOLDERS.raft, "RaftHosts.tla");
 const TEXT = readFileSync(FILE, "utf8");

@@ -4,11 +4,12 @@ import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/exploration/explore.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { assumedBy } from "../../tla-checker/proof/conditions.ts";
-import { outlineOf, readProof } from "../../tla-checker/proof/module-proof.ts";
+import { readProof } from "../../tla-checker/proof/module-proof.ts";
 import { prove, type Shard } from "../../tla-checker/proof/prove.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
 import { FOLDERS, hostCases, pathsOf } from "../tools/tla-cases.ts";
 import { guardsOfHosts, weakenings } from "./host-weakenings.ts";
+import { outlineOf } from "./proof-outline.ts";
 
 describe("RaftHosts.tla", () => {
   it.each(hostCases())("$config has TLC's counts, and reaches its witnesses", async (model) => {

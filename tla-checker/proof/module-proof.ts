@@ -10,7 +10,6 @@ import { type Linked, linkOpen } from "../scopes/link.ts";
 import { type FindModule, TlaError } from "../syntax/tree.ts";
 import {
   type AssumedStatement,
-  type ConditionKind,
   formulaNamed,
   obligationsOf,
   type Statement,
@@ -35,15 +34,8 @@ export interface ModuleProof {
   readonly hints: Hints;
 }
 
-/** What a proof consists of, and what it shows once every condition is proved. */
-export interface Outline {
-  readonly conditions: readonly { kind: ConditionKind; action: string; goal: string }[];
-  /** The definitions that the statement names, and those among their conjuncts, at any depth. */
-  readonly proved: Readonly<Record<"invariants" | "lemmas" | "stepProperties", readonly string[]>>;
-  /** The ASSUMEs, also those of extended modules. */
-  readonly assumptions: readonly { name: string | null; file: string; line: number }[];
-  readonly actions: readonly string[];
-}
+/** The definitions that a statement names, and those among their conjuncts, at any depth. */
+type Proved = Readonly<Record<"invariants" | "lemmas" | "stepProperties", readonly string[]>>;
 
 export function hintsFileOf(moduleFile: string): string {
   return moduleFile.replace(/(\.tla)?$/, ".hints.json");
@@ -113,7 +105,7 @@ function readJson(file: string): object {
 }
 
 /** The names that the proof shows once every condition is proved. */
-export function provedBy({ linked, statement }: ModuleProof): Outline["proved"] {
+export function provedBy({ linked, statement }: ModuleProof): Proved {
   const within = (...names: readonly (string | null | undefined)[]) => [
     ...new Set(names.flatMap((name) => (name ? namesIn(formulaNamed(name, linked.scope)) : []))),
   ];
@@ -121,20 +113,6 @@ export function provedBy({ linked, statement }: ModuleProof): Outline["proved"] 
     invariants: within(...statement.invariants),
     lemmas: within(statement.lemmas),
     stepProperties: within(statement.stepProperties),
-  };
-}
-
-/** Needs no solver. @throws TlaError for a module outside the subset. */
-export function outlineOf(proof: ModuleProof): Outline {
-  const { linked, statement } = proof;
-  const { conditions, steps } = obligationsOf(linked, statement, new Sorts());
-  return {
-    conditions: conditions.map(({ kind, action, goal }) => ({ kind, action, goal: goal.name })),
-    proved: provedBy(proof),
-    assumptions: linked.linker.assumptions.map(({ name, at: { file, line } }) => {
-      return { name, file, line };
-    }),
-    actions: [...new Set(steps.map(({ action }) => action))],
   };
 }
 
