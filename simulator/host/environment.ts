@@ -1,7 +1,10 @@
 /** The contract between a user's host and the simulator. */
 import type { Configuration, Message, recover, ServerId, step } from "../../kernel/index.ts";
 
-/** Named files. Each write is atomic, and the writes of one disk become durable in order. */
+/**
+ * Named files. Each write is atomic. The writes of one file become durable in order, and those of
+ * different files in any order.
+ */
 export interface HostDisk {
   /** The durable contents; undefined if there is no such file. */
   read(name: string): string | undefined;
@@ -32,19 +35,35 @@ export interface HostEnvironment {
   random(): number;
 }
 
+/** The files of `HostDisk`, with promises. Reads take time too. */
+export interface HostFiles {
+  read(name: string): Promise<string | undefined>;
+  /** Resolves once the write is durable. */
+  write(name: string, text: string): Promise<void>;
+  append(name: string, text: string): Promise<void>;
+}
+
+/** The environment of a host with promises. After a crash none of them is settled any more. */
+export interface AsyncHostEnvironment extends HostEnvironment {
+  readonly files: HostFiles;
+}
+
 /** A running host. Its state machine is the list of the commands that it has applied. */
 export interface HostUnderTest {
   receive(message: Message, snapshot?: string): void;
-  /** Calls `acknowledge` if the command has succeeded, and never otherwise. */
+  /** Calls `acknowledge` if the command has succeeded. If it is `async`, it may reject. */
   propose(command: string, acknowledge: () => void): void;
-  /** A linearizable read. It need not be answered. */
+  /** A linearizable read. It must be answered if the kernel releases it. */
   read?(answer: (commands: Iterable<string>) => void): void;
   /** The state of the state machine now. */
   commands(): Iterable<string>;
 }
 
 /**
- * Starts a host from its disk. It must call `recover` before it returns, and keep no state outside:
+ * Starts a host from its disk. It must call `recover` as it starts, and keep no state outside:
  * the simulator also starts hosts on the side, to see what a crash would leave.
  */
 export type StartHost = (environment: HostEnvironment) => HostUnderTest;
+
+/** The same for a host with promises. It gets no message or request until it has started. */
+export type StartAsyncHost = (environment: AsyncHostEnvironment) => Promise<HostUnderTest>;

@@ -20,6 +20,7 @@ export type HostRule =
   | "Applies What Is Committed"
   | "Acknowledged Means Committed"
   | "Reads Are Linearizable"
+  | "Released Reads Are Answered"
   | "Read Names Are Unique"
   | "Steps From The Last State"
   | "No Timeouts Without Faults"
@@ -50,8 +51,6 @@ const keyOf = (it: SnapshotTransfer): string => `${it.peer} ${it.term} ${it.last
 
 /** What the kernel has asked of one run of a host, and how much of it is done. */
 export class Obligations {
-  /** The last entry that the kernel has given to the state machine. */
-  applied: number;
   /** The snapshot transfers that are not reported yet. */
   readonly transfers = new Map<string, object>();
   readonly #id: string;
@@ -69,10 +68,9 @@ export class Obligations {
   constructor(id: string, durable: Durable, report: Report) {
     this.#id = id;
     this.#report = report;
-    this.#states = [structuredClone(durable)];
+    this.#states = [durable];
     this.#onDisk = durableText(durable);
     this.#texts = [this.#onDisk];
-    this.applied = durable.snapshot.lastIndex;
   }
 
   get #stored(): number {
@@ -117,8 +115,6 @@ export class Obligations {
       this.#states.push(next);
       this.#texts.push(durableText(next));
     }
-    if (effect.kind === "apply") this.applied = effect.entries.at(-1)?.index ?? this.applied;
-    if (effect.kind === "install-snapshot") this.applied = effect.snapshot.lastIndex;
     if (effect.kind === "send-snapshot")
       this.transfers.set(keyOf(transferOf(effect.message)), effect);
     if (effect.kind !== "send" && effect.kind !== "send-snapshot") return;

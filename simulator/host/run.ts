@@ -4,11 +4,14 @@ import { EventQueue } from "../event-queue.ts";
 import { type ActiveFault, type Counts, FaultInjector } from "../fault-injector.ts";
 import type { Fault, Plan } from "../plan.ts";
 import type { Line, Run } from "../run.ts";
-import type { StartHost } from "./environment.ts";
-import { commandsIn, type HostContext, HostServer } from "./server.ts";
+import { commandsIn, type HostContext, type Start } from "./context.ts";
+import type { Jobs, Stepped } from "./jobs.ts";
+import { HostServer } from "./server.ts";
 
 /** Once faults have ended, the cluster must work again within so many milliseconds. */
 const TIME_TO_RECOVER = 30_000;
+/** Or within so many election timeouts of each server: timers that race make time slow. */
+const MAX_CAMPAIGNS = 1000;
 /** Milliseconds between the requests of that time. */
 const RETRY = 250;
 /** Milliseconds for which a run without faults goes on, with no requests. */
@@ -23,10 +26,12 @@ export class HostRun {
   #finding: Finding | null = null;
   #requests = 0;
   #isOver = false;
+  /** The most election timeouts in a row that a server had when faults ended. */
+  #campaignsBefore: number | null = null;
   /** The successes since faults ended. */
   #late: { command?: string; isRead?: boolean } | null = null;
 
-  constructor(start: StartHost, plan: Plan) {
+  constructor(start: Start, jobs: Jobs, plan: Plan) {
     const ids = Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`);
     const events = new EventQueue();
     const count = (name: string): void => {
@@ -36,6 +41,7 @@ export class HostRun {
     this.#plan = plan;
     this.#context = {
       start,
+      jobs,
       bootstrap: { voters: ids, outgoingVoters: [], learners: [] },
       events,
       injector,
@@ -56,7 +62,7 @@ export class HostRun {
     this.#servers = ids.map((id) => new HostServer(id, this.#context));
   }
 
-  run(): Omit<Run, "hash"> {
+  *run(): Stepped<Run> {
     const { events } = this.#context;
     const { orders: operations, faults } = this.#plan;
     for (const server of this.#servers) server.start();
@@ -66,12 +72,15 @@ export class HostRun {
     }
     const end = Math.max(operations.at(-1)?.at ?? 0, ...faults.map((it) => it.at + it.lasts)) + 1;
     events.after(end, () => this.#recover(end + TIME_TO_RECOVER));
-    while (this.#finding === null && !this.#isOver) {
+    for (;;) {
+      if (this.#servers.some((it) => it.hasRun)) yield;
+      for (const server of this.#servers) if (server.hasRun) yield* server.settle();
+      if (this.#finding !== null || this.#isOver) break;
       events.now = events.next;
       events.take()();
     }
     const [counts, lines] = [this.#counts, this.#lines];
-    return { finding: this.#finding, counts, lines, milliseconds: events.now };
+    return { finding: this.#finding, counts, lines, milliseconds: events.now, hash: "" };
   }
 
   #begin(fault: Fault): void {
@@ -90,7 +99,7 @@ export class HostRun {
     if (kind === "crash") server.crash();
     events.after(lasts, () => {
       injector.end(active);
-      if (server.host !== null || injector.find("crash", server.id)) return;
+      if (server.isUp || injector.find("crash", server.id)) return;
       trace(`${server.id} starts again`);
       server.start();
     });
@@ -111,7 +120,7 @@ export class HostRun {
         const what = `${server.id} acknowledges ${command}, which is not committed`;
         report("Acknowledged Means Committed", what);
       };
-      server.call((host) => host.propose(command, acknowledge));
+      server.propose(command, acknowledge);
     }
   }
 
@@ -129,9 +138,9 @@ export class HostRun {
           wrong === undefined
             ? `without ${all[floor - 1]}, which was committed before the read began`
             : `with ${wrong}, which is not committed at that position`;
-        report("Reads Are Linearizable", `${server.id} answers a read ${how}`);
+        report("Reads Are Linearizable", `${server.id} answers a read ${how}`, server.hints());
       };
-      server.call((host) => host.read?.(answer));
+      server.read(answer);
     }
   }
 
@@ -141,9 +150,14 @@ export class HostRun {
     this.#late ??= {};
     const missing = this.#missing();
     if (missing === null) return this.#finish();
-    if (events.now >= deadline) {
+    const campaigns = Math.min(...this.#servers.map((it) => it.campaigns));
+    this.#campaignsBefore ??= Math.max(...this.#servers.map((it) => it.campaigns));
+    if (events.now >= deadline || campaigns > this.#campaignsBefore + MAX_CAMPAIGNS) {
       for (const server of this.#servers) server.checkNothingIsMissing();
-      report("Progress", `${missing}, ${TIME_TO_RECOVER / 1000} s after the last fault`);
+      const seconds = (events.now - deadline + TIME_TO_RECOVER) / 1000;
+      const what = `${missing}, ${seconds} s after the last fault`;
+      const timers = this.#servers.flatMap((it) => it.suspectTimers());
+      report("Progress", what, timers);
       return;
     }
     if (this.#late.command === undefined) this.#propose();
@@ -153,11 +167,14 @@ export class HostRun {
 
   /** The cluster works. If there was no fault, it must keep its leader while it is idle. */
   #finish(): void {
-    this.#isOver = this.#plan.faults.length > 0;
-    for (const server of this.#servers) server.isSteady = !this.#isOver;
-    this.#context.events.after(IDLE, () => {
-      this.#isOver = true;
-    });
+    if (this.#plan.faults.length > 0) return this.#end();
+    for (const server of this.#servers) server.isSteady = true;
+    this.#context.events.after(IDLE, () => this.#end());
+  }
+
+  #end(): void {
+    this.#isOver = !this.#servers.some((it) => it.owesReads);
+    this.#context.events.after(RETRY, () => this.#end());
   }
 
   #missing(): string | null {

@@ -1,11 +1,15 @@
 /** `simulateHost`: many runs of a cluster of your own hosts, and a shrunk failure. */
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
+import type { Finding } from "../agreement.ts";
 import { SimulationError } from "../failure.ts";
 import type { Counts } from "../fault-injector.ts";
 import { assertInteger, type ClusterOptions, settingsOf } from "../options.ts";
 import { drawPlan, type FaultKind, type Plan, planOf } from "../plan.ts";
+import type { Run } from "../run.ts";
 import { shrink, sizeOf } from "../shrink.ts";
-import type { StartHost } from "./environment.ts";
+import type { Start } from "./context.ts";
+import type { AsyncHostEnvironment, HostUnderTest, StartAsyncHost } from "./environment.ts";
+import { Jobs, type Stepped } from "./jobs.ts";
 import { HostRun } from "./run.ts";
 
 const FAULTS: readonly FaultKind[] = [
@@ -38,46 +42,130 @@ export interface HostSimulation {
   readonly counts: Counts;
 }
 
+/** Runs clusters of a host with promises. Rejects where the other form throws `SimulationError`. */
+export function simulateHost(
+  start: StartAsyncHost,
+  options?: SimulateHostOptions,
+): Promise<HostSimulation>;
 /**
  * Runs clusters of your host on simulated disks, clocks and networks that fail. Throws
- * `SimulationError` if it breaks a `HostRule`, and RangeError for bad options.
+ * `SimulationError` if it breaks a `HostRule`, and RangeError for bad options. If the host turns
+ * out to use promises, they run only if you await the result.
  */
-export function simulateHost(start: StartHost, options: SimulateHostOptions = {}): HostSimulation {
+export function simulateHost(
+  start: (environment: AsyncHostEnvironment) => HostUnderTest,
+  options?: SimulateHostOptions,
+): HostSimulation;
+export function simulateHost(
+  start: Start,
+  options: SimulateHostOptions = {},
+): HostSimulation | Promise<HostSimulation> {
   if (typeof start !== "function") throw new TypeError("expected a function that starts a host");
   assertKnownOptions("simulateHost", options, { ...OPTIONS, shrink: true });
   const { seed = Math.floor(Math.random() * 2 ** 31), replay } = options;
   const runs = replay === undefined ? (options.runs ?? 100) : 1;
   assertInteger("seed", seed, 0);
   assertInteger("runs", runs, 1);
+  const jobs = new Jobs();
+  const shrinks = replay === undefined && options.shrink !== false;
+  const task = { start, jobs, seed, runs, shrinks, plans: plansOf(options, seed, runs) };
+  // Nothing tells whether a host uses promises, but to run it.
+  const first = jobs.runSync(search(task));
+  const withJobs = (): Promise<HostSimulation> => jobs.runAsync(simulation(task));
+  if ("counts" in first) return jobs.hasJobs ? awaitable(first, withJobs) : first;
+  if (jobs.hasJobs || (jobs.hasTicks && first.finding.rule === "Progress")) return withJobs();
+  throw jobs.runSync(errorOf(task, first));
+}
+
+interface Task {
+  readonly start: Start;
+  readonly jobs: Jobs;
+  readonly seed: number;
+  readonly runs: number;
+  readonly shrinks: boolean;
+  readonly plans: () => Iterable<Plan>;
+}
+
+interface Failure {
+  readonly finding: Finding;
+  readonly run: Run;
+  readonly plan: Plan;
+}
+
+function plansOf(options: SimulateHostOptions, seed: number, runs: number): Task["plans"] {
   const settings = { ...settingsOf({ faults: FAULTS, ...options }), commands: ["command"] };
   assertSupported(settings.faults);
-  const counts: Counts = {};
-  const runOf = (plan: Plan) => ({ ...new HostRun(start, plan).run(), hash: "" });
-  // One more run has no faults: they would hide timers that fire too early.
-  for (let at = 0; at < (replay === undefined ? runs + 1 : 1); at++) {
-    const drawn = (Math.imul(seed, SEED_STRIDE) + at) | 0;
-    const faults = at < runs ? settings.faults : [];
-    const plan = replay === undefined ? drawPlan({ ...settings, faults }, drawn) : planOf(replay);
+  if (options.replay !== undefined) {
+    const plan = planOf(options.replay);
     assertSupported(plan.faults.map(({ kind }) => kind));
-    const run = runOf(plan);
-    const { finding } = run;
-    if (finding === null) {
-      for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n;
-      continue;
+    return () => [plan];
+  }
+  return function* () {
+    // One more run has no faults: they would hide timers that fire too early.
+    for (let at = 0; at <= runs; at++) {
+      const faults = at < runs ? settings.faults : [];
+      yield drawPlan({ ...settings, faults }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
     }
-    if (replay !== undefined || options.shrink === false) {
-      throw new SimulationError(finding, run, plan, [], REPEAT);
-    }
-    const shrunk = shrink(plan, (it) => runOf(it).finding?.rule === finding.rule);
-    const again = runOf(shrunk);
-    if (again.finding === null) {
-      const note = "This does not repeat. Does the host use a real clock, or Math.random?";
-      throw new SimulationError(finding, run, plan, [note], REPEAT);
-    }
-    const note = `This run has ${sizeOf(shrunk)}. The first that failed had ${sizeOf(plan)}.`;
-    throw new SimulationError(again.finding, again, shrunk, [note], REPEAT);
+  };
+}
+
+/** The result of runs without jobs. To await it runs them again, with jobs. */
+function awaitable(result: HostSimulation, again: () => Promise<HostSimulation>): HostSimulation {
+  let promise: Promise<HostSimulation> | undefined;
+  const value: Promise<HostSimulation>["then"] = (resolved, rejected) => {
+    promise ??= again();
+    return promise.then(resolved, rejected);
+  };
+  // biome-ignore lint/suspicious/noThenProperty: callers that do not await keep their result.
+  return Object.defineProperty(result, "then", { value });
+}
+
+function* simulation(task: Task): Stepped<HostSimulation> {
+  // The jobs that earlier runs left behind go first.
+  yield;
+  const result = yield* search(task);
+  if ("counts" in result) return result;
+  throw yield* errorOf(task, result);
+}
+
+/** Runs the plans, up to the first that fails. */
+function* search({ start, jobs, seed, runs, plans }: Task): Stepped<HostSimulation | Failure> {
+  const counts: Counts = {};
+  for (const plan of plans()) {
+    const run = yield* new HostRun(start, jobs, plan).run();
+    if (run.finding !== null) return { finding: run.finding, run, plan };
+    for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n;
   }
   return { seed, runs, counts };
+}
+
+function* errorOf(task: Task, failure: Failure): Stepped<SimulationError> {
+  const { start, jobs, shrinks } = task;
+  const real = jobs.unsimulated.join(", ");
+  const hint = `The host uses real timers or I/O (${real}), for which no run waits.`;
+  const error = ({ finding, run, plan }: Failure, ...notes: string[]): SimulationError =>
+    new SimulationError(finding, run, plan, real === "" ? notes : [...notes, hint], REPEAT);
+  if (!shrinks) return error(failure);
+  const plan = yield* shrunk(task, failure);
+  const run = yield* new HostRun(start, jobs, plan).run();
+  if (run.finding === null) {
+    return error(failure, "This does not repeat. Does the host use a real clock, or Math.random?");
+  }
+  const note = `This run has ${sizeOf(plan)}. The first that failed had ${sizeOf(failure.plan)}.`;
+  return error({ finding: run.finding, run, plan }, note);
+}
+
+/** `shrink` cannot wait for a run. So it begins again with each new verdict, which costs little. */
+function* shrunk({ start, jobs }: Task, { plan, finding }: Failure): Stepped<Plan> {
+  const verdicts: boolean[] = [];
+  for (;;) {
+    const asked: Plan[] = [];
+    const best = shrink(plan, (it) => verdicts[asked.push(it) - 1] ?? false);
+    const next = asked[verdicts.length];
+    if (next === undefined) return best;
+    const run = yield* new HostRun(start, jobs, next).run();
+    verdicts.push(run.finding?.rule === finding.rule);
+  }
 }
 
 function assertSupported(faults: readonly FaultKind[]): void {

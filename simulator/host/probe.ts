@@ -1,0 +1,68 @@
+/** Starts another host on a copy of the durable files, to see what a crash would leave. */
+import { type Durable, recover, step } from "../../kernel/index.ts";
+import { EventQueue } from "../event-queue.ts";
+import type { HostContext } from "./context.ts";
+import type { SimulatedDisk } from "./disk.ts";
+import type { Stepped } from "./jobs.ts";
+import { HostProcess } from "./process.ts";
+
+/** Milliseconds of the probe's own time, in which its host must start. */
+const TIME_TO_START = 30_000;
+/** Milliseconds after that, in which it may load its snapshot. */
+const TIME_TO_LOAD = 100;
+
+/** Gives `recovers` the state that the host recovers from `disk`, and checks its state machine. */
+export function* probe(
+  id: string,
+  context: HostContext,
+  disk: SimulatedDisk,
+  recovers: (durable: Durable) => void,
+): Stepped {
+  const events = new EventQueue();
+  const process = new HostProcess(context, events, disk, {
+    stops: `${id} could not restart after a crash now`,
+    has: `after a crash now, ${id} would have`,
+  });
+  const ignore = (): void => {};
+  /** A server that is alone in its cluster goes on to commit entries of its own. */
+  let hasMovedOn = false;
+  process.start({
+    id,
+    bootstrap: context.bootstrap,
+    run: "probe",
+    recover: (config, durable) => {
+      recovers(durable);
+      const result = recover(config, durable);
+      process.recovered();
+      for (const effect of result.effects) process.observe(effect);
+      return result;
+    },
+    step: (config, state, event) => {
+      const result = step(config, state, event);
+      hasMovedOn ||= result.effects.some(({ kind }) => kind === "apply");
+      return result;
+    },
+    ...disk.open({ begin: (complete) => process.after(1, complete), changed: ignore }),
+    send: ignore,
+    after: process.after,
+    now: () => context.events.now + events.now,
+    random: () => 0,
+  });
+  yield* runUntil(events, TIME_TO_START, () => process.host !== null);
+  process.checkStarted();
+  yield* runUntil(events, events.now + TIME_TO_LOAD, () => {
+    if (!hasMovedOn) process.checkMachine();
+    return hasMovedOn || !process.isLoading;
+  });
+  // A host that has looked for its snapshot in vain will not find it later.
+  if (!hasMovedOn && process.isLoading && disk.missing?.isWritten) process.checkMachine(false);
+}
+
+function* runUntil(events: EventQueue, end: number, isDone: () => boolean): Stepped {
+  yield;
+  while (!isDone() && events.next <= end) {
+    events.now = events.next;
+    events.take()();
+    yield;
+  }
+}

@@ -1,0 +1,140 @@
+/** One run of a user's host, from its start to its crash: its code, timers and state machine. */
+import type { Effect } from "../../kernel/index.ts";
+import type { EventQueue } from "../event-queue.ts";
+import { commandsIn, type HostContext } from "./context.ts";
+import type { SimulatedDisk } from "./disk.ts";
+import type { AsyncHostEnvironment, HostEnvironment, HostUnderTest } from "./environment.ts";
+
+/** More running timers than this multiply: virtual time would all but stop. */
+const MAX_TIMERS = 2000;
+
+/** How a report speaks of a process. */
+export interface Wording {
+  /** Comes before the message of an exception. */
+  readonly stops: string;
+  /** Comes before a command of the state machine. */
+  readonly has: string;
+}
+
+export function isPromise(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
+}
+
+export class HostProcess {
+  /** The last entry that the kernel has given to the state machine. */
+  applied = 0;
+  /** Its code has run since this was last cleared. */
+  hasRun = false;
+  isAlive = true;
+  #host: HostUnderTest | null = null;
+  #hasRecovered = false;
+  /** The index of the snapshot to install, until the state machine is seen to be right. */
+  #suspect: number | null = null;
+  readonly #armed = new Set<object>();
+  readonly #context: HostContext;
+  readonly #events: EventQueue;
+  readonly #disk: SimulatedDisk;
+  readonly #wording: Wording;
+
+  constructor(context: HostContext, events: EventQueue, disk: SimulatedDisk, wording: Wording) {
+    this.#context = context;
+    this.#events = events;
+    this.#disk = disk;
+    this.#wording = wording;
+  }
+
+  /** Null until the host has started and has called `recover`. */
+  get host(): HostUnderTest | null {
+    return this.#hasRecovered ? this.#host : null;
+  }
+
+  /** Whether the state machine is yet to show the snapshot that the kernel gave it. */
+  get isLoading(): boolean {
+    return this.#suspect !== null;
+  }
+
+  start(environment: AsyncHostEnvironment): void {
+    const started = (host: HostUnderTest): void => {
+      if (typeof host?.commands !== "function") throw new TypeError("its start returned no host");
+      this.#host = host;
+    };
+    this.run(() => {
+      const host = this.#context.start(environment);
+      if (isPromise(host)) host.then(started).then(undefined, this.#fail);
+      else started(host);
+    });
+  }
+
+  run(work: () => void): void {
+    this.hasRun = true;
+    this.#context.jobs.guard(work, this.#fail);
+  }
+
+  readonly after: HostEnvironment["after"] = (milliseconds, callback) => {
+    if (!Number.isFinite(milliseconds)) throw new RangeError(`${milliseconds} is no time`);
+    if (this.#armed.size >= MAX_TIMERS) throw new RangeError(`${MAX_TIMERS} timers run at once`);
+    const fire = (): void => {
+      if (this.#armed.delete(fire) && this.isAlive) this.run(callback);
+    };
+    this.#armed.add(fire);
+    // At least a millisecond, so that time passes even if a host keeps itself busy.
+    this.#events.after(Math.max(1, milliseconds), fire);
+    return () => void this.#armed.delete(fire);
+  };
+
+  recovered(): void {
+    this.#hasRecovered = true;
+  }
+
+  observe(effect: Effect): void {
+    if (effect.kind === "apply") this.applied = effect.entries.at(-1)?.index ?? this.applied;
+    if (effect.kind === "install-snapshot")
+      this.applied = this.#suspect = effect.snapshot.lastIndex;
+  }
+
+  /** For when the host has had all the time that it needs. */
+  checkStarted(): void {
+    if (this.host !== null) return;
+    this.#fail(this.#hasRecovered ? "its start never ends" : "it did not call environment.recover");
+  }
+
+  /** A host may apply commands late, so it may lack some, unless it has had all its time. */
+  checkMachine(mayLack = true): void {
+    const { committed, jobs, report } = this.#context;
+    const { host, applied } = this;
+    if (host === null) return;
+    const expected = commandsIn(committed.slice(0, applied));
+    const wrong = (what: string): void =>
+      report("Applies What Is Committed", `${this.#wording.has} ${what}`, this.hints());
+    jobs.guard(() => {
+      const found = [...host.commands()];
+      const at = found.findIndex((command, i) => command !== expected[i]);
+      const instead = expected[at] ?? `nothing up to entry ${applied}`;
+      if (at >= 0) wrong(`${found[at]} as command ${at + 1}, where its kernel gave ${instead}`);
+      else if (found.length === expected.length) this.#suspect = null;
+      else if (!mayLack) wrong(`no ${expected[found.length]}, although its kernel gave it`);
+    }, this.#fail);
+  }
+
+  /** What to look at, if a snapshot may be at fault. */
+  hints(): readonly string[] {
+    const { missing } = this.#disk;
+    const why = missing?.isWritten ? "whose write was not durable" : "which does not exist";
+    const read = missing === null ? [] : [`It has read the file ${missing.name}, ${why}.`];
+    if (this.#suspect === null) return read;
+    return [
+      `Look at the snapshot of entry ${this.#suspect}, which its kernel told it to install.`,
+      ...read,
+      missing === null
+        ? "Does its file hold exactly the commands up to that entry, and replace the state machine?"
+        : "Report snapshot-taken, or give the kernel a received snapshot, only once it is durable.",
+    ];
+  }
+
+  readonly #fail = (error: unknown): void => {
+    const { message = String(error), stack = "" } = Object(error) as Partial<Error>;
+    const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
+    const details = [...this.hints(), ...frames.slice(0, 3).map((line) => line.trim())];
+    this.#context.report("Servers Run", `${this.#wording.stops}: ${message}`, details);
+  };
+}
