@@ -70,6 +70,16 @@ describe("help and version", () => {
     expect(stdout).toContain("SUBCOMMANDS");
   });
 
+  it("lists the scopes to run after a change, and refuses a file of no kernel", async () => {
+    const { code, stdout } = await quorate(["scopes", "--changed", "my-kernel/snapshot.ts"]);
+    expect(code).toBe(0);
+    expect(stdout).toContain("npx quorate check snapshot-conflict\n");
+    expect(stdout).not.toContain("check reads");
+    const refused = await quorate(["scopes", "--changed", "README.md"]);
+    expect(refused.code).toBe(2);
+    expect(refused.stderr).toContain("expected a file of kernel/");
+  });
+
   it("lists the scopes with their bounds", async () => {
     const { code, stdout } = await quorate(["scopes"]);
     expect(code).toBe(0);
