@@ -1,5 +1,5 @@
 /** One run of a user's host, from its start to its crash: its code, timers and state machine. */
-import type { Effect } from "../../kernel/index.ts";
+import type { Effect, Event, PersistEffect } from "../../kernel/index.ts";
 import type { EventQueue } from "../event-queue.ts";
 import { commandsIn, type HostContext } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
@@ -28,6 +28,10 @@ export class HostProcess {
   isAlive = true;
   #host: HostUnderTest | null = null;
   #hasRecovered = false;
+  /** Whether the state machine had all that the kernel gave it, when it was last checked. */
+  #hasAll = false;
+  /** The last persist, until the host reports it. */
+  #unreported: PersistEffect | null = null;
   /** The index of the snapshot to install, until the state machine is seen to be right. */
   #suspect: number | null = null;
   readonly #armed = new Set<object>();
@@ -51,6 +55,11 @@ export class HostProcess {
   /** Whether the state machine is yet to show the snapshot that the kernel gave it. */
   get isLoading(): boolean {
     return this.#suspect !== null;
+  }
+
+  /** Whether the host shows no backlog: its queue of effects may be empty. */
+  get isIdle(): boolean {
+    return this.#hasAll && this.#unreported === null && this.#disk.isIdle;
   }
 
   start(environment: AsyncHostEnvironment): void {
@@ -86,7 +95,14 @@ export class HostProcess {
     this.#hasRecovered = true;
   }
 
+  takes(event: Event): void {
+    if (event.kind !== "persisted") return;
+    const { currentTerm, lastIndex } = this.#unreported ?? {};
+    if (event.currentTerm === currentTerm && event.lastIndex === lastIndex) this.#unreported = null;
+  }
+
   observe(effect: Effect): void {
+    if (effect.kind === "persist") this.#unreported = effect;
     if (effect.kind === "apply") this.applied = effect.entries.at(-1)?.index ?? this.applied;
     if (effect.kind === "install-snapshot")
       this.applied = this.#suspect = effect.snapshot.lastIndex;
@@ -110,8 +126,9 @@ export class HostProcess {
       const found = [...host.commands()];
       const at = found.findIndex((command, i) => command !== expected[i]);
       const instead = expected[at] ?? `nothing up to entry ${applied}`;
+      this.#hasAll = found.length === expected.length;
       if (at >= 0) wrong(`${found[at]} as command ${at + 1}, where its kernel gave ${instead}`);
-      else if (found.length === expected.length) this.#suspect = null;
+      else if (this.#hasAll) this.#suspect = null;
       else if (!mayLack) wrong(`no ${expected[found.length]}, although its kernel gave it`);
     }, this.#fail);
   }

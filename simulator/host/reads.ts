@@ -28,7 +28,7 @@ interface Read {
 
 export interface ReadingServer {
   readonly id: string;
-  /** Whether the host has all it needs to answer at `index`, and waits for no disk. */
+  /** Whether the host has all it needs to answer at `index`, and shows no backlog. */
   readonly canAnswer: (index: number) => boolean;
   /** Calls back later, unless the server has crashed. */
   readonly after: (milliseconds: number, callback: () => void) => void;

@@ -80,7 +80,8 @@ export class HostServer {
     const process = new HostProcess(context, context.events, this.#disk, wording);
     const reads = new Reads(context, {
       id,
-      canAnswer: (index) => process.applied >= index && this.#disk.isIdle,
+      canAnswer: (index) =>
+        process.applied >= index && process.isIdle && !this.obligations?.transfers.size,
       after: (time, callback) => context.events.after(time, () => process.isAlive && callback()),
     });
     this.#run++;
@@ -152,7 +153,7 @@ export class HostServer {
     else this.#postponed.push(check);
   }
 
-  #checkStep({ reads, timers }: Life, state: State, event: Event): void {
+  #checkStep({ process, reads, timers }: Life, state: State, event: Event): void {
     const { id } = this;
     const { events, readNames, report } = this.#context;
     if (!isDeepStrictEqual(state, this.#state)) {
@@ -172,6 +173,7 @@ export class HostServer {
         "Does each reset-timer cancel the running timer? Does the heartbeat timer fire in time?",
       ]);
     }
+    process.takes(event);
     timers.takes(event, events.now, this.leadsTerm > 0);
   }
 

@@ -54,7 +54,8 @@ export class TimerLog {
     const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
     const range = least === most ? `always ${most}` : `${least} to ${most}`;
     const fires = `it fires ${range} ms after its reset-timer`;
-    if (most < ELECTION) return ["election", `${fires}, which is too soon for an election`];
+    const cause = least === most ? "" : ". Each reset-timer must cancel the running timer";
+    if (most < ELECTION) return ["election", `${fires}, too soon for an election${cause}`];
     if (most - least < ELECTION) return ["election", `${fires}. Draw each timeout at random`];
     for (const timer of ["heartbeat", "minimum-election"] as const) {
       const length = this.#lengths.get(timer)?.at(-1) ?? 0;

@@ -32,6 +32,7 @@ it.each([
   ["slow-start yields", 3],
   ["blocking-writes leader-reads", 3],
   ["batched-reads impatient", 5],
+  ["slow-storage impatient", 3],
 ])("a correct async host passes: %s, on %i servers", async (traits, servers) => {
   const start = AsyncHost.with(...traits.split(" "));
   const { counts } = await simulateHost(start, { seed: 1, runs: 5, servers });

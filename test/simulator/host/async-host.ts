@@ -132,6 +132,7 @@ export class AsyncHost implements HostUnderTest {
     }
     if (effect.kind === "install-snapshot") {
       const text = await files.read(`snapshot-${effect.snapshot.lastIndex}`);
+      if (this.#is("slow-storage")) await this.#sleep(150);
       this.#list = JSON.parse(text ?? (this.#is("missing-is-empty") ? "[]" : ""));
       this.#applied = this.#snapshotAt = effect.snapshot.lastIndex;
     }
@@ -154,6 +155,7 @@ export class AsyncHost implements HostUnderTest {
     if (this.#is("blocking-writes")) this.#env.disk.write("state", text);
     else if (this.#is("write-not-awaited")) void this.#env.files.write("state", text);
     else await this.#env.files.write("state", text);
+    if (this.#is("slow-storage")) await this.#sleep(30);
     this.#handle({ ...effect, kind: "persisted" });
   }
 
