@@ -31,6 +31,7 @@ export type {
   Credentials,
   Introduction,
   PeerRefusal,
+  RunStart,
   StoredIdentity,
 } from "./interfaces/identity.ts";
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";

@@ -22,6 +22,7 @@ import {
 } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
+import { replaceAdvice } from "../interfaces/advice.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import {
@@ -257,7 +258,8 @@ export class Driver<S, R> {
 
   /** Why this server refuses requests although it runs; null if it takes them. */
   get #unavailableReason(): string | null {
-    return this.#health.unavailableReason ?? this.#health.divergence;
+    const exclusion = this.#options.admission?.exclusion ?? null;
+    return this.#health.unavailableReason ?? exclusion ?? this.#health.divergence;
   }
 
   get counters(): Counters {
@@ -297,9 +299,10 @@ export class Driver<S, R> {
    */
   #quarantine({ from, term }: Message, detail: string): void {
     const what = `${from}, as leader of term ${term}, contradicts the log: ${detail}`;
+    if (this.#options.admission?.refusesLeader(from, what)) return;
     const why = `${what}; committed data was lost somewhere, or a message was forged`;
     this.#host.quarantine?.(why);
-    this.#withdraw(why);
+    this.#withdraw(`${why}: ${replaceAdvice(this.#options.config.id)}`);
   }
 
   /** Withdraws from the cluster permanently. The process keeps running. */
@@ -513,7 +516,8 @@ export class Driver<S, R> {
     const { index, configuration } = latestConfiguration(this.#state);
     const { id } = this.#options.config;
     const isGone = this.#options.peerRegistry?.isRemoved(id) && !isMember(configuration, id);
-    if (isGone) this.#removed(index);
+    const told = this.#options.admission?.removedAt ?? -1;
+    if (isGone || told >= index) this.#removed(Math.max(index, told));
   }
 
   #removed(index: LogIndex): void {

@@ -1,15 +1,17 @@
 /**
  * Runs the admission protocol in one server: it persists the identity, decides which peers the
- * transport admits, and computes the identity records that a leader must propose. A *bootstrap
- * member* is a bootstrap member. A *blank* server belongs to no cluster yet.
+ * transport admits, and computes the identity records that a leader must propose. A *blank*
+ * server belongs to no cluster yet.
  */
 import {
   type Configuration,
+  configurationAt,
+  configurationOf,
   isMember,
   isQuorum,
   isVoter,
+  type LogIndex,
   latestConfiguration,
-  noConfiguration,
   otherMembers,
   type ServerId,
   type State,
@@ -25,16 +27,21 @@ import type { LogFunction } from "../interfaces/log.ts";
 import { removalText } from "../interfaces/server.ts";
 import type { IdentityStore, PeerAdmission } from "../interfaces/services.ts";
 import {
-  type Admission,
+  afterContradiction,
   afterFinalRefusal,
   afterRecord,
+  contradictionOf,
+  exclusionOf,
   introduction,
   meet,
   needsThisRelease,
   type Start,
   started,
 } from "./admission.ts";
-import { awaitedMembers } from "./bootstrap.ts";
+import type { Admission } from "./admission-state.ts";
+import { afterDeparture, awaitedMembers } from "./bootstrap.ts";
+import { Encounters } from "./encounters.ts";
+import { reboundText } from "./rebinding.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
 
 export interface AdmissionHost {
@@ -46,34 +53,37 @@ export interface AdmissionHost {
   readonly log: LogFunction;
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
-  /** This server must not participate any more. */
+  /** This server must not participate until it restarts. */
   readonly exclude: (why: string) => void;
 }
 
-interface Admitted {
-  readonly incarnation: string;
-  readonly clusterId: string | undefined;
-  readonly at: number;
+export interface AdmissionStatus {
+  readonly clusterId?: string;
+  readonly awaits?: readonly ServerId[];
+  readonly trouble?: string;
+  readonly alarms?: readonly string[];
 }
 
-/** After this long without credentials, a peer may have another incarnation. */
-const MAX_AGE_MS = 1000;
+function refusalText(peer: ServerId, why: string): string {
+  return `refuses a server that runs as ${peer}: ${why}`;
+}
 
 /** Its methods throw `StorageError` if the identity cannot be stored. */
 export class AdmissionController implements PeerAdmission {
   readonly #host: AdmissionHost;
   #self: Admission;
-  #configuration: Configuration = noConfiguration;
-  /** The peers that were last admitted, unless they were blank. */
-  readonly #admitted = new Map<ServerId, Admitted | "earlier">();
-  /** Why each peer was last refused, unless it has lost data: then this server is not in doubt. */
-  readonly #foreign = new Map<ServerId, string>();
+  readonly #encounters: Encounters;
   #watcher: () => void = () => {};
   #awaits = "";
+  /** The index of the last committed configuration. */
+  #configuredAt: LogIndex = 0;
+  /** Whether the transport asks again about its open connections. */
+  #isAsked = false;
 
   /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
   constructor(host: AdmissionHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
     this.#host = host;
+    this.#encounters = new Encounters(host.wallClock);
     const found = host.store.read();
     const stored = backup === null || found.cluster ? found : { backup, ...found };
     const self = started({ ...start, data: host.own(), stored });
@@ -94,7 +104,8 @@ export class AdmissionController implements PeerAdmission {
    * cluster must wait for a real configuration: two of them would elect each other.
    */
   mayCampaign(state: State): boolean {
-    return this.isOpen && !(this.isAdded && latestConfiguration(state).index === 0);
+    if (!this.isOpen || this.#self.excluded !== null) return false;
+    return !(this.isAdded && latestConfiguration(state).index === 0);
   }
 
   /** Whether the configuration with which this server's directory was made is void. */
@@ -102,25 +113,33 @@ export class AdmissionController implements PeerAdmission {
     return this.#self.stored.isAdded === true;
   }
 
-  get status(): { clusterId?: string; awaits?: readonly ServerId[]; trouble?: string } {
-    const { id, stored, blank, excluded } = this.#self;
+  /** Why this server refuses all peers and all requests; null if it does not. */
+  get exclusion(): string | null {
+    return exclusionOf(this.#self);
+  }
+
+  get status(): AdmissionStatus {
+    const { id, stored, blank } = this.#self;
     const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
-    const unavailableReason = excluded ?? late ?? this.#isolation();
+    const unavailableReason = this.exclusion ?? late ?? this.#isolation();
+    const alarms = unavailableReason === null ? this.#alarms() : [];
     return {
       ...(stored.cluster && { clusterId: stored.cluster.id }),
       ...(blank !== null &&
         blank.bootstrapMembers.length > 0 && { awaits: awaitedMembers(id, blank) }),
       ...(unavailableReason !== null && { trouble: unavailableReason }),
+      ...(alarms.length > 0 && { alarms }),
     };
   }
 
   readonly credentials = (peer: ServerId, isHandshake: boolean): Required<Credentials> => {
-    const role = isVoter(this.#configuration, peer) ? "voter" : "learner";
-    const identity = introduction(
-      this.#self,
-      peer,
-      isMember(this.#configuration, peer) ? role : null,
-    );
+    const { configuration } = this.#self;
+    const role = isVoter(configuration, peer) ? "voter" : "learner";
+    const whole = introduction(this.#self, peer, isMember(configuration, peer) ? role : null);
+    const { marks, ...later } = whole;
+    const isGone = !whole.isMember && this.#host.isRemoved(peer);
+    const removal = isGone && { removedAt: this.#configuredAt };
+    const identity = { ...(isHandshake ? whole : later), ...removal };
     const [data, { cluster }] = [this.#host.own(), identity];
     if (cluster === undefined) return { data, identity };
     const disclosed = Object.entries(cluster.incarnations).filter(
@@ -135,17 +154,17 @@ export class AdmissionController implements PeerAdmission {
     presented: Credentials,
     hasWelcomed = false,
   ): PeerRefusal | null => {
-    const before = { ...this.#self, data: this.#host.own() };
-    const { next, refusal } = meet(before, { ...presented, id, hasWelcomed });
-    const { data, identity } = presented;
-    if (refusal !== null || identity?.founding !== undefined) this.#admitted.delete(id);
-    else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
-    else {
-      const at = this.#host.wallClock();
-      this.#admitted.set(id, { incarnation: data.directory, clusterId: identity.cluster?.id, at });
+    for (const peer of Object.keys(this.#self.blank?.met ?? {})) {
+      if (this.#encounters.isSilent(peer)) this.#departed(peer);
     }
-    if (refusal === null || refusal.isFinal) this.#foreign.delete(id);
-    else this.#foreign.set(id, refusal.reason);
+    const before = { ...this.#self, data: this.#host.own() };
+    const hasTwin = this.#encounters.hasTwin(id, presented);
+    const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, hasTwin });
+    if (before.excluded !== null) this.#encounters.forgetRefusals();
+    if (refusal === null) this.#encounters.admit(id, presented);
+    else if (this.#encounters.refuse(id, presented, refusal) && next.excluded === null) {
+      this.#host.log("warn", "identity", refusalText(id, refusal.reason), { peer: id });
+    }
     this.#transition(next);
     const hasBootstrapped = next.blank === null && !next.stored.isAdded;
     if (before.blank?.bootstrapMembers.length && hasBootstrapped) this.#logBootstrap();
@@ -161,6 +180,14 @@ export class AdmissionController implements PeerAdmission {
 
   readonly watch = (watcher: () => void): void => {
     this.#watcher = watcher;
+    this.#isAsked = true;
+  };
+
+  readonly connected = (id: ServerId, run: string): (() => void) => {
+    const end = this.#encounters.connected(id, run);
+    return () => {
+      if (end()) this.#departed(id);
+    };
   };
 
   /** Sends the peers this server's write count. Called every heartbeat interval. */
@@ -168,10 +195,38 @@ export class AdmissionController implements PeerAdmission {
     this.#watcher();
   }
 
+  /** Called after each step of the kernel. */
+  stepped(state: State): void {
+    if (state.currentTerm > 0 && !this.#self.hasTerm) this.#self = { ...this.#self, hasTerm: true };
+    this.#configuredAt = configurationAt(state.configurations, state.commitIndex).index;
+    this.configured(configurationOf(state));
+  }
+
+  /** Since which entry this server is no member, says a peer that has applied its removal. */
+  get removedAt(): LogIndex | undefined {
+    const members = otherMembers(this.#self.configuration, this.#self.id);
+    return members.map((id) => this.#encounters.present(id)?.removedAt).find(Boolean);
+  }
+
   configured(configuration: Configuration): void {
-    if (configuration === this.#configuration) return;
-    this.#configuration = configuration;
+    if (configuration === this.#self.configuration) return;
+    this.#self = { ...this.#self, configuration };
     this.#watcher();
+  }
+
+  /**
+   * `leader` has contradicted a committed entry. Returns whether it is enough to refuse that peer.
+   * It is not if a quorum has done so, or if the transport refuses nobody.
+   */
+  refusesLeader(leader: ServerId, why: string): boolean {
+    if (!this.#host.isChecked || !this.#isAsked) return false;
+    const { next, isOutvoted } = afterContradiction(this.#self, leader, why);
+    if (next !== this.#self && !isOutvoted) {
+      const text = refusalText(leader, contradictionOf(next, leader) ?? why);
+      this.#host.log("error", "identity", text, { peer: leader });
+    }
+    this.#transition(next);
+    return !isOutvoted;
   }
 
   applied({ id, incarnations }: IdentityRecord): void {
@@ -186,19 +241,17 @@ export class AdmissionController implements PeerAdmission {
    * applied the entries of earlier leaders, and so their records.
    */
   due(isCaughtUp: boolean): IdentityRecord | null {
-    const { id, data, stored } = this.#self;
+    const { id, data, stored, configuration } = this.#self;
     const { cluster, backup } = stored;
     // A restored cluster cannot wait: its first record must come before the first command.
     if (backup === undefined && !(isCaughtUp && this.#host.isChecked)) return null;
-    const members = otherMembers(this.#configuration, id);
+    const members = otherMembers(configuration, id);
     const isBound = (member: ServerId): boolean => Boolean(valueFor(cluster?.incarnations, member));
     if (isBound(id) && members.every(isBound)) return null;
-    if (members.some((member) => this.#admitted.get(member) === "earlier")) return null;
-    const now = this.#host.wallClock();
+    if (members.some((member) => this.#encounters.runsEarlierRelease(member))) return null;
     const present = members.flatMap((member) => {
-      const found = this.#admitted.get(member);
-      const isPresent = typeof found === "object" && Math.abs(now - found.at) < MAX_AGE_MS;
-      return isPresent ? [{ member, ...found }] : [];
+      const found = this.#encounters.present(member);
+      return found === undefined ? [] : [{ member, ...found }];
     });
     // A restored cluster admits no earlier release. In any other, a member that is down may be one.
     if (!cluster && !backup && present.length < members.length) return null;
@@ -215,20 +268,29 @@ export class AdmissionController implements PeerAdmission {
 
   #transition(next: Admission): void {
     const before = this.#self;
-    const { cluster, backup, promised, excluded } = next.stored;
+    const { cluster, backup, promised, excluded, accusers, contradictions } = next.stored;
     // Peers hear of these before any message that depends on them, and only once they are durable.
     const hasChanged =
       cluster !== before.stored.cluster ||
       backup !== before.stored.backup ||
       promised !== before.stored.promised ||
       excluded !== before.stored.excluded ||
+      accusers !== before.stored.accusers ||
+      contradictions !== before.stored.contradictions ||
       (next.blank === null) !== (before.blank === null);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
     this.#self = next;
     if (hasChanged) this.#lockOutEarlierReleases();
-    if (next.excluded !== null && before.excluded === null) this.#host.exclude(next.excluded);
+    if (next.excluded !== before.excluded) this.#announceExclusion();
     this.#logAwaited();
     if (hasChanged || next.excluded !== before.excluded) this.#watcher();
+  }
+
+  #announceExclusion(): void {
+    const [why, { log, exclude }] = [this.exclusion, this.#host];
+    if (why === null) log("info", "identity", "takes part again: its data is no old copy");
+    else if (this.#self.stored.excluded === undefined) exclude(why);
+    else log("error", "condemned", `takes no part: ${why}`);
   }
 
   #lockOutEarlierReleases(): void {
@@ -237,12 +299,29 @@ export class AdmissionController implements PeerAdmission {
 
   /** Why the peers that this server refuses leave it no cluster; null if they do. */
   #isolation(): string | null {
-    if (this.#foreign.size === 0) return null;
-    const { id, blank } = this.#self;
-    const members = blank?.bootstrapMembers ?? [id, ...otherMembers(this.#configuration, id)];
-    const others = members.filter((member) => !this.#foreign.has(member));
-    if (blank === null && isQuorum(this.#configuration, others)) return null;
-    return members.map((member) => this.#foreign.get(member)).find(Boolean) ?? null;
+    const { id, blank, configuration } = this.#self;
+    const members = blank?.bootstrapMembers ?? [id, ...otherMembers(configuration, id)];
+    const dispute = members.map((member) => this.#encounters.disputeWith(member)).find(Boolean);
+    if (dispute === undefined) return null;
+    const others = members.filter((member) => !this.#encounters.disputeWith(member));
+    return blank === null && isQuorum(configuration, others) ? null : dispute;
+  }
+
+  #alarms(): readonly string[] {
+    const { id, blank, configuration } = this.#self;
+    const refused = new Map(this.#encounters.alarms);
+    for (const member of otherMembers(configuration, id)) {
+      const why = contradictionOf(this.#self, member);
+      if (why !== null) refused.set(member, why);
+    }
+    const isRebound = Object.values(blank?.met ?? {}).some((it) => it.reboundIn !== undefined);
+    const own = isRebound ? [reboundText(id)] : [];
+    return [...own, ...[...refused].map(([peer, why]) => refusalText(peer, why))];
+  }
+
+  #departed(peer: ServerId): void {
+    const { blank } = this.#self;
+    if (blank !== null) this.#self = { ...this.#self, blank: afterDeparture(blank, peer) };
   }
 
   #logAwaited(): void {

@@ -55,7 +55,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
       return { reason: `${id} cannot store its identity`, isFinal: false };
     }
   };
-  const { credentials, admits, refusedPermanently, watch } = controller;
+  const { credentials, admits, refusedPermanently, watch, connected } = controller;
   // For a transport or a storage that was written for an earlier release: it acts as one.
   const earlier: AdmissionSetup["receiver"] = {
     peerRegistry: {
@@ -72,10 +72,8 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     onExcluded: host.exclude,
   };
   if (identity === undefined) return { controller, receiver: earlier };
-  return {
-    controller,
-    receiver: { ...earlier, admission: { credentials, meet, admits, refusedPermanently, watch } },
-  };
+  const admission = { credentials, meet, admits, refusedPermanently, watch, connected };
+  return { controller, receiver: { ...earlier, admission } };
 }
 
 function fingerprint(text: string, data: Uint8Array = new Uint8Array()): string {

@@ -3,12 +3,12 @@
  * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
  *
  * Servers exchange facts, never verdicts. Each refuses the peers that contradict what it knows,
- * and excludes only itself. So an empty or foreign server expels nobody.
+ * and excludes only itself. So an empty, foreign or stray server expels no running member.
  */
-import type { ServerId } from "../../kernel/index.ts";
+import { isQuorum, noConfiguration, otherMembers, type ServerId } from "../../kernel/index.ts";
+import { RESTORE, replaceAdvice } from "../interfaces/advice.ts";
 import {
   type ClusterIdentity,
-  type Credentials,
   type DataIdentity,
   hasWritten,
   type Introduction,
@@ -17,29 +17,22 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
-import { afterBootstrapStep, type Blank } from "./bootstrap.ts";
+import { type Admission, hasNothingToLose, type Peer } from "./admission-state.ts";
+import { afterBootstrapStep } from "./bootstrap.ts";
+import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
+import {
+  accusationOf,
+  afterTestimony,
+  afterWitnessing,
+  oldCopyAdvice,
+  oldCopyText,
+} from "./old-copy.ts";
+import { afterRebinding, mayBeRebound } from "./rebinding.ts";
 
-/** The state of one server. Only `stored` and `data` outlive a restart. */
-export interface Admission {
-  readonly id: ServerId;
-  readonly data: DataIdentity;
-  readonly stored: StoredIdentity;
-  /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
-  readonly blank: Blank | null;
-  /** Why it does not participate until it restarts. */
-  readonly excluded: string | null;
-  /** Its state machine ignores identity records, so peers of earlier releases may get them. */
-  readonly isRecordHarmless: boolean;
-}
+/** The most marks of other members that a handshake has room for. */
+const MAX_MARKS = 6;
 
-/** A peer, and the credentials that it has just presented. */
-export interface Peer extends Credentials {
-  readonly id: ServerId;
-  /** It has accepted a connection of this server. Earlier releases say no more than that. */
-  readonly hasWelcomed?: boolean;
-}
-
-export interface Start extends Omit<Admission, "blank" | "excluded"> {
+export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRecordHarmless"> {
   /** The voters with which its directory was made, sorted, if it is one of them; else none. */
   readonly bootstrapMembers: readonly ServerId[];
   /** The fingerprint of `bootstrapMembers`; "" if there are none. */
@@ -50,7 +43,11 @@ export interface Start extends Omit<Admission, "blank" | "excluded"> {
 
 export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: Start): Admission {
   const { id, stored, data } = start;
-  const self = { ...start, blank: null, excluded: stored.excluded ?? null };
+  const self: Admission = {
+    ...{ ...start, bootstrapHash, blank: null, excluded: stored.excluded ?? null },
+    ...{ configuration: noConfiguration, hasTerm: false },
+    ...{ accusers: stored.accusers ?? {}, strays: [], vouchers: [], witnesses: {} },
+  };
   if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
   if (!hasWritten(data)) {
     const blank = { bootstrapMembers, bootstrapHash, met: {} };
@@ -67,10 +64,15 @@ export function introduction(
   peer: ServerId,
   role: "voter" | "learner" | null,
 ): Introduction {
-  const { peers, superseded, excluded, isAdded, ...stored } = self.stored;
+  const { peers, cluster, backup, promised, excluded } = self.stored;
   const seen = valueFor(peers, peer);
+  const marks = marksOfOthers(self, peer).flatMap((mark) => lastWritingRun(mark) ?? []);
   return {
-    ...stored,
+    ...(cluster && { cluster }),
+    ...(backup !== undefined && { backup }),
+    ...(promised !== undefined && { promised }),
+    ...(excluded !== undefined && { isExcluded: true }),
+    ...(marks.length > 0 && { marks: marks.slice(0, MAX_MARKS) }),
     ...(self.blank && { founding: self.blank.bootstrapHash }),
     ...(seen && { seen }),
     isMember: role !== null,
@@ -83,23 +85,42 @@ export function meet(
   before: Admission,
   peer: Peer,
 ): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
-  const excluded = before.excluded ?? detectOwnMismatch(before, peer);
-  if (excluded !== null) {
-    const reason = `${before.id} takes no part: ${excluded}`;
-    // An empty directory may only have met a foreign server. It can do no harm after a restart.
-    const isKnown = peer.identity?.seen?.directory === before.data.directory;
-    const isPermanent = before.excluded === null && (isKnown || !hasNothingToLose(before));
-    const stored = isPermanent ? { ...before.stored, excluded } : before.stored;
-    return { next: { ...before, stored, excluded }, refusal: { reason, isFinal: false } };
+  const heard = afterHearing(afterRebinding(before, peer), peer);
+  if (heard.excluded !== null) {
+    const reason = `${heard.id} takes no part: ${heard.excluded}`;
+    return { next: heard, refusal: { reason, isFinal: false } };
   }
-  const foreign = detectForeignPeer(before, peer);
-  if (foreign !== null) return { next: before, refusal: { reason: foreign, isFinal: false } };
-  const self = afterLearning(before, peer);
-  const { stored } = self;
-  const lost = peer.data === undefined ? null : detectDataLoss(stored, peer.id, peer.data);
+  const dispute = detectForeignPeer(heard, peer) ?? detectDispute(heard, peer);
+  if (dispute !== null) return { next: heard, refusal: { reason: dispute, isFinal: false } };
+  const self = afterLearning(heard, peer);
+  const lost = detectLoss(self, peer);
   if (lost !== null) return { next: self, refusal: { reason: lost, isFinal: true } };
   if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
-  return { next: { ...self, stored: withMark(stored, peer.id, peer.data) }, refusal: null };
+  const marked = { ...self, stored: withMark(self.stored, peer.id, peer.data) };
+  return { next: afterWitnessing(marked, peer), refusal: null };
+}
+
+/**
+ * The state after `leader` has contradicted a committed entry. This server refuses it from now on.
+ * `isOutvoted`: a quorum has done so, so this server's own history is the one that was abandoned.
+ */
+export function afterContradiction(
+  self: Admission,
+  leader: ServerId,
+  why: string,
+): { readonly next: Admission; readonly isOutvoted: boolean } {
+  const isKnown = valueFor(self.stored.contradictions, leader) !== undefined;
+  const contradictions = { ...self.stored.contradictions, [leader]: why };
+  const next = isKnown ? self : { ...self, stored: { ...self.stored, contradictions } };
+  return { next, isOutvoted: isQuorum(self.configuration, Object.keys(contradictions)) };
+}
+
+/** Why this server refuses `peer` for a contradiction, and the ways out; null if it does not. */
+export function contradictionOf({ id, stored }: Admission, peer: ServerId): string | null {
+  const why = valueFor(stored.contradictions, peer);
+  if (why === undefined) return null;
+  const stray = `if ${peer} is a stray copy, stop it and replace ${peer}`;
+  return `${why}: ${stray}; if a majority follows it, ${replaceAdvice(id)}`;
 }
 
 /** The state after an identity record of the log was applied. The first one gives the id. */
@@ -125,7 +146,8 @@ export function detectDataLoss(
   const incarnation = valueFor(known.cluster?.incarnations, id) ?? mark?.directory;
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
   // Within one run, a peer's credentials may be reordered.
-  return mark?.run === data.run ? null : detectRollback(id, mark, data.directory, data.found);
+  const missing = mark?.run === data.run ? 0 : missingWrites(mark, data);
+  return missing === 0 ? null : `${oldCopyText(id, missing)}: ${oldCopyAdvice(id)}`;
 }
 
 /** `known` with the high-water mark of `id` raised. A directory without data leaves no mark. */
@@ -135,35 +157,88 @@ export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity
   return isHigher && hasWritten(data) ? { ...known, peers: { ...known.peers, [id]: data } } : known;
 }
 
+/** Why this server does not participate, and the ways out; null if it does. */
+export function exclusionOf({ id, excluded }: Admission): string | null {
+  if (excluded === null || excluded.includes(RESTORE)) return excluded;
+  // An earlier release has worded it.
+  return `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
+}
+
 /** Whether an earlier release would make another state of this server's log. */
 export function needsThisRelease({ stored, isRecordHarmless }: Admission): boolean {
   return stored.backup !== undefined || (stored.cluster?.isLogged === true && !isRecordHarmless);
 }
 
-function hasNothingToLose({ data, stored }: Admission): boolean {
-  return !hasWritten(data) && stored.cluster === undefined;
+/** What the peer's word about this server changes. The word of a known stray changes nothing. */
+function afterHearing(self: Admission, peer: Peer): Admission {
+  const { id, data, stored } = self;
+  if (self.excluded !== null && stored.excluded === undefined) return self;
+  if (detectStray(self, peer) !== null) return self;
+  if (peer.data !== undefined && detectDataLoss(stored, peer.id, peer.data) !== null) return self;
+  const mismatch = detectOwnMismatch(self, peer);
+  if (mismatch === null) {
+    return detectForeignPeer(self, peer) === null ? afterTestimony(self, peer) : self;
+  }
+  // Its own record outweighs that of a peer, which may be of a copy of the cluster.
+  const isBound = valueFor(stored.cluster?.incarnations, id) === data.directory;
+  if (isBound || self.excluded !== null) return self;
+  // An empty directory may only have met a foreign server. It can do no harm after a restart.
+  const isPermanent = peer.identity?.seen?.directory === data.directory || !hasNothingToLose(self);
+  const next = { ...self, excluded: mismatch };
+  return isPermanent ? { ...next, stored: { ...stored, excluded: mismatch } } : next;
 }
 
-/** Why the peer's credentials exclude this server; null if they do not. */
+/** Why this server and a peer of its cluster cannot both be what they claim; null if they can. */
+function detectDispute(self: Admission, peer: Peer): string | null {
+  return detectStray(self, peer) ?? accusationOf(self, peer) ?? detectOwnMismatch(self, peer);
+}
+
+/** Why the peer must not participate, whichever history is the cluster's; null if it may. */
+function detectLoss({ stored }: Admission, { id, data, identity }: Peer): string | null {
+  const lost = data === undefined ? null : detectDataLoss(stored, id, data);
+  return lost ?? (identity?.isExcluded ? `${id} takes no part: its status says why` : null);
+}
+
+/** Why the peer is of another history, although it may have all the writes that were seen of it. */
+function detectStray(self: Admission, peer: Peer): string | null {
+  const { id, data, identity } = peer;
+  const contradiction = contradictionOf(self, id);
+  if (contradiction !== null || data === undefined) return contradiction;
+  if (peer.hasTwin) return `two servers run as ${id}: stop the one that came later`;
+  const mark = valueFor(self.stored.peers, id);
+  if (mark === undefined || data.writes <= mark.writes) return null;
+  if (lastWritingRun(data)?.run === lastWritingRun(mark)?.run) return null;
+  const hasOtherCompany = marksOfOthers(self, id).some((own) =>
+    identity?.marks?.some((it) => haveForked(it, own)),
+  );
+  if (!hasOtherCompany) return null;
+  const advice = `stop the copy, and start the real ${id}; if there is none, ${replaceAdvice(id)}`;
+  return `${id} has run with copies of other members, apart from ${self.id}: ${advice}`;
+}
+
+function marksOfOthers(self: Admission, peer: ServerId): readonly DataIdentity[] {
+  return otherMembers(self.configuration, self.id)
+    .filter((id) => id !== peer)
+    .flatMap((id) => valueFor(self.stored.peers, id) ?? []);
+}
+
+/** Why the peer's cluster has no place for this directory; null if it may have one. */
 function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   const { id, data, stored, blank } = self;
   const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity ?? {};
-  const floor = seen?.run === data.run ? data.writes : data.found;
-  const rollback = detectRollback(id, seen, data.directory, floor);
-  if (rollback !== null) return rollback;
   const isOwnCluster = hasNothingToLose(self)
     ? blank !== null || backup === stored.backup
     : cluster !== undefined && cluster.id === stored.cluster?.id;
   const incarnation =
     valueFor(cluster?.incarnations, id) ?? (hasNothingToLose(self) ? seen?.directory : undefined);
-  if (incarnation === data.directory) return null;
+  if (incarnation === data.directory || mayBeRebound(self, peer)) return null;
   if (incarnation !== undefined && isOwnCluster) return otherDirectory(id);
   // A voter of a running cluster may have voted before. Any other server can wait to be added.
   const mayHaveVoted = peer.identity
     ? peerHash === undefined && isVoter
     : (peer.data?.found ?? 0) > 1;
   if (!mayHaveVoted || blank?.bootstrapMembers.includes(peer.id) !== true) return null;
-  const advice = `start it with its data directory; if it has none, ${replace(id)}, with --join`;
+  const advice = `start it with its data directory; if it has none, ${replaceAdvice(id)}`;
   return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
 }
 
@@ -193,7 +268,7 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
   const isOther = own && other ? own.id !== other.id : incarnation !== self.data.directory;
   if (!isOther) return null;
   const ids = `${other?.id} and ${own?.id ?? "one without an id"}`;
-  const advice = "see that each has its own data directory";
+  const advice = `start each with its own data directory; if that is lost, ${replaceAdvice("it")}`;
   return `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
 }
 
@@ -210,22 +285,7 @@ function afterLearning(self: Admission, peer: Peer): Admission {
   return belongs ? afterRecord(self, cluster) : self;
 }
 
-function detectRollback(
-  id: ServerId,
-  mark: DataIdentity | undefined,
-  directory: string,
-  writes: number,
-): string | null {
-  if (mark?.directory !== directory || mark.writes <= writes) return null;
-  const what = `the data of ${id} is an old copy, which lacks ${mark.writes - writes} writes`;
-  return `${what}: start it with its latest data; if that is lost, ${replace(id)}`;
-}
-
 function otherDirectory(id: ServerId): string {
   const what = `${id} had another data directory before`;
-  return `${what}: start it with that one; if it is lost, ${replace(id)}`;
-}
-
-function replace(id: ServerId): string {
-  return `replace ${id} by a server with a new name and an empty directory`;
+  return `${what}: start it with that one; if it is lost, ${replaceAdvice(id)}`;
 }

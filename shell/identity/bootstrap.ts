@@ -12,6 +12,7 @@
  */
 import type { ServerId } from "../../kernel/index.ts";
 import {
+  type ClusterIdentity,
   type Credentials,
   type DataIdentity,
   type StoredIdentity,
@@ -38,6 +39,8 @@ interface BootstrapPeer {
    * - `earlier`: it runs an earlier release, which chooses no id.
    */
   readonly phase: "blank" | "promised" | "earlier" | "none";
+  /** The id of its cluster, if that has bound this server's name anew: see `rebinding.ts`. */
+  readonly reboundIn?: string;
   /** It takes this server for a bootstrap member of a cluster without an id. */
   readonly hasWelcomed: boolean;
 }
@@ -63,11 +66,11 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   if (cluster !== undefined && !isPartial) {
     const names = (id: ServerId, data?: DataIdentity): boolean =>
       valueFor(cluster.incarnations, id) === data?.directory;
+    const namesBoth = names(self.id, self.data) && names(peer.id, peer.data);
+    if (namesBoth && valueFor(cluster.replaced, self.id)) return rebound(self, peer.id, cluster);
     // A replaced coordinator's decision may be void. Any other member kept a promise.
     const isValid = !isCoordinator || cluster.id === stored.promised;
-    if (isValid && names(self.id, self.data) && names(peer.id, peer.data)) {
-      return { stored: { peers: stored.peers, cluster }, blank: null };
-    }
+    if (isValid && namesBoth) return { stored: { peers: stored.peers, cluster }, blank: null };
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
   if (peer.identity && peerHash === undefined && known === undefined) {
@@ -87,11 +90,36 @@ export function awaitedMembers(
   { bootstrapMembers, met }: Blank,
 ): readonly ServerId[] {
   const others = bootstrapMembers.filter((other) => other !== id);
-  const missing = others.filter((other) => !isReady(valueFor(met, other)));
+  const missing = others.filter((other) => {
+    const member = valueFor(met, other);
+    return !isReady(member) && member?.reboundIn === undefined;
+  });
   if (missing.length > 0) return missing;
   return id === bootstrapMembers[0]
     ? others.filter((other) => valueFor(met, other)?.phase !== "promised")
     : others.slice(0, 1);
+}
+
+/**
+ * The state after `peer` has gone. Its promise no longer counts, because it may come back with
+ * another directory. Earlier releases say who they are only once, so they are not forgotten.
+ */
+export function afterDeparture(blank: Blank, peer: ServerId): Blank {
+  const met = valueFor(blank.met, peer);
+  if (met?.phase !== "blank" && met?.phase !== "promised") return blank;
+  const others = Object.entries(blank.met).filter(([id]) => id !== peer);
+  return { ...blank, met: Object.fromEntries(others) };
+}
+
+/** Joins `cluster` once all other bootstrap members have bound this directory in it. */
+function rebound({ id, stored, blank }: Server, peer: ServerId, cluster: ClusterIdentity): Outcome {
+  const member: BootstrapPeer = { phase: "none", hasWelcomed: false, reboundIn: cluster.id };
+  const met: Blank["met"] = { ...blank.met, [peer]: member };
+  const haveAll = blank.bootstrapMembers.every(
+    (other) => other === id || valueFor(met, other)?.reboundIn === cluster.id,
+  );
+  if (!haveAll) return { stored, blank: { ...blank, met } };
+  return { stored: { peers: stored.peers, cluster }, blank: null };
 }
 
 function withPromise(stored: StoredIdentity, id: string): StoredIdentity {

@@ -23,7 +23,7 @@ export class IdentityProposer {
   }
 
   stepped(state: State): void {
-    this.#admission.configured(configurationOf(state));
+    this.#admission.stepped(state);
   }
 
   /** Called for each committed entry. Throws `StorageError`. */

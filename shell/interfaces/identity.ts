@@ -2,7 +2,13 @@
  * Incarnations and cluster ids. Raft assumes that a name stands for one disk that forgets
  * nothing, and that all servers descend from one bootstrap. These types let servers check both.
  */
-import type { ServerId } from "../../kernel/index.ts";
+import type { LogIndex, ServerId } from "../../kernel/index.ts";
+
+/** A run of a server, and the number of durable writes when it began. */
+export interface RunStart {
+  readonly run: string;
+  readonly found: number;
+}
 
 /** The incarnation and write count of a server's data. */
 export interface DataIdentity {
@@ -14,16 +20,20 @@ export interface DataIdentity {
   readonly found: number;
   /** The number of durable writes so far. It never falls. */
   readonly writes: number;
+  /** The runs on this directory just before this one, oldest first. Earlier releases have none. */
+  readonly earlier?: readonly RunStart[];
 }
 
 /** What a cluster has agreed on, at its bootstrap or in its log. It only grows. */
 export interface ClusterIdentity {
   /** Random. A bootstrap, a restore and the upgrade of an older cluster each choose one. */
   readonly id: string;
-  /** The incarnation of each member. A name is bound once. */
+  /** The incarnation of each member. From the first term on, a name is bound once. */
   readonly incarnations: Readonly<Record<ServerId, string>>;
   /** The log holds identity records, which an earlier release would take for commands. */
   readonly isLogged: boolean;
+  /** The first incarnation of each bootstrap member that got another before the first term. */
+  readonly replaced?: Readonly<Record<ServerId, string>>;
 }
 
 /** What a server keeps on its disk, beside its log. */
@@ -37,17 +47,20 @@ export interface StoredIdentity {
   readonly superseded?: readonly string[];
   /** It was made to found a cluster, but was added to one: its first configuration is void. */
   readonly isAdded?: boolean;
-  /**
-   * Why this directory must never participate again. The peer that knew it may not be there then.
-   */
+  /** Why this directory must not participate. The peer that knew it may not be there later. */
   readonly excluded?: string;
+  /** With `excluded`: the data of the peers that take this directory for an old copy. */
+  readonly accusers?: Readonly<Record<ServerId, DataIdentity>>;
+  /** The most of its own writes that a quorum has seen. */
+  readonly witnessed?: number;
+  /** How each of these peers, as a leader, has contradicted an entry that is committed here. */
+  readonly contradictions?: Readonly<Record<ServerId, string>>;
   /** The high-water mark of each peer: the most writes that it was seen with. */
   readonly peers: Readonly<Record<ServerId, DataIdentity>>;
 }
 
 /** The identity that a server presents in the handshake, and again whenever it changes. */
-export interface Introduction
-  extends Omit<StoredIdentity, "peers" | "superseded" | "excluded" | "isAdded"> {
+export interface Introduction extends Pick<StoredIdentity, "cluster" | "backup" | "promised"> {
   /**
    * Present while it is blank: the fingerprint of its bootstrap members, or "" if it waits to be
    * added.
@@ -57,10 +70,16 @@ export interface Introduction
   readonly isPartial?: boolean;
   /** Its high-water mark of the receiver. */
   readonly seen?: DataIdentity;
+  /** In a handshake: its high-water marks of other members, each with its last run only. */
+  readonly marks?: readonly DataIdentity[];
+  /** It does not participate, so its data must not become a high-water mark. */
+  readonly isExcluded?: boolean;
   /** Whether its configuration has the receiver. */
   readonly isMember: boolean;
   /** The same, as a voter. */
   readonly isVoter?: boolean;
+  /** The index of a committed configuration that lacks the receiver, which was a member before. */
+  readonly removedAt?: LogIndex;
 }
 
 /** What a peer presents. Earlier releases send no `identity`, and the first no `data`. */
@@ -99,5 +118,5 @@ export function mergedIdentity(
     Object.keys(update.incarnations).some((id) => !Object.hasOwn(known.incarnations, id));
   if (!hasChanged) return known;
   const incarnations = { ...update.incarnations, ...known.incarnations };
-  return { id: known.id, incarnations, isLogged: known.isLogged || update.isLogged };
+  return { ...known, incarnations, isLogged: known.isLogged || update.isLogged };
 }

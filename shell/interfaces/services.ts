@@ -139,6 +139,11 @@ export interface PeerAdmission {
   readonly refusedPermanently: (why: string) => void;
   /** `watcher` is called when credentials or admissions may have changed. */
   readonly watch: (watcher: () => void) => void;
+  /**
+   * This run of `peer` has opened its connection for messages. Call the result when that ends.
+   * While the run speaks on it, no other is admitted under its name.
+   */
+  readonly connected?: (peer: ServerId, run: string) => () => void;
 }
 
 /** The server's end of a transport: it receives all inbound events. */

@@ -1,4 +1,5 @@
 /** The errors of a storage. Each says what is wrong, where, and what an operator can do. */
+import { RESTORE } from "../interfaces/advice.ts";
 import { StorageError } from "../interfaces/services.ts";
 
 /** Throws a `StorageError`. `where` names the file, and the table and index if there is one. */
@@ -7,9 +8,9 @@ export function fail(where: string, what: string, advice: string): never {
 }
 
 /** For a server whose durable state cannot be trusted, because it may have lost a vote. */
-export const REPLACE =
+export const REPLACE: string =
   "do not start this server from it: remove the server from its cluster, " +
-  "and add a new one with an empty directory";
+  `and add a new one with a new name and an empty directory; ${RESTORE}`;
 
 /** What to do, by SQLite's primary result code: `sqlite.org/rescode.html`. */
 const ADVICE: Readonly<Record<number, string>> = {

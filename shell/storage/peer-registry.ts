@@ -17,7 +17,9 @@ import {
 import { join } from "node:path";
 import type { ServerId } from "../../kernel/index.ts";
 import { detectDataLoss, withMark } from "../identity/admission.ts";
-import type { StoredIdentity } from "../interfaces/identity.ts";
+import { prunedRuns } from "../identity/lineage.ts";
+import { replaceAdvice } from "../interfaces/advice.ts";
+import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
@@ -33,6 +35,8 @@ interface Contents extends StoredIdentity {
   readonly directory: string;
   /** The servers whose removal from the cluster was committed. */
   readonly removed: readonly ServerId[];
+  /** The latest runs on this directory, oldest first, except those of earlier releases. */
+  readonly runs?: readonly RunStart[];
 }
 
 function fileOf(directory: string): string {
@@ -47,7 +51,7 @@ export function readIdentityFile(directory: string): Contents | null {
   const text = line.slice(line.indexOf(" ") + 1);
   if (line !== `${checksumOf(text)} ${text}`) {
     // Without it this server would have another identity, and its peers would refuse it.
-    fail(path, "the checksum does not match", "replace this server under a new name");
+    fail(path, "the checksum does not match", replaceAdvice("this server"));
   }
   const contents = JSON.parse(text) as Contents;
   const { format = 1 } = contents;
@@ -139,14 +143,21 @@ export function openPeerRegistry(
 ): Required<PeerRegistry> & { readonly close: () => void } {
   const file = new IdentityFile(directory);
   const [run, found] = [randomUUID(), writes()];
+  const earlier = prunedRuns(file.contents.runs ?? [], found);
+  // A run that could not be recorded has no lineage, like one of an earlier release.
+  const lineage = attempt(() => {
+    file.write({ ...file.contents, runs: [...earlier, { run, found }] });
+    return { earlier };
+  });
   const identity: IdentityStore = {
     lockOutEarlierReleases,
     read: () => {
-      const { format, directory, removed, ...stored } = file.contents;
+      const { format, directory, removed, runs, ...stored } = file.contents;
       return stored;
     },
     write: (stored, mustBeDurable) => {
-      const contents = { ...stored, directory: file.contents.directory, removed: removed() };
+      const { directory, runs } = file.contents;
+      const contents = { ...stored, directory, removed: removed(), ...(runs && { runs }) };
       if (mustBeDurable) file.write(contents);
       else file.writeSoon(contents);
     },
@@ -158,7 +169,7 @@ export function openPeerRegistry(
   };
   return {
     identity,
-    own: () => ({ directory: file.contents.directory, run, found, writes: writes() }),
+    own: () => ({ directory: file.contents.directory, run, found, writes: writes(), ...lineage }),
     meet: (peer, data) => {
       const error = detectDataLoss(file.contents, peer, data);
       if (error === null) change(withMark(file.contents, peer, data));

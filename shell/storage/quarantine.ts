@@ -1,9 +1,10 @@
 /**
- * The quarantine marker, written when a leader contradicts a committed entry. After a restart the
+ * The quarantine marker, written when a quorum contradicts a committed entry. After a restart the
  * server would replace its entries by that leader's, and destroy the evidence.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { replaceAdvice } from "../interfaces/advice.ts";
 import { fail } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
 
@@ -19,6 +20,6 @@ export function quarantine(directory: string, why: string): void {
 export function checkQuarantine(directory: string): void {
   const path = markerPath(directory);
   if (!existsSync(path)) return;
-  const advice = "compare its data with the other servers', then replace it under a new name";
+  const advice = `compare its data with the other servers', then ${replaceAdvice("it")}`;
   fail(path, readFileSync(path, "utf8").trim(), advice);
 }

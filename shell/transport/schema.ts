@@ -23,7 +23,16 @@ const Address = Schema.String.check(
 );
 
 const Short = Name.check(Schema.isMaxLength(64));
-const Data = Schema.Struct({ directory: Short, run: Short, found: Count, writes: Count });
+const Runs = Schema.Array(Schema.Struct({ run: Short, found: Count })).check(
+  Schema.isMaxLength(64),
+);
+const Data = Schema.Struct({
+  directory: Short,
+  run: Short,
+  found: Count,
+  writes: Count,
+  earlier: Schema.optionalKey(Runs),
+});
 
 const credentials = {
   data: Schema.optionalKey(Data),
@@ -34,6 +43,7 @@ const credentials = {
           id: Short,
           incarnations: Schema.Record(Name, Short),
           isLogged: Schema.Boolean,
+          replaced: Schema.optionalKey(Schema.Record(Name, Short)),
         }),
       ),
       backup: Schema.optionalKey(Short),
@@ -41,7 +51,10 @@ const credentials = {
       founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),
+      marks: Schema.optionalKey(Schema.Array(Data).check(Schema.isMaxLength(64))),
+      isExcluded: Schema.optionalKey(Schema.Boolean),
       isMember: Schema.Boolean,
+      removedAt: Schema.optionalKey(Count),
       isVoter: Schema.optionalKey(Schema.Boolean),
     }),
   ),

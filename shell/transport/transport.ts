@@ -121,6 +121,8 @@ class TcpTransport {
     const messages = messagesTo(this.settings, this.filter, receiver);
     const inbound = new Inbound(this.settings, {
       messages: (peer, socket, reader, hello) => {
+        const end = hello.data && receiver.admission?.connected?.(peer, hello.data.run);
+        if (end) socket.once("close", end);
         this.claimed.heard(peer, socket, hello.address ?? null);
         this.outbound.get(peer)?.[0].heard();
         return messages(peer, socket, reader, hello);

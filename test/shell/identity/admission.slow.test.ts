@@ -18,7 +18,13 @@ it.each(["n1", "n3"])(
   async (id) => {
     const scenario = SCENARIOS["a bootstrap member changes disks during the bootstrap"];
     const mistakes = { [id]: ["wipe", "restart"] as const };
-    const [protocol, bounds] = checkOf({ ...scenario, mistakes, restarts: 1, witnesses: {} });
+    const [protocol, bounds] = checkOf({
+      ...scenario,
+      mistakes,
+      restarts: 1,
+      hidesTerms: true,
+      witnesses: {},
+    });
     const holds = (all: Readonly<Record<string, Server>>): boolean => {
       const [one, other] = Object.values(all).filter(({ self }) => self.id !== id);
       const ids = [one, other].map((it) => !it?.self.excluded && it?.self.stored.cluster?.id);
@@ -33,9 +39,35 @@ it.each(["n1", "n3"])(
   },
 );
 
+/** A fair run of `check` in which `holds` never comes true; null if there is none. */
+async function unreachedGoal(
+  check: Parameters<typeof checkOf>[0],
+  holds: (all: Readonly<Record<string, Server>>) => boolean,
+): Promise<unknown> {
+  const [protocol, bounds] = checkOf({ ...check, witnesses: {} });
+  const eventually = { goal: { over: "all", holds } } as const;
+  const { verdict, violation, gaps } = await checkProtocol({ ...protocol, eventually }, bounds);
+  if (violation) return formatCounterexample(protocol, violation.steps);
+  return verdict === "exhausted" && gaps.length === 0 ? null : [verdict, gaps];
+}
+
+it.each(["n1", "n3"])(
+  "all get one id in every fair run without a term, if %s is wiped",
+  async (id) => {
+    const scenario = SCENARIOS["a bootstrap member changes disks during the bootstrap"];
+    const check = { ...scenario, mistakes: { [id]: ["wipe"] as const }, restarts: 1, isIdle: true };
+    const haveOneId = (all: Readonly<Record<string, Server>>): boolean => {
+      const ids = Object.values(all).map(({ self }) => !self.excluded && self.stored.cluster?.id);
+      return all[id]?.runs === 1 && ids.every((it) => it && it === ids[0]);
+    };
+    expect(await unreachedGoal(check, haveOneId)).toBeNull();
+  },
+);
+
 describe("a seeded bug breaks a property", () => {
   const { meet } = rightCode;
   const majority = "a majority runs on empty and foreign disks, and gets its own again";
+  const behind = "a server has been down since it and one other were copied";
   const bugs: readonly (readonly [string, keyof typeof SCENARIOS, string, Code["meet"]])[] = [
     [
       "a bootstrap member accepts an id that it has not promised",
@@ -92,6 +124,55 @@ describe("a seeded bug breaks a property", () => {
       },
     ],
     [
+      "one peer's word excludes a server that has run on",
+      behind,
+      "a healthy member is never excluded",
+      (self, peer) => meet({ ...self, stored: { ...self.stored, witnessed: 0 } }, peer),
+    ],
+    [
+      "only a quorum keeps an old copy out",
+      "a disk is rolled back, and the peer that knows crashes",
+      "an old copy that has not run on stays out once it has met a peer that knows",
+      (self, peer) => meet({ ...self, stored: { ...self.stored, witnessed: 3 } }, peer),
+    ],
+    [
+      "an accuser that has forgotten its mark takes its word back",
+      "a disk is rolled back, and the peer that knows crashes",
+      "a directory with data that was excluded stays so",
+      (self, { data, ...peer }) => {
+        const earlier = data?.earlier?.slice(0, 1) ?? [];
+        const isAccuser = peer.id in self.accusers;
+        return meet(self, { ...peer, data: isAccuser ? { ...data!, earlier } : data! });
+      },
+    ],
+    [
+      "write counts are compared, and no lineages",
+      "one of two servers has a stray copy",
+      "histories never mix",
+      (self, { id, data, identity }) => {
+        const { earlier, ...counts } = data!;
+        const { seen, ...rest } = identity!;
+        return meet(self, { id, data: counts, identity: rest });
+      },
+    ],
+    [
+      "the marks of third servers are not compared",
+      behind,
+      "histories never mix",
+      (self, peer) => meet(self, { ...peer, identity: { ...peer.identity!, marks: [] } }),
+    ],
+    [
+      "a new directory takes part once one founder has bound it",
+      "a bootstrap member changes disks during the bootstrap",
+      "a bootstrap member writes to a log with one directory only",
+      (self, peer) => {
+        if (!self.blank || !peer.identity?.cluster) return meet(self, peer);
+        const cluster = { ...peer.identity.cluster, replaced: {} };
+        const isNamed = cluster.incarnations[self.id] === self.data.directory;
+        return meet(self, isNamed ? { ...peer, identity: { ...peer.identity, cluster } } : peer);
+      },
+    ],
+    [
       "no high-water mark is kept",
       "a disk is rolled back",
       "nobody hears an old copy of what it has heard",
@@ -101,7 +182,10 @@ describe("a seeded bug breaks a property", () => {
 
   it.each(bugs)("%s", async (_, scenario, property, planted) => {
     const code = { ...rightCode, meet: planted };
-    const { violation } = await checkProtocol(...checkOf(SCENARIOS[scenario], code));
+    const hidesTerms = property === "one bootstrap at most gets a majority";
+    const [protocol, bounds] = checkOf({ ...SCENARIOS[scenario], hidesTerms }, code);
+    const always = { [property]: protocol.always![property]! };
+    const { violation } = await checkProtocol({ ...protocol, always }, bounds);
     expect(violation?.property).toBe(property);
   });
 });

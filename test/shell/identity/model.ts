@@ -6,9 +6,9 @@
  * proposed for a name is committed. Fields that begin with `ghost` are for the properties alone.
  */
 import type { Protocol, Reaction } from "../../../model-checker/index.ts";
-import type { Admission } from "../../../shell/identity/admission.ts";
 import * as admission from "../../../shell/identity/admission.ts";
-import type { Credentials, StoredIdentity } from "../../../shell/interfaces/identity.ts";
+import type { Admission } from "../../../shell/identity/admission-state.ts";
+import type { Credentials, RunStart, StoredIdentity } from "../../../shell/interfaces/identity.ts";
 
 export type Code = Pick<typeof admission, "started" | "meet" | "introduction" | "afterRecord">;
 export const rightCode: Code = admission;
@@ -16,6 +16,8 @@ export const rightCode: Code = admission;
 export interface Disk {
   readonly directory: string;
   readonly writes: number;
+  /** The runs that it has had. */
+  readonly earlier: readonly RunStart[];
   readonly stored: StoredIdentity;
   /** It was made with `--join`. */
   readonly joins: boolean;
@@ -43,34 +45,56 @@ interface Message extends Required<Credentials> {
   readonly ghostLog: string | null;
 }
 
-/** A server writes to a log, or a record is committed. */
-type Fact = { readonly log: string; readonly directory: string } | { readonly binds: string };
+/** A server writes to a log, a peer hears it while one of them has a term, or a record commits. */
+type Fact =
+  | { readonly log: string; readonly directory: string; readonly heard?: string }
+  | { readonly binds: string };
+
+type Directories = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 interface History {
   /** For each log: the directories with which each server has written to it. */
-  readonly writers: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+  readonly writers: Directories;
+  /** For each bootstrapped log: the directories with which each server may have voted in it. */
+  readonly voters: Directories;
   readonly bound: readonly string[];
 }
 
-export type Mistake = "restart" | "wipe" | "wipe-and-join" | "foreign" | "copy" | "remount";
+/** A `crash` loses the high-water marks that were not stored yet. */
+export type Mistake =
+  | "restart"
+  | "crash"
+  | "wipe"
+  | "wipe-and-join"
+  | "foreign"
+  | "copy"
+  | "remount";
 
 export interface Scenario {
-  /** The disks at the beginning. */
+  /** The disks at the beginning. A process `n1'` runs as `n1`, on a copy of its disk. */
   readonly disks: Readonly<Record<string, Disk>>;
   readonly bootstrapMembers: readonly string[];
   /** The operator mistakes that can hit each server, and its number of restarts. */
   readonly mistakes: Readonly<Record<string, readonly Mistake[]>>;
   readonly restarts: number;
   /**
-   * The writes of these servers are counted, up to three. Other counts stay, which saves states.
+   * The writes of these servers are counted, up to three. Other counts stay, which saves states, except that the first term of a bootstrap shows.
    */
   readonly counted?: readonly string[];
   /** The server that may commit an identity record. */
   readonly leader?: string;
+  /** It has been down since the copies were made, so it cannot know that they are not the real. */
+  readonly behind?: string;
+  /** No server begins a term. */
+  readonly isIdle?: boolean;
+  /** Not even the first write is counted, for properties that do not ask who has a term. */
+  readonly hidesTerms?: boolean;
 }
 
+const FIRST_RUN: RunStart = { run: "earlier", found: 1 };
+
 export function emptyDisk(directory: string, joins = false): Disk {
-  return { directory, writes: 1, stored: { peers: {} }, joins, ghostLog: null };
+  return { directory, writes: 1, earlier: [], stored: { peers: {} }, joins, ghostLog: null };
 }
 
 /**
@@ -81,12 +105,39 @@ export function memberDisk(log: string, id: string, bootstrapMembers: readonly s
   const incarnations = Object.fromEntries(bootstrapMembers.map((name) => [name, `${log}/${name}`]));
   const marks = bootstrapMembers
     .filter((peer) => peer !== id)
-    .map((peer) => [peer, { directory: `${log}/${peer}`, run: "earlier", found: 1, writes: 2 }]);
+    .map((peer) => [peer, { directory: `${log}/${peer}`, ...FIRST_RUN, writes: 2, earlier: [] }]);
   const cluster = { id: log, incarnations, isLogged: false };
-  const stored = { peers: Object.fromEntries(marks), cluster };
-  return { directory: `${log}/${id}`, writes: 2, stored, joins: false, ghostLog: log };
+  const stored = { peers: Object.fromEntries(marks), cluster, witnessed: 2 };
+  const data = { directory: `${log}/${id}`, writes: 2, earlier: [FIRST_RUN] };
+  return { ...data, stored, joins: false, ghostLog: log };
 }
 
+/** The disks of the cluster `real` after `ids` have run on together, up to `writes` each. */
+export function ranOn(
+  log: string,
+  ids: readonly string[],
+  members: readonly string[],
+  writes: number,
+): Record<string, Disk> {
+  const run = { run: `on in ${log}`, found: 2 };
+  const diskOf = (id: string): Disk => {
+    const disk = memberDisk("real", id, members);
+    const marks = ids
+      .filter((peer) => peer !== id)
+      .map((peer) => [peer, { directory: `real/${peer}`, ...run, writes, earlier: [FIRST_RUN] }]);
+    const peers = { ...disk.stored.peers, ...Object.fromEntries(marks) };
+    const stored = { ...disk.stored, peers, witnessed: writes };
+    return { ...disk, writes, earlier: [FIRST_RUN, run], stored, ghostLog: log };
+  };
+  return Object.fromEntries(ids.map((id) => [log === "real" ? id : `${id}'`, diskOf(id)]));
+}
+
+const nameOf = (process: string): string => process.replace("'", "");
+const isCopy = (process: string): boolean => process.endsWith("'");
+
+const isBootstrapped = (log: string): boolean => log.includes("#");
+const hasReplaced = ({ self }: Server, other: Server): boolean =>
+  self.stored.cluster?.replaced?.[other.self.id] === other.self.data.directory;
 const takesPart = ({ blank, excluded }: Admission): boolean => blank === null && excluded === null;
 
 export type IdentityProtocol = Protocol<Server, Message, string, Fact, History>;
@@ -96,15 +147,25 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   const names = Object.keys(disks);
   const isCounted = (id: string): boolean => scenario.counted?.includes(id) ?? false;
 
+  const mayChange = (id: string): boolean => id in scenario.mistakes || names.some(isCopy);
+  /** Forgets what cannot matter within the scenario, which saves states. */
+  const abstracted = (self: Admission): Admission => {
+    if (isCounted(self.id) || names.some(isCopy)) return self;
+    const { witnessed, ...stored } = self.stored;
+    const peers = Object.entries(stored.peers).filter(([id]) => mayChange(id));
+    return { ...self, stored: { ...stored, peers: Object.fromEntries(peers) }, witnesses: {} };
+  };
+
   const boot = (id: string, disk: Disk, runs: number) => {
-    const { directory, writes, stored, joins, ghostLog } = disk;
+    const { directory, writes, earlier, stored, joins, ghostLog } = disk;
     const self = code.started({
-      ...{ id, stored, isAlone: false, isRecordHarmless: false },
-      data: { directory, run: `${id}#${runs}`, found: writes, writes },
+      ...{ id: nameOf(id), stored, isAlone: false, isRecordHarmless: false },
+      data: { directory, run: `${id}#${runs}`, found: writes, writes, earlier },
       bootstrapMembers: joins ? [] : bootstrapMembers,
       bootstrapHash: joins ? "" : bootstrapMembers.join(),
     });
-    return { self, joins, ghostLog, runs, admitted: {} };
+    const configuration = { voters: bootstrapMembers, outgoingVoters: [], learners: [] };
+    return { self: abstracted({ ...self, configuration }), joins, ghostLog, runs, admitted: {} };
   };
   const messageOf = ({ self, ghostLog }: Server, to: string): Message => ({
     data: self.data,
@@ -116,10 +177,17 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
 
   const suffer = (id: string, server: Server, mistake: Mistake): Server => {
     const { self, joins, ghostLog, spare, runs } = server;
-    const { directory, writes } = self.data;
-    const disk = { directory, writes, stored: self.stored, joins, ghostLog };
+    const { directory, run, found, writes } = self.data;
+    // Where no write is counted, the lineage tells nothing, and would only multiply the states.
+    const isTraced = isCounted(id) || mistake === "crash" || names.some(isCopy);
+    const earlier = [...(self.data.earlier ?? []), ...(isTraced ? [{ run, found }] : [])];
+    const disk = { directory, writes, earlier, stored: self.stored, joins, ghostLog };
     if (mistake === "copy") return { ...server, spare: disk, ghostSpareIsHealthy: false };
     if (mistake === "restart") return { ...server, ...boot(id, disk, runs + 1) };
+    if (mistake === "crash") {
+      const stored = { ...self.stored, peers: (disks[id] as Disk).stored.peers };
+      return { ...server, ...boot(id, { ...disk, stored }, runs + 1), ghostHeard: {} };
+    }
     const mounted =
       mistake === "remount"
         ? (spare as Disk)
@@ -135,8 +203,13 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     };
   };
 
-  const receive = (server: Server, id: string, message: Message): Reaction<Server, Message> => {
-    const { next: self, refusal } = code.meet(server.self, { id, ...message });
+  const receive = (
+    server: Server,
+    id: string,
+    message: Message,
+  ): Reaction<Server, Message, Fact> => {
+    const { next: met, refusal } = code.meet(server.self, { id, ...message });
+    const self = abstracted(met);
     const { directory, run, writes } = message.data;
     // Raft's messages pass if both ends participate.
     const passes = refusal === null && takesPart(self) && message.identity.founding === undefined;
@@ -153,7 +226,10 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
           : server.ghostHeard,
       admitted: server.self.id === scenario.leader ? { ...server.admitted, [id]: directory } : {},
     };
-    return { next, detail: "passes" };
+    const mayVote = (writes > 1 || self.data.writes > 1) && isBootstrapped(next.ghostLog ?? "");
+    const seen =
+      mayVote && mayChange(id) ? [{ log: next.ghostLog as string, directory, heard: id }] : [];
+    return { next, detail: "passes", seen };
   };
 
   /** As `AdmissionController.due`: without an id or a backup, it needs all members. */
@@ -169,14 +245,21 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   return {
     processes: Object.fromEntries(
       Object.entries(disks).map(([id, disk]) => {
-        const ghosts = { ghostIsHealthy: true, ghostSpareIsHealthy: false, ghostHeard: {} };
+        const ghosts = {
+          ghostIsHealthy: !isCopy(id) && id !== scenario.behind,
+          ghostSpareIsHealthy: false,
+          ghostHeard: {},
+        };
         return [id, { ...boot(id, disk, 0), spare: null, ...ghosts }];
       }),
     ),
 
     inputs: (id, server) => [
-      ...names.filter((peer) => peer !== id).map((peer) => `tell ${peer}`),
-      ...(takesPart(server.self) && server.ghostLog && server.self.data.writes < 3
+      ...names.filter((peer) => nameOf(peer) !== nameOf(id)).map((peer) => `tell ${peer}`),
+      ...(!scenario.isIdle &&
+      takesPart(server.self) &&
+      server.ghostLog &&
+      server.self.data.writes < 3
         ? ["write"]
         : []),
       ...(id === scenario.leader && takesPart(server.self) && recordOf(server) ? ["record"] : []),
@@ -188,12 +271,16 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     ],
 
     step(id, server, event) {
-      if (event.kind === "message") return receive(server, event.from, event.message);
+      if (event.kind === "message") return receive(server, nameOf(event.from), event.message);
       const { self, ghostLog } = server;
       const [input, to] = event.input.split(" ") as [string, string];
-      if (input === "tell") return { next: server, sent: [{ to, message: messageOf(server, to) }] };
+      if (input === "tell") {
+        return { next: server, sent: [{ to, message: messageOf(server, nameOf(to)) }] };
+      }
       if (input === "write") {
-        const data = { ...self.data, writes: self.data.writes + Number(isCounted(id)) };
+        const showsTerm = !scenario.hidesTerms && isBootstrapped(ghostLog as string);
+        const isFirst = showsTerm && self.data.writes === 1;
+        const data = { ...self.data, writes: self.data.writes + Number(isCounted(id) || isFirst) };
         const seen = [{ log: ghostLog as string, directory: data.directory }];
         // Of two copies, the one that is written to is the server from then on.
         const ghostSpareIsHealthy =
@@ -212,21 +299,20 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     },
 
     history: {
-      initial: { writers: {}, bound: [] },
-      after(history, fact, id) {
-        const { writers, bound } = history;
+      initial: { writers: {}, voters: {}, bound: [] },
+      after(history, fact, by) {
+        const { bound } = history;
         if ("binds" in fact) {
-          return bound.includes(fact.binds)
-            ? null
-            : { writers, bound: [...bound, fact.binds].sort() };
+          if (bound.includes(fact.binds)) return null;
+          return { ...history, bound: [...bound, fact.binds].sort() };
         }
-        const directories = [
-          ...new Set([...(writers[fact.log]?.[id] ?? []), fact.directory]),
-        ].sort();
-        return {
-          bound,
-          writers: { ...writers, [fact.log]: { ...writers[fact.log], [id]: directories } },
-        };
+        const [kind, id] = fact.heard
+          ? (["voters", fact.heard] as const)
+          : (["writers", by] as const);
+        const known = history[kind][fact.log];
+        const directories = [...new Set([...(known?.[id] ?? []), fact.directory])].sort();
+        const logs = { ...history[kind], [fact.log]: { ...known, [id]: directories } };
+        return { ...history, [kind]: logs };
       },
     },
 
@@ -243,17 +329,26 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
         holds: ({ writers }) =>
           Object.entries(writers).filter(
             ([log, by]) =>
-              log.includes("#") && Object.keys(by).length * 2 > bootstrapMembers.length,
+              isBootstrapped(log) && Object.keys(by).length * 2 > bootstrapMembers.length,
           ).length <= 1,
       },
       "a bootstrap member writes to a log with one directory only": {
         over: "history",
-        holds: ({ writers }) =>
-          Object.entries(writers).every(([log, by]) =>
+        holds: ({ writers, voters }) =>
+          Object.entries({ ...writers, ...votersOf(writers, voters) }).every(([log, by]) =>
             bootstrapMembers.every((id) =>
               (by[id] ?? []).every((it, _, all) => isFirst(log, id, it, all)),
             ),
           ),
+      },
+      "an old copy that has not run on stays out once it has met a peer that knows": {
+        over: "step",
+        holds: ({ before: { self }, event, next }) => {
+          if (event.kind !== "message" || isCopy(event.from) || self.data.writes > 2) return true;
+          const { seen } = event.message.identity;
+          const knows = seen?.directory === self.data.directory && seen.writes > 2;
+          return !knows || next.self.excluded !== null;
+        },
       },
       "nobody hears an old copy of what it has heard": {
         over: "step",
@@ -269,6 +364,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
         holds: ({ before: { self }, event, next }) =>
           self.excluded === null ||
           self.data.writes === 1 ||
+          self.id === scenario.behind ||
           (event.kind === "input" && event.input !== "restart") ||
           next.self.excluded !== null,
       },
@@ -282,10 +378,18 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
           !(one.ghostIsHealthy && other.ghostIsHealthy) ||
           one.ghostLog === null ||
           one.ghostLog !== other.ghostLog ||
+          hasReplaced(one, other) ||
+          hasReplaced(other, one) ||
           admits(one, other),
       },
     },
   };
+
+  /** Before the first term that a peer knows of, a founder may write alone and lose that disk. */
+  function votersOf(writers: Directories, voters: Directories): Directories {
+    const logs = Object.keys(writers).filter(isBootstrapped);
+    return { ...Object.fromEntries(logs.map((log) => [log, {}])), ...voters };
+  }
 
   /** Whether `directory` is the only one with which `id` has ever had a part of `log`. */
   function isFirst(log: string, id: string, directory: string, all: readonly string[]): boolean {

@@ -7,6 +7,7 @@ import {
   type IdentityProtocol,
   identityProtocol,
   memberDisk,
+  ranOn,
   type Scenario,
   type Server,
 } from "./model.ts";
@@ -19,6 +20,21 @@ const running = { bootstrapMembers, disks: each((id) => memberDisk("real", id, b
 
 const isExcluded = ({ self }: Server) => self.excluded !== null;
 const hasId = ({ self }: Server) => self.stored.cluster !== undefined;
+
+const isRebound = ({ self }: Server) =>
+  self.blank === null && self.stored.cluster?.replaced?.[self.id] !== undefined;
+
+/** The real cluster, and `copies` that ran on apart from it. Each side has made so many writes. */
+function withStrays(members: string[], copies: string[], real: number, rehearsal: number) {
+  const strays = ranOn("rehearsal", members, members, rehearsal);
+  const disks = {
+    ...ranOn("real", members, members, real),
+    ...Object.fromEntries(copies.map((id) => [`${id}'`, strays[`${id}'`] as Disk])),
+  };
+  const witnesses = { "a real server restarts": (it: Server) => it.runs === 1 };
+  const mistakes = { n2: ["restart"] } as const;
+  return { bootstrapMembers: members, disks, mistakes, restarts: 1, messages: 1, witnesses };
+}
 
 interface Check extends Scenario {
   readonly messages: number;
@@ -45,6 +61,9 @@ export const SCENARIOS = {
     messages: 1,
     witnesses: {
       "the second disk is excluded": isExcluded,
+      "the second disk takes the place of the first": isRebound,
+      "a new binding is given up": ({ self }) =>
+        Object.keys(self.stored.cluster?.replaced ?? { none: "" }).length === 0,
       "the first disk comes back as a member": (it) => it.runs === 2 && it.ghostLog !== null,
     },
   },
@@ -68,6 +87,52 @@ export const SCENARIOS = {
     restarts: 2,
     messages: 1,
     witnesses: { "the old copy is excluded": isExcluded },
+  },
+  "a disk is rolled back, and the peer that knows crashes": {
+    ...running,
+    counted: ["n3"],
+    mistakes: { n1: ["crash"], n3: ["copy", "remount"] },
+    restarts: 1,
+    messages: 1,
+    witnesses: {
+      "one peer excludes the old copy": (it) =>
+        Object.keys(it.self.accusers).length === 1 && isExcluded(it),
+    },
+  },
+  "one of two servers has a stray copy": withStrays(["n1", "n2"], ["n1"], 3, 4),
+  "two of three have stray copies with more writes": withStrays(
+    bootstrapMembers,
+    ["n1", "n3"],
+    3,
+    4,
+  ),
+  "two of three have stray copies with fewer writes": withStrays(
+    bootstrapMembers,
+    ["n1", "n3"],
+    4,
+    3,
+  ),
+  "three of five have stray copies with as many writes": withStrays(
+    [...bootstrapMembers, "n4", "n5"],
+    ["n1", "n3", "n4"],
+    3,
+    3,
+  ),
+  "a server has been down since it and one other were copied": {
+    bootstrapMembers,
+    disks: {
+      n1: memberDisk("real", "n1", bootstrapMembers),
+      ...ranOn("real", ["n2", "n3"], bootstrapMembers, 3),
+      ...ranOn("rehearsal", ["n1", "n3"], bootstrapMembers, 4),
+    },
+    behind: "n1",
+    mistakes: { n1: ["restart"], n2: ["restart"] },
+    restarts: 1,
+    messages: 1,
+    witnesses: {
+      "it takes itself for an old copy": (it) => it.ghostLog === "real" && isExcluded(it),
+      "it learns better": (it) => it.self.strays.length > 0 && !isExcluded(it),
+    },
   },
   "a newcomer meets empty and foreign disks": {
     bootstrapMembers: ["n1", "n2"],
@@ -122,6 +187,24 @@ export const SCENARIOS = {
   },
 } as const satisfies Record<string, Check>;
 
+function sorted<A>(value: A): A {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(sorted) as A;
+  const fields = Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return Object.fromEntries(fields.map(([key, it]) => [key, sorted(it)])) as A;
+}
+
+/** Spares the checker its test of other orders of keys, which takes most of its time here. */
+function withSortedKeys({ processes, step, history, ...rest }: IdentityProtocol): IdentityProtocol {
+  const { initial, after } = history as NonNullable<typeof history>;
+  return {
+    ...rest,
+    processes: sorted(processes),
+    step: (...given) => sorted(step(...given)),
+    history: { initial: sorted(initial), after: (...given) => sorted(after(...given)) },
+  };
+}
+
 /** The arguments of `checkProtocol`. */
 export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, ProtocolBounds] {
   const sometimes = Object.fromEntries(
@@ -129,5 +212,8 @@ export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, 
       ([name, holds]) => [name, { over: "process", holds }] as const,
     ),
   );
-  return [{ ...identityProtocol(check, code), sometimes }, { messages: check.messages }];
+  return [
+    { ...withSortedKeys(identityProtocol(check, code)), sometimes },
+    { messages: check.messages },
+  ];
 }

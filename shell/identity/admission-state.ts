@@ -1,0 +1,57 @@
+/** The state of the admission protocol in one server, and its input. */
+import type { Configuration, ServerId } from "../../kernel/index.ts";
+import {
+  type Credentials,
+  type DataIdentity,
+  hasWritten,
+  type StoredIdentity,
+} from "../interfaces/identity.ts";
+import type { Blank } from "./bootstrap.ts";
+
+/** The state of one server. Only `stored` and `data` outlive a restart. */
+export interface Admission {
+  readonly id: ServerId;
+  readonly data: DataIdentity;
+  readonly stored: StoredIdentity;
+  /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
+  readonly blank: Blank | null;
+  /** Why it does not participate: as `stored.excluded` says, or else until it restarts. */
+  readonly excluded: string | null;
+  /** Its state machine ignores identity records, so peers of earlier releases may get them. */
+  readonly isRecordHarmless: boolean;
+  /** The fingerprint of its bootstrap members; "" if there are none. */
+  readonly bootstrapHash: string;
+  /** The latest configuration of its kernel. */
+  readonly configuration: Configuration;
+  /** Its kernel has a term, which may not be durable yet. */
+  readonly hasTerm: boolean;
+  /** The data of each peer that has said in this run that this server lacks writes. */
+  readonly accusers: Readonly<Record<ServerId, DataIdentity>>;
+  /** The runs of accusers that turned out to be stray copies. */
+  readonly strays: readonly string[];
+  /** The peers that know this server's data and have no objection, while it is excluded. */
+  readonly vouchers: readonly ServerId[];
+  /** How many of this server's writes each peer has seen, if that is above `stored.witnessed`. */
+  readonly witnesses: Readonly<Record<ServerId, number>>;
+}
+
+/** A peer, and the credentials that it has just presented. */
+export interface Peer extends Credentials {
+  readonly id: ServerId;
+  /** It has accepted a connection of this server. Earlier releases say no more than that. */
+  readonly hasWelcomed?: boolean;
+  /** Another run under its name is connected and admitted, and has just spoken. */
+  readonly hasTwin?: boolean;
+}
+
+export function hasNothingToLose({ data, stored }: Admission): boolean {
+  return !hasWritten(data) && stored.cluster === undefined;
+}
+
+/** `record` without the entries of `ids`. */
+export function without<V>(
+  record: Readonly<Record<ServerId, V>>,
+  ...ids: readonly ServerId[]
+): Readonly<Record<ServerId, V>> {
+  return Object.fromEntries(Object.entries(record).filter(([id]) => !ids.includes(id)));
+}

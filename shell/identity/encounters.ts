@@ -1,0 +1,114 @@
+/** What a server remembers of its latest meetings with its peers. Times are in milliseconds. */
+import type { LogIndex, ServerId } from "../../kernel/index.ts";
+import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
+
+export interface Admitted {
+  readonly incarnation: string;
+  readonly run: string;
+  readonly clusterId: string | undefined;
+  readonly removedAt: LogIndex | undefined;
+  readonly at: number;
+}
+
+interface Refused extends PeerRefusal {
+  readonly run: string | undefined;
+  readonly at: number;
+  /** False while the peer may only have restarted, before its last connection was seen to end. */
+  readonly isCertain: boolean;
+}
+
+/** After this long without credentials, a peer may have another incarnation. */
+const MAX_AGE_MS = 1000;
+/** A refused peer dials again at least every two seconds, by default. */
+const ALARM_MS = 10_000;
+
+export class Encounters {
+  readonly #now: () => number;
+  /** The peers that were last admitted, unless they were blank. */
+  readonly #admitted = new Map<ServerId, Admitted | "earlier">();
+  readonly #refused = new Map<ServerId, Refused>();
+  readonly #metAt = new Map<ServerId, number>();
+  /** The open connection on which each peer sends its messages. */
+  readonly #connections = new Map<ServerId, { readonly run: string }>();
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** Returns the function to call at the connection's end. That says whether it was the latest. */
+  connected(id: ServerId, run: string): () => boolean {
+    const connection = { run };
+    this.#connections.set(id, connection);
+    return () => this.#connections.get(id) === connection && this.#connections.delete(id);
+  }
+
+  /** Whether another run than that of `data` is connected under this name, and has just spoken. */
+  hasTwin(id: ServerId, { data }: Credentials): boolean {
+    const run = this.#connections.get(id)?.run;
+    return run !== undefined && run !== data?.run && this.present(id)?.run === run;
+  }
+
+  admit(id: ServerId, { data, identity }: Credentials): void {
+    const at = this.#now();
+    this.#metAt.set(id, at);
+    const refused = this.#refused.get(id);
+    // The alarm stays for a stray that goes on dialling beside the real server.
+    if (refused?.run === data?.run || !this.#connections.has(id)) this.#refused.delete(id);
+    if (identity?.founding !== undefined) this.#admitted.delete(id);
+    else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
+    else {
+      const { directory: incarnation, run } = data;
+      const { cluster, removedAt } = identity;
+      this.#admitted.set(id, { incarnation, run, clusterId: cluster?.id, removedAt, at });
+    }
+  }
+
+  /** Returns whether an alarm begins. */
+  refuse(id: ServerId, presented: Credentials, refusal: PeerRefusal): boolean {
+    const [before, run] = [this.#refused.get(id), presented.data?.run];
+    const [hasTwin, hadAlarm] = [this.hasTwin(id, presented), this.#isAlarm(before)];
+    const hasTwinSpoken = before?.run === run && (this.present(id)?.at ?? 0) > (before?.at ?? 0);
+    const isCertain = !hasTwin || hadAlarm || (before !== undefined && hasTwinSpoken);
+    this.#refused.set(id, { ...refusal, run, at: this.#now(), isCertain });
+    if (!hasTwin) this.#admitted.delete(id);
+    return isCertain && !hadAlarm;
+  }
+
+  /** The admitted run of `id`, if it has just presented its credentials. */
+  present(id: ServerId): Admitted | undefined {
+    const found = this.#admitted.get(id);
+    return typeof found === "object" && this.#isRecent(found.at, MAX_AGE_MS) ? found : undefined;
+  }
+
+  isSilent(id: ServerId): boolean {
+    return !this.#isRecent(this.#metAt.get(id) ?? 0, MAX_AGE_MS);
+  }
+
+  runsEarlierRelease(id: ServerId): boolean {
+    return this.#admitted.get(id) === "earlier";
+  }
+
+  /** Why `id` is refused, unless it has lost data: then this server is not in doubt. */
+  disputeWith(id: ServerId): string | undefined {
+    const refused = this.#refused.get(id);
+    return refused?.isFinal === false && !this.#admitted.has(id) ? refused.reason : undefined;
+  }
+
+  /** Why each peer was refused a moment ago. */
+  get alarms(): readonly (readonly [ServerId, string])[] {
+    const recent = [...this.#refused].filter(([, refused]) => this.#isAlarm(refused));
+    return recent.map(([id, { reason }]) => [id, reason]);
+  }
+
+  forgetRefusals(): void {
+    this.#refused.clear();
+  }
+
+  #isAlarm(refused: Refused | undefined): boolean {
+    return refused?.isCertain === true && this.#isRecent(refused.at, ALARM_MS);
+  }
+
+  #isRecent(at: number, ms: number): boolean {
+    return Math.abs(this.#now() - at) < ms;
+  }
+}
