@@ -83,7 +83,8 @@ export class Health {
     const elapsed = this.#writingSince === null ? 0 : awake - this.#writingSince.awake;
     const isHanging = elapsed > HANGING * this.#electionTimeout;
     if (isHanging === (this.#hanging !== null)) return null;
-    this.#hanging = isHanging ? `the disk has not finished a write for ${~~elapsed} ms` : null;
+    const what = `the disk has not finished a write for ${~~elapsed} ms`;
+    this.#hanging = isHanging ? `${what}: wait, or mend the disk and start the server again` : null;
     if (this.#hanging === null) {
       this.#log("info", "disk", "takes part again: the disk has finished its write");
     } else this.#log("error", "disk", `takes no part: ${this.#hanging}`);

@@ -158,7 +158,7 @@ export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity
 }
 
 /** Why this server does not participate, and the ways out; null if it does. */
-export function exclusionOf({ id, excluded }: Admission): string | null {
+export function exclusionOf({ id, excluded }: Pick<Admission, "id" | "excluded">): string | null {
   if (excluded === null || excluded.includes(RESTORE)) return excluded;
   // An earlier release has worded it.
   return `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
@@ -204,7 +204,7 @@ function detectStray(self: Admission, peer: Peer): string | null {
   const { id, data, identity } = peer;
   const contradiction = contradictionOf(self, id);
   if (contradiction !== null || data === undefined) return contradiction;
-  if (peer.hasTwin) return `two servers run as ${id}: stop the one that came later`;
+  if (peer.hasTwin) return `two servers run as ${id}: stop the one that is a copy`;
   const mark = valueFor(self.stored.peers, id);
   if (mark === undefined || data.writes <= mark.writes) return null;
   if (lastWritingRun(data)?.run === lastWritingRun(mark)?.run) return null;
@@ -260,7 +260,9 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
   }
   if (identity.founding !== undefined) return null;
   if (identity.backup !== stored.backup) {
-    const advice = "restore every server from the same file, with the same --members";
+    const advice =
+      "empty the directories of the minority, and restore them from the file of the others, " +
+      "with the same --members";
     return `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
   }
   const [own, other] = [stored.cluster, identity.cluster];

@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { exclusionOf } from "../identity/admission.ts";
 import { checkDatabase, databasePath, openToRead } from "./database.ts";
 import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
@@ -144,7 +145,8 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   checked(errors, directory, () => checkQuarantine(directory));
   const identity = checked(errors, directory, () => readIdentityFile(directory));
   const clusterId = identity?.cluster?.id;
-  if (identity?.excluded !== undefined) errors.push(`${directory}: ${identity.excluded}`);
+  const exclusion = exclusionOf({ id: meta.server, excluded: identity?.excluded ?? null });
+  if (exclusion !== null) errors.push(`${directory}: ${exclusion}`);
   const entries = checked(errors, path, () => loadEntries(database, directory, meta));
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;

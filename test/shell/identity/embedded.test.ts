@@ -116,6 +116,23 @@ it("a bootstrap member added to a running cluster does not campaign with its own
   expect([controller.isOpen, controller.mayCampaign(state)]).toEqual([true, false]);
 });
 
+it("one contradicting leader is refused, and a quorum of them quarantines", () => {
+  const controller = new AdmissionController(
+    {
+      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      store: { read: () => ({ peers: {} }), write: () => {} },
+      own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
+      wallClock: () => 0,
+    },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
+    null,
+  );
+  controller.watch(() => {});
+  controller.configured({ ...bootstrap, voters: ["n1", "n2", "n3"] });
+  const isEnough = ["n2", "n2", "n3"].map((id) => controller.refusesLeader(id, "it contradicts"));
+  expect(isEnough).toEqual([true, true, false]);
+});
+
 it("a counter that is ahead of the clock still jumps", () => {
   expect(continuedAbove(2 ** 50, 2 ** 45)).toBe(2 ** 50 + 2 ** 40);
 });

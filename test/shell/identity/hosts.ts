@@ -3,13 +3,18 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
 import { expect, onTestFinished } from "vitest";
+import { generalOptions } from "../../../shell/embed/options.ts";
 import {
   backupDirectory,
   inspectStorage,
   type PromiseServer,
   restoreDirectory,
   type ServerOptions,
+  Storage,
+  type StorageError,
   type StoredIdentity,
   startServer,
 } from "../../../shell/index.ts";
@@ -26,6 +31,9 @@ export async function until(isTrue: () => unknown): Promise<void> {
 
 interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timing"> {
   readonly join?: boolean;
+  readonly cluster?: string;
+  /** A fault of its disk. */
+  readonly beforeWrite?: () => Effect.Effect<void, StorageError>;
   /** The name of its directory, if that is not its own name. */
   readonly disk?: string;
   /** Addresses other than those of its site. */
@@ -73,16 +81,30 @@ export class Site {
     return this.running.get(id) as PromiseServer<number, number>;
   }
 
-  async start(ids: readonly string[], { disk, ...settings }: Settings = {}): Promise<void> {
+  async start(
+    ids: readonly string[],
+    { disk, beforeWrite, ...settings }: Settings = {},
+  ): Promise<void> {
     await this.stop(ids);
     const note = (line: string): void => void this.log.push(line);
     for (const id of ids) {
-      const server = await startServer({
+      const { storage, ...options } = generalOptions({
         ...{ id, cluster: this.cluster, members: this.addresses, dataDir: this.path(disk ?? id) },
         ...{ machine: sum, timing: { electionTimeout: 300 } },
         ...{ logger: { info: note, warn: note, error: note }, ...this.#common, ...settings },
       });
-      this.running.set(id, server);
+      const wrapped = Layer.effect(
+        Storage,
+        Storage.useSync((real) => ({
+          ...real,
+          write: (write) =>
+            Effect.andThen(
+              Effect.suspend(() => beforeWrite?.() ?? Effect.void),
+              real.write(write),
+            ),
+        })),
+      ).pipe(Layer.provide(storage as Layer.Layer<Storage, StorageError>));
+      this.running.set(id, await startServer({ ...options, storage: wrapped }));
     }
   }
 
@@ -198,11 +220,18 @@ export class Site {
     const [newest] = ends.toSorted((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
     const file = this.path("backup");
     await backupDirectory(file, { dataDir: newest?.dataDir as string, machine: sum });
-    this.cluster = "second";
-    for (const id of this.ids) {
-      const place = { id, cluster: this.cluster, members: this.addresses, dataDir: this.path(id) };
-      await restoreDirectory(file, { ...place, machine: sum });
-    }
+    for (const id of this.ids) await this.restoreOne(file, id);
     await this.start(this.ids);
+  }
+
+  /** Makes the directory of a server of the cluster "second", which this site runs from now on. */
+  async restoreOne(file: string, id: string): Promise<void> {
+    this.cluster = "second";
+    const place = { id, cluster: this.cluster, members: this.addresses, dataDir: this.path(id) };
+    await restoreDirectory(file, { ...place, machine: sum });
+  }
+
+  erase(...disks: readonly string[]): void {
+    for (const disk of disks) rmSync(this.path(disk), { recursive: true });
   }
 }

@@ -1,5 +1,5 @@
 /** The peer registry: the identities of the peers' data directories. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -8,7 +8,16 @@ import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 const directory = mkdtempSync(join(tmpdir(), "quorate-peers-"));
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
+test("a directory remembers the runs that wrote, however often it restarts without a write", () => {
+  mkdirSync(directory, { recursive: true });
+  const { run } = openPeerRegistry(directory, () => 1).own();
+  const starts = Array.from({ length: 12 }, () => openPeerRegistry(directory, () => 5).own());
+  const { earlier } = starts.at(-1)!;
+  expect([earlier?.length, earlier?.[0]]).toEqual([8, { run, found: 1 }]);
+});
+
 test("only a new run with fewer writes has an old copy, and a restart forgets nothing", () => {
+  mkdirSync(directory, { recursive: true });
   const first = openPeerRegistry(directory, () => 7);
   expect(first.own()).toMatchObject({ found: 7, writes: 7 });
   const data = { directory: "d", run: "1", found: 1, writes: 10 };
