@@ -34,6 +34,14 @@ groups:
           summary: "{{ $labels.instance }} takes no part in the cluster"
           description: Its /health says why, and what to do.
 
+      - alert: QuorateAlarm
+        expr: quorate_alarms > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} serves, but raises an alarm"
+          description: quorate status says why, and what to do.
+
       - alert: QuorateLag
         expr: quorate_peer_lag_entries > 10000
         for: 5m

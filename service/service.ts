@@ -29,6 +29,7 @@ import {
   TransportStatus,
   tcpTransport,
 } from "../shell/transport/index.ts";
+import { snapshotParts } from "../state-machine/index.ts";
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
 import { Durations } from "./api/durations.ts";
@@ -204,9 +205,11 @@ const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logge
     known = addresses;
     transport.setPeers(peerAddressesOf(id, members, addresses));
   };
+  const stateMachine = serviceMachine();
   const server: ServiceServer = yield* makeServer({
     id,
-    stateMachine: serviceMachine(),
+    stateMachine,
+    digest: (state) => snapshotParts(stateMachine, state),
     peers: peersOf(members),
     kernel: { leaseReads: options.leaseReads },
     ...(options.timing === undefined ? {} : { timing: options.timing }),

@@ -35,7 +35,7 @@ export type {
   StoredIdentity,
 } from "./interfaces/identity.ts";
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
-export type { FailureVote, ReplicaReport } from "./interfaces/replica-report.ts";
+export type { CheckpointReport, FailureVote, ReplicaReport } from "./interfaces/replica-report.ts";
 export * from "./interfaces/server.ts";
 export * from "./interfaces/services.ts";
 export { defaultTiming, type Timing } from "./interfaces/timers.ts";

@@ -10,6 +10,7 @@ import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
 import { findTypeLoss } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
+import { validateVersion, versionOf } from "./version.ts";
 
 /** Thrown by `withContractChecks`. The message says which function is wrong, and how. */
 export class ContractError extends Error {}
@@ -52,7 +53,7 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
   }
   const { initial } = machine;
   if (initial !== undefined && typeof initial !== "function" && !silenceIfPromise(initial))
-    return null;
+    return validateVersion(machine);
   return `\`initial\` is ${kindOf(initial)}. Give the state before the first command`;
 }
 
@@ -70,9 +71,10 @@ export function withContractChecks<S, R>(machine: StateMachine<S, R>): StateMach
     get initial() {
       return machine.initial;
     },
-    apply: (state, command, index) => {
+    version: versionOf(machine),
+    apply: (state, command, index, version = versionOf(machine)) => {
       const before = snapshot(state);
-      const applied: unknown = called("apply", () => machine.apply(state, command, index));
+      const applied: unknown = called("apply", () => machine.apply(state, command, index, version));
       const error = validateResult(applied) ?? validateResultShape(applied as Applied<S, R>);
       if (error !== null) throw wrong("apply", error);
       const after = snapshot(state);

@@ -75,11 +75,12 @@ export function withSessions<S, R extends Json>(
   return {
     initial: { machine: machine.initial, opened: 0, table: emptySessionTable },
     ...(machine.check && { check }),
-    apply: (state, text, index) => {
+    ...(machine.version !== undefined && { version: machine.version }),
+    apply: (state, text, index, version) => {
       const command = parseSessionCommand(text);
       if (command.kind === "malformed") return refused(state, "malformed", command.fault);
       if (command.kind === "open") return open(state, maxSessions);
-      return applyOnce(machine, state, command, index);
+      return applyOnce(machine, state, command, index, version);
     },
     afterRestore: (state, floor) => {
       const opened = continuedAbove(state.opened, floor);
@@ -118,6 +119,7 @@ function applyOnce<S, R extends Json>(
   state: Sessions<S>,
   command: { readonly client: number; readonly sequence: number; readonly command: string },
   index: LogIndex,
+  version: number | undefined,
 ): Step<S, R> {
   const { client, sequence } = command;
   const session = sessionOf(state.table, client);
@@ -131,7 +133,7 @@ function applyOnce<S, R extends Json>(
     const response = session.response as R;
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
-  const { state: next, response } = machine.apply(state.machine, command.command, index);
+  const { state: next, response } = machine.apply(state.machine, command.command, index, version);
   const error = validateJson(response);
   if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
   const table = useSession(state.table, { client, sequence, response });

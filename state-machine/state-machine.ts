@@ -14,6 +14,11 @@ export interface StateMachine<S, R> {
   /** The state before the first command. */
   readonly initial: S;
   /**
+   * A whole number, which you raise when `apply` is to behave otherwise. A record in the log puts it
+   * in force once all members have it. Keep the behaviour of lower versions: the log is replayed.
+   */
+  readonly version?: number | undefined;
+  /**
    * What is wrong with a command; null if nothing is. The leader asks before it proposes the
    * command, and refuses a bad one. This saves `apply` from it, but not from commands that older
    * versions let in.
@@ -23,9 +28,10 @@ export interface StateMachine<S, R> {
    * Applies one committed command. If the machine cannot do what the command asks, it says so in
    * the response. If it throws, the state stays as it is, and the caller gets the error. `index` is
    * the position of the command in the log. It is the same on every server and grows with each
-   * command, but may skip numbers.
+   * command, but may skip numbers. `version` is the one in force there, 0 at first. A server always
+   * gives it.
    */
-  apply(state: S, command: string, index: LogIndex): Applied<S, R>;
+  apply(state: S, command: string, index: LogIndex, version?: number): Applied<S, R>;
   /**
    * The whole state as text: everything that a later response may depend on. The text must have no
    * lone surrogates, because it is stored as UTF-8. `JSON.stringify` escapes them.

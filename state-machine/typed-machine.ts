@@ -29,8 +29,10 @@ export interface SchemaIssue {
 export interface TypedMachineOptions<S, R, I, O extends Json> {
   readonly command: CommandSchema<I, O>;
   readonly initial: S;
+  /** As `StateMachine.version`. */
+  readonly version?: number | undefined;
   /** As `StateMachine.apply`, with what the schema made of the command. */
-  readonly apply: (state: S, command: O, index: LogIndex) => Applied<S, R>;
+  readonly apply: (state: S, command: O, index: LogIndex, version?: number) => Applied<S, R>;
   /** As `StateMachine.check`, with what the schema made of the command. */
   readonly check?: (command: O) => string | null;
   /** Without these two, the state must be plain JSON. */
@@ -70,7 +72,8 @@ export function typedMachine<S, R, I, O extends Json>(
     ...rest,
     initial,
     encode: (command) => encoded(schema, command),
-    apply: (state, text, index) => apply.call(options, state, JSON.parse(text) as O, index),
+    apply: (state, text, index, version) =>
+      apply.call(options, state, JSON.parse(text) as O, index, version),
     ...(check && { check: (text: string) => checked(text, (it: O) => check.call(options, it)) }),
     snapshot: snapshot?.bind(options) ?? whole,
     ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),

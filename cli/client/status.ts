@@ -75,6 +75,10 @@ function warningsOf(
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }
 
+function alarmsOf({ id, status }: ServerStatus): readonly string[] {
+  return (status?.alarms ?? []).map((alarm) => `${id} raises an alarm: ${alarm}`);
+}
+
 function expiryOf({ id, status }: ServerStatus): readonly string[] {
   const at = status?.certificateExpires;
   const warning = expiryWarning(at === undefined ? null : Date.parse(at), Date.now());
@@ -112,7 +116,11 @@ async function statusOf(context: ClientContext): Promise<Output> {
     if (status === null) return context.emphasise(line, "red");
     return status?.role === "leader" ? context.emphasise(line, "green") : line;
   });
-  const warnings = servers.flatMap((it) => [...warningsOf(it, found), ...expiryOf(it)]);
+  const warnings = servers.flatMap((it) => [
+    ...warningsOf(it, found),
+    ...alarmsOf(it),
+    ...expiryOf(it),
+  ]);
   const disagreements = disagreementsOf(found);
   const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
   const isHealthy = leader !== null && takePart && disagreements.length === 0;

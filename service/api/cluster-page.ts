@@ -78,9 +78,10 @@ function show({ servers, events }) {
     : silent.join(", ") + (silent.length === 1 ? " does" : " do") + " not answer";
   say(said + ", and " + rest + ".", leader === null || silent.length > 0 ? "bad" : "good");
   at("servers").replaceChildren(...servers.map((it) => rowOf(it, leader)));
-  const troubled = servers.filter(({ status }) => status?.trouble !== undefined);
-  at("troubles").replaceChildren(...troubled.map(({ id, status }) =>
-    element("p", id + " takes no part: " + status.trouble, "bad")));
+  const troubles = servers.flatMap(({ id, status }) => [
+    ...(status?.trouble === undefined ? [] : [id + " takes no part: " + status.trouble]),
+    ...(status?.alarms ?? []).map((alarm) => id + " raises an alarm: " + alarm)]);
+  at("troubles").replaceChildren(...troubles.map((text) => element("p", text, "bad")));
   at("events").replaceChildren(...events.toReversed().map(({ time, level, message }) => {
     const line = element("li", "", level === "info" ? "" : "bad");
     const when = element("time", new Date(time).toLocaleTimeString());

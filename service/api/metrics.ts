@@ -93,6 +93,7 @@ function addStatus(registry: Registry, status: Status): void {
   const gauges: readonly [name: string, value: number, description: string][] = [
     ["has_leader", isIn && status.leaderId !== null ? 1 : 0, "Whether it serves under a leader"],
     ["in_trouble", isIn ? 0 : 1, "Whether it takes no part: see /health"],
+    ["alarms", status.alarms?.length ?? 0, "Faults that need an operator: see quorate status"],
     ["term", status.term, "The current term"],
     ["commit_index", status.commitIndex, "The last entry known to be committed"],
     ["applied_index", status.appliedIndex, "The last entry applied to the state machine"],

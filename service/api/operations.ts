@@ -102,6 +102,8 @@ const Status = Schema.Struct({
   clusterId: optional(Text),
   /** Why the server does not participate although it runs; absent if it does. */
   trouble: optional(Text),
+  /** What is wrong and needs an operator, although the server serves; absent if nothing is. */
+  alarms: optional(Schema.Array(Text)),
   /** The server is new, and participates once these have welcomed it; absent if it does. */
   awaits: optional(Names),
   /** When the first of its certificates expires; absent if it has none. */

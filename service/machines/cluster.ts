@@ -67,17 +67,18 @@ export function clusterMachine<S, R extends Json>(
   };
   return {
     initial: { addresses: new Map(), sessions: sessions.initial },
-    apply: (state, text, index) => {
+    ...(inner.version !== undefined && { version: inner.version }),
+    apply: (state, text, index, version) => {
       if (text.startsWith("bare ")) {
         const before = state.sessions.machine;
-        const { state: machine, response } = inner.apply(before, text.slice(5), index);
+        const { state: machine, response } = inner.apply(before, text.slice(5), index, version);
         return {
           state: { ...state, sessions: { ...state.sessions, machine } },
           response: { kind: "answered", response },
         };
       }
       if (text.startsWith("address ")) return applyAddress(state, text.slice(8));
-      const { state: next, response } = sessions.apply(state.sessions, text, index);
+      const { state: next, response } = sessions.apply(state.sessions, text, index, version);
       return { state: next === state.sessions ? state : { ...state, sessions: next }, response };
     },
     afterRestore: (state, floor) => ({

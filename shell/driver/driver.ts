@@ -21,6 +21,7 @@ import {
   transferOf,
 } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
+import { versionOf } from "../../state-machine/version.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
 import { replaceAdvice } from "../interfaces/advice.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -34,13 +35,16 @@ import {
 } from "../interfaces/server.ts";
 import type { Journal } from "../interfaces/services.ts";
 import { Timers } from "../interfaces/timers.ts";
-import { ConfirmedReplica } from "../replica/confirmed-replica.ts";
-import { type Outcome, Replica, type Restored } from "../replica/replica.ts";
+import type { Restored } from "../replica/apply-entry.ts";
+import { Monitor } from "../replica/monitor.ts";
+import { Recorder } from "../replica/recorder.ts";
+import { Replica } from "../replica/replica.ts";
+import { preambleOf } from "../replica/snapshot-contents.ts";
 import { Announcements } from "./announcements.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
-import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
+import type { Boot, DriverOptions, Host, Input, KernelCode, Reporting } from "./host.ts";
 import { LastHeard } from "./last-heard.ts";
 import { successorOf } from "./leadership-transfer.ts";
 import { Members } from "./members.ts";
@@ -68,7 +72,9 @@ export class Driver<S, R> {
   readonly #requests = new Requests<S, R>();
   readonly #snapshots: Snapshots;
   readonly #batcher: RequestBatcher<S, R>;
-  readonly #replica: ConfirmedReplica<S, R>;
+  readonly #replica: Replica<S, R>;
+  readonly #monitor: Monitor<S, R>;
+  readonly #recorder: Recorder<S, R> | null;
   readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
   readonly #log: LogFunction;
@@ -105,7 +111,7 @@ export class Driver<S, R> {
       save: (snapshot) => this.#saveSnapshot(snapshot),
       compact: (lastIndex) => {
         // A diverged replica needs the entries to recover.
-        if (this.#replica.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
+        if (this.#monitor.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
       },
     });
     const isAdded = (): boolean => options.admission?.isAdded ?? false;
@@ -122,18 +128,14 @@ export class Driver<S, R> {
     this.#timeouts = new RequestTimeouts(options.config.id, options.timing);
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
-    this.#replica = new ConfirmedReplica(
-      new Replica(options.machine, restored),
-      {
-        id: options.config.id,
-        run,
-        timing: options.timing,
-        log: this.#log,
-        reporting: options.reporting ?? null,
-        confirm: (entry, outcome) => this.#confirm(entry, outcome),
-      },
-      now,
-    );
+    const { config, machine, timing, reporting } = options;
+    this.#replica = new Replica(reporting?.machine ?? machine, restored, reporting?.stopwatch);
+    this.#monitor = new Monitor(this.#replica, {
+      ...{ id: config.id, run, version: versionOf(machine), timing, log: this.#log },
+      send: reporting?.send ?? (() => {}),
+      digesting: reporting?.digesting ?? null,
+    });
+    this.#recorder = reporting ? this.#newRecorder(reporting) : null;
     this.#now = now;
     this.#code = options.code ?? { step, recover };
     const { state, effects } = this.#code.recover(options.config, durable);
@@ -149,8 +151,6 @@ export class Driver<S, R> {
   #newBatcher(run: string): RequestBatcher<S, R> {
     const { maxRequests, machine, config, timing } = this.#options;
     const { maxCommandChars = Number.POSITIVE_INFINITY } = this.#options;
-    const proposeRecord = (command: string): boolean =>
-      !isRejected(this.#step({ kind: "propose", command }), "propose");
     return new RequestBatcher(
       {
         maxRequests,
@@ -162,17 +162,29 @@ export class Driver<S, R> {
         now: () => this.#awake.now,
         step: (event, request) => this.#step(event, request),
         validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
-        takeSnapshot: (answer) =>
-          this.#replica.whenCompared(this.#now, () => {
-            if (this.#replica.divergence !== null) return;
-            this.#snapshots.asked(answer, this.#state, this.#replica.at);
-          }),
-        beforeProposing: () => this.#identityProposer?.register(this.#state, proposeRecord),
+        takeSnapshot: (answer) => this.#snapshots.asked(answer, this.#state, this.#replica.at),
+        beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
+        textsFor: (proposals) =>
+          this.#recorder?.textsFor(proposals, this.#now) ?? proposals.map((it) => it.command),
         count: (name, by) => this.#count(name, by),
       },
       this.#requests,
     );
   }
+
+  #newRecorder(reporting: Reporting<S, R>): Recorder<S, R> {
+    const { config, machine, admission } = this.#options;
+    const noId = admission && reporting.mayMeetEarlierReleases ? null : undefined;
+    return new Recorder(this.#replica, this.#monitor, {
+      ...{ ...reporting, config, version: versionOf(machine), propose: this.#proposeRecord },
+      state: () => this.#state,
+      canCarry: (text) => text.length <= config.maxCommandChars && !this.#oversizeReason(text),
+      clusterId: () => this.#identityProposer?.clusterIdIn(this.#state.currentTerm) ?? noId,
+    });
+  }
+
+  readonly #proposeRecord = (command: string): boolean =>
+    !isRejected(this.#step({ kind: "propose", command }), "propose");
 
   /** A server that leads alone sends no entry, so every command fits. */
   #oversizeReason(command: string): string | null {
@@ -218,7 +230,8 @@ export class Driver<S, R> {
       else this.#step(due);
     }
     this.#carryOut();
-    this.#verify(now);
+    this.#monitorReplica(now);
+    if (this.#batcher.hasWaitingProposals) this.#batcher.propose();
     // Reads that came while the last one was open have waited for this.
     if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
     this.#noticeRemoval();
@@ -250,7 +263,13 @@ export class Driver<S, R> {
     const progress = { appliedIndex: this.#replica.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, progress);
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
-    const status = { ...plain, peers, ...this.#options.admission?.status };
+    const [identity, { version }] = [this.#options.admission?.status, this.#replica.at.ledger];
+    const alarms = [...(identity?.alarms ?? []), this.#monitor.alarm ?? []].flat();
+    const status = {
+      ...{ ...plain, peers, ...identity },
+      ...(alarms.length > 0 && { alarms }),
+      ...(version > 0 && { machineVersion: version }),
+    };
     if (this.#stopped !== null) return { ...status, role: "stopped", leaderId: null, peers: [] };
     const unavailableReason = this.#unavailableReason;
     return unavailableReason === null ? status : { ...status, trouble: unavailableReason };
@@ -356,10 +375,10 @@ export class Driver<S, R> {
         this.#log("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
         return this.#snapshots.impossible(input.failure);
       case "report":
-        return this.#replica.reported(input.from, input.report, this.#now);
+        return this.#monitor.reported(input.from, input.report, this.#now);
       case "digested":
         this.#count("digests");
-        return this.#replica.digested(input.digested, this.#now);
+        return this.#monitor.digested(input.digested, this.#now);
       case "excluded":
         return this.#withdraw(input.why);
       case "wake":
@@ -407,19 +426,22 @@ export class Driver<S, R> {
     return this.#identityProposer?.mustWait(this.#state, voters) ?? false;
   }
 
-  /** Lets the replica confirm and report, and acts if this replica has diverged. */
-  #verify(now: number): void {
-    const { index } = this.#replica.at;
-    this.#replica.settle(this.#state, now);
-    const why = this.#health.diverges(this.#replica.divergence);
+  /** Lets the replica compare and report, and acts if it has diverged. */
+  #monitorReplica(now: number): void {
+    if (this.#monitor.settle(this.#state, now)) this.#recorder?.tick(now);
+    const why = this.#health.diverges(this.#monitor.divergence);
     if (why !== undefined) {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
     }
-    this.#serve(index);
-    if (this.#replica.divergence === null || now < this.#nextTransferAt) return;
+    if (this.#monitor.divergence === null && this.#monitor.takeSealing()) {
+      this.#snapshots.asked(() => {}, this.#state, this.#replica.at);
+    }
+    if (this.#monitor.divergence === null || now < this.#nextTransferAt) return;
     const { status } = this;
-    const peers = status.peers.filter(({ id }) => this.#replica.isHealthy(id, now));
+    const peers = status.peers.filter(
+      ({ id }) => this.#monitor.recent(id, now)?.health === "sound",
+    );
     const to = successorOf({ ...status, peers });
     if (to === null) return;
     this.#nextTransferAt = now + this.#options.timing.electionTimeout;
@@ -457,9 +479,9 @@ export class Driver<S, R> {
     this.#serve(applied);
   }
 
-  /** Serves reads and snapshots from the confirmed state. `applied` is its previous index. */
+  /** Serves reads and snapshots. `applied` is the replica's previous index. */
   #serve(applied: LogIndex): void {
-    if (this.#replica.divergence !== null) return;
+    if (this.#monitor.divergence !== null) return;
     const { index, state } = this.#replica.at;
     this.#requests.serveReads(index, state);
     if (index === applied) return;
@@ -485,7 +507,7 @@ export class Driver<S, R> {
           ? this.#host.send(effect.message)
           : undefined;
       case "send-snapshot":
-        if (this.#replica.divergence === null) return this.#host.sendSnapshot(effect.message);
+        if (this.#monitor.divergence === null) return this.#host.sendSnapshot(effect.message);
         return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });
       case "apply":
         for (const entry of effect.entries) this.#apply(entry);
@@ -531,16 +553,15 @@ export class Driver<S, R> {
   #apply(entry: Entry): void {
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
     this.#identityProposer?.applied(entry);
-    this.#replica.apply(entry, this.#now);
-  }
-
-  /** The outcome of `entry` is confirmed. Returns whether a client has waited for it. */
-  #confirm(entry: Entry, outcome: Outcome<R> | undefined): boolean {
-    if (outcome && outcome.failure !== null) this.#count("commands_failed");
-    this.#options.subscriptions?.applied(entry, outcome, this.#replica.at);
+    const step = this.#replica.apply(entry);
+    if (step === null) return;
+    const { at, outcome } = step;
+    this.#monitor.applied(step);
+    if (outcome?.failure) this.#count("commands_failed");
+    this.#options.subscriptions?.applied(entry, outcome, at);
     this.#snapshots.applied(entry);
     this.#count("entries_applied");
-    return this.#requests.applied(entry, outcome);
+    this.#requests.applied(entry, outcome);
   }
 
   #install(snapshot: Snapshot): void {
@@ -550,7 +571,8 @@ export class Driver<S, R> {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
     this.#members.commit(configuration);
-    if (!this.#replica.install(restored)) return;
+    this.#replica.install(restored);
+    this.#monitor.installed();
     this.#options.subscriptions?.installed(restored);
     this.#requests.installed(lastIndex, lastTerm);
     this.#count("snapshots_installed");
@@ -558,12 +580,12 @@ export class Driver<S, R> {
   }
 
   #saveSnapshot(snapshot: Snapshot): void {
-    const [{ machine }, { state }] = [this.#options, this.#replica.at];
+    const [{ machine }, { state, ledger }] = [this.#options, this.#replica.at];
     // A generator, so that even the first part is made lazily.
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);
     };
-    this.#host.saveSnapshot(snapshot, parts());
+    this.#host.saveSnapshot(snapshot, parts(), preambleOf(ledger));
     this.#count("snapshots_taken");
   }
 }

@@ -54,7 +54,7 @@ export class Health {
   diverges(how: string | null): string | null | undefined {
     if ((how === null) === (this.#divergence === null)) return undefined;
     this.#divergence = how;
-    if (how === null) this.#log("info", "diverged", "serves again: the others agree with it");
+    if (how === null) this.#log("info", "diverged", "serves again: it has the state of the others");
     else this.#log("error", "diverged", `serves nobody: ${this.#divergence}`);
     return this.#divergence;
   }

@@ -18,9 +18,10 @@ import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { MachineFailed, Refused } from "../interfaces/server.ts";
 import type { PeerRegistry } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
-import type { Reporting } from "../replica/confirmed-replica.ts";
-import type { Digested } from "../replica/digests.ts";
-import type { Restored } from "../replica/replica.ts";
+import type { Restored } from "../replica/apply-entry.ts";
+import type { Digested } from "../replica/checkpoints.ts";
+import type { MonitorHost } from "../replica/monitor.ts";
+import type { RecorderHost } from "../replica/recorder.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
@@ -43,7 +44,7 @@ export type Input<S, R> =
   | { readonly kind: "snapshot-impossible"; readonly failure: Refused | MachineFailed }
   /** A peer's replica reports; null if it runs a release that sends no reports. */
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
-  /** The digest that `Reporting.digest` has begun is made. */
+  /** The digest that `Digesting.begin` has begun is made. */
   | { readonly kind: "digested"; readonly digested: Digested }
   /** This server has learnt that it must not participate. */
   | { readonly kind: "excluded"; readonly why: string }
@@ -55,8 +56,12 @@ export interface Host {
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   readonly write: (write: PersistEffect) => void;
-  /** `parts` are the snapshot's text at this moment. They are made lazily. */
-  readonly saveSnapshot: (snapshot: Snapshot, parts: Iterable<string>) => void;
+  /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
+  readonly saveSnapshot: (
+    snapshot: Snapshot,
+    parts: Iterable<string>,
+    preamble: Uint8Array,
+  ) => void;
   readonly log?: LogFunction;
   /** Keeps any server from starting on this storage until an operator has examined it. */
   readonly quarantine?: (why: string) => void;
@@ -65,6 +70,16 @@ export interface Host {
 export interface KernelCode {
   readonly step: typeof step;
   readonly recover: typeof recover;
+}
+
+/** What a replica needs to keep a ledger with the others. */
+export interface Reporting<S, R>
+  extends Pick<MonitorHost<S>, "send" | "digesting">,
+    Pick<RecorderHost, "isPure" | "mayMeetEarlierReleases" | "keepsPlainSnapshots"> {
+  /** Applies the commands in the place of the driver's machine. */
+  readonly machine?: StateMachine<S, R>;
+  /** Milliseconds of a clock that also runs during a batch. */
+  readonly stopwatch?: () => number;
 }
 
 export interface DriverOptions<S, R> {
@@ -80,8 +95,8 @@ export interface DriverOptions<S, R> {
   readonly oversizeReason?: (command: string) => string | null;
   readonly peerRegistry?: PeerRegistry;
   readonly admission?: AdmissionController;
-  /** Without it, this replica is not compared with others. */
-  readonly reporting?: Reporting<S>;
+  /** Without it, this server proposes no ledger records, and is not compared with others. */
+  readonly reporting?: Reporting<S, R>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;

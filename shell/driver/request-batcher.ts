@@ -34,6 +34,8 @@ export interface BatcherHost<S, R> {
   readonly takeSnapshot: (answer: RequestOf<S, R, "take-snapshot">["answer"]) => void;
   /** Called before requests reach the log. */
   readonly beforeProposing: () => void;
+  /** The texts to append for the first so many proposals. The others wait. */
+  readonly textsFor: (proposals: readonly { readonly command: string }[]) => readonly string[];
   readonly count: (name: string, by: number) => void;
 }
 
@@ -66,7 +68,7 @@ export class RequestBatcher<S, R> {
     const error = host.validate(request);
     if (error !== null) return request.answer(refused("malformed", host.state(), error));
     if (request.kind === "propose") return this.#takeProposal(request);
-    // Requests reach the kernel in the order of their arrival.
+    // Requests reach the kernel in the order of their arrival, unless proposals must wait.
     this.propose();
     const isHeld =
       request.kind === "propose-configuration" && host.quorumProbe.holds(request, host.state());
@@ -105,30 +107,44 @@ export class RequestBatcher<S, R> {
     this.#requests.abandon(message);
   }
 
-  /** Ends each request that has waited too long. Only a read certainly has no effect. */
+  /** Ends each request that has waited too long. One that is in no log certainly has no effect. */
   expire(timeouts: RequestTimeouts): void {
     const expired = new Set<unknown>();
-    for (const [{ kind, answer }, since] of this.#open) {
+    const waiting = new Set<unknown>(this.#proposals);
+    for (const [request, since] of this.#open) {
+      const { kind, answer } = request;
       const expiry = timeouts.expiry(kind, since);
       if (expiry === null) continue;
       const { limit, message } = expiry;
       const reason = limit === "contact" ? "leader-lost" : "timed-out";
       expired.add(answer);
-      if (kind === "read") answer(refused(reason, this.#host.state(), message));
+      if (kind === "read" || waiting.has(request))
+        answer(refused(reason, this.#host.state(), message));
       else answer(Effect.fail(new OutcomeUnknown({ message })));
     }
     if (expired.size === 0) return;
     this.#reads = this.#reads.filter((answer) => !expired.has(answer));
+    this.#proposals = this.#proposals.filter(({ answer }) => !expired.has(answer));
     this.#requests.forgetReads(expired);
     this.#host.count("requests_timed_out", expired.size);
   }
 
   propose(): void {
-    const [host, proposals] = [this.#host, this.#proposals];
-    this.#proposals = [];
-    host.beforeProposing();
+    this.#host.beforeProposing();
+    while (this.#proposals.length > 0) {
+      const texts = this.#host.textsFor(this.#proposals);
+      if (texts.length === 0) return;
+      this.#append(this.#proposals.splice(0, texts.length), texts);
+    }
+  }
+
+  get hasWaitingProposals(): boolean {
+    return this.#proposals.length > 0;
+  }
+
+  #append(proposals: readonly RequestOf<S, R, "propose">[], commands: readonly string[]): void {
+    const host = this.#host;
     if (proposals.length > 1 && host.state().role.kind === "leader") {
-      const commands = proposals.map(({ command }) => command);
       if (!isRejected(host.step({ kind: "propose-batch", commands }), "propose-batch")) {
         const { log, currentTerm } = host.state();
         let index = lastIndex(log) - proposals.length;
@@ -137,7 +153,9 @@ export class RequestBatcher<S, R> {
       }
     }
     // One by one, so that a command that does not fit fails alone.
-    for (const request of proposals) this.#submit(request);
+    for (const [at, request] of proposals.entries()) {
+      this.#submit({ ...request, command: commands[at] as string });
+    }
   }
 
   /** Starts one ReadIndex round for all waiting reads, unless a round is in progress. */

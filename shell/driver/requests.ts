@@ -19,7 +19,7 @@ import {
   type RequestError,
   Stopped,
 } from "../interfaces/server.ts";
-import type { Outcome } from "../replica/replica.ts";
+import type { Outcome } from "../replica/apply-entry.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
@@ -101,11 +101,8 @@ export class Requests<S, R> {
     this.#reads.set(read, answers);
   }
 
-  /**
-   * `entry` is committed and applied. `outcome` is that of its command, if it has one. Returns
-   * whether a client has waited for it here.
-   */
-  applied(entry: Entry, outcome: Outcome<R> | undefined): boolean {
+  /** `entry` is committed and applied. `outcome` is that of its command, if it has one. */
+  applied(entry: Entry, outcome: Outcome<R> | undefined): void {
     const proposals = this.#proposals.get(entry.index);
     if (proposals !== undefined) {
       this.#proposals.delete(entry.index);
@@ -117,7 +114,6 @@ export class Requests<S, R> {
     }
     if (this.#change !== null) this.#proceed(entry);
     this.outdate(entry.term);
-    return proposals?.some(({ term }) => term === entry.term) ?? false;
   }
 
   /**

@@ -14,7 +14,7 @@ import {
   termAt,
 } from "../../kernel/index.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
-import type { Restored } from "../replica/replica.ts";
+import type { Restored } from "../replica/apply-entry.ts";
 import { type Answer, refused } from "./requests.ts";
 
 /**

@@ -16,10 +16,12 @@ import type {
   SubscribeOptions,
 } from "../interfaces/applied-event.ts";
 import type { Stopped } from "../interfaces/server.ts";
-import type { Outcome, Restored } from "../replica/replica.ts";
+import type { Outcome, Restored } from "../replica/apply-entry.ts";
 
 /** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;
+
+type At<S> = Pick<Restored<S>, "index" | "state">;
 
 const DEFAULT_CAPACITY = 10_000;
 
@@ -116,15 +118,15 @@ export class Subscription<S, R> {
 /** All subscriptions of one server. The driver reports to it, and no call runs a subscriber. */
 export class Subscriptions<S, R> {
   readonly #all = new Set<Subscription<S, R>>();
-  #at: Pick<Restored<S>, "index" | "state">;
+  #at: At<S>;
   #stopped: End | null = null;
   #suspended: Stopped | null = null;
 
-  constructor(at: Pick<Restored<S>, "index" | "state">) {
+  constructor(at: At<S>) {
     this.#at = at;
   }
 
-  applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: Restored<S>): void {
+  applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: At<S>): void {
     this.#at = at;
     if (this.#all.size === 0 || payload.kind !== "command") return;
     const { command } = payload;
@@ -137,11 +139,11 @@ export class Subscriptions<S, R> {
     const event: AppliedCommand<R> | FailedCommand =
       outcome.failure === null
         ? { kind: "applied", index, term, command, result: outcome.response }
-        : { kind: "failed", index, term, command, error: outcome.failure };
+        : { kind: "failed", index, term, command: outcome.command, error: outcome.failure };
     for (const subscription of this.#all) subscription.offer(event, at.state);
   }
 
-  installed(at: Restored<S>): void {
+  installed(at: At<S>): void {
     this.#at = at;
     for (const subscription of this.#all) subscription.skip("snapshot", at.index, at.state);
   }

@@ -2,7 +2,6 @@
  * Backups of an embedded server. Each function takes the options of `startServer`, and reads only
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
-import type { Snapshot } from "../../kernel/index.ts";
 import {
   type Json,
   type StateMachine,
@@ -11,8 +10,9 @@ import {
 } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
-import { replay } from "../replica/replay.ts";
-import { restored } from "../replica/replica.ts";
+import { emptyLedger } from "../replica/ledger.ts";
+import { type Replayed, replay } from "../replica/replay.ts";
+import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { readBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { fail } from "../storage/errors.ts";
 import { readStored } from "../storage/inspect.ts";
@@ -29,7 +29,7 @@ export interface BackupSummary {
   /** It has the log up to this entry. */
   readonly lastIndex: number;
   readonly bytes: number;
-  /** Commands at which `apply` threw while the log of a stopped server was replayed. */
+  /** The failed commands in the log of a stopped server. */
   readonly failedCommands: number;
 }
 
@@ -49,10 +49,13 @@ async function save<S, R>(
   file: string,
   cluster: string,
   machine: StateMachine<S, R>,
-  { state, snapshot }: { readonly state: S; readonly snapshot: Snapshot },
+  { state, version, snapshot }: Pick<Replayed<S>, "state" | "version" | "snapshot">,
 ): Promise<Omit<BackupSummary, "failedCommands">> {
   const data = withMachine(file, "the machine gives no snapshot that it can restore", () => {
-    const bytes = Buffer.concat([...new SnapshotEncoder(snapshotParts(machine, state)).chunks()]);
+    const preamble = preambleOf({ ...emptyLedger, version });
+    const bytes = Buffer.concat([
+      ...new SnapshotEncoder(snapshotParts(machine, state), preamble).chunks(),
+    ]);
     restored(machine, snapshot, bytes);
     return bytes;
   });
@@ -73,9 +76,14 @@ export async function backupServer<S, R, I, O extends Json>(
     throw new TypeError("cluster: expected a text");
   await server.read();
   // In one turn of the event loop, so that the index is that of the state.
-  const [state, { appliedIndex, term, configuration }] = [server.stale(), server.status()];
+  const [state, status] = [server.stale(), server.status()];
+  const { appliedIndex, term, configuration, machineVersion: version = 0 } = status;
   const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-  const saved = await save(file, cluster, encodingMachine(machine).machine, { state, snapshot });
+  const saved = await save(file, cluster, encodingMachine(machine).machine, {
+    state,
+    version,
+    snapshot,
+  });
   return { ...saved, failedCommands: 0 };
 }
 

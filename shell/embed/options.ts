@@ -34,7 +34,7 @@ export interface SimpleOptions<M>
   extends Omit<ServerOptions<never, never>, "peers" | "stateMachine" | "onApplied" | "digest"> {
   /** As in `ServerOptions`. */
   readonly digest?:
-    | ((state: M extends { readonly initial: infer S } ? S : never) => string)
+    | ((state: M extends { readonly initial: infer S } ? S : never) => string | Iterable<string>)
     | false;
   /** This server's name, one of `members`. */
   readonly id: ServerId;

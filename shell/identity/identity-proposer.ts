@@ -15,7 +15,10 @@ import { recordCommand, recordOf } from "./record.ts";
 export class IdentityProposer {
   readonly #admission: AdmissionController;
   /** The record that this leader has proposed last. One is in flight at a time. */
-  #proposed: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
+  #proposed: { readonly index: LogIndex; readonly term: Term; readonly id?: string } = {
+    index: 0,
+    term: 0,
+  };
   #applied: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
 
   constructor(admission: AdmissionController) {
@@ -30,7 +33,15 @@ export class IdentityProposer {
   applied(entry: Entry): void {
     this.#applied = entry;
     const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
-    if (record !== null) this.#admission.applied(record);
+    // A record of the ledger gives no cluster its id.
+    const isVoid = record?.ledger !== undefined && this.#admission.status.clusterId === undefined;
+    if (record !== null && !isVoid) this.#admission.applied(record);
+  }
+
+  /** The cluster's id, or the one that this server has proposed in `term`. */
+  clusterIdIn(term: Term): string | undefined {
+    const proposed = this.#proposed.term === term ? this.#proposed.id : undefined;
+    return this.#admission.status.clusterId ?? proposed;
   }
 
   /** Proposes the record that is due, if one is. `propose` says whether the kernel has taken it. */
@@ -42,7 +53,8 @@ export class IdentityProposer {
     if (record === null) return;
     // After a refusal, the next attempt waits until the log has moved on.
     const isTaken = propose(recordCommand(record));
-    this.#proposed = { index: (isTaken ? lastIndex(log) : this.#applied.index) + 1, term };
+    const index = (isTaken ? lastIndex(log) : this.#applied.index) + 1;
+    this.#proposed = { index, term, ...(isTaken && { id: record.id }) };
   }
 
   /**

@@ -16,7 +16,7 @@ export interface FailedCommand {
   readonly kind: "failed";
   readonly index: LogIndex;
   readonly term: Term;
-  /** The text in the log, which a typed machine may have refused. */
+  /** Its text, which a typed machine may have refused. Only its beginning, near the size limit. */
   readonly command: string;
   /** The `MachineFailed` with which `propose` fails. */
   readonly error: Error;

@@ -1,56 +1,35 @@
 /** The reports that replicas exchange about their state machines, beside Raft's messages. */
-import {
-  configurationOf,
-  isQuorum,
-  type LogIndex,
-  otherMembers,
-  type ServerId,
-  type State,
-} from "../../kernel/index.ts";
+import type { LogIndex } from "../../kernel/index.ts";
 
-/**
- * What became of a command at which another replica threw. `acknowledged`: it succeeded, and a
- * client was told. `unknown`: a snapshot came in its place, or this replica has diverged.
- */
+/** The answer to a replica of an earlier release, which asks what became of a command. */
 export type FailureVote = "failed" | "succeeded" | "acknowledged" | "unknown";
 
 /** A replica sends one to each member every heartbeat interval. Any may be lost. */
 export interface ReplicaReport {
-  /** Names this run of the sender. After a restart it applies its log again, maybe otherwise. */
+  /** Names this run of the sender. */
   readonly run: string;
-  /** It has applied the entries up to here, and the others have confirmed its failures there. */
+  /** It has applied the entries up to here. */
   readonly confirmed: LogIndex;
-  /** Entries at which its `apply` threw, and on which the receiver has not voted. */
+  /** `stopped`: it applies nothing. `diverged`: a quorum has another state. */
+  readonly health: "sound" | "diverged" | "stopped";
+  /** The version that its machine declares. Absent if its release keeps no ledger. */
+  readonly version?: number;
+  /** Absent if it takes no digests. */
+  readonly checkpoints?: CheckpointReport;
+  /** Only an earlier release asks for votes on the entries at which it threw. */
   readonly failures: readonly LogIndex[];
   /** On the receiver's `failures`. */
   readonly votes: readonly (readonly [LogIndex, FailureVote])[];
-  /** Its latest digests: hashes of its state after these entries. */
+  /** Only an earlier release sends these. They have no scheme, and are not compared. */
   readonly digests: readonly (readonly [LogIndex, string])[];
-  /** `stopped`: it applies nothing until it restarts. `diverged`: its digests may agree again. */
-  readonly health: "sound" | "diverged" | "stopped";
 }
 
-/** The members, as one replica sees them at one moment. */
-export class ReplicaSet {
-  readonly members: readonly ServerId[];
-  readonly #self: ServerId;
-  readonly #state: State;
-  /** Whether this member has reported within an election timeout. */
-  readonly isLive: (id: ServerId) => boolean;
-
-  constructor(self: ServerId, state: State, isLive: (id: ServerId) => boolean) {
-    this.members = otherMembers(configurationOf(state), self);
-    this.#self = self;
-    this.#state = state;
-    this.isLive = isLive;
-  }
-
-  get leaderId(): ServerId | null {
-    return this.#state.leaderId;
-  }
-
-  /** Whether this replica and the members that pass `test` are a quorum. */
-  isQuorumWith(test: (id: ServerId) => boolean): boolean {
-    return isQuorum(configurationOf(this.#state), [this.#self, ...this.members.filter(test)]);
-  }
+/** The digests that a replica has taken at the checkpoints of the log. */
+export interface CheckpointReport {
+  /** Names the way in which they are made. Digests of different schemes are not compared. */
+  readonly scheme: string;
+  /** The latest ones, the oldest first. */
+  readonly digests: readonly (readonly [LogIndex, string])[];
+  /** Its state has changed since its last digest, and it has time for another. */
+  readonly wantsNext: boolean;
 }

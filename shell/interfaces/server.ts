@@ -63,8 +63,8 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }
 
 /**
- * The state machine threw. Its state is as it was before, on every server. The same command may
- * succeed later, in another state.
+ * The state machine threw, and that failure is committed. The state is as it was before, on every
+ * server. The same command may succeed if it is proposed again.
  */
 export class MachineFailed extends Schema.TaggedError<MachineFailed>()("MachineFailed", {
   message: Schema.String,
@@ -125,6 +125,10 @@ export interface Status {
   readonly clusterId?: string;
   /** Why this server does not participate although it runs; absent if it does. */
   readonly trouble?: string;
+  /** What is wrong and needs an operator, although this server serves; absent if nothing is. */
+  readonly alarms?: readonly string[];
+  /** The version of the state machine that is in force; absent while that is 0. */
+  readonly machineVersion?: number;
   /** This server is new, and participates once these have welcomed it; absent if it does. */
   readonly awaits?: readonly ServerId[];
 }

@@ -202,7 +202,7 @@ export class Transport extends Context.Service<
      * dropped and counted. It is not an Effect, because it runs for every message.
      */
     readonly send: (message: Message) => void;
-    /** Sends a report as `send` does. Without it, replicas are not compared. */
+    /** Sends a report as `send` does. Without it, the log gets no ledger records. */
     readonly report?: (peer: ServerId, report: ReplicaReport) => void;
     /**
      * Sends the bytes of a snapshot to the receiver of `message`, and then the message. Completes

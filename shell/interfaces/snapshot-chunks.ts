@@ -38,15 +38,19 @@ export function* chunksOfBytes(data: Uint8Array): Generator<Uint8Array> {
 /** Encodes a machine's snapshot, and records why it cannot be stored. */
 export class SnapshotEncoder {
   readonly #parts: Iterable<string>;
+  readonly #preamble: Uint8Array;
   bytes = 0;
   failure: Refused | MachineFailed | null = null;
 
-  constructor(parts: Iterable<string>) {
+  constructor(parts: Iterable<string>, preamble: Uint8Array) {
+    this.#preamble = preamble;
     this.#parts = parts;
   }
 
   /** Its bytes. Throws if there are none, or too many to be read again. */
   *chunks(): Generator<Uint8Array> {
+    this.bytes += this.#preamble.length;
+    if (this.bytes > 0) yield this.#preamble;
     try {
       for (const chunk of chunksOfText(this.#parts)) {
         this.bytes += chunk.length;

@@ -4,10 +4,12 @@ import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-chunks.ts";
-import type { Digested } from "./digests.ts";
+import type { Digested } from "./checkpoints.ts";
 
 export interface DigesterOptions<S> {
   readonly textOf: (state: S) => Iterable<string>;
+  /** The source of the program's `digest`, or else the version of the machine. */
+  readonly method: { readonly digest: string } | { readonly snapshot: number };
   readonly initial: S;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
@@ -15,52 +17,58 @@ export interface DigesterOptions<S> {
 
 export class Digester<S> {
   readonly #options: DigesterOptions<S>;
-  /** The digest of the first slice of the initial state's text. It must never change. */
-  #baseline: string | null | undefined;
+  /** The scheme, and the digest of the initial state, which must never change. */
+  #known: { readonly scheme: string; readonly initial: string | null } | undefined;
+  #isUnstable = false;
   #hasWarned = false;
 
   constructor(options: DigesterOptions<S>) {
     this.#options = options;
   }
 
-  /** Called when there are peers, ahead of the first digest. */
-  prepare(): void {
-    if (this.#baseline === undefined) this.#baseline = this.#initialDigest();
+  /**
+   * Names the way in which digests are made; null if one state has given two texts. A quorum can
+   * stop a replica by a program's own digest, so any sign of another function makes a new scheme.
+   */
+  get scheme(): string | null {
+    if (this.#known === undefined) {
+      const [{ method }, initial] = [this.#options, this.#initialDigest()];
+      const name = JSON.stringify("digest" in method ? [method, initial] : method);
+      this.#known = { scheme: firstSliceDigest(() => [name]) as string, initial };
+    }
+    return this.#isUnstable ? null : this.#known.scheme;
   }
 
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
   digest(state: S, done: (result: Omit<Digested, "index">) => void): void {
-    this.prepare();
     const text = new TextHash(() => this.#options.textOf(state));
+    let ms = 0;
     const slice = (): void => {
       if (this.#options.isCancelled()) return;
-      let [digest, isUnstable] = [null as string | null, false];
-      try {
-        if (!text.takeSlice()) return void setImmediate(slice);
-        isUnstable = this.#initialDigest() !== this.#baseline;
-        if (isUnstable) {
-          throw new Error(
-            "one state gives different texts, as with a timestamp or a mutated state",
-          );
-        }
-        digest = text.digest();
-      } catch (error) {
-        this.#warn(messageOf(error));
-      }
-      done({ digest, chars: text.chars, isUnstable });
+      const began = performance.now();
+      const digest = this.#takeSlice(text);
+      ms += performance.now() - began;
+      if (digest === undefined) setImmediate(slice);
+      else done({ digest, ms });
     };
     slice();
   }
 
-  #initialDigest(): string | null {
-    const { textOf, initial } = this.#options;
+  /** The digest after the last slice; null if there can be none. */
+  #takeSlice(text: TextHash): string | null | undefined {
     try {
-      const text = new TextHash(() => textOf(initial));
-      text.takeSlice();
-      return text.digest();
-    } catch {
-      return null;
+      if (!text.takeSlice()) return undefined;
+      this.#isUnstable = this.#initialDigest() !== this.#known?.initial;
+      if (!this.#isUnstable) return text.digest();
+      this.#warn("one state gives different texts, as with a timestamp or a mutated state");
+    } catch (error) {
+      this.#warn(messageOf(error));
     }
+    return null;
+  }
+
+  #initialDigest(): string | null {
+    return firstSliceDigest(() => this.#options.textOf(this.#options.initial));
   }
 
   #warn(why: string): void {
@@ -71,11 +79,22 @@ export class Digester<S> {
   }
 }
 
+/** The digest of the beginning of a text; null if there is no text. */
+export function firstSliceDigest(textOf: () => Iterable<string>): string | null {
+  try {
+    const text = new TextHash(textOf);
+    text.takeSlice();
+    return text.digest();
+  } catch {
+    return null;
+  }
+}
+
 class TextHash {
   readonly #hash = createHash("sha256");
   readonly #text: () => Iterable<string>;
   #parts: Iterator<string> | undefined;
-  chars = 0;
+  #chars = 0;
 
   constructor(text: () => Iterable<string>) {
     this.#text = text;
@@ -84,7 +103,7 @@ class TextHash {
   /** Returns whether that was the last slice. Throws if the parts are no text, or have no end. */
   takeSlice(): boolean {
     this.#parts ??= this.#text()[Symbol.iterator]();
-    for (const end = this.chars + CHUNK; this.chars < end; ) {
+    for (const end = this.#chars + CHUNK; this.#chars < end; ) {
       const { value, done } = this.#parts.next();
       if (done) return true;
       if (typeof value !== "string") {
@@ -94,9 +113,9 @@ class TextHash {
       }
       // By code units, because a part may end within a surrogate pair.
       this.#hash.update(value, "utf16le");
-      this.chars += Math.max(1, value.length);
+      this.#chars += Math.max(1, value.length);
     }
-    if (this.chars > MAX_SNAPSHOT_BYTES) throw new RangeError("the text is too long");
+    if (this.#chars > MAX_SNAPSHOT_BYTES) throw new RangeError("the text is too long");
     return false;
   }
 

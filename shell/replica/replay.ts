@@ -2,10 +2,13 @@
 import type { Durable, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { Replica, restored } from "./replica.ts";
+import { applyEntry, beginningOf } from "./apply-entry.ts";
+import { restored } from "./snapshot-contents.ts";
 
 export interface Replayed<S> {
   readonly state: S;
+  /** The version of the machine that is in force at the end. */
+  readonly version: number;
   /** The end of the log, with the configuration in force there. */
   readonly snapshot: Snapshot;
   /** How many commands the log has, and why those failed that did. */
@@ -15,22 +18,26 @@ export interface Replayed<S> {
 
 /**
  * Applies the whole log. It may lack commands that were confirmed but never reached this server,
- * and may have some that were not confirmed. Throws what `restore` throws for the bytes `data`.
+ * and may have some that were not confirmed. Throws what `restore` throws for the bytes `data`, and
+ * throws if the machine cannot follow the log.
  */
 export function replay<S, R>(
   machine: StateMachine<S, R>,
   { snapshot, entries }: Durable,
   data: Uint8Array | null,
 ): Replayed<S> {
-  const replica = new Replica(machine, data === null ? null : restored(machine, snapshot, data));
+  let at = data === null ? beginningOf(machine) : restored(machine, snapshot, data);
   const failures: MachineFailed[] = [];
   let [{ configuration }, commands] = [snapshot, 0];
   for (const entry of entries) {
-    const outcome = replica.apply(entry);
+    const { outcome, halt, ...step } = applyEntry(machine, at, entry);
+    if (halt !== undefined) throw new Error(`${halt.what}: it needs ${halt.needs}`);
+    at = step.at;
     if (outcome !== undefined) commands += 1;
     if (outcome?.failure) failures.push(outcome.failure);
     if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
   }
-  const { index: lastIndex, term: lastTerm, state } = replica.at;
-  return { state, snapshot: { lastIndex, lastTerm, configuration }, commands, failures };
+  const { index: lastIndex, term: lastTerm, state, ledger } = at;
+  const end = { lastIndex, lastTerm, configuration };
+  return { state, version: ledger.version, snapshot: end, commands, failures };
 }

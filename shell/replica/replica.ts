@@ -1,100 +1,154 @@
-/** The state machine of one server, and the last entry that was applied to it. */
-import type { Entry, LogIndex, Snapshot, Term } from "../../kernel/index.ts";
-import { validateResult } from "../../state-machine/contract.ts";
-import { type Applied, SnapshotError, type StateMachine } from "../../state-machine/index.ts";
-import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { recordOf } from "../identity/record.ts";
-import { messageOf } from "../interfaces/error-message.ts";
-import { MachineFailed } from "../interfaces/server.ts";
-import { sharedFailure } from "./shared-failure.ts";
+/**
+ * The state machine of one server. A leader *rehearses*: it applies entries before they are
+ * committed, and keeps the results apart until they are. So it knows the outcome of a command
+ * before it appends it, and each entry is still applied once.
+ */
+import {
+  baseIndex,
+  type Entry,
+  entriesBetween,
+  hasEntry,
+  type Log,
+  type LogIndex,
+  lastIndex,
+  type Term,
+} from "../../kernel/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { applyCommand, applyEntry, beginningOf, type Restored, type Step } from "./apply-entry.ts";
 
-/** The machine's state after the entry (`index`, `term`). */
-export interface Restored<S> {
-  readonly index: LogIndex;
-  readonly term: Term;
-  readonly state: S;
+/**
+ * Each rehearsed entry keeps a state alive. A machine may copy all of its state for a command, so
+ * the time that the entries took is limited too: it bounds the memory.
+ */
+const MAX_REHEARSED = { entries: 2048, ms: 100 };
+
+interface Rehearsed<S, R> {
+  /** The text of the entry, if it is a command. */
+  readonly text: string | null;
+  readonly step: Step<S, R>;
+  readonly ms: number;
 }
-
-/** The state that a snapshot's bytes stand for. Throws `SnapshotError` if they are invalid. */
-export function restored<S, R>(
-  machine: StateMachine<S, R>,
-  { lastIndex, lastTerm }: Snapshot,
-  data: Uint8Array,
-): Restored<S> {
-  let text: string;
-  try {
-    text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(data);
-  } catch (error) {
-    const isLong = (error as NodeJS.ErrnoException).code === "ERR_STRING_TOO_LONG";
-    const reason = isLong ? `${data.length} bytes are too many for a string` : "it is not UTF-8";
-    throw new SnapshotError(`the snapshot: ${reason}`);
-  }
-  return { index: lastIndex, term: lastTerm, state: machine.restore(text) };
-}
-
-/** The outcome of a command. A response may be any value, even one whose getters throw. */
-export type Outcome<R> =
-  | { readonly failure: null; readonly response: R }
-  | { readonly failure: MachineFailed };
 
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
+  readonly #stopwatch: () => number;
+  /** The entries that follow `#at` without a gap. */
+  readonly #rehearsed = new Map<LogIndex, Rehearsed<S, R>>();
+  #rehearsedMs = 0;
   #at: Restored<S>;
+  #halt: string | null = null;
 
-  constructor(machine: StateMachine<S, R>, at: Restored<S> | null) {
+  constructor(machine: StateMachine<S, R>, at: Restored<S> | null, stopwatch = (): number => 0) {
     this.#machine = machine;
-    this.#at = at ?? { index: 0, term: 0, state: machine.initial };
+    this.#stopwatch = stopwatch;
+    this.#at = at ?? beginningOf(machine);
   }
 
+  /** The state after the last committed entry that was applied. */
   get at(): Restored<S> {
     return this.#at;
   }
 
-  /**
-   * Applies the next entry, and returns the outcome of its command, if it has one. Throws if
-   * entries are missing, or if the failure may be local to this server.
-   */
-  apply({ index, term, payload }: Entry): Outcome<R> | undefined {
-    if (index !== this.#at.index + 1) {
-      throw new Error(`entry ${index} cannot be applied after entry ${this.#at.index}`);
-    }
-    let { state } = this.#at;
-    let outcome: Outcome<R> | undefined;
-    const record = payload.kind === "command" ? recordOf(payload.command) : null;
-    if (record?.floor !== undefined && this.#machine.afterRestore) {
-      state = this.#machine.afterRestore(state, record.floor);
-    } else if (payload.kind === "command" && record === null) {
-      const applied = this.#applied(payload.command, index);
-      if (applied instanceof MachineFailed) outcome = { failure: applied };
-      else {
-        state = applied.state;
-        outcome = { failure: null, response: applied.response };
-      }
-    }
-    this.#at = { index, term, state };
-    return outcome;
+  /** Why it applies no more entries; null if it does. */
+  get halt(): string | null {
+    return this.#halt;
   }
 
-  #applied(command: string, index: LogIndex): Applied<S, R> | MachineFailed {
-    try {
-      const applied = this.#machine.apply(this.#at.state, command, index);
-      const error = validateResult(applied);
-      if (error !== null) {
-        return new MachineFailed({ message: `at entry ${index}: apply returned ${error}` });
-      }
-      const { state, response } = applied;
-      // An unhandled rejection must not end the process.
-      silenceIfPromise(response);
-      return { state, response };
-    } catch (error) {
-      const failure = sharedFailure(error, `entry ${index}`);
-      if (failure !== null) return failure;
-      const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
-      throw new Error(message, { cause: error });
+  /** Applies the next committed entry; null if the replica has halted. Throws as `applyEntry`. */
+  apply(entry: Entry): Step<S, R> | null {
+    if (this.#halt !== null) return null;
+    const step = this.#takeRehearsed(entry) ?? applyEntry(this.#machine, this.#at, entry);
+    if (step.halt !== undefined) {
+      this.#halt = `${step.halt.what}; restart this server with ${step.halt.needs}`;
+      return null;
     }
+    this.#at = step.at;
+    return step;
   }
 
+  /** Goes on from a snapshot, also after a halt. */
   install(at: Restored<S>): void {
     this.#at = at;
+    this.#halt = null;
+    this.#forgetAll();
   }
+
+  /** Rehearses the rest of a leader's log. Returns whether `rehearse` may follow. */
+  catchUp(log: Log): boolean {
+    // A received snapshot may still wait for the disk.
+    if (this.#halt !== null || this.#at.index < baseIndex(log)) return false;
+    while (this.#rehearsed.size > 0 && !hasEntry(log, this.#tip.index, this.#tip.term)) {
+      this.takeBack();
+    }
+    while (this.hasRoom && this.#tip.index < lastIndex(log)) {
+      const [tip, began] = [this.#tip, this.#stopwatch()];
+      const entry = entriesBetween(log, tip.index + 1, tip.index + 1)[0] as Entry;
+      this.#keep(textOf(entry), applyEntry(this.#machine, tip, entry), began);
+    }
+    return this.hasRoom;
+  }
+
+  get hasRoom(): boolean {
+    const { size } = this.#rehearsed;
+    if (this.#rehearsed.get(this.#at.index + size)?.step.halt !== undefined) return false;
+    return size === 0 || (size < MAX_REHEARSED.entries && this.#rehearsedMs < MAX_REHEARSED.ms);
+  }
+
+  /**
+   * Rehearses `command` as the next entry, and returns the text to append: the command, or the
+   * record that `recordOf` makes of its failure.
+   */
+  rehearse(command: string, term: Term, recordOf: (message: string) => string): string {
+    const [tip, began] = [this.#tip, this.#stopwatch()];
+    const step = applyCommand(this.#machine, tip, term, command);
+    if (!step.outcome?.failure) {
+      this.#keep(command, step, began);
+      return command;
+    }
+    const text = recordOf(step.outcome.failure.message);
+    const entry = {
+      index: step.at.index,
+      term,
+      payload: { kind: "command", command: text },
+    } as const;
+    this.#keep(text, applyEntry(this.#machine, tip, entry), began);
+    return text;
+  }
+
+  /** Forgets the last rehearsed entry. */
+  takeBack(): void {
+    const { index } = this.#tip;
+    this.#rehearsedMs -= this.#rehearsed.get(index)?.ms ?? 0;
+    this.#rehearsed.delete(index);
+  }
+
+  get #tip(): Restored<S> {
+    return this.#rehearsed.get(this.#at.index + this.#rehearsed.size)?.step.at ?? this.#at;
+  }
+
+  #keep(text: string | null, step: Step<S, R>, began: number): void {
+    const ms = this.#stopwatch() - began;
+    this.#rehearsed.set(step.at.index, { text, step, ms });
+    this.#rehearsedMs += ms;
+  }
+
+  #takeRehearsed(entry: Entry): Step<S, R> | null {
+    const found = this.#rehearsed.get(entry.index);
+    if (found?.step.at.term !== entry.term || found.text !== textOf(entry)) {
+      this.#forgetAll();
+      return null;
+    }
+    this.#rehearsed.delete(entry.index);
+    this.#rehearsedMs -= found.ms;
+    return found.step;
+  }
+
+  #forgetAll(): void {
+    if (this.#rehearsed.size > 0) this.#rehearsed.clear();
+    this.#rehearsedMs = 0;
+  }
+}
+
+function textOf({ payload }: Entry): string | null {
+  return payload.kind === "command" ? payload.command : null;
 }

@@ -18,7 +18,7 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { validateMachine } from "../../state-machine/contract.ts";
-import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
@@ -41,12 +41,12 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
-import type { Reporting } from "../replica/confirmed-replica.ts";
-import { Digester } from "../replica/digester.ts";
-import { type Restored, restored } from "../replica/replica.ts";
+import type { Restored } from "../replica/apply-entry.ts";
+import { restored } from "../replica/snapshot-contents.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { receiverOf } from "./receiver.ts";
+import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
 import { hostOf } from "./runtime-host.ts";
 import { serverOf } from "./server-handle.ts";
@@ -71,11 +71,11 @@ export interface ServerOptions<S, R> {
    */
   readonly forwardProposals?: boolean;
   /**
-   * The text by which replicas compare their states: by default, the snapshot. Give another if
-   * equal states may have different snapshots, as in two versions of your program. `false` compares
-   * only whether `apply` threw.
+   * The text, whole or in parts, that equal states have in common. A replica stops serving if a
+   * quorum has another. By default, snapshots are compared, and a difference is only an alarm.
+   * `false` compares nothing.
    */
-  readonly digest?: ((state: S) => string) | false;
+  readonly digest?: ((state: S) => string | Iterable<string>) | false;
   /**
    * The machine leaves its state as it is at a command that it does not know. Then servers of
    * earlier releases, which give it identity records, may participate after the upgrade too.
@@ -144,12 +144,16 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     },
   );
   const admission = identity?.controller;
-  const reporting = reportingOf(options, transport, offer, log, () => driver.hasStopped);
+  const reporting = reportingOf(options, transport, {
+    offer,
+    log,
+    isCancelled: () => driver.hasStopped,
+  });
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied);
   const driver: Driver<S, R> = new Driver(
     {
-      ...settingsOf(options, timing, admission !== undefined, transport, log),
+      ...settingsOf(options, timing, (admission ?? reporting) !== undefined, transport, log),
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
@@ -208,7 +212,7 @@ const load = Effect.fnUntraced(function* <S, R>(
 function settingsOf<S, R>(
   options: ServerOptions<S, R>,
   timing: Timing,
-  hasAdmission: boolean,
+  hasRecords: boolean,
   transport: typeof Transport.Service,
   log: LogFunction,
 ) {
@@ -216,9 +220,9 @@ function settingsOf<S, R>(
   const config = fittedTo(transport, withTiming(given, timing), log);
   const { maxCommandChars } = config;
   return {
-    // The user's limit is for commands. An identity record must always fit.
+    // The user's limit is for commands. A record must always fit.
     config:
-      hasAdmission && maxCommandChars > 0
+      hasRecords && maxCommandChars > 0
         ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
         : config,
     maxCommandChars,
@@ -310,27 +314,4 @@ function restoreDurable<S, R>(
       return new StorageError({ message: `${what}: ${messageOf(error)}; ${advice}` });
     },
   });
-}
-
-/** How the replica reaches the others; undefined if the transport carries no reports. */
-function reportingOf<S, R>(
-  { stateMachine, digest }: ServerOptions<S, R>,
-  { report }: typeof Transport.Service,
-  offer: (input: Input<S, R>) => boolean,
-  log: LogFunction,
-  isCancelled: () => boolean,
-): Reporting<S> | undefined {
-  if (report === undefined) return undefined;
-  if (digest === false) return { send: report, digest: null };
-  const textOf = (state: S): Iterable<string> =>
-    digest ? [digest(state)] : snapshotParts(stateMachine, state);
-  const digester = new Digester({ textOf, initial: stateMachine.initial, log, isCancelled });
-  return {
-    send: (peer, sent) => {
-      digester.prepare();
-      report(peer, sent);
-    },
-    digest: ({ index, state }) =>
-      digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),
-  };
 }

@@ -9,7 +9,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
-import { restored } from "../replica/replica.ts";
+import { restored } from "../replica/snapshot-contents.ts";
 
 /** Queues inbound messages. A snapshot is restored and stored before the kernel sees it. */
 export function receiverOf<S, R>(

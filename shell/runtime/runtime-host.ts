@@ -28,8 +28,8 @@ export function hostOf<S, R>(
     // §10.2.1).
     write: (write) =>
       whenStored(Effect.andThen(nextTurn, storage.write(write)), () => ({ kind: "written" })),
-    saveSnapshot: (snapshot, parts) => {
-      const made = new SnapshotEncoder(parts);
+    saveSnapshot: (snapshot, parts, preamble) => {
+      const made = new SnapshotEncoder(parts, preamble);
       // If the machine gives no snapshot, the log stays and nothing is lost.
       const saved = storage
         .saveSnapshot(snapshot, made.chunks())

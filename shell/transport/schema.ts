@@ -5,7 +5,7 @@
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import { MAX_DIGESTS } from "../replica/digests.ts";
-import { MAX_REPORTED } from "../replica/failures.ts";
+import { MAX_REPORTED } from "../replica/monitor.ts";
 import { parseAddress } from "./options.ts";
 
 const Name = Schema.String.check(Schema.isMinLength(1));
@@ -103,6 +103,8 @@ export const RefusalSchema = Schema.Struct({
   ...GreetingSchema.fields,
 });
 
+const Digests = Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLength(MAX_DIGESTS));
+
 export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
@@ -110,7 +112,11 @@ export const ReportSchema = Schema.Struct({
   votes: Schema.Array(
     Schema.Tuple([Count, Schema.Literals(["failed", "succeeded", "acknowledged", "unknown"])]),
   ).check(Schema.isMaxLength(MAX_REPORTED)),
-  digests: Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLength(MAX_DIGESTS)),
+  digests: Digests,
+  version: Schema.optionalKey(Count),
+  checkpoints: Schema.optionalKey(
+    Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
+  ),
   health: Schema.Literals(["sound", "diverged", "stopped"]),
 });
 

@@ -5,7 +5,7 @@ export const sessions: readonly Bug[] = [
   {
     name: "retry-applied-twice",
     about: "a client's retry is applied twice: there is no session table",
-    find: `      return applyOnce(machine, state, command, index);`,
+    find: `      return applyOnce(machine, state, command, index, version);`,
     replace: `      const next = machine.apply(state.machine, command.command, index);
       const response = { kind: "answered", response: next.response };
       return { state: { ...state, machine: next.state }, response };`,

@@ -1,4 +1,5 @@
 /** Servers embedded by promises, and as services of an Effect program. */
+
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -29,6 +30,7 @@ import {
   startServer,
   TransportError,
 } from "../../../shell/index.ts";
+import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { SnapshotError, type StateMachine } from "../../../state-machine/index.ts";
 
 /** Holds the commands in order. */
@@ -251,9 +253,9 @@ describe("startServer", () => {
     await server.stop();
     expect(madeAfter.at(-1)).toBeGreaterThan(10);
     const data = await Effect.runPromise(storage.readSnapshot(snapshot));
-    const { length } = list.restore(Buffer.from(data).toString().trimStart());
-    // Entry 1 is the leader's no-op.
-    expect(length).toBe(snapshot.lastIndex - 1);
+    const { length } = restored(stateMachine, snapshot, data).state;
+    // Entry 1 is the leader's no-op, and entry 2 its opening.
+    expect(length).toBe(snapshot.lastIndex - 2);
     const again = await single(storage, undefined, stateMachine);
     closing.push(again.stop);
     await until(() => again.status().role === "leader");
@@ -302,7 +304,7 @@ describe("startServer", () => {
     for (const command of ["a", "b"]) {
       expect(await server.propose(command)).toBe(server.status().lastIndex);
     }
-    expect(server.status().lastIndex).toBe(3);
+    expect(server.status().lastIndex).toBe(4);
   });
 
   test.each<[string, unknown, string]>([

@@ -146,16 +146,16 @@ describe("a caller", () => {
 
 describe("a machine", () => {
   test.each([
-    ["{bad", "the state machine threw at entry 3"],
+    ["{bad", "the state machine threw at entry 4"],
     ["later", "apply returned a promise"],
     ["nothing", "apply returned only { response }"],
-    ["nameless", "the state machine threw at entry 3"],
-    ["speechless", "the state machine threw at entry 3"],
+    ["nameless", "the state machine threw at entry 4"],
+    ["speechless", "the state machine threw at entry 4"],
     ["full", "memory cell 9 is taken"],
-    ["causeless", "the state machine threw at entry 3: why"],
-    ["revoked", "the state machine threw at entry 3"],
-    ["gone", "the state machine threw at entry 3"],
-    ["once", "the state machine threw at entry 3"],
+    ["causeless", "the state machine threw at entry 4: why"],
+    ["revoked", "the state machine threw at entry 4"],
+    ["gone", "the state machine threw at entry 4"],
+    ["once", "the state machine threw at entry 4"],
   ])("that cannot take the command %s leaves the state alone", async (command, message) => {
     const storage = memoryStorage(alone);
     const server = await single(counter, {}, storage);
@@ -165,7 +165,6 @@ describe("a machine", () => {
     expect(failure).toMatchObject({ message: expect.stringContaining(message) });
     expect(await server.propose("b")).toBe(2);
     await server.stop();
-    // The entry stays in the log, and is applied again.
     const again = await single(counter, {}, storage);
     expect(await again.propose("c")).toBe(3);
   });
@@ -195,7 +194,7 @@ describe("a machine", () => {
   test("that runs out of stack stops its server, because others may have more", async () => {
     const server = await single();
     void failureOf(server.propose("endless"));
-    expect((await server.failed).message).toContain("threw at entry 2: Maximum call stack");
+    expect((await server.failed).message).toContain("threw at entry 3: Maximum call stack");
     expect(server.status()).toMatchObject({ role: "stopped", leaderId: null });
   });
 
@@ -425,5 +424,5 @@ test("a server keeps the log where a snapshot would be longer than any server co
   expect(server.status().snapshotIndex).toBe(0);
   expect(server.counters()["snapshots_too_large"]).toBe(1);
   isLong = false;
-  expect((await server.takeSnapshot()).lastIndex).toBe(3);
+  expect((await server.takeSnapshot()).lastIndex).toBe(4);
 });

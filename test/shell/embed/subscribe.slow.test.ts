@@ -52,11 +52,12 @@ it("a subscriber that does not read gets a gap, and holds nobody up", async () =
   for (let i = 0; i < 10; i++) await server.propose("1");
   const late = server.subscribe({ after: start });
   await server.stop();
-  const gap = { kind: "gap", index: start + 10, state: 10 };
+  // The first entry is the leader's opening.
+  const gap = { kind: "gap", index: start + 11, state: 10 };
   expect(await allOf(slow)).toMatchObject([
     { result: 1 },
     { result: 2 },
-    { ...gap, reason: "overflow", after: start + 2 },
+    { ...gap, reason: "overflow", after: start + 3 },
   ]);
   expect(await allOf(other)).toHaveLength(10);
   expect(await allOf(late)).toEqual([{ ...gap, reason: "late", after: start }]);

@@ -1,9 +1,11 @@
 /** Two hosts for `simulateHost`: one into which mistakes can be planted, and our own driver. */
+
 import * as Effects from "effect/Effect";
 import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { Host, Input } from "../../../shell/driver/host.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
+import { emptyLedger } from "../../../shell/replica/ledger.ts";
 import type { HostEnvironment, HostUnderTest } from "../../../simulator/index.ts";
 
 type Answer = (commands: readonly string[]) => void;
@@ -166,7 +168,7 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
   const fileOf = ({ lastIndex }: kernel.Snapshot) => `snapshot-${lastIndex}`;
   const restoredOf = (it: kernel.Snapshot) => {
     const state: List = JSON.parse(env.disk.read(fileOf(it)) ?? "");
-    return { index: it.lastIndex, term: it.lastTerm, state };
+    return { index: it.lastIndex, term: it.lastTerm, state, ledger: emptyLedger };
   };
   let cancel = () => {};
   const handle = (input: Input<List, null>): void => {

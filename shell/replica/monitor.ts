@@ -1,0 +1,221 @@
+/**
+ * One replica among the others: it exchanges reports with them, and says whether it may serve. It
+ * refuses only on a committed entry that it cannot follow, or on the word of a quorum.
+ */
+import {
+  configurationOf,
+  type LogIndex,
+  otherMembers,
+  type ServerId,
+  type State,
+} from "../../kernel/index.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { CheckpointReport, ReplicaReport } from "../interfaces/replica-report.ts";
+import type { Timing } from "../interfaces/timers.ts";
+import type { Step } from "./apply-entry.ts";
+import { Checkpoints, type Digested, type Digesting } from "./checkpoints.ts";
+import { compareDigests } from "./digests.ts";
+import { isRehearsedIn } from "./ledger.ts";
+import type { Replica } from "./replica.ts";
+
+/** The most failures that an earlier release puts into one report. */
+export const MAX_REPORTED = 1024;
+
+export interface MonitorHost<S> {
+  readonly id: ServerId;
+  /** A unique name of this run of the server. */
+  readonly run: string;
+  readonly version: number;
+  readonly timing: Timing;
+  readonly log: LogFunction;
+  readonly send: (peer: ServerId, report: ReplicaReport) => void;
+  readonly digesting: Digesting<S> | null;
+}
+
+export interface Heard {
+  /** Null if the peer runs a release without reports. */
+  readonly report: ReplicaReport | null;
+  readonly at: number;
+}
+
+export class Monitor<S, R> {
+  readonly #replica: Replica<S, R>;
+  readonly #host: MonitorHost<S>;
+  readonly #checkpoints: Checkpoints<S>;
+  readonly #heard = new Map<ServerId, Heard>();
+  #reportedAt = Number.NEGATIVE_INFINITY;
+  /** The checkpoint at which a quorum had another state, until it has this one again. */
+  #outvotedAt: LogIndex | null = null;
+  /** The last checkpoint at which a quorum had this state; infinite if nobody can compare it. */
+  #agreedAt: LogIndex = 0;
+  /** The last command that failed here without a record. */
+  #unrecordedAt: LogIndex = 0;
+  #alarm: string | null = null;
+  #differing = "";
+  #incomparable = "";
+
+  constructor(replica: Replica<S, R>, host: MonitorHost<S>) {
+    this.#replica = replica;
+    this.#host = host;
+    const { digesting, timing } = host;
+    this.#checkpoints = new Checkpoints(digesting, timing.electionTimeout, replica.at.index);
+  }
+
+  /** Why this replica must serve nobody; null if it may. */
+  get divergence(): string | null {
+    const how = this.#replica.halt ?? outvoteText(this.#host.id, this.#outvotedAt);
+    return how === null ? null : `its state machine has diverged: ${how}`;
+  }
+
+  /** What is wrong, although this replica may serve; null if nothing is. */
+  get alarm(): string | null {
+    return this.#alarm;
+  }
+
+  heard(peer: ServerId): Heard | undefined {
+    return this.#heard.get(peer);
+  }
+
+  /** The report of `peer`, if it is at most an election timeout old. */
+  recent(peer: ServerId, now: number): ReplicaReport | null {
+    const heard = this.#heard.get(peer);
+    return heard && now - heard.at < this.#host.timing.electionTimeout ? heard.report : null;
+  }
+
+  reported(peer: ServerId, report: ReplicaReport | null, now: number): void {
+    this.#heard.set(peer, { report, at: now });
+    if (report?.failures.length) this.#host.send(peer, this.#report(now, report.failures));
+  }
+
+  applied(step: Step<S, R>): void {
+    this.#checkpoints.applied(step);
+    if (step.mark === "unrecorded") this.#unrecordedAt = step.at.index;
+  }
+
+  installed(): void {
+    this.#checkpoints.installed();
+    this.#outvotedAt = null;
+    this.#unrecordedAt = 0;
+  }
+
+  digested(digested: Digested, now: number): void {
+    this.#checkpoints.digested(digested, now);
+  }
+
+  /**
+   * Whether a snapshot should now make final the failures that an earlier release left without a
+   * record. It says so once, when the cluster has gone on from this state.
+   */
+  takeSealing(): boolean {
+    const { ledger, term } = this.#replica.at;
+    const isDue = this.#unrecordedAt > 0 && this.#agreedAt >= this.#unrecordedAt;
+    if (!isDue || !isRehearsedIn(ledger, term)) return false;
+    this.#unrecordedAt = 0;
+    return true;
+  }
+
+  /** Whether a leader that proposed its last checkpoint as entry `proposed` should add another. */
+  wantsCheckpoint(state: State, proposed: LogIndex, now: number): boolean {
+    const { last } = this.#checkpoints;
+    if (proposed > last || !this.#checkpoints.isRested(now)) return false;
+    const reports = [this.#report(now), ...this.#members(state).map((id) => this.recent(id, now))];
+    const taking = reports.flatMap((it) =>
+      it?.checkpoints && it.health !== "stopped" ? [{ ...it.checkpoints, at: it.confirmed }] : [],
+    );
+    return taking.some(
+      (it) =>
+        it.wantsNext &&
+        it.at >= last &&
+        taking.some((other) => other !== it && other.scheme === it.scheme),
+    );
+  }
+
+  /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
+  settle(state: State, now: number): boolean {
+    this.#checkpoints.work(now);
+    if (now - this.#reportedAt < this.#host.timing.heartbeatInterval) return false;
+    this.#reportedAt = now;
+    const members = this.#members(state);
+    const own = members.length === 0 ? null : this.#checkpoints.report(now);
+    this.#compare(state, members, own);
+    const report = members.length === 0 ? null : this.#report(now);
+    if (report !== null) for (const peer of members) this.#host.send(peer, report);
+    return true;
+  }
+
+  #members(state: State): readonly ServerId[] {
+    return otherMembers(configurationOf(state), this.#host.id);
+  }
+
+  #report(now: number, asked: readonly LogIndex[] = []): ReplicaReport {
+    const [{ run, version }, { at, halt }] = [this.#host, this.#replica];
+    const checkpoints = this.#checkpoints.report(now);
+    return {
+      ...{ run, version, confirmed: at.index, failures: [], digests: [] },
+      health: halt !== null ? "stopped" : this.#outvotedAt !== null ? "diverged" : "sound",
+      ...(checkpoints && { checkpoints }),
+      // Without an answer, a replica of an earlier release would wait for ever.
+      votes: asked.flatMap((index) =>
+        index > at.index && halt === null ? [] : [[index, this.#voteOn(index)] as const],
+      ),
+    };
+  }
+
+  #voteOn(index: LogIndex): "acknowledged" | "unknown" {
+    const { ledger, term, index: applied } = this.#replica.at;
+    const isSuccess = isRehearsedIn(ledger, term) && index > ledger.index && index <= applied;
+    return isSuccess ? "acknowledged" : "unknown";
+  }
+
+  #compare(state: State, members: readonly ServerId[], own: CheckpointReport | null): void {
+    const { id, digesting } = this.#host;
+    const reports = members.flatMap((peer) => {
+      const found = own && this.#heard.get(peer)?.report?.checkpoints;
+      return found ? [[peer, found] as const] : [];
+    });
+    const taken = own ?? { scheme: "", digests: [] };
+    const { incomparable, differing, decided } = compareDigests(
+      id,
+      taken,
+      reports,
+      configurationOf(state),
+    );
+    if (decided?.agrees) this.#outvotedAt = null;
+    else if (decided && digesting?.isBinding) this.#outvotedAt ??= decided.index;
+    if (own === null) this.#agreedAt = Number.POSITIVE_INFINITY;
+    else this.#agreedAt = decided?.agrees ? decided.index : 0;
+    this.#raiseAlarm(differing);
+    this.#logIncomparable(incomparable);
+  }
+
+  #raiseAlarm(differing: readonly (readonly [ServerId, LogIndex])[]): void {
+    const peers = differing.map(([peer]) => peer);
+    if (peers.join() === this.#differing) return;
+    this.#differing = peers.join();
+    const index = Math.max(...differing.map(([, at]) => at));
+    const what = `its state after entry ${index} differs from that of ${peers.join(", ")}`;
+    const advice =
+      "restart the wrong server with the right code, or replace it under a new name; " +
+      "if only the snapshots differ, set the option `digest`";
+    this.#alarm = peers.length === 0 ? null : `${what}: ${advice}`;
+    const { log } = this.#host;
+    if (this.#alarm === null) log("info", "state-differs", "sees no difference of states any more");
+    else log("error", "state-differs", `raises an alarm: ${this.#alarm}`, { peers, index });
+  }
+
+  #logIncomparable(peers: readonly ServerId[]): void {
+    if (peers.join() === this.#incomparable) return;
+    this.#incomparable = peers.join();
+    if (peers.length === 0) return;
+    const why = "they differ in `digest`, `initial` or `version`, as during an upgrade";
+    const text = `does not compare its state with that of ${peers.join(", ")}: ${why}`;
+    this.#host.log("warn", "digest", text, { peers });
+  }
+}
+
+function outvoteText(id: ServerId, index: LogIndex | null): string | null {
+  if (index === null) return null;
+  const what = `its state after entry ${index} differs from that of a quorum`;
+  const otherwise = `replace ${id} by a server with a new name and an empty directory`;
+  return `${what}; restart it with the code of the others; if it differs again, ${otherwise}`;
+}

@@ -1,0 +1,61 @@
+/**
+ * Notices a machine that changes its state in place, against its contract. Such a machine works as
+ * long as it is given only committed commands, so its leader must not rehearse.
+ */
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import { firstSliceDigest } from "./digester.ts";
+
+/** Only the first commands of a run are watched, and only while that is cheap. */
+const WATCHED = { commands: 64, ms: 20 };
+
+export class MutationWatch<S, R> {
+  /** The machine, with a watched `apply`. */
+  readonly machine: StateMachine<S, R>;
+  readonly #own: StateMachine<S, R>;
+  readonly #onMutation: () => void;
+  #left = { ...WATCHED };
+  isPure = true;
+
+  constructor(own: StateMachine<S, R>, onMutation: () => void) {
+    this.#own = own;
+    this.#onMutation = onMutation;
+    this.machine = {
+      initial: own.initial,
+      version: versionOf(own),
+      snapshot: (state) => own.snapshot(state),
+      restore: (text) => own.restore(text),
+      ...(own.afterRestore && { afterRestore: own.afterRestore.bind(own) }),
+      apply: (state, command, index, version) => {
+        if (this.#left.commands <= 0 || this.#left.ms <= 0) {
+          return own.apply(state, command, index, version);
+        }
+        const before = this.#digest(state);
+        try {
+          return own.apply(state, command, index, version);
+        } finally {
+          this.#compare(state, before);
+        }
+      },
+    };
+  }
+
+  #compare(state: S, before: string | null): void {
+    this.#left.commands--;
+    const after = before === null ? null : this.#digest(state);
+    if (after === before || after === null) return;
+    this.#left.commands = 0;
+    // A snapshot with a timestamp differs again, and shows nothing.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+    if (this.#digest(state) !== after) return;
+    this.isPure = false;
+    this.#onMutation();
+  }
+
+  #digest(state: S): string | null {
+    const began = performance.now();
+    const digest = firstSliceDigest(() => snapshotParts(this.#own, state));
+    this.#left.ms -= performance.now() - began;
+    return digest;
+  }
+}

@@ -1,0 +1,77 @@
+/** Connects a server's replica with its transport, and with the clock that measures its cost. */
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import type { Input, Reporting } from "../driver/host.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { Transport } from "../interfaces/services.ts";
+import type { Digesting } from "../replica/checkpoints.ts";
+import { Digester } from "../replica/digester.ts";
+import { MutationWatch } from "../replica/mutation-watch.ts";
+
+interface Options<S, R> {
+  readonly stateMachine: StateMachine<S, R>;
+  readonly digest?: ((state: S) => string | Iterable<string>) | false;
+  readonly ignoresUnknownCommands?: boolean;
+}
+
+interface Wiring<S, R> {
+  readonly offer: (input: Input<S, R>) => boolean;
+  readonly log: LogFunction;
+  readonly isCancelled: () => boolean;
+}
+
+/** Undefined if the transport carries no reports. */
+export function reportingOf<S, R>(
+  options: Options<S, R>,
+  { report, introduces }: typeof Transport.Service,
+  wiring: Wiring<S, R>,
+): Reporting<S, R> | undefined {
+  const [{ stateMachine }, { log }] = [options, wiring];
+  const { version } = stateMachine;
+  if (version !== undefined && (typeof version !== "number" || report === undefined)) {
+    const why = report ? "it is no number" : "the transport has no `report`";
+    log("error", "machine-version", `ignores the \`version\` of its machine: ${why}`);
+  }
+  if (report === undefined) return undefined;
+  const watch = new MutationWatch(stateMachine, () => {
+    const what = "cannot compare its state with other servers, nor commit failures";
+    log("error", "digest", `${what}: \`apply\` changes the state that it is given`);
+  });
+  const isPure = (): boolean => watch.isPure;
+  return {
+    send: report,
+    machine: watch.machine,
+    isPure,
+    stopwatch: () => performance.now(),
+    digesting: digestingOf(options, wiring, isPure),
+    mayMeetEarlierReleases: introduces === true,
+    keepsPlainSnapshots: options.ignoresUnknownCommands === true,
+  };
+}
+
+function digestingOf<S, R>(
+  { stateMachine, digest }: Options<S, R>,
+  { offer, log, isCancelled }: Wiring<S, R>,
+  isPure: () => boolean,
+): Digesting<S> | null {
+  if (digest === false) return null;
+  const textOf = (state: S): Iterable<string> => {
+    if (digest === undefined) return snapshotParts(stateMachine, state);
+    const text = digest(state);
+    return typeof text === "object" && Symbol.iterator in Object(text) ? text : [text as string];
+  };
+  const method = digest ? { digest: String(digest) } : { snapshot: versionOf(stateMachine) };
+  const digester = new Digester({
+    textOf,
+    method,
+    initial: stateMachine.initial,
+    log,
+    isCancelled,
+  });
+  return {
+    scheme: () => (isPure() ? digester.scheme : null),
+    isBinding: digest !== undefined,
+    begin: ({ index, state }) =>
+      digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),
+  };
+}

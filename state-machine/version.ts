@@ -1,0 +1,13 @@
+/** The version that a machine declares. */
+
+/** It is 0 for none. Programs may have a `version` of another type for purposes of their own. */
+export function versionOf({ version }: { readonly version?: unknown }): number {
+  return typeof version === "number" ? version : 0;
+}
+
+/** What is wrong with the declared version; null if nothing is. */
+export function validateVersion(machine: { readonly version?: unknown }): string | null {
+  const version = versionOf(machine);
+  if (Number.isSafeInteger(version) && version >= 0) return null;
+  return `\`version\` is ${version}. Give a whole number from 0`;
+}

@@ -1,0 +1,226 @@
+/** An outcome that a client was told never changes, whatever code runs later. */
+
+import * as Effect from "effect/Effect";
+import { describe, expect, it } from "vitest";
+import type { PersistEffect } from "../../../kernel/index.ts";
+import { recordCommand } from "../../../shell/identity/record.ts";
+import { MachineFailed } from "../../../shell/index.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+import { cluster, until } from "./cluster.ts";
+
+type Bank = StateMachine<{ balance: number; paid: string[] }, string>;
+
+const bank = (amountOf: (text: string) => number): Bank => ({
+  initial: { balance: 100, paid: [] },
+  apply: (state, command) => {
+    const [who = "", text = ""] = command.split(" ");
+    const amount = amountOf(text);
+    if (amount > state.balance) return { state, response: "refused" };
+    return {
+      state: { balance: state.balance - amount, paid: [...state.paid, who] },
+      response: "paid",
+    };
+  },
+  snapshot: JSON.stringify,
+  restore: JSON.parse,
+});
+/** It throws at an amount with a point. */
+const buggy = bank((text) => Number(BigInt(text)));
+const fixed = bank(Number);
+const ids = ["n1", "n2", "n3"] as const;
+
+describe("a failure stays one", () => {
+  it("after an upgrade that mends the throw, and on a new server", async () => {
+    const { all, start, atLeader, troubled } = await cluster([buggy, buggy, buggy]);
+    const error = await all.n1.propose("ann 80.0").catch((it) => it);
+    expect(error).toBeInstanceOf(MachineFailed);
+    expect(await all.n1.propose("bob 70")).toBe("paid");
+    for (const id of ids) await start(id, fixed);
+    const events = (await start("n9", fixed)).subscribe();
+    await atLeader((it) => it.changeMembers({ voters: ids, learners: ["n9"] }));
+    await all.n9.ready();
+    for (const server of Object.values(all)) expect((await server.read()).paid).toEqual(["bob"]);
+    const { value } = await events[Symbol.asyncIterator]().next();
+    expect(value).toMatchObject({
+      kind: "failed",
+      command: "ann 80.0",
+      error: { message: error.message },
+    });
+    expect(troubled()).toEqual([]);
+  });
+
+  it("if only the leader throws", async () => {
+    const { all, troubled } = await cluster([buggy, fixed, fixed]);
+    await expect(all.n1.propose("ann 80.0")).rejects.toThrow(MachineFailed);
+    expect([(await all.n2.read()).paid, troubled()]).toEqual([[], []]);
+  });
+
+  it("if its record cannot hold the command", async () => {
+    const { all } = await cluster([buggy], { kernel: { maxCommandChars: 200_000 } });
+    const events = all.n1.subscribe()[Symbol.asyncIterator]();
+    const command = `ann ${'"'.repeat(199_000)}`;
+    await expect(all.n1.propose(command)).rejects.toThrow(MachineFailed);
+    expect((await events.next()).value.command).toBe(command.slice(0, 100));
+  });
+
+  it("without a word from any follower's machine", async () => {
+    const { all, network } = await cluster([buggy, buggy, buggy, buggy], {}, ["n4"]);
+    for (const id of ["n3", "n4"]) network.isolate(id);
+    const proposals = ["ann 1.0", "bob 1", "cy 1.0"].map((it) => all.n1.propose(it));
+    const statuses = (await Promise.allSettled(proposals)).map(({ status }) => status);
+    expect(statuses).toEqual(["rejected", "fulfilled", "rejected"]);
+  });
+
+  it("that an earlier release left, once the cluster has gone on from it", async () => {
+    const { all, start, disks } = await cluster([buggy]);
+    await all.n1.crash();
+    await Effect.runPromise(disks.get("n1")!.write(writeOf(["ann 80.0", "bob 70"])));
+    await (await start("n1", buggy)).ready();
+    await all.n1.propose("cy 1");
+    await until(() => all.n1.status().snapshotIndex > 2);
+    // Its write follows that of the compaction.
+    await all.n1.propose("too 1000");
+    await (await start("n1", fixed)).ready();
+    expect((await all.n1.read()).paid).toEqual(["bob", "cy"]);
+  });
+});
+
+/** Appends to a log that has only the no-op of term 1. */
+function writeOf(commands: readonly string[]): PersistEffect {
+  const entries = commands.map((command, at) => ({
+    index: at + 2,
+    term: 1,
+    payload: { kind: "command", command } as const,
+  }));
+  const ends = { replaceFrom: 2, lastIndex: commands.length + 1, lastTerm: 1 };
+  return { kind: "persist", currentTerm: 1, votedFor: "n1", snapshot: null, entries, ...ends };
+}
+
+describe("a replica that cannot reproduce a success", () => {
+  const why =
+    /threw at entry \d+: .*as a success; restart this server with the code that n1 ran in term 1$/;
+
+  it("serves nothing, says which code it needs, and serves with that", async () => {
+    const { all, start, errors } = await cluster([fixed, fixed, buggy]);
+    const events = all.n3
+      .subscribe()
+      [Symbol.asyncIterator]()
+      .next()
+      .catch((error) => error);
+    expect(await all.n1.propose("ann 1.0")).toBe("paid");
+    await expect(all.n3.read()).rejects.toThrow(why);
+    await expect(all.n3.takeSnapshot()).rejects.toThrow(why);
+    expect(await events).toMatchObject({ _tag: "Stopped" });
+    expect([all.n3.status().trouble, ...errors]).toEqual(Array(2).fill(expect.stringMatching(why)));
+    // It still stores entries, so the cluster survives the loss of another server.
+    await all.n2.crash();
+    expect(await all.n1.propose("bob 1")).toBe("paid");
+    await (await start("n3", fixed)).ready();
+    expect((await all.n3.read()).paid).toEqual(["ann", "bob"]);
+  });
+
+  it.each([false, true])(
+    "stops, even if all are rolled back at once (snapshots: %s)",
+    async (hasSnapshots) => {
+      const { all, start, troubled, atLeader } = await cluster([fixed, fixed, fixed]);
+      await all.n1.propose("bob 1");
+      if (hasSnapshots)
+        for (const id of ids) await all[id].read().then(() => all[id].takeSnapshot());
+      await all.n1.propose("ann 1.0");
+      await Promise.all(ids.map((id) => all[id].crash()));
+      for (const id of ids) await start(id, buggy);
+      await until(() => troubled().length === 3);
+      for (const id of ids) await start(id, fixed);
+      expect((await atLeader((it) => it.read())).paid).toEqual(["bob", "ann"]);
+    },
+  );
+
+  it("hands its leadership to one that can", async () => {
+    const { all, start, atLeader } = await cluster([fixed, fixed, fixed]);
+    await all.n1.propose("ann 1.0");
+    await Promise.all([all.n2.read(), all.n3.read()]);
+    await all.n1.crash();
+    const lively = { timing: { electionTimeout: 600_000, heartbeatInterval: 20 } };
+    for (const id of ["n2", "n3"]) await start(id, fixed, lively);
+    await start("n1", buggy);
+    await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
+    expect(await atLeader((it) => it.propose("bob 1"))).toBe("paid");
+  });
+
+  it("and one that meets a record of a later release says so", async () => {
+    const { all, start, disks } = await cluster([fixed]);
+    await all.n1.crash();
+    const command = recordCommand({ id: "none", incarnations: {}, ledger: { format: 2 } });
+    await Effect.runPromise(disks.get("n1")!.write(writeOf([command])));
+    await start("n1", fixed);
+    await until(() => all.n1.status().trouble);
+    expect(all.n1.status().trouble).toContain("entry 2 is a record of a later release");
+  });
+});
+
+describe("a rehearsal", () => {
+  const list = (applied: string[] = []): StateMachine<readonly string[], number> => ({
+    initial: [],
+    apply: (all, command) => {
+      applied.push(command);
+      return { state: [...all, command], response: all.length };
+    },
+    snapshot: JSON.stringify,
+    restore: JSON.parse,
+  });
+
+  it("applies each command once, also of more than it can hold", async () => {
+    const applied: string[] = [];
+    const { all } = await cluster([list(applied), list(), list()], { digest: false });
+    const commands = Array.from({ length: 5000 }, (_, at) => String(at));
+    expect(await Promise.all(commands.map((it) => all.n1.propose(it)))).toEqual(
+      commands.map(Number),
+    );
+    expect(applied).toEqual(commands);
+  });
+
+  it("leaves no trace if its command is not committed", async () => {
+    const { all, network, start } = await cluster([list(), list(), list()]);
+    await all.n1.propose("kept");
+    await Promise.all([all.n2.read(), all.n3.read()]);
+    network.isolate("n1");
+    const lost = all.n1.propose("lost").catch((error) => error._tag);
+    await start("n3", list(), { timing: { electionTimeout: 100, heartbeatInterval: 20 } });
+    await start("n2", list(), {
+      kernel: { checkQuorum: false, preVote: true },
+      timing: { electionTimeout: 100, heartbeatInterval: 20 },
+    });
+    await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
+    expect(all.n1.stale()).toEqual(["kept"]);
+    network.reconnect("n1");
+    expect(["NotLeader", "OutcomeUnknown"]).toContain(await lost);
+    await until(() => all.n1.status().role === "follower" && all.n1.status().leaderId);
+    await all.n1.ready();
+    expect(await all.n1.read()).toEqual(["kept"]);
+  });
+
+  it("refuses no command for the room that its records take", async () => {
+    const { all } = await cluster([list(), list(), list()], {
+      kernel: { maxUncommittedChars: 10, maxCommandChars: 5 },
+    });
+    expect(await all.n1.propose("first")).toBe(0);
+  });
+
+  it("is left out for a machine that changes its state in place", async () => {
+    const inPlace = (): StateMachine<string[], number> => ({
+      initial: [],
+      apply: (all, command) => ({ state: all, response: all.push(command) }),
+      snapshot: JSON.stringify,
+      restore: JSON.parse,
+    });
+    const { all, network, errors } = await cluster([inPlace(), inPlace(), inPlace()]);
+    await all.n1.propose("kept");
+    await all.n1.propose("kept too");
+    network.isolate("n1");
+    const { lastIndex } = all.n1.status();
+    void all.n1.propose("not committed").catch(() => {});
+    await until(() => all.n1.status().lastIndex > lastIndex);
+    expect(all.n1.stale()).toEqual(["kept", "kept too"]);
+    expect(errors[0]).toContain("`apply` changes the state that it is given");
+  });
+});
