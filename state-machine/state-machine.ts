@@ -14,8 +14,8 @@ export interface StateMachine<S, R> {
   /** The state before the first command. */
   readonly initial: S;
   /**
-   * A whole number, which you raise when `apply` is to behave otherwise. A record in the log puts it
-   * in force once all members have it. Keep the behaviour of lower versions: the log is replayed.
+   * A whole number, which you raise when `apply` is to behave otherwise. A record in the log puts
+   * it in force once all members have it. Keep the behaviour of lower ones: the log is replayed.
    */
   readonly version?: number | undefined;
   /**

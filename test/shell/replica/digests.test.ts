@@ -1,4 +1,4 @@
-/** A difference of states is an alarm. It stops a replica only by a quorum, and the program's digest. */
+/** A difference of states is an alarm. Only a quorum stops a replica, by the program's digest. */
 import { describe, expect, it } from "vitest";
 import { Checkpoints } from "../../../shell/replica/checkpoints.ts";
 import { emptyLedger } from "../../../shell/replica/ledger.ts";

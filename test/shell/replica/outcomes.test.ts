@@ -60,7 +60,7 @@ describe("a failure stays one", () => {
     const events = all.n1.subscribe()[Symbol.asyncIterator]();
     const command = `ann ${'"'.repeat(199_000)}`;
     await expect(all.n1.propose(command)).rejects.toThrow(MachineFailed);
-    expect((await events.next()).value.command).toBe(command.slice(0, 100));
+    expect((await events.next()).value).toMatchObject({ command: command.slice(0, 100) });
   });
 
   it("without a word from any follower's machine", async () => {
