@@ -11,21 +11,25 @@ import type { Action } from "./actions.ts";
 import type { AdapterBounds, Setup } from "./bounds.ts";
 import { clusterProtocol, protocolBoundsOf } from "./cluster-protocol.ts";
 import { actionText } from "./format.ts";
+import { refusingImpossibleViews } from "./impossible-views.ts";
 import { assertReproducible, play } from "./live-cluster.ts";
 import type { LiveRun } from "./live-run.ts";
 import { LocalStates } from "./local-states.ts";
 import { type AdapterResult, coverageOf } from "./result.ts";
+import { tryAdapter } from "./trial-run.ts";
 import { validateDigest } from "./validation-walks.ts";
 import { type Adapter, AdapterError } from "./wire.ts";
 
 /** @throws AdapterError in place of any verdict, if the adapter misbehaves. */
 export async function checkExhaustively(
-  adapter: Adapter,
+  given: Adapter,
   setup: Setup,
   bounds: AdapterBounds,
   options: Limits & Pick<SearchOptions, "symmetry" | "exact" | "spill"> = {},
 ): Promise<AdapterResult> {
   const run = new Run(options);
+  const adapter = refusingImpossibleViews(given);
+  tryAdapter(adapter, setup, true);
   const overrun = new Overrun(run, options);
   const symmetry =
     options.symmetry !== false &&
@@ -36,10 +40,10 @@ export async function checkExhaustively(
   const cluster = clusterProtocol(table, setup, bounds);
   // The engine takes an exception in a step for a violation, and stops.
   const errors: unknown[] = [];
-  const step: typeof cluster.step = (...given) => {
+  const step: typeof cluster.step = (...parts) => {
     overrun.onCall("step");
     try {
-      return cluster.step(...given);
+      return cluster.step(...parts);
     } catch (error) {
       errors.push(error);
       throw error;

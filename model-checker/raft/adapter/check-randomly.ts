@@ -4,10 +4,12 @@ import { minimised } from "../../search/delta-debugging.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import type { Action } from "./actions.ts";
 import type { AdapterBounds, Setup } from "./bounds.ts";
+import { refusingImpossibleViews } from "./impossible-views.ts";
 import { actionsOf, assertReproducible, LiveCluster, play } from "./live-cluster.ts";
 import type { LiveRun } from "./live-run.ts";
 import { RandomSchedule } from "./random-schedule.ts";
 import { type AdapterResult, coverageOf } from "./result.ts";
+import { tryAdapter } from "./trial-run.ts";
 import type { Adapter } from "./wire.ts";
 
 export interface RandomOptions extends Limits {
@@ -24,11 +26,13 @@ const MAX_SHRINKING_STEPS = 200_000;
 
 /** @throws AdapterError in place of any verdict, if the adapter misbehaves. */
 export async function checkRandomly(
-  adapter: Adapter,
+  given: Adapter,
   setup: Setup,
   bounds: AdapterBounds,
   options: RandomOptions,
 ): Promise<AdapterResult> {
+  const adapter = refusingImpossibleViews(given);
+  tryAdapter(adapter, setup, false);
   const { seed } = options;
   const draw = randomIntegers(seed);
   const situations = new Set<string>();

@@ -49,7 +49,7 @@ export class LocalStates {
   private transitionCount = 0;
   private turn = 0;
   readonly adapter: Adapter;
-  private readonly setup: Setup;
+  readonly setup: Setup;
   private readonly byDigest = new Map<string, LocalState>();
   private readonly names: readonly string[];
   /** Without the identity. Empty if the search uses no symmetry. */

@@ -55,8 +55,10 @@ export function coverageOf(
   return {
     warnings: Object.keys(WARNINGS).filter(isSeen),
     reached: Object.keys(WITNESSES).filter(isSeen),
-    unreached: missed.filter(([, it]) => it.isRequired(setup)).map(([name]) => name),
-    unreachedOptional: missed.filter(([, it]) => !it.isRequired(setup)).map(([name]) => name),
+    unreached: missed.filter(([, it]) => it.isRequired(setup, bounds)).map(([name]) => name),
+    unreachedOptional: missed
+      .filter(([, it]) => !it.isRequired(setup, bounds))
+      .map(([name]) => name),
   };
 }
 

@@ -49,7 +49,7 @@ interface Witness {
   /** Whether the bounds are meant to allow it. */
   readonly applies: (bounds: AdapterBounds) => boolean;
   /** Whether a check that misses it is incomplete. The others depend on the library's design. */
-  readonly isRequired: (setup: Setup) => boolean;
+  readonly isRequired: (setup: Setup, bounds: AdapterBounds) => boolean;
 }
 
 const required = (applies: Witness["applies"], isIn: Predicate): Witness => {
@@ -59,11 +59,39 @@ const optional = (applies: Witness["applies"], isIn: Predicate): Witness => {
   return { applies, isIn, isRequired: () => false };
 };
 
+export const VOTES_FOR_SUCCESSOR = "a follower with an entry of its leader votes for a successor";
+
 export const WITNESSES: Readonly<Record<string, Witness>> = {
   "a leader is elected": required(() => true, isElected),
   "a leader steps down": required(
     ({ terms, servers }) => terms > 1 && servers > 1,
     ({ before, after }) => before.role === "leader" && after.term > before.term,
+  ),
+  // Election Safety rests on a second candidate, and on what a candidate does with its old votes.
+  "a candidate yields to the winner of its term": required(
+    ({ proposals, servers }) => proposals > 0 && servers > 2,
+    ({ before, after, cause, hasRestarted }) =>
+      cause === "message" &&
+      !hasRestarted &&
+      before.role === "candidate" &&
+      after.role === "follower" &&
+      after.term === before.term,
+  ),
+  "a candidate campaigns again": required(
+    ({ terms, servers }) => terms > 1 && servers > 1,
+    ({ before, after, cause }) =>
+      cause === "timeout" && before.role === "candidate" && !isEqual(before, after),
+  ),
+  // Leader Completeness rests on this vote, which leader stickiness on a stopped clock prevents.
+  [VOTES_FOR_SUCCESSOR]: required(
+    ({ proposals, servers, terms }) => proposals > 0 && servers > 2 && terms > 1,
+    ({ before, after, cause }) =>
+      cause === "message" &&
+      before.role !== "leader" &&
+      before.log.at(-1)?.term === before.term &&
+      after.role === "follower" &&
+      after.term > before.term &&
+      after.vote !== null,
   ),
   // Without these two, the properties that compare logs hold vacuously.
   "a command is replicated": required(
@@ -76,15 +104,19 @@ export const WITNESSES: Readonly<Record<string, Witness>> = {
     (step) => isElected(step) && hasCommand(step.before),
   ),
   "a command is applied": required(({ proposals }) => proposals > 0, appliesCommand),
-  "a follower applies a command": optional(
-    ({ proposals, servers }) => proposals > 0 && servers > 1,
-    (step) => step.after.role === "follower" && appliesCommand(step),
-  ),
-  "an entry is overwritten": optional(
-    ({ terms, servers }) => terms > 1 && servers > 1,
-    ({ before, after, hasRestarted }) =>
+  "a follower applies a command": {
+    applies: ({ proposals, servers }) => proposals > 0 && servers > 1,
+    isIn: (step) => step.after.role === "follower" && appliesCommand(step),
+    // Without heartbeats, only a later entry may tell a follower of the commit.
+    isRequired: (_, { heartbeats }) => heartbeats,
+  },
+  "an entry is overwritten": {
+    applies: ({ terms, servers }) => terms > 1 && servers > 1,
+    isIn: ({ before, after, hasRestarted }) =>
       !hasRestarted && firstLostIndex(before, after) !== undefined,
-  ),
+    // Without a no-op, two logs conflict only if each has a command.
+    isRequired: (_, { proposals, servers }) => proposals > 1 && servers > 2,
+  },
   "a server restarts": required(
     ({ crashes }) => crashes > 0,
     ({ hasRestarted }) => hasRestarted,
@@ -119,6 +151,10 @@ export const WITNESSES: Readonly<Record<string, Witness>> = {
   "a read is answered": required(
     ({ reads }) => reads > 0,
     ({ answersRead }) => answersRead,
+  ),
+  "a read sees a command": required(
+    ({ reads, proposals }) => reads > 0 && proposals > 0,
+    ({ answersRead, after }) => answersRead && after.applied.length > 0,
   ),
   "a membership change is committed": required(
     ({ changes }) => changes.length > 0,

@@ -6,6 +6,7 @@
  */
 import { randomIntegers } from "../../../tables/random-numbers.ts";
 import { encode } from "../../search/canonical.ts";
+import { assertBatchAgrees } from "./batches.ts";
 import { type LocalStates, notDeterministic, pathText, type Transition } from "./local-states.ts";
 import { AdapterError, type Reply, type WireEvent } from "./wire.ts";
 
@@ -54,6 +55,7 @@ function assertFollows(
   const { server } = from;
   const first = [...from.path, event];
   table.assertRepeats(server, first, expected);
+  for (const it of [first, path]) assertBatchAgrees(table.adapter, table.setup, server, it);
   const again = table.replay(server, path);
   if (encode(again) !== encode(reply)) throw notDeterministic(pathText(server, path), reply, again);
   throw new AdapterError(

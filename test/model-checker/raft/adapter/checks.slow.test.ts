@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { AdapterBounds } from "../../../../model-checker/raft/adapter/bounds.ts";
 import { COMMITS_OLD_TERM } from "../../../../model-checker/raft/adapter/situations.ts";
 import { type Adapter, AdapterError } from "../../../../model-checker/raft/adapter/wire.ts";
-import { adapterWithBug, changed, exhaust, kernelAdapter, sample } from "./in-process.ts";
+import { adapterWithBug, changed, errorOf, exhaust, kernelAdapter, sample } from "./in-process.ts";
 
 type Given = Partial<AdapterBounds>;
 const ELECTION: Given = { terms: 1, proposals: 0 };
@@ -78,12 +78,6 @@ describe("random schedules through an adapter", () => {
 });
 
 describe("a faulty adapter gets an error and no verdict", () => {
-  async function errorOf(result: Promise<unknown>): Promise<string> {
-    const error = await result.catch((it: unknown) => it);
-    expect(error).toBeInstanceOf(AdapterError);
-    return (error as Error).message;
-  }
-
   it.each([true, false])("if its digest omits state (symmetry: %s)", async (symmetry) => {
     const adapter = changed((outcome) => ({ ...outcome, digest: "the view is all" }));
     expect(await errorOf(exhaust(adapter, { terms: 1 }, { symmetry }))).toContain("omits state");

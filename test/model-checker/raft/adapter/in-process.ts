@@ -1,4 +1,5 @@
 /** The kernel's example adapter without a process of its own, and checks through it. */
+import { expect } from "vitest";
 import { adapterOf, greeting } from "../../../../examples/adapters/kernel.ts";
 import {
   type AdapterBounds,
@@ -8,12 +9,13 @@ import {
 import { checkExhaustively } from "../../../../model-checker/raft/adapter/check-exhaustively.ts";
 import { checkRandomly } from "../../../../model-checker/raft/adapter/check-randomly.ts";
 import type { AdapterResult } from "../../../../model-checker/raft/adapter/result.ts";
-import type {
-  Adapter,
-  Greeting,
-  Outcome,
-  Reply,
-  Request,
+import {
+  type Adapter,
+  AdapterError,
+  type Greeting,
+  type Outcome,
+  type Reply,
+  type Request,
 } from "../../../../model-checker/raft/adapter/wire.ts";
 import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
@@ -39,6 +41,33 @@ export async function adapterWithBug(name: string): Promise<Adapter> {
 export function changed(change: (outcome: Outcome, request: Request) => Reply): Adapter {
   const { greeting, ask } = kernelAdapter();
   return { greeting, ask: (request) => change(ask(request) as Outcome, request) };
+}
+
+/** The correct kernel, deaf to requests for votes from a leader's message to its own timeout. */
+export function sticky(): Adapter {
+  const { greeting, ask } = kernelAdapter();
+  const hearsLeader = new Set<string>();
+  return {
+    greeting,
+    ask(request) {
+      const { server, start } = request;
+      if (start !== undefined) hearsLeader.delete(server);
+      const events = request.events.filter((event) => {
+        const kind = event.kind === "message" ? event.message.kind : event.kind;
+        if (kind === "timeout" || kind === "crash") hearsLeader.delete(server);
+        if (kind === "append-entries-request") hearsLeader.add(server);
+        return kind !== "request-vote-request" || !hearsLeader.has(server);
+      });
+      return ask({ ...request, events });
+    },
+  };
+}
+
+/** The message of the adapter error in which a check must end. */
+export async function errorOf(result: Promise<unknown>): Promise<string> {
+  const error = await result.catch((it: unknown) => it);
+  expect(error).toBeInstanceOf(AdapterError);
+  return (error as Error).message;
 }
 
 export function exhaust(
