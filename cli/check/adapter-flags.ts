@@ -19,9 +19,13 @@ export const connectionFlags = {
 export const adapterFlags = {
   ...connectionFlags,
   random: switchFlag("random", "With --adapter: random schedules that shrink, not every state"),
-  runs: limitFlag("runs", "N", "With --random: how many schedules (default: 200)"),
-  steps: countFlag("steps", "With --random: the length of each (default: 200)"),
+  runs: limitFlag("runs", "N", "With --random: how many schedules (default: 500)"),
+  steps: countFlag(
+    "steps",
+    "With --random: the most steps of each, before its ending (default: 200)",
+  ),
   seed: textFlag("seed", "N", "With --random: the seed (default: 1)"),
+  noEnding: switchFlag("no-ending", "With --random: do not end the faults and demand Progress"),
 };
 
 export type AdapterFlags = Command.Command.Config.Infer<typeof adapterFlags>;

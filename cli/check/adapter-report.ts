@@ -1,19 +1,21 @@
 /** The report of a check through an adapter. */
-import type { AdapterBounds, Setup } from "../../model-checker/raft/adapter/bounds.ts";
+
 import { runLines } from "../../model-checker/raft/adapter/format.ts";
 import type { LiveRun } from "../../model-checker/raft/adapter/live-run.ts";
-import { type AdapterResult, checkedProperties } from "../../model-checker/raft/adapter/result.ts";
+import { PROGRESS } from "../../model-checker/raft/adapter/progress.ts";
+import type { AdapterResult } from "../../model-checker/raft/adapter/result.ts";
+import { VOTES_FOR_SUCCESSOR } from "../../model-checker/raft/adapter/situations.ts";
+import type { Greeting } from "../../model-checker/raft/adapter/wire.ts";
 import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { duration, grouped, statesText } from "../common/progress.ts";
 import { paintVerdict, type Report, STOPPED } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
+import { boundsText, leftOutBy } from "./adapter-bounds-text.ts";
 import { exploreLine } from "./run-check.ts";
 
 export interface AdapterCheck {
-  readonly library: string;
-  readonly bounds: AdapterBounds;
-  readonly setup: Setup;
+  readonly greeting: Greeting;
   readonly result: AdapterResult;
 }
 
@@ -24,6 +26,13 @@ interface Context {
 }
 
 const WIDTH = 100;
+const SHOWN_OF_ENDING = 30;
+const TIMING =
+  `${PROGRESS} assumes that messages are faster than timers, that a server which hears its ` +
+  'leader does not time out, and that "heartbeat" fires every timer on which the library retries.';
+const STICKINESS =
+  "Does a follower refuse votes for a time after its leader's message? On a stopped clock that " +
+  "time never ends: let it pass before each request for a vote.";
 const RESTS_ON_VIEWS = "quorate takes the adapter's views for true.";
 
 export function exitCodeOf({ verdict, unreached, gaps }: AdapterResult): number {
@@ -32,39 +41,57 @@ export function exitCodeOf({ verdict, unreached, gaps }: AdapterResult): number 
 }
 
 export function adapterReport(check: AdapterCheck, context: Context): Report {
-  const { library, bounds, setup, result } = check;
+  const { greeting, result } = check;
+  const { name: library } = greeting;
   const { counterexample, ...summary } = result;
   const verdict = sentenceOf(result);
-  const properties = checkedProperties(bounds, setup);
+  const leftOut = leftOutBy(result, greeting);
   return {
-    data: () => ({ library, bounds, properties, ...summary, ...runData(counterexample) }),
+    data: () => ({ library, ...summary, leftOut, ...runData(counterexample) }),
     verdict,
     lines: (paint) => [
       `${paintVerdict(verdict, exitCodeOf(result), paint)}.`,
       ...field("library", library.replaceAll(/\s+/g, " ")),
-      ...field("bounds", boundsText(bounds, setup)),
+      ...field("bounds", boundsText(result, greeting)),
       ...(counterexample === null
-        ? [...field("properties", properties.join(", ")), ...coverageLines(result)]
+        ? [
+            ...field("properties", result.properties.join(", ")),
+            ...coverageLines(result),
+            ...field("left out", leftOut.join(", ")),
+          ]
         : ["", ...counterexampleLines(counterexample, context.verbose)]),
       "",
       ...wrapped(`${figuresText(result)} ${RESTS_ON_VIEWS}`, 0, WIDTH),
-      ...(counterexample === null ? [] : nextSteps(context)),
+      ...(counterexample === null ? adviceFor(result, leftOut, context) : nextSteps(context)),
     ],
   };
 }
 
 /** The fields of `--json` for a run. */
-export function runData(run: LiveRun | null): Pick<LiveRun, "violation" | "steps"> {
-  return { violation: run?.violation ?? null, steps: run?.steps ?? [] };
+export function runData(run: LiveRun | null): Pick<LiveRun, "violation" | "steps" | "endingAt"> {
+  const ending = run?.endingAt === undefined ? {} : { endingAt: run.endingAt };
+  return { violation: run?.violation ?? null, steps: run?.steps ?? [], ...ending };
 }
 
-export function violatedText({ violation, steps }: LiveRun): string {
-  return `Violated: ${violation?.property}, by ${counted(steps.length, "step")}`;
+export function violatedText({ violation, steps, endingAt }: LiveRun): string {
+  const ending = endingAt === undefined ? "" : " and an ending without faults";
+  const length = counted(endingAt ?? steps.length, "step");
+  return `Violated: ${violation?.property}, by ${length}${ending}`;
 }
 
 export function counterexampleLines(run: LiveRun, verbose: boolean): readonly string[] {
-  const lines = runLines(run, !verbose).map((line) => `  ${line}`);
-  return run.violation === null ? lines : [...lines, "", `${run.violation.explanation}.`];
+  const { violation, endingAt, steps } = run;
+  const shown = endingAt === undefined ? steps : steps.slice(0, endingAt + SHOWN_OF_ENDING);
+  const lines = runLines({ ...run, steps: shown }, !verbose).map((line) => `  ${line}`);
+  if (violation === null) return lines;
+  if (endingAt === undefined) return [...lines, "", `${violation.explanation}.`];
+  const hidden = steps.length - shown.length;
+  return [
+    ...lines.toSpliced(endingAt, 0, "  The faults end."),
+    ...(hidden === 0 ? [] : [`  And ${counted(hidden, "more step")}.`]),
+    ...["", ...wrapped(`${violation.explanation}.`, 0, WIDTH)],
+    ...["", ...wrapped(`${TIMING} To check safety alone, add --no-ending.`, 0, WIDTH)],
+  ];
 }
 
 function sentenceOf(result: AdapterResult): string {
@@ -100,32 +127,17 @@ function coverageLines(result: AdapterResult): readonly string[] {
   ];
 }
 
-function boundsText(bounds: AdapterBounds, { supports }: Setup): string {
-  const { servers, joining, terms, log, messages, crashes, changes } = bounds;
-  const some = (count: number, one: string, many?: string): readonly string[] => {
-    if (count === Number.POSITIVE_INFINITY) return [`unlimited ${many ?? `${one}s`}`];
-    return count === 0 ? [] : [counted(count, one, many)];
-  };
-  const points = ["before", "after"].filter((it) =>
-    supports.some((s) => s === `crash-${it}-write`),
-  );
-  const atWrites = points.length === 0 ? "" : ` (also ${points.join(" or ")} a write)`;
+function adviceFor(
+  { unreached, properties, figures }: AdapterResult,
+  leftOut: readonly string[],
+  { command }: Context,
+): readonly string[] {
+  const random = `npx quorate check --adapter ${quoted(command)} --random`;
   return [
-    counted(servers, "server") + (joining > 0 ? ` and ${joining} to join` : ""),
-    ...(Number.isFinite(terms) ? [counted(terms, "term")] : []),
-    ...(Number.isFinite(log) ? [`logs of ${counted(log, "entry", "entries")}`] : []),
-    counted(bounds.proposals, "proposal"),
-    crashes === 0 ? "no crash" : `${some(crashes, "crash", "crashes")}${atWrites}`,
-    ...some(bounds.snapshots, "snapshot"),
-    ...some(bounds.reads, "read"),
-    ...(changes.length > 0 ? [`changes to ${changes.join(" then ")}`] : []),
-    `${bounds.network} network ${bounds.loss ? "with" : "without"} loss`,
-    ...(Number.isFinite(messages) ? [`${counted(messages, "message")} in flight`] : []),
-    ...some(bounds.disconnections, "disconnection"),
-    ...some(bounds.duplications, "duplication"),
-    `heartbeats ${bounds.heartbeats ? "on" : "off"}`,
-    `PreVote ${bounds.preVote ? "on" : "off"}`,
-  ].join(", ");
+    ...(properties.includes(PROGRESS) ? wrapped(TIMING, 0, WIDTH) : []),
+    ...(unreached.includes(VOTES_FOR_SUCCESSOR) ? wrapped(STICKINESS, 0, WIDTH) : []),
+    ...(leftOut.length > 0 && "states" in figures ? [`To try what was left out: ${random}`] : []),
+  ];
 }
 
 function figuresText({ figures, seconds, counterexample }: AdapterResult): string {

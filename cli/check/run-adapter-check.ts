@@ -10,6 +10,8 @@ import {
 import { checkExhaustively } from "../../model-checker/raft/adapter/check-exhaustively.ts";
 import {
   checkRandomly,
+  DEFAULT_RUNS,
+  DEFAULT_STEPS,
   type RandomOptions,
 } from "../../model-checker/raft/adapter/check-randomly.ts";
 import {
@@ -40,7 +42,7 @@ type Given = Parameters<typeof searchOptions>[0] & {
 type Flags = AdapterFlags & { readonly adapter: string };
 
 /** @throws UsageError for flags that would have no effect. */
-function assertApplicable({ random, runs, steps, seed }: Flags, given: Given): void {
+function assertApplicable({ random, runs, steps, seed, noEnding }: Flags, given: Given): void {
   const { scope, bounds, properties, trace, json, quiet, verbose, maxSeconds, ...rest } = given;
   const { maxMemory, maxStates, exact, noSymmetry, spill, ...others } = rest;
   const refuse = (flags: readonly string[], why: string): void => {
@@ -53,25 +55,25 @@ function assertApplicable({ random, runs, steps, seed }: Flags, given: Given): v
   const { terms, log, messages } = bounds;
   const ofSearch = { terms, log, messages, maxStates, exact, noSymmetry, spill };
   if (random) refuse(givenFlags(ofSearch), "only for the exhaustive check, not with --random");
-  else refuse(givenFlags({ runs, steps, seed }), "only with --random");
+  else refuse(givenFlags({ runs, steps, seed, noEnding }), "only with --random");
 }
 
-function randomOptions({ runs = 200, steps = 200, seed = "1" }: Flags): RandomOptions {
+function randomOptions(flags: Flags): RandomOptions {
+  const { runs = DEFAULT_RUNS, steps = DEFAULT_STEPS, seed = "1", noEnding } = flags;
   if (!Number.isInteger(runs)) throw new UsageError(`--runs takes a whole number, not ${runs}`);
-  if (/^\d{1,9}$/.test(seed)) return { runs, steps, seed: Number(seed) };
+  if (/^\d{1,9}$/.test(seed)) return { runs, steps, seed: Number(seed), hasEnding: !noEnding };
   throw new UsageError(`--seed takes a whole number of at most 9 digits, not "${seed}"`);
 }
 
-/** @throws UsageError if the adapter cannot be checked within the given bounds. */
-function boundsOf(
-  { greeting }: Adapter,
-  { bounds: flags }: Given,
-  isRandom: boolean,
-): AdapterBounds {
-  const given = ADAPTER_BOUNDS.flatMap((name) =>
-    Option.toArray(flags[name]).map((it) => [name, it]),
+function givenBounds({ bounds: flags }: Given): Partial<AdapterBounds> {
+  return Object.fromEntries(
+    ADAPTER_BOUNDS.flatMap((name) => Option.toArray(flags[name]).map((it) => [name, it])),
   );
-  const bounds = boundsFor(greeting, Object.fromEntries(given), isRandom);
+}
+
+/** @throws UsageError if the adapter cannot be checked within the given bounds. */
+function boundsOf({ greeting }: Adapter, given: Given, isRandom: boolean): AdapterBounds {
+  const bounds = boundsFor(greeting, givenBounds(given), isRandom);
   const error = validateAdapterBounds(bounds, greeting);
   if (error !== null) throw new UsageError(error);
   if (isRandom) return bounds;
@@ -92,16 +94,21 @@ async function checkWith(
   { signal, show }: ProgressHandle,
 ): Promise<AdapterCheck> {
   const bounds = boundsOf(adapter, given, flags.random);
-  const setup = setupOf(bounds, adapter.greeting, given.properties === "all");
+  const { greeting } = adapter;
+  const isStrict = given.properties === "all";
   const onProgress = (status: CheckStatus): void => {
     const runs = `${counted(status.distinct, "run")}  ${duration(status.seconds)}`;
     show(flags.random ? runs : progressLine(status));
   };
   const options = { ...searchOptions(given), signal, onProgress };
   const result = flags.random
-    ? await checkRandomly(adapter, setup, bounds, { ...options, ...randomOptions(flags) })
-    : await checkExhaustively(adapter, setup, bounds, options);
-  return { library: adapter.greeting.name, bounds, setup, result };
+    ? await checkRandomly(adapter, givenBounds(given), {
+        ...options,
+        ...randomOptions(flags),
+        isStrict,
+      })
+    : await checkExhaustively(adapter, setupOf(bounds, greeting, isStrict), bounds, options);
+  return { greeting, result };
 }
 
 /** Prints the report, and sets the exit code. @throws UsageError, also for an adapter error. */
@@ -124,7 +131,7 @@ export async function runAdapterCheck(
   });
   const { counterexample: run } = check.result;
   if (traceFile !== undefined && run !== null) {
-    writeUserFile(traceFile, adapterTraceText({ library: check.library, run }));
+    writeUserFile(traceFile, adapterTraceText({ library: check.greeting.name, run }));
   }
   printReport({ json, quiet, canColor }, adapterReport(check, { command, traceFile, verbose }));
 }

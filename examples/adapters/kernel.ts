@@ -33,16 +33,26 @@ interface Outputs {
 
 const SETS = ["voters", "outgoingVoters", "learners"];
 
+/** A copy of `value`, with `change` made to each set of names. */
+function withSets(value: unknown, change: (set: never) => unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((it) => withSets(it, change));
+  const copy: Record<string, unknown> = {};
+  for (const [key, it] of Object.entries(value)) {
+    if (it !== undefined)
+      copy[key] = SETS.includes(key) ? change(it as never) : withSets(it, change);
+  }
+  return copy;
+}
+
 /** Symmetry renames strings and keys, but cannot sort a list of names again. */
 function packed(message: object): Message {
   const asObject = (names: string[]): object => Object.fromEntries(names.map((it) => [it, true]));
-  return JSON.parse(JSON.stringify(message, (key, it) => (SETS.includes(key) ? asObject(it) : it)));
+  return withSets(message, asObject) as Message;
 }
 
 function unpacked(message: object): real.Message {
-  const revive = (key: string, it: object): unknown =>
-    SETS.includes(key) ? Object.keys(it).sort() : it;
-  return JSON.parse(JSON.stringify(message), revive);
+  return withSets(message, (set: object) => Object.keys(set).sort()) as real.Message;
 }
 
 /** JSON with sorted keys, so that equal states have equal digests. */

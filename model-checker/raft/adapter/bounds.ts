@@ -43,7 +43,9 @@ export function setupOf(bounds: AdapterBounds, { supports }: Greeting, isStrict:
 }
 
 export function namesOf({ servers, joining }: Pick<Setup, "servers" | "joining">): string[] {
-  return Array.from({ length: servers + joining }, (_, i) => `n${i + 1}`);
+  const names: string[] = [];
+  while (names.length < servers + joining) names.push(`n${names.length + 1}`);
+  return names;
 }
 
 /** A joining server starts without a configuration. */
@@ -85,9 +87,9 @@ export function boundsFor(
   const unlimited = Number.POSITIVE_INFINITY;
   return {
     ...small,
-    ...{ terms: unlimited, log: unlimited, messages: unlimited, proposals: 20 },
+    ...{ terms: unlimited, log: unlimited, messages: unlimited, proposals: 30 },
     crashes: withFeature("crash", 8),
-    snapshots: withFeature("snapshot", 4),
+    snapshots: withFeature("snapshot", 8),
     reads: withFeature("read", 20),
     disconnections: network === "fifo" ? 4 : withFeature("disconnect", 4),
     heartbeats: supports.includes("heartbeat"),

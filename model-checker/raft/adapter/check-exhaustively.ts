@@ -12,10 +12,10 @@ import type { AdapterBounds, Setup } from "./bounds.ts";
 import { clusterProtocol, protocolBoundsOf } from "./cluster-protocol.ts";
 import { actionText } from "./format.ts";
 import { refusingImpossibleViews } from "./impossible-views.ts";
-import { assertReproducible, play } from "./live-cluster.ts";
 import type { LiveRun } from "./live-run.ts";
 import { LocalStates } from "./local-states.ts";
-import { type AdapterResult, coverageOf } from "./result.ts";
+import { assertReproducible, clusterAfter } from "./replay.ts";
+import { type AdapterResult, checkedProperties, coverageOf } from "./result.ts";
 import { tryAdapter } from "./trial-run.ts";
 import { validateDigest } from "./validation-walks.ts";
 import { type Adapter, AdapterError } from "./wire.ts";
@@ -75,7 +75,8 @@ export async function checkExhaustively(
     verdict: actions ? "violated" : stoppedBy === null ? "exhausted" : "limit",
     stoppedBy: actions ? null : stoppedBy,
     counterexample,
-    ...coverageOf(bounds, setup, (name) => !unreached.includes(name)),
+    ...{ bounds, drawn: [], properties: checkedProperties([{ bounds, setup }], false) },
+    ...coverageOf([{ bounds, setup }], (name) => !unreached.includes(name)),
     gaps: mostUnsent > bounds.messages ? [gap] : [],
     seconds: run.seconds,
     figures: {
@@ -91,7 +92,7 @@ export async function checkExhaustively(
 
 /** The counterexample on live servers, where no digest and no symmetry can falsify it. */
 function confirmed(table: LocalStates, setup: Setup, actions: readonly Action[]): LiveRun {
-  const run = play(table.adapter, setup, actions, "exact");
+  const { run } = clusterAfter(table.adapter, setup, actions, "exact");
   assertReproducible(table.adapter, run);
   if (run.violation !== null) return run;
   validateDigest(table);

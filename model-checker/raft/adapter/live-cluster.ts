@@ -1,13 +1,11 @@
 /** One run of a cluster, event by event. It needs no digest. */
 import type { Packet } from "../../protocol/protocol.ts";
-import { encode, isEqual } from "../../search/canonical.ts";
+import { isEqual } from "../../search/canonical.ts";
 import { type Action, actorOf, type Envelope, type Event } from "./actions.ts";
 import { isEnabled, namesOf, type Setup, startOf } from "./bounds.ts";
-import { actionText } from "./format.ts";
 import { emptyHistory, factsOf, record } from "./history.ts";
 import type { LiveRun, LiveStep } from "./live-run.ts";
-import { notDeterministic } from "./local-states.ts";
-import { type Violation, violationIn } from "./properties.ts";
+import { hasAllCommitted, type Violation, violationIn } from "./properties.ts";
 import {
   envelopesOf,
   INTACT,
@@ -19,18 +17,27 @@ import {
 import { BLANK } from "./views.ts";
 import { type Adapter, AdapterError, type Outcome, type Reply, type View } from "./wire.ts";
 
+interface Link {
+  readonly from: string;
+  readonly to: string;
+}
+
 export class LiveCluster {
   /** In the order of sending. */
   readonly packets: Packet<Envelope>[] = [];
   readonly views = new Map<string, View>();
   readonly situations = new Set<string>();
   readonly steps: LiveStep[] = [];
+  readonly setup: Setup;
   violation: Violation | null;
+  /** As in `LiveRun`. */
+  endingAt: number | undefined;
+  /** The FIFO connections whose sender has not heard that they broke. */
+  private readonly broken = new Map<string, Link>();
   private readonly links = new Map<string, Server["links"]>();
   private readonly history = emptyHistory();
   private readonly started: readonly Outcome[];
   private readonly adapter: Pick<Adapter, "ask">;
-  private readonly setup: Setup;
 
   constructor(adapter: Pick<Adapter, "ask">, setup: Setup) {
     this.adapter = adapter;
@@ -46,15 +53,30 @@ export class LiveCluster {
       for (const fact of factsOf(BLANK, view)) record(this.history, fact, server);
       return outcome;
     });
-    this.violation = this.violationOfState();
+    this.violation = this.violationOfState([...this.views.keys()], true);
   }
 
   get run(): LiveRun {
-    const { setup, started, steps, violation } = this;
-    return { setup, started, steps, violation };
+    const { setup, started, steps, violation, endingAt } = this;
+    return { setup, started, steps, violation, ...(endingAt === undefined ? {} : { endingAt }) };
   }
 
-  /** The messages that may arrive next. */
+  hasAllCommitted(name: string): boolean {
+    return hasAllCommitted(this.views.get(name) as View, this.history);
+  }
+
+  brokenConnections(): readonly Link[] {
+    return [...this.broken.values()];
+  }
+
+  /** The messages that may arrive next, in the order of sending. */
+  arrivals(): readonly Packet<Envelope>[] {
+    if (this.setup.network !== "fifo") return [...this.packets];
+    const byLink = Map.groupBy(this.packets, ({ from, to }) => from + to);
+    return [...byLink.values()].flatMap((onLink) => onLink.slice(0, 1));
+  }
+
+  /** The same on one link. */
   deliverable(from: string, to: string): readonly Packet<Envelope>[] {
     const onLink = this.packets.filter((it) => it.from === from && it.to === to);
     return this.setup.network === "fifo" ? onLink.slice(0, 1) : onLink;
@@ -81,6 +103,7 @@ export class LiveCluster {
     const { kind, ...packet } = action;
     const at = this.packets.findIndex((it) => isEqual(it, packet));
     if (kind !== "duplicate") this.packets.splice(at, 1);
+    if (kind === "lose") this.breakConnection(packet.from, packet.to);
     if (kind === "lose") this.steps.push({ action, reply: null });
     else this.step(action, { kind: "message", from: packet.from, message: packet.message });
   }
@@ -96,6 +119,7 @@ export class LiveCluster {
       wireEvent && withoutDigest(this.adapter.ask({ server, events: [wireEvent], digest: false }));
     const step = serverStep(this.setup, server, before, event, reply);
     this.steps.push({ action, reply });
+    this.trackConnections(server, event, reply);
     this.views.set(server, step.view);
     this.links.set(server, step.links);
     for (const sending of step.sent) this.packets.push({ from: server, ...sending });
@@ -105,16 +129,33 @@ export class LiveCluster {
       throw new AdapterError(`${server} answers the read ${staleRead.read}, which nobody asked`);
     }
     for (const name of step.situations) this.situations.add(name);
+    const changed = isEqual(before.view, step.view) ? [] : [server];
     const { violation: own } = step;
     this.violation =
       own === null
-        ? this.violationOfState()
+        ? this.violationOfState(changed, step.facts.length > 0)
         : { ...own, explanation: `${server} ${own.explanation}` };
   }
 
-  private violationOfState(): Violation | null {
+  private trackConnections(server: string, event: Event, reply: Reply | null): void {
+    const input = event.kind === "input" ? event.input : null;
+    if (input?.kind === "disconnect") this.broken.delete(server + input.peer);
+    if (input?.kind === "break") this.breakConnection(input.peer, server);
+    const hasRestarted = reply !== null && "view" in reply && reply.restarted === true;
+    if (!hasRestarted && !(input?.kind === "crash" && input.at === "now")) return;
+    for (const peer of this.views.keys()) if (peer !== server) this.breakConnection(peer, server);
+  }
+
+  private breakConnection(from: string, to: string): void {
+    if (this.setup.network === "fifo" && from !== to) this.broken.set(from + to, { from, to });
+  }
+
+  private violationOfState(changed: readonly string[], isHistoryNew: boolean): Violation | null {
     const { hasChanges, servers } = this.setup;
-    return violationIn(this.views, this.history, hasChanges ? null : servers);
+    return violationIn(this.views, this.history, hasChanges ? null : servers, {
+      servers: changed,
+      history: isHistoryNew,
+    });
   }
 }
 
@@ -122,45 +163,4 @@ function withoutDigest(reply: Reply): Reply {
   if ("panic" in reply) return reply;
   const { digest: _, ...outcome } = reply;
   return outcome;
-}
-
-/**
- * Takes `actions` up to the first violation. An action that is not enabled ends an `exact` run, and
- * is skipped in a `similar` one.
- */
-export function play(
-  adapter: Pick<Adapter, "ask">,
-  setup: Setup,
-  actions: readonly Action[],
-  match: "exact" | "similar",
-): LiveRun {
-  const cluster = new LiveCluster(adapter, setup);
-  for (const wanted of actions) {
-    const action = cluster.resolve(wanted, match);
-    if (cluster.violation !== null || (action === null && match === "exact")) break;
-    if (action !== null) cluster.take(action);
-  }
-  return cluster.run;
-}
-
-export function actionsOf({ steps }: LiveRun): readonly Action[] {
-  return steps.map(({ action }) => action);
-}
-
-/** The number of the first step in which two runs differ; 0 for the start, null for none. */
-export function firstDifference(one: LiveRun, other: LiveRun): number | null {
-  if (encode(one.started) !== encode(other.started)) return 0;
-  const at = one.steps.findIndex((step, i) => encode(step) !== encode(other.steps[i]));
-  return at < 0 ? null : at + 1;
-}
-
-/** @throws AdapterError unless the actions of `run` give the same replies again. */
-export function assertReproducible(adapter: Adapter, run: LiveRun): void {
-  const again = play(adapter, run.setup, actionsOf(run), "exact");
-  const at = firstDifference(run, again);
-  if (at === null) return;
-  const [first, second] = [run, again].map((it) => it.steps[at - 1]?.reply ?? it.started);
-  const action = run.steps[at - 1]?.action;
-  const place = action === undefined ? "the start" : `step ${at} of a run: ${actionText(action)}`;
-  throw notDeterministic(place, first, second);
 }

@@ -16,4 +16,6 @@ export interface LiveRun {
   readonly started: readonly Outcome[];
   readonly steps: readonly LiveStep[];
   readonly violation: Violation | null;
+  /** With a violation of Progress: the number of steps before the fault-free ending. */
+  readonly endingAt?: number;
 }

@@ -139,29 +139,36 @@ export function hasAllCommitted(view: View, { committed, compacted }: History): 
   );
 }
 
-/** The first violation in a state of the cluster. Durability needs a fixed set of `voters`. */
+/**
+ * The first violation in a state of the cluster. Durability needs a fixed set of `voters`.
+ * `changed`: what differs from the state before, which had none.
+ */
 export function violationIn(
   views: ReadonlyMap<string, View>,
   history: History,
   voters: number | null,
+  changed: { readonly servers: readonly string[]; readonly history: boolean },
 ): Violation | null {
   for (const [property, check] of Object.entries(OF_HISTORY)) {
     const explanation = check(history);
     if (explanation !== null) return { property, explanation };
   }
   for (const [name, view] of views) {
+    const isNew = changed.servers.includes(name);
     for (const [property, check] of Object.entries(OF_SERVER)) {
-      const why = check(view, history);
+      const why = isNew || changed.history ? check(view, history) : null;
       if (why !== null) return { property, explanation: `${name} ${why}` };
     }
     for (const [peer, other] of views) {
-      const why = peer === name ? null : logMatching(view, other);
+      const isDue = peer !== name && (isNew || changed.servers.includes(peer));
+      const why = isDue ? logMatching(view, other) : null;
       if (why !== null)
         return { property: LOG_MATCHING, explanation: `${name} and ${peer} ${why}` };
     }
   }
+  if (voters === null || (changed.servers.length === 0 && !changed.history)) return null;
   const holders = [...views].filter(([, view]) => hasAllCommitted(view, history));
-  if (voters === null || 2 * holders.length > voters) return null;
+  if (2 * holders.length > voters) return null;
   const names = holders.map(([name]) => name).join(", ") || "no server";
   const explanation = `the committed entries are in the log of ${names}, which is no majority`;
   return { property: DURABILITY, explanation };

@@ -1,149 +1,65 @@
-/**
- * Chooses the actions of a random run. Each run draws its own weights (swarm testing), and isolates
- * servers for a while: often a leader that was just elected, or has just committed.
- */
-
-import type { Action, Input } from "./actions.ts";
-import {
-  type AdapterBounds,
-  budgetsOf,
-  isEnabled,
-  requestsOf,
-  type Setup,
-  timersAndFaults,
-} from "./bounds.ts";
-import { factsOf } from "./history.ts";
+/** The faulty part of a random run: reigns, memoryless steps, or both in turn. */
+import { Allowance } from "./allowance.ts";
+import { Ambushes } from "./ambushes.ts";
+import type { AdapterBounds } from "./bounds.ts";
+import type { Chance } from "./chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
-import type { View } from "./wire.ts";
+import { MemorylessSteps } from "./memoryless-steps.ts";
+import { Moves, type Script } from "./moves.ts";
+import { Reigns } from "./reigns.ts";
 
-/**
- * The weights to draw from, by kind. A link that has a message has the weight 1. The inputs of one
- * kind at a server share its weight.
- */
-const WEIGHTS: Readonly<Record<Input["kind"] | "lose" | "duplicate", readonly number[]>> = {
-  timeout: [0.003, 0.015, 0.08],
-  heartbeat: [0.1, 0.3],
-  propose: [0.1, 0.3],
-  read: [0, 0.02, 0.05],
-  configure: [0.1, 0.5],
-  snapshot: [0, 0.03, 0.2],
-  crash: [0, 0.005, 0.04],
-  disconnect: [0, 0.03],
-  break: [0, 0.01],
-  lose: [0, 0.05],
-  duplicate: [0.02, 0.2],
-};
-/** The least weight of a timeout while no leader is in reach. Else faults would fill the run. */
-const LEADERLESS_TIMEOUT = 0.1;
-/** The inputs of an isolated server are so much rarer, but for reads, which may be stale there. */
-const ISOLATED = 0.15;
-const LONGEST_STALL = 150;
+/** The probability of a reign, against a stretch of memoryless steps. Each run draws one. */
+const REIGN_ODDS = [0, 0.7, 1, 1, 1, 1, 1, 1];
+const STRETCH = 20;
+/** Shares of the steps. A long run often repairs what keeps a short one from recovering. */
+const LENGTHS = [0.3, 0.6, 1];
 
-type Choice = readonly [weight: number, action: Action];
-
-export class RandomSchedule {
-  private readonly cluster: LiveCluster;
-  private readonly setup: Setup;
-  private readonly random: () => number;
-  private readonly requests: ReadonlyMap<string, readonly Input[]>;
-  private readonly budgets: Readonly<Record<string, number>>;
-  private readonly spent = new Map<string, number>();
-  private readonly weights: ReadonlyMap<string, number>;
-  private readonly chances: Readonly<Record<"isolate" | "isolateLeader" | "stall", number>>;
-  /** By link: the step until which it delivers nothing. */
-  private readonly stalled = new Map<string, number>();
-  private isolated: string | undefined;
-  private previous: ReadonlyMap<string, View>;
-
-  constructor(cluster: LiveCluster, setup: Setup, bounds: AdapterBounds, random: () => number) {
-    this.cluster = cluster;
-    this.setup = setup;
-    this.random = random;
-    this.requests = requestsOf(bounds);
-    const lose = bounds.loss ? Number.POSITIVE_INFINITY : 0;
-    this.budgets = { ...budgetsOf(bounds), lose, duplicate: bounds.duplications };
-    this.weights = new Map(Object.entries(WEIGHTS).map(([kind, all]) => [kind, this.pick(all)]));
-    this.chances = {
-      isolate: this.pick([0.01, 0.03, 0.1]),
-      isolateLeader: this.pick([0, 0.15, 0.8]),
-      stall: this.pick([0, 0, 0.02, 0.06]),
-    };
-    this.previous = new Map(cluster.views);
-  }
-
-  /** An enabled action, or null if there is none. */
-  next(): Action | null {
-    this.partition();
-    const choices = [...this.cluster.views]
-      .flatMap(([name, view]) => [...this.inputs(name, view), ...this.arrivals(name)])
-      .filter(([weight]) => weight > 0);
-    let lot = this.random() * choices.reduce((sum, [weight]) => sum + weight, 0);
-    for (const [weight, action] of choices) {
-      lot -= weight;
-      if (lot >= 0) continue;
-      const kind = action.kind === "input" ? action.input.kind : action.kind;
-      this.spent.set(kind, (this.spent.get(kind) ?? 0) + 1);
-      return action;
+/** Takes up to `steps` actions, and then the last faults. Stops at a violation. */
+export function takeRandomSteps(
+  cluster: LiveCluster,
+  bounds: AdapterBounds,
+  chance: Chance,
+  steps: number,
+): void {
+  const allowance = new Allowance(bounds, cluster.setup);
+  const moves = new Moves(cluster, allowance, chance);
+  const take = (script: Script, limit: number): void => {
+    for (const action of script) {
+      if (cluster.violation !== null || cluster.steps.length >= limit) return;
+      allowance.spend(action);
+      cluster.take(action);
     }
-    return null;
-  }
+  };
+  take(
+    schedule(cluster, moves, allowance, chance, steps),
+    cluster.setup.hasChanges ? steps : steps * chance.pick(LENGTHS),
+  );
+  take(lastFaults(cluster, moves, chance), Number.POSITIVE_INFINITY);
+}
 
-  private partition(): void {
-    const { views, packets, steps } = this.cluster;
-    const { random, chances } = this;
-    if (random() < chances.isolate) this.isolated = this.pick([undefined, ...views.keys()]);
-    for (const [name, view] of views) {
-      const hasNews = factsOf(this.previous.get(name) as View, view).length > 0;
-      if (view.role === "leader" && hasNews && random() < chances.isolateLeader) {
-        this.isolated = name;
-      }
+/** They make it harder to recover: the library must send messages again, or a snapshot. */
+function* lastFaults({ views }: LiveCluster, moves: Moves, chance: Chance): Script {
+  const compacts = chance.pick([0, 1]);
+  for (const name of views.keys()) yield* moves.maybe(compacts, name, "snapshot");
+  yield* moves.lose(chance.pick([0, 0.7, 0.9, 1]));
+}
+
+/** A turn may find nothing to do, so `turns` ends a run in which nothing is enabled. */
+function* schedule(
+  cluster: LiveCluster,
+  moves: Moves,
+  allowance: Allowance,
+  chance: Chance,
+  turns: number,
+): Script {
+  const ambushes = new Ambushes(cluster, moves, chance);
+  const reigns = new Reigns(cluster, moves, chance);
+  const memoryless = new MemorylessSteps(cluster, allowance, chance);
+  const odds = chance.pick(REIGN_ODDS);
+  for (let turn = 0; turn < turns; turn++) {
+    for (const action of chance.happens(odds) ? reigns.next() : memoryless.take(STRETCH)) {
+      yield action;
+      yield* ambushes.after(action);
     }
-    this.previous = new Map(views);
-    const latest = packets.at(-1);
-    if (latest === undefined || random() >= chances.stall) return;
-    this.stalled.set(latest.from + latest.to, steps.length + random() * LONGEST_STALL);
-  }
-
-  private inputs(name: string, view: View): readonly Choice[] {
-    const due = [...this.requests].flatMap(([kind, all]) => all[this.spent.get(kind) ?? 0] ?? []);
-    const inputs = [...timersAndFaults(this.setup, name), ...due].filter((it) =>
-      isEnabled(it, view),
-    );
-    const hasLeader = [...this.cluster.views].some(([other, { role, term }]) => {
-      return role === "leader" && other !== this.isolated && term >= view.term;
-    });
-    return inputs.map((input) => {
-      const { kind } = input;
-      const least = kind === "timeout" && !hasLeader ? LEADERLESS_TIMEOUT : 0;
-      const share =
-        Math.max(least, this.weightOf(kind)) / inputs.filter((it) => it.kind === kind).length;
-      const factor = name === this.isolated && kind !== "read" ? ISOLATED : 1;
-      const isPointless = kind === "read" && view.commit === 0;
-      return [isPointless ? 0 : share * factor, { kind: "input", name, input }];
-    });
-  }
-
-  private arrivals(to: string): readonly Choice[] {
-    const { cluster, isolated } = this;
-    return [...cluster.views.keys()].flatMap((from): Choice[] => {
-      const isStalled = cluster.steps.length < (this.stalled.get(from + to) ?? 0);
-      if (isStalled || (from !== to && (isolated === from || isolated === to))) return [];
-      const packets = cluster.deliverable(from, to);
-      const packet = this.random() < 0.5 ? packets.at(-1) : this.pick(packets);
-      if (packet === undefined) return [];
-      return (["deliver", "lose", "duplicate"] as const).map((kind) => [
-        this.weightOf(kind),
-        { kind, ...packet },
-      ]);
-    });
-  }
-
-  private weightOf(kind: string): number {
-    const isSpent = (this.spent.get(kind) ?? 0) >= (this.budgets[kind] ?? Number.POSITIVE_INFINITY);
-    return isSpent ? 0 : (this.weights.get(kind) ?? 1);
-  }
-
-  private pick<T>(items: readonly T[]): T {
-    return items[Math.floor(this.random() * items.length)] as T;
   }
 }

@@ -1,7 +1,9 @@
 /** The outcome of a check through an adapter. */
 import type { StopReason } from "../../search/verdict.ts";
 import type { AdapterBounds, Setup } from "./bounds.ts";
+import type { DrawnBound } from "./drawn-bounds.ts";
 import type { LiveRun } from "./live-run.ts";
+import { PROGRESS } from "./progress.ts";
 import {
   DURABILITY,
   LEADER_APPEND_ONLY,
@@ -28,6 +30,12 @@ export interface AdapterResult extends Coverage {
   readonly stoppedBy: StopReason | null;
   /** Replayed on live servers, so it does not rest on the digest. */
   readonly counterexample: LiveRun | null;
+  /** Those of the counterexample, if there is one. */
+  readonly bounds: AdapterBounds;
+  /** The bounds that each run drew anew. `bounds` has their least values. */
+  readonly drawn: readonly DrawnBound[];
+  /** The properties that the check could find violated. */
+  readonly properties: readonly string[];
   /** Why the verdict is vacuous, apart from `unreached`. */
   readonly gaps: readonly string[];
   readonly seconds: number;
@@ -44,31 +52,39 @@ export interface AdapterResult extends Coverage {
     | { readonly runs: number; readonly steps: number; readonly seed: number };
 }
 
+/** The cluster of an exhaustive check, or of one random run. */
+export interface Sample {
+  readonly bounds: AdapterBounds;
+  readonly setup: Setup;
+}
+
 export function coverageOf(
-  bounds: AdapterBounds,
-  setup: Setup,
+  samples: readonly Sample[],
   isSeen: (name: string) => boolean,
 ): Coverage {
-  const missed = Object.entries(WITNESSES).filter(([name, it]) => {
-    return it.applies(bounds) && !isSeen(name);
+  const missed = Object.entries(WITNESSES).flatMap(([name, { applies, isRequired }]) => {
+    const meant = isSeen(name) ? [] : samples.filter(({ bounds }) => applies(bounds));
+    const isNeeded = meant.some(({ setup, bounds }) => isRequired(setup, bounds));
+    return meant.length === 0 ? [] : [{ name, isNeeded }];
   });
   return {
     warnings: Object.keys(WARNINGS).filter(isSeen),
     reached: Object.keys(WITNESSES).filter(isSeen),
-    unreached: missed.filter(([, it]) => it.isRequired(setup, bounds)).map(([name]) => name),
-    unreachedOptional: missed
-      .filter(([, it]) => !it.isRequired(setup, bounds))
-      .map(([name]) => name),
+    unreached: missed.filter(({ isNeeded }) => isNeeded).map(({ name }) => name),
+    unreachedOptional: missed.filter(({ isNeeded }) => !isNeeded).map(({ name }) => name),
   };
 }
 
-/** The properties that a check within `bounds` can find violated. */
-export function checkedProperties({ reads }: AdapterBounds, setup: Setup): readonly string[] {
+export function checkedProperties(
+  samples: readonly Sample[],
+  hasEnding: boolean,
+): readonly string[] {
   return [
     ...Object.keys(OF_HISTORY).filter((name) => name !== LINEARIZABLE_READS),
     ...[LEADER_APPEND_ONLY, LOG_MATCHING, ...Object.keys(OF_SERVER)],
-    ...(setup.hasChanges ? [] : [DURABILITY]),
-    ...(reads > 0 ? [LINEARIZABLE_READS] : []),
+    ...(samples.some(({ setup }) => !setup.hasChanges) ? [DURABILITY] : []),
+    ...(samples.some(({ bounds }) => bounds.reads > 0) ? [LINEARIZABLE_READS] : []),
     NO_PANIC,
+    ...(hasEnding ? [PROGRESS] : []),
   ];
 }

@@ -68,15 +68,17 @@ export const WITNESSES: Readonly<Record<string, Witness>> = {
     ({ before, after }) => before.role === "leader" && after.term > before.term,
   ),
   // Election Safety rests on a second candidate, and on what a candidate does with its old votes.
-  "a candidate yields to the winner of its term": required(
-    ({ proposals, servers }) => proposals > 0 && servers > 2,
-    ({ before, after, cause, hasRestarted }) =>
+  "a candidate yields to the winner of its term": {
+    applies: ({ proposals, servers }) => proposals > 0 && servers > 2,
+    // A few random runs may miss it by chance.
+    isRequired: (_, { terms }) => Number.isFinite(terms),
+    isIn: ({ before, after, cause, hasRestarted }) =>
       cause === "message" &&
       !hasRestarted &&
       before.role === "candidate" &&
       after.role === "follower" &&
       after.term === before.term,
-  ),
+  },
   "a candidate campaigns again": required(
     ({ terms, servers }) => terms > 1 && servers > 1,
     ({ before, after, cause }) =>

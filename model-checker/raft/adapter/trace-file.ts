@@ -2,8 +2,8 @@
 import * as Schema from "effect/Schema";
 import { encode } from "../../search/canonical.ts";
 import { actionText } from "./format.ts";
-import { actionsOf, firstDifference, play } from "./live-cluster.ts";
 import type { LiveRun } from "./live-run.ts";
+import { firstDifference, replayed } from "./replay.ts";
 import { TRACE_FORMAT } from "./trace-format.ts";
 import {
   type Adapter,
@@ -21,12 +21,12 @@ import {
   parseObject,
 } from "./wire.ts";
 
-const VERSION = 1;
-
 const decodeHeader = decoderOf(
   Schema.Struct({
     format: Schema.Literal(TRACE_FORMAT),
-    version: Schema.Literal(VERSION),
+    version: Schema.Literals([1, 2]),
+    /** Version 2, for a violation of Progress: the steps before the ending, and all steps. */
+    ending: Schema.optionalKey(Schema.Struct({ at: Count, steps: Count })),
     library: Schema.String,
     setup: Schema.Struct({
       servers: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 9 })),
@@ -69,8 +69,10 @@ export interface AdapterTrace {
 }
 
 export function adapterTraceText({ library, run }: AdapterTrace): string {
-  const { setup, started, steps } = run;
-  const header = { format: TRACE_FORMAT, version: VERSION, library, setup, started };
+  const { setup, started, steps, endingAt: at } = run;
+  const versioned =
+    at === undefined ? { version: 1 } : { version: 2, ending: { at, steps: steps.length } };
+  const header = { format: TRACE_FORMAT, ...versioned, library, setup, started };
   return [header, ...steps].map((line) => `${JSON.stringify(line)}\n`).join("");
 }
 
@@ -80,7 +82,15 @@ export function adapterTraceText({ library, run }: AdapterTrace): string {
  */
 export function parseAdapterTrace(text: string, file: string): AdapterTrace {
   const [[place, line] = [file, ""], ...rest] = numberedLines(text, file);
-  const { library, setup, started } = decodeHeader(parseObject(line, place), place);
+  const { version, ending, library, setup, started } = decodeHeader(
+    parseObject(line, place),
+    place,
+  );
+  if ((version === 2) !== (ending !== undefined)) {
+    throw new AdapterError(
+      `${place} is invalid: version 2 has an "ending", and version 1 has none`,
+    );
+  }
   const steps = rest.map(([place, line]) => decodeStep(parseObject(line, place), place));
   const replies = [...started, ...steps.flatMap(({ reply }) => reply ?? [])].values();
   const ask: Adapter["ask"] = () => {
@@ -88,7 +98,15 @@ export function parseAdapterTrace(text: string, file: string): AdapterTrace {
     if (value === undefined) throw new AdapterError(`${file} lacks a reply`);
     return value;
   };
-  const run = replayExactly({ ask }, { setup, started, steps, violation: null }, file);
+  const isWhole = ending?.steps === steps.length && ending.at < steps.length;
+  const recorded = {
+    setup,
+    started,
+    steps,
+    violation: null,
+    ...(isWhole && { endingAt: ending.at }),
+  };
+  const run = replayExactly({ ask }, recorded, file);
   if (run.violation !== null) return { library, run };
   // Only counterexamples are saved. The start of one must not pass as a run without a violation.
   throw new AdapterError(`${file} ends before its violation: it was cut short, or edited`);
@@ -100,7 +118,7 @@ export function replayExactly(
   recorded: LiveRun,
   file: string,
 ): LiveRun {
-  const run = play(adapter, recorded.setup, actionsOf(recorded), "exact");
+  const run = replayed(adapter, recorded);
   const at = firstDifference(recorded, run);
   if (at === null) return run;
   const [was, is] = [recorded.steps[at - 1], run.steps[at - 1]];

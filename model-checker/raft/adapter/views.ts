@@ -66,3 +66,9 @@ export function ledTerm({ role, term }: View): number | null {
 export function entryText(entry: Entry | undefined): string {
   return entry === undefined ? "nothing" : `${entry.term}:${entry.command ?? "-"}`;
 }
+
+/** The election restriction (paper §5.4.1). */
+export function isUpToDate(candidate: View, voter: View): boolean {
+  const [mine = 0, theirs = 0] = [candidate, voter].map((it) => termAt(it, lastIndexOf(it)));
+  return mine === theirs ? lastIndexOf(candidate) >= lastIndexOf(voter) : mine > theirs;
+}

@@ -70,7 +70,22 @@ describe("quorate check --adapter", () => {
     const { code, stdout } = await quorate(["check", "--adapter", KERNEL, ...bounds]);
     expect(stdout).toMatch(/^Verified: every property holds in all .* if the digest is complete/);
     expect(stdout).toMatch(/[1-9]\d*\s+validation\s+walks/);
+    expect(stdout).toMatch(/left out +five servers, duplicates, snapshots, .*[\s\S]*Progress\n/);
+    expect(stdout).toMatch(/To try what was left out: npx quorate check --adapter .* --random\n/);
     expect(code).toBe(0);
+  });
+
+  it("shows where the faults end, who is stuck, and what Progress assumes", async () => {
+    const words = ["check", "--adapter", kernelWithBug("lost-probe-not-resent"), "--random"];
+    const bounds = ["--servers", "3", "--joining", "0", "--steps", "20", "--runs", "30"];
+    const { code, stdout } = await quorate([...words, ...bounds]);
+    expect(stdout).toMatch(/^Violated: Progress, by \d+ steps and an ending without faults/);
+    expect(stdout).toMatch(
+      /The faults end\.[\s\S]*These\s+repeat[\s\S]*Progress assumes that messages/,
+    );
+    expect(code).toBe(1);
+    const safety = await quorate([...words, ...bounds, "--no-ending"]);
+    expect(safety.stdout).toMatch(/no violation in 30 random runs[\s\S]*left out +Progress\n/);
   });
 
   it("says that it assumes the symmetry of more than three servers", async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { AdapterBounds } from "../../../../model-checker/raft/adapter/bounds.ts";
+import { DEFAULT_RUNS } from "../../../../model-checker/raft/adapter/check-randomly.ts";
 import { COMMITS_OLD_TERM } from "../../../../model-checker/raft/adapter/situations.ts";
 import { type Adapter, AdapterError } from "../../../../model-checker/raft/adapter/wire.ts";
 import { adapterWithBug, changed, errorOf, exhaust, kernelAdapter, sample } from "./in-process.ts";
@@ -64,11 +65,30 @@ describe("random schedules through an adapter", () => {
     ["restart-loads-no-snapshot", "State Machine Safety", {}],
     ["follower-reads-alone", "Reads Are Linearizable", {}],
     ["pre-vote-counts-as-vote", "Election Safety", { preVote: true }],
-    ["no-joint-consensus", "State Machine Safety", CHANGE],
+    ["no-joint-consensus", "Leader Completeness", CHANGE],
   ])("find %s, which violates %s, and shrink the run", async (bug, property, given) => {
-    const { counterexample } = await sample(await adapterWithBug(bug), given);
+    const { counterexample } = await sample(await adapterWithBug(bug), given, { hasEnding: false });
     expect(counterexample?.violation?.property).toBe(property);
     expect(counterexample?.steps.length).toBeLessThan(30);
+  });
+
+  it.each<[string, string]>([
+    ["candidate-keeps-votes", "needs five servers"],
+    ["count-votes-twice", "needs a duplicate"],
+    ["count-old-acknowledgements", "needs an answer that waits through two elections"],
+    ["vote-before-durable", "needs a crash and a rival in one term"],
+    ["earlier-heartbeat-confirms-reads", "needs a late answer to a deposed leader"],
+    ["commit-by-new-voters", "needs a change of members"],
+  ])("find %s without flags, which %s", async (bug) => {
+    const options = { runs: DEFAULT_RUNS, hasEnding: false, shrinks: false };
+    expect((await sample(await adapterWithBug(bug), {}, options)).verdict).toBe("violated");
+  });
+
+  it("find a late answer on FIFO links", async () => {
+    const adapter = await adapterWithBug("count-old-acknowledgements");
+    const given = { network: "fifo", servers: 5, changes: [], crashes: 0, snapshots: 0 } as const;
+    const options = { runs: 500, hasEnding: false, shrinks: false };
+    expect((await sample(adapter, given, options)).verdict).toBe("violated");
   });
 
   it("show the run of a warning if warnings count as violations", async () => {

@@ -7,7 +7,10 @@ import {
   setupOf,
 } from "../../../../model-checker/raft/adapter/bounds.ts";
 import { checkExhaustively } from "../../../../model-checker/raft/adapter/check-exhaustively.ts";
-import { checkRandomly } from "../../../../model-checker/raft/adapter/check-randomly.ts";
+import {
+  checkRandomly,
+  type RandomOptions,
+} from "../../../../model-checker/raft/adapter/check-randomly.ts";
 import type { AdapterResult } from "../../../../model-checker/raft/adapter/result.ts";
 import {
   type Adapter,
@@ -16,6 +19,7 @@ import {
   type Outcome,
   type Reply,
   type Request,
+  type WireEvent,
 } from "../../../../model-checker/raft/adapter/wire.ts";
 import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
@@ -41,6 +45,15 @@ export async function adapterWithBug(name: string): Promise<Adapter> {
 export function changed(change: (outcome: Outcome, request: Request) => Reply): Adapter {
   const { greeting, ask } = kernelAdapter();
   return { greeting, ask: (request) => change(ask(request) as Outcome, request) };
+}
+
+/** The correct kernel behind an adapter that drops some events. */
+export function ignoring(isIgnored: (event: WireEvent) => boolean): Adapter {
+  const { greeting, ask } = kernelAdapter();
+  return {
+    greeting,
+    ask: (request) => ask({ ...request, events: request.events.filter((it) => !isIgnored(it)) }),
+  };
 }
 
 /** The correct kernel, deaf to requests for votes from a leader's message to its own timeout. */
@@ -83,9 +96,7 @@ export function exhaust(
 export function sample(
   adapter: Adapter,
   given: Partial<AdapterBounds> = {},
-  { runs = 200, seed = 1, isStrict = false } = {},
+  options: Partial<RandomOptions> = {},
 ): Promise<AdapterResult> {
-  const bounds = boundsFor(adapter.greeting, given, true);
-  const setup = setupOf(bounds, adapter.greeting, isStrict);
-  return checkRandomly(adapter, setup, bounds, { runs, seed, steps: 200 });
+  return checkRandomly(adapter, given, { runs: 200, seed: 1, steps: 200, ...options });
 }

@@ -86,7 +86,7 @@ describe("outputs of earlier events are named as the mistake", () => {
 
 describe("leader stickiness on a stopped clock", () => {
   it("leaves the check incomplete", async () => {
-    const [given, options] = [{ crashes: 0 }, { runs: 10 }];
+    const [given, options] = [{ crashes: 0, preVote: false, changes: [] }, { runs: 10 }];
     expect((await sample(sticky(), given, options)).unreached).toContain(VOTES_FOR_SUCCESSOR);
     expect((await sample(kernelAdapter(), given, options)).reached).toContain(VOTES_FOR_SUCCESSOR);
   });

@@ -1,16 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { lastIndexOf, termAt } from "../../../../model-checker/raft/adapter/views.ts";
-import type { Adapter, WireEvent } from "../../../../model-checker/raft/adapter/wire.ts";
-import { changed, kernelAdapter, sample } from "./in-process.ts";
-
-/** The correct kernel behind an adapter that drops some events. */
-function ignoring(isIgnored: (event: WireEvent) => boolean): Adapter {
-  const { greeting, ask } = kernelAdapter();
-  return {
-    greeting,
-    ask: (request) => ask({ ...request, events: request.events.filter((it) => !isIgnored(it)) }),
-  };
-}
+import type { Adapter } from "../../../../model-checker/raft/adapter/wire.ts";
+import { changed, ignoring, kernelAdapter, sample } from "./in-process.ts";
 
 /** Only n1 stands for election, and only once. */
 function withOneElection(): Adapter {
@@ -44,12 +35,12 @@ describe("a check is incomplete if the adapter", () => {
     ["ignores heartbeats", ignoring((it) => it.kind === "heartbeat"), "a leader sends heartbeats"],
     ["never elects a second leader", withOneElection(), "a new leader inherits a command"],
   ])("%s", async (_, adapter, witness) => {
-    const { verdict, unreached } = await sample(adapter, {}, { runs: 10 });
+    const { verdict, unreached } = await sample(adapter, {}, { runs: 10, hasEnding: false });
     expect([verdict, ...unreached]).toEqual(expect.arrayContaining(["sampled", witness]));
   });
 
   it("shows no entries", async () => {
-    const { unreached } = await sample(withoutLog, {}, { runs: 10 });
+    const { unreached } = await sample(withoutLog, {}, { runs: 10, hasEnding: false });
     expect(unreached).toContain("a command is replicated");
   });
 });

@@ -1,0 +1,23 @@
+/** Random choices from a seeded source. */
+
+export class Chance {
+  /** From 0 up to 1. */
+  readonly next: () => number;
+
+  constructor(next: () => number) {
+    this.next = next;
+  }
+
+  happens(probability: number): boolean {
+    return this.next() < probability;
+  }
+
+  pick<T>(items: readonly T[]): T {
+    return items[Math.floor(this.next() * items.length)] as T;
+  }
+
+  shuffled<T>(items: readonly T[]): T[] {
+    const keyed = items.map((item) => ({ item, key: this.next() }));
+    return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item);
+  }
+}
