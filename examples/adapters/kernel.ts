@@ -232,10 +232,12 @@ export function adapterOf(kernel: Kernel): (request: Request) => object {
   };
 }
 
-if (import.meta.main) {
-  const answer = adapterOf(real);
-  console.log(JSON.stringify(greeting));
-  for await (const line of createInterface({ input: process.stdin })) {
-    console.log(JSON.stringify(answer(JSON.parse(line))));
-  }
+/** Answers the requests on the standard input. */
+export function serve(kernel: Kernel): void {
+  const answer = adapterOf(kernel);
+  const say = (line: object): unknown => process.stdout.write(`${JSON.stringify(line)}\n`);
+  say(greeting);
+  createInterface({ input: process.stdin }).on("line", (line) => say(answer(JSON.parse(line))));
 }
+
+if (import.meta.main) serve(real);

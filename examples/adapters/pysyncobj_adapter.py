@@ -1,12 +1,9 @@
 """An adapter for PySyncObj 0.3.11: quorate check --adapter 'python3 pysyncobj_adapter.py'
 
 The clock stands still, the transport is a list, and the journal survives a crash.
+quorate_adapter.py is the other half, which speaks the protocol.
 """
-import hashlib
-import json
 import pickle
-import sys
-import traceback
 from types import SimpleNamespace
 
 import pysyncobj.syncobj as library
@@ -15,17 +12,12 @@ from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 from pysyncobj.version import VERSION
 
+import quorate_adapter
+
 library.monotonicTime = lambda: 1.0
 library.random = SimpleNamespace(random=lambda: 0.5)
 library.createPoller = lambda kind: SimpleNamespace(poll=lambda seconds: None)
 CONF = library.SyncObjConf(autoTick=False)
-
-GREETING = {
-    "protocol": 1,
-    "name": f"PySyncObj {VERSION}",
-    "network": "fifo",  # The library counts on TCP.
-    "supports": ["digest", "symmetry", "heartbeat", "crash", "disconnect"],
-}
 
 
 class Machine(library.SyncObj):
@@ -38,13 +30,12 @@ class Machine(library.SyncObj):
         self.applied.append(command)
 
 
-class Server(Transport):
-    def __init__(self, name, voters):
+class Server(quorate_adapter.Server, Transport):
+    def __init__(self, name, voters, _pre_vote):
         super().__init__(None, None, None)
         self.name = name
         self.peers = [Node(voter) for voter in voters if voter != name]
         self.journal = MemoryJournal()
-        self.sent = []
         self.start()
 
     def start(self):
@@ -59,36 +50,35 @@ class Server(Transport):
         fields = {"kind" if key == "type" else key: value for key, value in message.items()}
         if "entries" in fields:
             fields["entries"] = [[data.hex(), *rest] for data, *rest in fields["entries"]]
-        self.sent.append({"to": node.id, "message": fields})
+        self.emit(node.id, fields)
         return True
 
-    def receive(self, sender, fields):
-        message = {"type" if key == "kind" else key: value for key, value in fields.items()}
-        if "entries" in message:
-            message["entries"] = [(bytes.fromhex(data), *rest) for data, *rest in fields["entries"]]
-        self._onMessageReceived(Node(sender), message)
+    def on_message(self, sender, message):
+        fields = {"type" if key == "kind" else key: value for key, value in message.items()}
+        if "entries" in fields:
+            fields["entries"] = [(bytes.fromhex(data), *rest) for data, *rest in fields["entries"]]
+        self._onMessageReceived(Node(sender), fields)
 
-    def take(self, event):
-        self.sent = []
-        kind = event["kind"]
-        if kind == "timeout":
-            self.machine._SyncObj__raftElectionDeadline = 0
-        elif kind == "heartbeat":
-            self.machine._SyncObj__newAppendEntriesTime = 0
-        elif kind == "propose":
-            # The leader appends in one tick, and sends when its timer next fires.
-            self.machine.put(event["command"])
-            self.machine.doTick()
-            self.machine._SyncObj__newAppendEntriesTime = 0
-        elif kind == "message":
-            self.receive(event["from"], event["message"])
-        elif kind == "disconnect":
-            self._onNodeDisconnected(Node(event["peer"]))
-            self._onNodeConnected(Node(event["peer"]))
-        elif kind == "crash":
-            self.start()
-        else:
-            sys.exit(f"unknown event {kind}")
+    def on_timeout(self):
+        self.machine._SyncObj__raftElectionDeadline = 0
+
+    def on_heartbeat(self):
+        self.machine._SyncObj__newAppendEntriesTime = 0
+
+    def on_propose(self, command):
+        # The leader appends in one tick, and sends when its timer next fires.
+        self.machine.put(command)
+        self.machine.doTick()
+        self.on_heartbeat()
+
+    def on_disconnect(self, peer):
+        self._onNodeDisconnected(Node(peer))
+        self._onNodeConnected(Node(peer))
+
+    def on_crash(self, at):
+        self.start()
+
+    def after_event(self):
         self.machine.doTick()
 
     def view(self):
@@ -108,9 +98,8 @@ class Server(Transport):
             "applied": self.machine.applied,
         }
 
-    def digest(self):
-        state = [vars(self.machine), vars(self.journal)]
-        return hashlib.sha1(repr(plain(state)).encode()).hexdigest()
+    def state(self):
+        return plain([vars(self.machine), vars(self.journal)])
 
 
 def plain(value):
@@ -128,30 +117,10 @@ def plain(value):
     return None
 
 
-def answer(servers, request):
-    name = request["server"]
-    if "start" in request:
-        servers[name] = Server(name, request["start"]["voters"])
-    server = servers[name]
-    try:
-        for event in request["events"]:
-            server.take(event)
-    except Exception as error:
-        # An exception in this file is the adapter's own, and must not count against the library.
-        if traceback.extract_tb(error.__traceback__)[-1].filename == __file__:
-            raise
-        return {"panic": repr(error)}
-    reply = {"sent": server.sent, "view": server.view()}
-    return {**reply, "digest": server.digest()} if request["digest"] else reply
-
-
-def main():
-    print(json.dumps(GREETING), flush=True)
-    servers = {}
-    for line in sys.stdin:
-        request = json.loads(line)
-        print(json.dumps({"id": request["id"], **answer(servers, request)}), flush=True)
-
-
 if __name__ == "__main__":
-    main()
+    quorate_adapter.serve(
+        Server,
+        name=f"PySyncObj {VERSION}",
+        network="fifo",  # The library counts on TCP.
+        supports=["digest", "symmetry", "heartbeat", "crash", "disconnect"],
+    )

@@ -8,45 +8,49 @@ import (
 	"sort"
 )
 
-// The adapter fires timers by name, so the election timer is no state. The others hold none, or
-// point to the disk again.
-var omitted = map[string]bool{
-	"randomizedElectionTimeout": true, "electionElapsed": true,
-	"logger": true, "Mutex": true, "storage": true,
+// Digester hashes everything that a value reaches, private fields too. It knows nothing of Raft.
+type Digester struct {
+	omitted map[string]bool
+	// The indexes of the fields that count, by type. Looking up a field's name is slow.
+	fields map[reflect.Type][]int
 }
 
-// The indexes of the fields that count, by type. Looking up a field's name is slow.
-var fieldCache = map[reflect.Type][]int{}
+func NewDigester(omitted []string) *Digester {
+	d := &Digester{map[string]bool{}, map[reflect.Type][]int{}}
+	for _, name := range omitted {
+		d.omitted[name] = true
+	}
+	return d
+}
 
-// digestOf hashes everything that value reaches, private fields too. It knows nothing of Raft.
-func digestOf(value any) string {
-	sum := sha256.Sum256(encode(nil, reflect.ValueOf(value)))
+func (d *Digester) Of(value any) string {
+	sum := sha256.Sum256(d.encode(nil, reflect.ValueOf(value)))
 	return hex.EncodeToString(sum[:16])
 }
 
-func fieldsOf(t reflect.Type) []int {
-	fields, isKnown := fieldCache[t]
+func (d *Digester) fieldsOf(t reflect.Type) []int {
+	fields, isKnown := d.fields[t]
 	if !isKnown {
 		for i := 0; i < t.NumField(); i++ {
-			if !omitted[t.Field(i).Name] {
+			if !d.omitted[t.Field(i).Name] {
 				fields = append(fields, i)
 			}
 		}
-		fieldCache[t] = fields
+		d.fields[t] = fields
 	}
 	return fields
 }
 
-func encode(out []byte, v reflect.Value) []byte {
+func (d *Digester) encode(out []byte, v reflect.Value) []byte {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		if v.IsNil() {
 			return append(out, 0)
 		}
-		return encode(append(out, 1), v.Elem())
+		return d.encode(append(out, 1), v.Elem())
 	case reflect.Struct:
-		for _, i := range fieldsOf(v.Type()) {
-			out = encode(out, v.Field(i))
+		for _, i := range d.fieldsOf(v.Type()) {
+			out = d.encode(out, v.Field(i))
 		}
 		return out
 	case reflect.String:
@@ -54,16 +58,16 @@ func encode(out []byte, v reflect.Value) []byte {
 	case reflect.Slice, reflect.Array:
 		out = binary.AppendUvarint(out, uint64(v.Len()))
 		for i := 0; i < v.Len(); i++ {
-			out = encode(out, v.Index(i))
+			out = d.encode(out, v.Index(i))
 		}
 		return out
 	case reflect.Map:
 		pairs := []string{}
 		for it := v.MapRange(); it.Next(); {
-			pairs = append(pairs, string(encode(encode(nil, it.Key()), it.Value())))
+			pairs = append(pairs, string(d.encode(d.encode(nil, it.Key()), it.Value())))
 		}
 		sort.Strings(pairs)
-		return encode(out, reflect.ValueOf(pairs))
+		return d.encode(out, reflect.ValueOf(pairs))
 	case reflect.Func:
 		return binary.AppendUvarint(out, uint64(v.Pointer()))
 	case reflect.Bool:

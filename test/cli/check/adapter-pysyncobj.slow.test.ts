@@ -10,7 +10,7 @@ const HAS_VERSION = "from pysyncobj.version import VERSION; assert VERSION == '0
 const isInstalled = spawnSync(PYTHON, ["-c", HAS_VERSION]).status === 0;
 if (!isInstalled)
   console.warn("PySyncObj's adapter is not tested: it needs python3-pysyncobj 0.3.11.");
-const ADAPTER = `${PYTHON} ${quoted(pathOf("examples/adapters/pysyncobj_adapter.py"))}`;
+const ADAPTER = `${PYTHON} -B ${quoted(pathOf("examples/adapters/pysyncobj_adapter.py"))}`;
 
 describe.skipIf(!isInstalled)("the published bugs of PySyncObj 0.3.11", () => {
   it("give a term two leaders after a crash", async () => {

@@ -17,6 +17,11 @@ describe("the kernel's adapter", () => {
   it("finds no violation within the default bounds", async () => {
     expect(await checkAsJson(KERNEL, "")).toMatchObject({ ...CLEAN, unreachedOptional: [] });
   });
+
+  it("recovers in 2,000 random runs, and reaches every witness", async () => {
+    const result = await checkAsJson(KERNEL, "--random --runs 2000");
+    expect(result).toMatchObject({ ...CLEAN, unreachedOptional: [] });
+  });
 });
 
 describe.skipIf(!hasEtcd)("etcd's adapter", () => {
@@ -34,7 +39,7 @@ describe.skipIf(!hasEtcd)("etcd's adapter", () => {
     "--terms 1 --proposals 0 --crashes 1 --messages 3",
     "--terms 1 --proposals 0 --pre-vote --messages 3",
     "--terms 1 --proposals 0 --snapshots 1 --reads 1 --messages 3 --servers 2",
-    "--random --runs 100 --duplications 3",
+    "--random --runs 2000",
     "--random --runs 100 --pre-vote --network fifo",
   ])("finds no violation with the flags '%s'", async (flags) => {
     expect(await checkAsJson(quoted(binary), flags)).toMatchObject(CLEAN);
