@@ -11,7 +11,7 @@ import { isReserved } from "../shell/identity/record.ts";
 import { messageOf } from "../shell/interfaces/error-message.ts";
 import type { Status } from "../shell/interfaces/server.ts";
 import { replay } from "../shell/replica/replay.ts";
-import { type Backup, restoreBackup, restoreContents } from "../shell/storage/backup.ts";
+import { type Backup, readBackup, restoreContents } from "../shell/storage/backup.ts";
 import { fail, storageError } from "../shell/storage/errors.ts";
 import type { Stored } from "../shell/storage/inspect.ts";
 import type { StorageOptions } from "../shell/storage/store.ts";
@@ -117,7 +117,8 @@ export async function restoreServiceBackup(
   file: string,
   options: StorageOptions,
 ): Promise<Snapshot> {
-  if (!(await beginsAsJson(file))) return restoreBackup(file, options);
+  if (!(await beginsAsJson(file)))
+    return restoreContents(file, await readServiceBackup(file), options);
   const bytes = await readFile(file).catch((error) => Promise.reject(storageError(file, error)));
   let backup: Backup;
   try {
@@ -129,7 +130,20 @@ export async function restoreServiceBackup(
   return restoreContents(file, backup, options);
 }
 
-/** False also if the file cannot be read: `restoreBackup` says why. */
+/** Reads a backup file. Rejects with StorageError if the service cannot start from it. */
+async function readServiceBackup(file: string): Promise<Backup> {
+  const { header, data } = await readBackup(file);
+  try {
+    const start = { currentTerm: header.snapshot.lastTerm, votedFor: null, entries: [] };
+    replay(serviceMachine(), { ...start, snapshot: header.snapshot }, data);
+  } catch (error) {
+    const what = `it is of another state machine than quorate serve (${messageOf(error)})`;
+    fail(file, what, "a program restores its own with restoreDirectory of quorate/shell");
+  }
+  return { cluster: header.cluster, snapshot: header.snapshot, data };
+}
+
+/** False also if the file cannot be read: `readBackup` says why. */
 async function beginsAsJson(file: string): Promise<boolean> {
   try {
     await using handle = await open(file, "r");

@@ -16,6 +16,7 @@ import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { readBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { fail } from "../storage/errors.ts";
 import { readStored } from "../storage/inspect.ts";
+import { machineMismatch } from "./machine-mismatch.ts";
 import { checkSimple, encodingMachine, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./start-server.ts";
 
@@ -95,7 +96,7 @@ export async function backupServer<S, R, I, O extends Json>(
 export async function backupDirectory<S, R, I, O extends Json>(
   file: string,
   options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
-    /** Also take a directory that is known to have lost writes, or is quarantined. */
+    /** Also take a directory that is known to have lost writes, is quarantined or seems foreign. */
     readonly force?: boolean;
   },
 ): Promise<BackupSummary> {
@@ -113,6 +114,10 @@ export async function backupDirectory<S, R, I, O extends Json>(
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
+  const mismatch = withMachine(dataDir, "it cannot be replayed", () =>
+    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
+  );
+  if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
   return { ...(await save(file, cluster, machine, replayed)), failedCommands: failures.length };
 }
 

@@ -114,11 +114,22 @@ export async function writeSnapshotFile(
     }
     await io(writeAll(file, headerLine(owner, snapshot, bytes, digest(hash)), 0));
     await io(file.sync());
+    // Of two backups to one name, only one can claim it. Not every file system has hard links.
+    if (owner.server === null) await claim(path);
     await io(rename(temporary, path));
     await io(syncDirectoryAsync(dirname(path)));
   } finally {
     await io(file.close());
     await io(rm(temporary, { force: true }));
+  }
+}
+
+async function claim(path: string): Promise<void> {
+  try {
+    await (await open(path, "wx", 0o600)).close();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw storageError(path, error);
+    fail(path, "the file exists", "give the name of a new file");
   }
 }
 

@@ -30,6 +30,7 @@ async function shop<S, R>(machine: StateMachine<S, R>, ...commands: string[]) {
       dataDir: join(folder, cluster),
       machine,
       timing: { electionTimeout: 50 },
+      snapshots: { trailing: 0 },
     };
   };
   const start = async (cluster: string) => {
@@ -79,6 +80,25 @@ it("a directory that has lost writes is backed up only by force", async () => {
   });
 });
 
+it("of two backups to one file at once, one fails", async () => {
+  const { server, file, options, restored } = await shop(sum, "5");
+  const both = await Promise.allSettled([0, 1].map(() => backupServer(file, server, options)));
+  const failures = both.flatMap((it) => (it.status === "rejected" ? [it.reason.message] : []));
+  expect(failures).toEqual([expect.stringContaining("the file exists")]);
+  expect(await restored()).toBe(5);
+});
+
+it("quorate restore refuses the backup of a program", async () => {
+  const { server, file, options, placeOf } = await shop(sum, "5");
+  await backupServer(file, server, options);
+  const { dataDir } = placeOf("new");
+  const members = "n1=127.0.0.1:9101@http://127.0.0.1:8101";
+  const flags = ["--id", "n1", "--cluster", "new", "--data-dir", dataDir, "--members", members];
+  const { code, stderr } = await quorate(["restore", file, ...flags]);
+  expect([code, existsSync(dataDir)]).toEqual([2, false]);
+  expect(stderr).toContain("restoreDirectory");
+});
+
 describe("another machine", () => {
   const refuse = (): never => {
     throw new Error("not mine");
@@ -91,6 +111,27 @@ describe("another machine", () => {
     await server.stop();
     await expect(backupDirectory(file, { ...options, machine: other })).rejects.toThrow("not mine");
     expect(existsSync(file)).toBe(false);
+  });
+
+  const deaf: typeof sum = { ...sum, apply: (state) => ({ state, response: state }) };
+  const picky: typeof sum = {
+    ...sum,
+    apply: (state, it) => (it === "5" ? sum.apply(state, it, 1) : refuse()),
+  };
+  const lossy: typeof sum = { ...sum, restore: () => 0 };
+
+  it.each([
+    ["leave the machine in its initial state", deaf, false],
+    ["2 of 3 commands fail", picky, false],
+    ["makes another snapshot of the stored one", lossy, true],
+  ])("needs force: %s", async (why, machine, hasSnapshot) => {
+    const { server, file, options } = await shop(sum, "5", "6", "7");
+    // The next write stores the compaction.
+    if (hasSnapshot) await server.takeSnapshot().then(() => server.propose("8"));
+    await server.stop();
+    await expect(backupDirectory(file, { ...options, machine })).rejects.toThrow(why);
+    await backupDirectory(file, { ...options, machine, force: true });
+    expect(existsSync(file)).toBe(true);
   });
 
   it("writes no backup that it cannot read, and restores none", async () => {
