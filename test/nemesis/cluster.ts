@@ -5,21 +5,19 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import { Load, request } from "../e2e/load.ts";
-import { addressesOf, Namespaces } from "../e2e/partitions/namespaces.ts";
-import { CLUSTER } from "../e2e/partitions/network.ts";
+import { Namespaces } from "../e2e/partitions/namespaces.ts";
+import { CLUSTER, type Link } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
 import { type ExitStatus, ServerProcess, serve } from "../e2e/server-process.ts";
 import { Disk } from "./disk.ts";
+import { RELEASE, versionOfRelease } from "./releases/machine.ts";
+import { Server } from "./server.ts";
+import { Violation } from "./violation.ts";
 
 const HOSTS: readonly string[] = ["h1", "h2", "h3", "h4", "h5"];
 const BOOTSTRAP_MEMBERS = 3;
 /** The deadline of every wait: long enough for the busiest machine. */
 const DEADLINE_MS = 900_000;
-
-/** A violated guarantee of the cluster. */
-export class Violation extends Error {
-  override readonly name = "Broken";
-}
 
 /** The fields of `/v1/status` that the nemesis reads. */
 export interface Status {
@@ -30,32 +28,6 @@ export interface Status {
   readonly appliedIndex: number;
   readonly leader: { readonly id: string } | null;
   readonly trouble?: string;
-}
-
-/** A server, whether it runs or not. */
-export class Server {
-  readonly id: string;
-  readonly disk: Disk;
-  readonly isBootstrapMember: boolean;
-  host: string;
-  process: ServerProcess | null = null;
-  /** It cannot answer, so nobody should ask it. */
-  isUnresponsive = false;
-
-  constructor(id: string, host: string, disk: Disk, isBootstrapMember: boolean) {
-    this.id = id;
-    this.host = host;
-    this.disk = disk;
-    this.isBootstrapMember = isBootstrapMember;
-  }
-
-  get place(): { readonly id: string; readonly peer: string; readonly client: string } {
-    return { id: this.id, ...addressesOf(this.host) };
-  }
-
-  async kill(): Promise<void> {
-    await this.process?.end("SIGKILL");
-  }
 }
 
 /** An operator's mistake in starting a server. */
@@ -88,8 +60,19 @@ export class Cluster {
   #names = 0;
   /** Why membership changes did not happen at once. */
   readonly refusals: string[] = [];
-  /** How often a server was started. */
-  starts = 0;
+  /** Each start of a server. */
+  readonly runs: { readonly process: ServerProcess; readonly release: number }[] = [];
+  /** The voters, as the cluster last listed them. */
+  voters: readonly string[] = [];
+  /** Gives stopped replicas the code that they ask for. Null if there is only one release. */
+  mend: (() => Promise<void>) | null = null;
+  /** The highest version of the machine that all members have had at one time. */
+  commonVersion = 0;
+  readonly #brokenLinks = new Set<string>();
+  readonly #inFlight = new Set<Promise<void>>();
+  isPaused = false;
+  /** Clients begin no more requests. */
+  isOver = false;
 
   /** `program` is what Node.js is given for every server. */
   private constructor(directory: string, program: readonly string[], load: LoadSettings) {
@@ -109,8 +92,37 @@ export class Cluster {
   ): Promise<Cluster> {
     const cluster = new Cluster(directory, program, load);
     for (let at = 0; at < BOOTSTRAP_MEMBERS; at++) cluster.#add(true);
+    cluster.voters = cluster.servers.map(({ id }) => id);
     await cluster.startAll();
     return cluster;
+  }
+
+  setLink(from: string, to: string, link: Link): void {
+    this.network.set(from, to, link);
+    this.#brokenLinks[link === "down" || link === "silent" ? "add" : "delete"](`${from}>${to}`);
+  }
+
+  reaches(from: Server, to: Server): boolean {
+    return !this.#brokenLinks.has(`${from.host}>${to.host}`);
+  }
+
+  /** Makes a request beside those of `load`, unless clients pause. */
+  async unlessPaused(ask: () => Promise<void>): Promise<void> {
+    if (this.isPaused) return;
+    const asked = ask();
+    this.#inFlight.add(asked);
+    await asked.finally(() => this.#inFlight.delete(asked));
+  }
+
+  /** Does `work` while no client has a request in flight. */
+  async pausedFor<T>(work: () => Promise<T>): Promise<T> {
+    this.isPaused = true;
+    try {
+      await Promise.all(this.#inFlight);
+      return await this.load.pausedFor(work);
+    } finally {
+      this.isPaused = false;
+    }
   }
 
   /** A client with sessions of its own. */
@@ -132,8 +144,14 @@ export class Cluster {
     const [host] = this.spareHosts;
     if (host === undefined) throw new Error("no host is left");
     const server = new Server(id, host, new Disk(this.directory, id), isBootstrapMember);
+    server.release = Math.max(0, ...this.servers.map(({ release }) => release));
     this.#servers.add(server);
     return server;
+  }
+
+  #noteVersions(): void {
+    const oldest = Math.min(...this.servers.map(({ release }) => release));
+    this.commonVersion = Math.max(this.commonVersion, versionOfRelease(oldest));
   }
 
   get #generation(): Cluster["generations"][number] {
@@ -158,25 +176,26 @@ export class Cluster {
     const { name, journals } = this.#generation;
     const journal = join(this.directory, "journals", name, id);
     if (isJournaled && !journals.includes(journal)) journals.push(journal);
-    this.starts++;
+    this.#noteVersions();
     const flags = [
       ...this.#placeFlags(server, dataDir),
       ...[...this.#tokens, ...(joins ? ["--join"] : [])],
       ...(await this.network.flags(id, this.directory, name)),
       ...(isJournaled ? ["--journal", journal] : []),
     ];
-    server.process = new ServerProcess([
+    const process = new ServerProcess([
       ...this.network.prefix(host),
+      ...["env", `${RELEASE}=${server.release}`],
       ...serve(flags, this.#program),
     ]);
-    server.isUnresponsive = false;
-    return await this.soon(`${id} starts`, server.process.begun);
+    this.runs.push({ process, release: server.release });
+    return await this.soon(`${id} starts`, server.runs(process, isJournaled));
   }
 
-  /** Starts a server, which must serve. */
+  /** Starts a server, which must serve, or ask for another release. */
   async start(server: Server): Promise<void> {
     const begun = await this.begin(server);
-    if (begun === "serves") return;
+    if (begun === "serves" || (this.mend && server.complaint)) return;
     const words = server.process?.said.join("\n");
     throw new Violation(`${server.id} does not start again: ${JSON.stringify(begun)}: ${words}`);
   }
@@ -246,19 +265,27 @@ export class Cluster {
     await this.soon("clients go on", this.load.progress(operations));
   }
 
-  /** One leads, and the others follow and have what it has committed. */
+  /** Whether one leads, and the others follow and have what it has committed. */
+  async areInStep(): Promise<boolean> {
+    const statuses = () => Promise.all(this.servers.map((server) => this.status(server)));
+    const leader = (await statuses()).find((it) => it?.role === "leader");
+    if (!leader) return false;
+    return (await statuses()).every(
+      (it) =>
+        it?.term === leader.term &&
+        it.leader?.id === leader.id &&
+        it.appliedIndex >= leader.commitIndex &&
+        it.trouble === undefined,
+    );
+  }
+
+  /** All servers are in step, and clients go on. */
   async isWell(): Promise<void> {
-    await this.until("all servers follow one leader, and have its entries", async () => {
-      const status = await this.status(await this.leader());
-      const all = await Promise.all(this.servers.map((server) => this.status(server)));
-      const isGood = all.every(
-        (it) =>
-          it?.term === status?.term &&
-          it?.leader?.id === status?.id &&
-          (it?.appliedIndex ?? -1) >= (status?.commitIndex ?? 0),
-      );
-      return isGood || null;
-    });
+    await this.mend?.();
+    await this.until(
+      "all servers follow one leader, and have its entries",
+      async () => (await this.areInStep()) || null,
+    );
     await this.works();
   }
 
@@ -288,7 +315,10 @@ export class Cluster {
     return await this.until(`${server.id} is well, or says why not`, async () => {
       if (own?.isRunning !== true) return refused(server, (await own?.ended) as ExitStatus);
       const status = await this.status(server);
-      if (status?.trouble !== undefined) return { kind: "refused", why: status.trouble };
+      if (status?.trouble !== undefined) {
+        server.hasOwnData = false;
+        return { kind: "refused", why: status.trouble };
+      }
       return (status?.appliedIndex ?? -1) >= commitIndex ? { kind: "well" } : null;
     });
   }
@@ -341,6 +371,7 @@ export class Cluster {
     await this.until(what, async () => {
       try {
         const { voters, outgoingVoters, learners } = await this.client.members.list();
+        this.voters = voters;
         const asked = outgoingVoters.length > 0 ? undefined : ask(voters, learners);
         if (asked === null) return true;
         await asked;
@@ -357,6 +388,7 @@ export class Cluster {
     await server.kill();
     server.disk.discard();
     this.#servers.delete(server);
+    this.#noteVersions();
   }
 
   /** Ends all. @throws Broken where a server does not end well. */

@@ -20,6 +20,8 @@ function run(program: string, ...words: readonly string[]): void {
 export class Disk {
   readonly directory: string;
   readonly #image: string;
+  /** It takes writes. */
+  isSound = true;
 
   /** Makes a new disk. @throws Error where this machine does not allow it. */
   constructor(folder: string, name: string) {
@@ -53,6 +55,7 @@ export class Disk {
 
   /** Leaves no room. */
   fill(): void {
+    this.isSound = false;
     const { bavail, bsize } = statfsSync(this.directory);
     run("fallocate", "-l", String(bavail * bsize - 65_536), join(this.directory, "ballast"));
     // What is left, to the last block.
@@ -62,25 +65,30 @@ export class Disk {
   }
 
   drain(): void {
+    this.isSound = true;
     for (const name of ["ballast", "rest"]) rmSync(join(this.directory, name), { force: true });
   }
 
   /** Writes wait until `thaw`. */
   freeze(): void {
+    this.isSound = false;
     run("fsfreeze", "--freeze", this.directory);
   }
 
   thaw(): void {
+    this.isSound = true;
     run("fsfreeze", "--unfreeze", this.directory);
   }
 
   /** The power goes: everything fails from now on, and what was not synced is lost. */
   cutPower(): void {
+    this.isSound = false;
     run("perl", "-e", CUT, this.directory);
   }
 
   /** Comes back with what it had stored. Nobody must use it. */
   repair(): void {
+    this.isSound = true;
     this.unmount();
     this.mount();
   }

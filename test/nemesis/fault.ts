@@ -1,5 +1,7 @@
 /** The interface of a fault. */
-import type { Cluster, Server } from "./cluster.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Operator } from "./releases/operator.ts";
+import type { Server } from "./server.ts";
 
 /** A seeded PRNG. */
 export class Prng {
@@ -38,5 +40,6 @@ export interface Fault {
   readonly name: string;
   /** Whether clients must be served while it lasts, because a majority is left. */
   readonly staysAvailable: boolean;
-  readonly inject: (cluster: Cluster, random: Prng) => Promise<Injected>;
+  /** There is an operator if the servers run releases of a machine. */
+  readonly inject: (cluster: Cluster, random: Prng, operator?: Operator) => Promise<Injected>;
 }

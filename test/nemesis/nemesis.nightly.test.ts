@@ -32,6 +32,23 @@ describe.skipIf(!isAble)("the nemesis", () => {
     expect(code).toBe(0);
   });
 
+  it("finds no violation while the machine is upgraded and rolled back", () => {
+    const { code, said: output } = attack("--minutes", "3", "--releases", "--only", "release:");
+    expect(output).toMatch(/mended [1-9]\d* replicas that stopped at a command, and [1-9]/);
+    expect(output).toContain("Everything held");
+    expect(code).toBe(0);
+  });
+
+  it.each([
+    ["failures-appended", /stops, although release \d+ should do/],
+    ["failures-unrecorded", /was told MachineFailed|was acknowledged as/],
+    ["version-ignored", /was acknowledged as|not all members had|stops, although/],
+  ])("finds %s in the ledger", (plant, found) => {
+    const { code, said: output } = attack("--releases", "--plant", plant, "--only", "release:");
+    expect(output).toMatch(found);
+    expect(code).toBe(1);
+  });
+
   it.each([
     ["no-sync", "power failure of all", /Violated|does not start again/],
     ["lost-writes", "kill -9 of a server", /client history: Violated/],

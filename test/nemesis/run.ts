@@ -12,17 +12,27 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { randomNumbers } from "../../tables/random-numbers.ts";
 import { UNSHARE } from "../e2e/partitions/namespaces.ts";
-import { Cluster, type LoadSettings, Violation } from "./cluster.ts";
+import { Availability } from "./availability.ts";
+import { Cluster, type LoadSettings } from "./cluster.ts";
 import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
+import { releaseFaults } from "./faults/releases.ts";
+import { bundleReleases, LEDGER_BUGS } from "./releases/bundle.ts";
+import { Operator } from "./releases/operator.ts";
+import { type Report, reportOf, textOf } from "./report.ts";
+import { Violation } from "./violation.ts";
 
-const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--only TEXT] [--plant BUG] [--keep]
+const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--only TEXT] [--plant BUG]
+                   [--json FILE] [--keep]
 
   --minutes N   go on for N minutes, and until every kind of fault came (5)
   --seed S      which faults, in which order, and to whom (1)
+  --releases    also upgrade and roll back the state machine, which throws at some commands
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
-                for done that they never sent; stale-reads: clients ask for old values
+                for done that they never sent; stale-reads: clients ask for old values.
+                With --releases also failures-appended, failures-unrecorded and version-ignored
+  --json FILE   write the verdict and the figures to FILE
   --keep        keep journals and the history, also if all is well
 
 It needs Linux and root: servers get network namespaces and disks of their own.
@@ -31,12 +41,23 @@ It needs Linux and root: servers get network namespaces and disks of their own.
 /** The command as it is built: it starts faster than from its sources. */
 const MAIN = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
 
+const CLIENT_BUGS: readonly string[] = ["lost-writes", "stale-reads"];
+
 interface Options {
   readonly minutes: number;
   readonly seed: number;
+  readonly releases: boolean;
   readonly only: string;
+  readonly json?: string;
   readonly plant: string | undefined;
   readonly keep: boolean;
+}
+
+/** The cluster, and those who watch it. */
+interface Bench {
+  readonly cluster: Cluster;
+  readonly operator: Operator | undefined;
+  readonly availability: Availability;
 }
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
@@ -48,9 +69,10 @@ function say(text: string): void {
   console.log(`${clock.padStart(6)}  ${text}`);
 }
 
-/** The kinds of faults that were asked for. */
-function chosenBy(only: string): readonly Fault[] {
-  return FAULTS.filter(({ name }) => name.includes(only));
+/** The faults of one round. Each change of releases comes three times, as there are few kinds. */
+function chosenBy({ only, releases }: Pick<Options, "only" | "releases">): readonly Fault[] {
+  const changes = releases ? [...releaseFaults, ...releaseFaults, ...releaseFaults] : [];
+  return [...FAULTS, ...changes].filter(({ name }) => name.includes(only));
 }
 
 /** The faults in the order that the seed draws: each kind once, then each once more. */
@@ -67,9 +89,13 @@ function* plan(chosen: readonly Fault[], seed: number): Generator<readonly [Faul
 }
 
 /** Injects a fault, looks whether clients are served, and heals it. */
-async function injectAndHeal(cluster: Cluster, fault: Fault, random: Prng): Promise<void> {
+async function injectAndHeal(
+  { cluster, operator }: Bench,
+  fault: Fault,
+  random: Prng,
+): Promise<void> {
   say(fault.name);
-  const { what, heal } = await fault.inject(cluster, random);
+  const { what, heal } = await fault.inject(cluster, random, operator);
   say(`    ${what}`);
   if (fault.staysAvailable) await cluster.works();
   else await wait(500 + random.below(3_000));
@@ -81,7 +107,8 @@ async function injectAndHeal(cluster: Cluster, fault: Fault, random: Prng): Prom
 }
 
 /** `counts` has every kind, and learns how often it came. */
-async function attack(cluster: Cluster, options: Options, counts: Map<string, number>) {
+async function attack(bench: Bench, options: Options, counts: Map<string, number>): Promise<void> {
+  const { cluster, availability } = bench;
   let isOver = false;
   process.once("SIGINT", () => {
     isOver = true;
@@ -89,11 +116,12 @@ async function attack(cluster: Cluster, options: Options, counts: Map<string, nu
   });
   const end = performance.now() + options.minutes * 60_000;
   let round = 0;
-  for (const [fault, random] of plan(chosenBy(options.only), options.seed)) {
+  for (const [fault, random] of plan(chosenBy(options), options.seed)) {
     // However slow the machine is, no kind is left out.
-    if (isOver || (performance.now() > end && round >= counts.size)) return;
+    if (isOver || (performance.now() > end && ![...counts.values()].includes(0))) return;
     cluster.load.prefix = `${++round}.`;
-    await injectAndHeal(cluster, fault, random);
+    availability.fault = fault.name;
+    await injectAndHeal(bench, fault, random);
     counts.set(fault.name, (counts.get(fault.name) ?? 0) + 1);
   }
 }
@@ -129,53 +157,62 @@ async function audit(given: readonly string[]): Promise<number> {
   return 70;
 }
 
-function summary(cluster: Cluster, counts: ReadonlyMap<string, number>): void {
-  console.log("\nInjected, and survived:");
-  for (const [name, count] of counts) {
-    console.log(`${String(count).padStart(6)}  ${name}${count === 0 ? ": DID NOT COME" : ""}`);
-  }
-  const { answers } = cluster.load;
-  const count = (outcome: string): string =>
-    answers.filter((it) => it.outcome === outcome).length.toLocaleString("en");
-  console.log(
-    `\n${count("ok")} operations of clients succeeded, ${count("fail")} were refused, and of ` +
-      `${count("info")} nobody knows; servers were started ${cluster.starts} times\n`,
-  );
+async function found(directory: string, { plant, releases }: Options): Promise<Cluster> {
+  const withoutFsync = ["--import", new URL("no-sync.mjs", import.meta.url).href];
+  const main = releases ? await bundleReleases(directory, plant) : MAIN;
+  const program = [...(plant === "no-sync" ? withoutFsync : []), main];
+  const load = CLIENT_BUGS.includes(plant ?? "") ? ({ plant } as LoadSettings) : {};
+  return await Cluster.found(directory, program, load);
+}
+
+/** Ends the clients, reads what is left of their writes, and ends the servers. */
+async function finish({ cluster, operator }: Bench): Promise<void> {
+  await cluster.load.stop();
+  say("clients read all keys once more");
+  await cluster.soon("all keys are read", cluster.load.readAll());
+  await operator?.payments.check();
+  await cluster.stop();
 }
 
 async function run(options: Options): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-nemesis-"));
-  const { plant } = options;
-  const withoutFsync = ["--import", new URL("no-sync.mjs", import.meta.url).href];
-  const program = [...(plant === "no-sync" ? withoutFsync : []), MAIN];
-  const load = plant === undefined || plant === "no-sync" ? {} : ({ plant } as LoadSettings);
-  const cluster = await Cluster.found(directory, program, load);
-  const counts = new Map(chosenBy(options.only).map(({ name }) => [name, 0]));
-  let code = 1;
-  try {
-    await cluster.isWell();
-    await attack(cluster, options, counts);
-    await cluster.load.stop();
-    say("clients read all keys once more");
-    await cluster.soon("all keys are read", cluster.load.readAll());
-    await cluster.stop();
-    summary(cluster, counts);
-    code = await verify(cluster);
-  } catch (error) {
+  const cluster = await found(directory, options);
+  const counts = new Map(chosenBy(options).map(({ name }) => [name, 0]));
+  await cluster.isWell();
+  const operator = options.releases ? new Operator(cluster) : undefined;
+  const bench = { cluster, operator, availability: new Availability(cluster) };
+  let error = await attack(bench, options, counts).catch((it: unknown) => it);
+  cluster.isOver = true;
+  const measured = bench.availability.stop();
+  error ??= await finish(bench).catch((it: unknown) => it);
+  const report = reportOf(cluster, operator, counts, measured);
+  console.log(textOf(report));
+  if (error !== undefined) {
     saveHistory(cluster);
-    summary(cluster, counts);
     console.log(error);
-    // A command that this machine lacks, for example.
-    if (!(error instanceof Violation)) code = 70;
   }
-  const { minutes, seed, only } = options;
-  const more = `${only && ` --only "${only}"`}${plant === undefined ? "" : ` --plant ${plant}`}`;
-  const again = `npm run nemesis -- --minutes ${minutes} --seed ${seed}${more}`;
-  const verdict = { 0: "Everything held", 70: "The nemesis itself failed" }[code];
-  console.log(`\n${verdict ?? "A PROMISE WAS BROKEN"}. Again: ${again}`);
+  // Another error is a command that this machine lacks, for example.
+  const code = error === undefined ? await verify(cluster) : error instanceof Violation ? 1 : 70;
+  conclude(options, code, report);
   if (code === 0 && !options.keep) rmSync(directory, { recursive: true, force: true });
   else console.log(`Journals and history are in ${directory}`);
   return code;
+}
+
+function conclude(options: Options, code: number, report: Report): void {
+  const { minutes, seed, releases, only, plant, json } = options;
+  const again = [
+    `npm run nemesis -- --minutes ${minutes} --seed ${seed}`,
+    ...(releases ? ["--releases"] : []),
+    ...(only ? [`--only "${only}"`] : []),
+    ...(plant ? [`--plant ${plant}`] : []),
+  ].join(" ");
+  const verdict = { 0: "Everything held", 70: "The nemesis itself failed" }[code];
+  if (code === 0) console.log("No acknowledged write was lost.");
+  console.log(`\n${verdict ?? "A PROMISE WAS BROKEN"}. Again: ${again}`);
+  // A failed check stops at its first violation, so it gives no count.
+  const result = { command: again, held: code === 0, lostWrites: code === 0 ? 0 : null, ...report };
+  if (json !== undefined) writeFileSync(json, `${JSON.stringify(result, null, 2)}\n`);
 }
 
 function parse(): Options | null {
@@ -183,6 +220,8 @@ function parse(): Options | null {
     options: {
       minutes: { type: "string", default: "5" },
       seed: { type: "string", default: "1" },
+      releases: { type: "boolean", default: false },
+      json: { type: "string" },
       only: { type: "string", default: "" },
       plant: { type: "string" },
       keep: { type: "boolean", default: false },
@@ -190,9 +229,10 @@ function parse(): Options | null {
     },
   });
   const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
-  const isPlant = [undefined, "no-sync", "lost-writes", "stale-reads"].includes(values.plant);
+  const ledgerBugs = values.releases ? Object.keys(LEDGER_BUGS) : [];
+  const isPlant = [undefined, "no-sync", ...CLIENT_BUGS, ...ledgerBugs].includes(values.plant);
   if (values.help || !(minutes >= 0) || !Number.isSafeInteger(seed) || !isPlant) return null;
-  if (chosenBy(values.only).length === 0) return null;
+  if (chosenBy(values).length === 0) return null;
   return { ...values, minutes, seed, plant: values.plant };
 }
 

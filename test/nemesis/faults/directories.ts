@@ -10,8 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { type Cluster, type Server, Violation } from "../cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import type { Fault, Injected, Prng } from "../fault.ts";
+import type { Server } from "../server.ts";
+import { Violation } from "../violation.ts";
 
 /** Copies a directory, as a careful operator does it: a power failure must not undo it. */
 function copy(from: string, to: string): void {
@@ -134,9 +136,9 @@ export const directoryFaults: readonly Fault[] = [
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const old = join(server.disk.directory, "old");
-      server.process?.child.kill("SIGSTOP");
+      server.pause();
       copy(server.disk.data, old);
-      server.process?.child.kill("SIGCONT");
+      server.resume();
       await cluster.isWell();
       // Its peers hear of its writes within a heartbeat interval, and this takes many.
       await cluster.works(200);

@@ -1,6 +1,8 @@
 /** Disks that are full, fail, hang, or lose their power. */
-import { type Cluster, type Server, Violation } from "../cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
+import type { Server } from "../server.ts";
+import { Violation } from "../violation.ts";
 
 /** Writes until a server can write no more. It must end by itself, and say why. */
 async function ends(cluster: Cluster, { id, process: it }: Server): Promise<void> {
@@ -18,10 +20,10 @@ async function ends(cluster: Cluster, { id, process: it }: Server): Promise<void
 }
 
 /** As when the plug is pulled: nothing that the server does is seen after it. */
-async function losesPower({ disk, process: it }: Server): Promise<void> {
-  it?.child.kill("SIGSTOP");
-  disk.cutPower();
-  await it?.end("SIGKILL");
+async function losesPower(server: Server): Promise<void> {
+  server.pause();
+  server.disk.cutPower();
+  await server.kill();
 }
 
 export const diskFaults: readonly Fault[] = [

@@ -1,7 +1,8 @@
 /** Links between servers that break. */
 import type { Link } from "../../e2e/partitions/network.ts";
-import type { Cluster, Server } from "../cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import type { Fault, Injected } from "../fault.ts";
+import type { Server } from "../server.ts";
 
 type Pair = readonly [from: string, to: string];
 
@@ -15,7 +16,7 @@ function pairsOf({ servers }: Cluster): readonly Pair[] {
 /** Breaks the links of `pairs` until it is healed. */
 function broken(cluster: Cluster, what: string, pairs: readonly Pair[], link: Link): Injected {
   const set = (to: Link): void => {
-    for (const pair of pairs) cluster.network.set(...pair, to);
+    for (const pair of pairs) cluster.setLink(...pair, to);
   };
   set(link);
   return { what, heal: async () => set("open") };
@@ -85,7 +86,7 @@ export const networkFaults: readonly Fault[] = [
       const links: readonly Link[] = ["silent", "down", "slow", "open", "open"];
       const times = 20 + random.below(30);
       for (let turn = 0; turn < times; turn++) {
-        cluster.network.set(...random.oneOf(pairs), random.oneOf(links));
+        cluster.setLink(...random.oneOf(pairs), random.oneOf(links));
         await wait(20 + random.below(200));
       }
       return broken(cluster, `${times} times`, pairs, "open");

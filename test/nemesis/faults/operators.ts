@@ -1,8 +1,10 @@
 /** Operators who mount disks late, mix up clusters, edit the members, and restore backups. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Cluster, type Server, Violation } from "../cluster.ts";
+import type { Cluster } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
+import type { Server } from "../server.ts";
+import { Violation } from "../violation.ts";
 
 /** Another directory on the disk of a server. */
 const beside = ({ disk }: Server, name: string): string => join(disk.directory, name);
@@ -20,7 +22,7 @@ async function restoreUnderClients(cluster: Cluster): Promise<string> {
   const file = join(cluster.directory, "backup");
   const key = (name: string): string => `restore.${load.prefix}${name}`;
   // What the other clients have written is in the backup, so their history goes on.
-  const lost = await load.pausedFor(async () => {
+  const lost = await cluster.pausedFor(async () => {
     await early.put(key("kept"), "1");
     writeFileSync(file, await early.backup());
     const { revision } = await early.put(key("fenced"), "lost");
@@ -77,7 +79,7 @@ export const operatorFaults: readonly Fault[] = [
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       const foreign = (it: Server) => ({ dataDir: beside(it, "foreign"), joins: false });
-      await cluster.load.pausedFor(async () => {
+      await cluster.pausedFor(async () => {
         await cluster.killAll();
         await Promise.all(cluster.servers.map((it) => cluster.begin(it, false, foreign(it))));
         await cluster.until("all belong to the other cluster", async () => {

@@ -47,9 +47,9 @@ export const processFaults: readonly Fault[] = [
     inject: async (cluster, random) => {
       const server = await random.server(cluster);
       server.isUnresponsive = true;
-      server.process?.child.kill("SIGSTOP");
+      server.pause();
       const heal = async (): Promise<void> => {
-        server.process?.child.kill("SIGCONT");
+        server.resume();
         server.isUnresponsive = false;
       };
       return { what: server.id, heal };
@@ -61,9 +61,9 @@ export const processFaults: readonly Fault[] = [
     inject: async (cluster, random) => {
       for (let turns = 4 + random.below(6); turns > 0; turns--) {
         const paused = cluster.servers.filter(() => random.below(2) === 0);
-        for (const { process: it } of paused) it?.child.kill("SIGSTOP");
+        for (const server of paused) server.pause();
         await wait(random.below(1_500));
-        for (const { process: it } of paused) it?.child.kill("SIGCONT");
+        for (const server of paused) server.resume();
         await wait(random.below(500));
       }
       return { what: "any", heal: async () => {} };

@@ -1,0 +1,118 @@
+/** Upgrades and rollbacks of the state machine, half of them around another fault. */
+import { setTimeout as wait } from "node:timers/promises";
+import type { Cluster } from "../cluster.ts";
+import type { Fault, Prng } from "../fault.ts";
+import { versionOfRelease } from "../releases/machine.ts";
+import type { Operator } from "../releases/operator.ts";
+import type { Server } from "../server.ts";
+import { diskFaults } from "./disks.ts";
+import { networkFaults } from "./networks.ts";
+import { processFaults } from "./processes.ts";
+
+/** The faults that need no server to be well. */
+const MEANWHILE: readonly Fault[] = [
+  ...processFaults,
+  ...networkFaults.filter(({ name }) => !name.includes("fall silent")),
+  ...diskFaults.filter(({ name }) => /power|hangs/.test(name)),
+];
+
+/** One change of releases, and its description. */
+class Rollout {
+  readonly #cluster: Cluster;
+  readonly #operator: Operator;
+  readonly #random: Prng;
+  readonly steps: string[] = [];
+  /** The members, in the order of their restarts. */
+  readonly servers: readonly Server[];
+  readonly oldest: number;
+  /** The release that some servers lack. */
+  readonly next: number;
+
+  constructor(cluster: Cluster, operator: Operator, random: Prng) {
+    this.#cluster = cluster;
+    this.#operator = operator;
+    this.#random = random;
+    const { servers } = cluster;
+    const first = random.below(servers.length);
+    this.servers = [...servers.slice(first), ...servers.slice(0, first)];
+    const releases = servers.map(({ release }) => release);
+    this.oldest = Math.min(...releases);
+    this.next = Math.max(...releases, this.oldest + 1);
+  }
+
+  /** Restarts `servers` with `release`, each once the one before has caught up. */
+  async roll(servers: readonly Server[], release: number): Promise<void> {
+    const disturbedAt = this.#random.below(2 * servers.length);
+    for (const [at, server] of servers.entries()) {
+      if (server.release === release) continue;
+      this.steps.push(`${server.id} to ${release}`);
+      await this.#operator.deploy(server, release, this.#random.oneOf(["SIGTERM", "SIGKILL"]));
+      if (at === disturbedAt) await this.#disturb();
+      await wait(this.#random.below(1_000));
+      await this.#operator.mendAll();
+    }
+  }
+
+  async allAtOnce(release: number): Promise<void> {
+    this.steps.push(`all to ${release}`);
+    await this.#cluster.killAll();
+    const changed = this.servers.filter((server) => server.release !== release);
+    await Promise.all(changed.map((server) => this.#operator.deploy(server, release, "SIGKILL")));
+    await this.#cluster.startAll();
+    await wait(this.#random.below(2_000));
+  }
+
+  async versionComesIntoForce(): Promise<void> {
+    const version = versionOfRelease(this.next);
+    await this.#cluster.until(`version ${version} comes into force`, async () => {
+      await this.#operator.mendAll();
+      return this.#operator.payments.version === version || null;
+    });
+  }
+
+  async #disturb(): Promise<void> {
+    const fault = this.#random.oneOf(MEANWHILE);
+    // Some faults look for the leader, and stopped replicas announce none.
+    await this.#operator.mendAll();
+    const { heal } = await fault.inject(this.#cluster, this.#random);
+    this.steps.push(`(${fault.name})`);
+    await wait(500 + this.#random.below(2_000));
+    await heal();
+  }
+}
+
+function releaseFault(name: string, act: (rollout: Rollout, random: Prng) => Promise<void>): Fault {
+  return {
+    name: `release: ${name}`,
+    staysAvailable: true,
+    inject: async (cluster, random, operator) => {
+      if (operator === undefined) throw new Error("the servers run only one release");
+      const rollout = new Rollout(cluster, operator, random);
+      operator.payments.areDisputed = true;
+      await act(rollout, random);
+      operator.payments.areDisputed = false;
+      // No disputed payment must stop a server during the next fault.
+      await cluster.pausedFor(() => operator.mendAll());
+      return { what: rollout.steps.join(", "), heal: () => operator.payments.check() };
+    },
+  };
+}
+
+export const releaseFaults: readonly Fault[] = [
+  releaseFault("a rolling upgrade", async (rollout) => {
+    await rollout.roll(rollout.servers, rollout.next);
+    await rollout.versionComesIntoForce();
+  }),
+  releaseFault("an upgrade stays unfinished during later faults", (rollout, random) =>
+    rollout.roll(rollout.servers.slice(0, 1 + random.below(2)), rollout.next),
+  ),
+  releaseFault("an upgrade is rolled back", async (rollout, random) => {
+    const upgraded = rollout.servers.slice(0, 1 + random.below(3));
+    await rollout.roll(upgraded, rollout.next);
+    await rollout.roll(upgraded, rollout.oldest);
+  }),
+  releaseFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
+    await rollout.allAtOnce(rollout.next);
+    await rollout.allAtOnce(rollout.oldest);
+  }),
+];

@@ -1,0 +1,36 @@
+/**
+ * The service's state machine in an endless series of releases. In the nemesis's bundle of the
+ * command, this module takes the place of `service/machine.ts`.
+ *
+ * Release r throws at a payment that needs a later release. An odd release mends such a throw and
+ * declares nothing. An even one also declares the next version, under which payments are larger.
+ */
+import { clusterMachine } from "../../../service/machines/cluster.ts";
+import { keyValueMachine } from "../../../service/machines/key-value.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+
+/** The environment variable that holds the release of a server. */
+export const RELEASE = "NEMESIS_RELEASE";
+/** A payment is an increment by 1 of a new key: this prefix, the release it needs, and a serial. */
+export const PAYMENTS = "payment.";
+/** What each version adds to a payment. So a value shows its version, and whether it doubled. */
+export const BONUS = 1000;
+
+export const versionOfRelease = (release: number): number => Math.floor(release / 2);
+
+export function serviceMachine(): StateMachine<unknown, unknown> {
+  const release = Number(process.env[RELEASE] ?? 0);
+  const keys = keyValueMachine();
+  const apply: typeof keys.apply = (state, text, index, version = 0) => {
+    const command = JSON.parse(text) as { readonly op: string; readonly key: string };
+    if (command.op !== "increment" || !command.key.startsWith(PAYMENTS)) {
+      return keys.apply(state, text, index);
+    }
+    if (Number(command.key.split(".")[1]) > release) {
+      throw new Error(`${command.key} is too new for release ${release}`);
+    }
+    return keys.apply(state, JSON.stringify({ ...command, by: 1 + BONUS * version }), index);
+  };
+  const declared = release < 2 ? {} : { version: versionOfRelease(release) };
+  return clusterMachine({ ...keys, ...declared, apply }, { maxSessions: 10_000 });
+}

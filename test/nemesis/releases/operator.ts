@@ -1,0 +1,67 @@
+/** An operator who deploys releases, and does what the message of a stopped replica says. */
+import type { Cluster } from "../cluster.ts";
+import type { Server } from "../server.ts";
+import { Violation } from "../violation.ts";
+import { versionOfRelease } from "./machine.ts";
+import { Payments } from "./payments.ts";
+
+export class Operator {
+  readonly #cluster: Cluster;
+  readonly payments: Payments;
+  /** Restarts of single servers, by their reason. */
+  readonly counts = { upgrades: 0, rollbacks: 0, stoppedAtCommand: 0, stoppedAtVersion: 0 };
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.payments = new Payments(cluster);
+    cluster.mend = () => this.mendAll();
+  }
+
+  /** Restarts `server` with `release`. It may stop again at once. */
+  async deploy(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    this.counts[release > server.release ? "upgrades" : "rollbacks"]++;
+    await this.#restart(server, release, signal);
+  }
+
+  async #restart(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    await server.process?.end(signal);
+    server.release = release;
+    await this.#cluster.start(server);
+  }
+
+  /** Mends stopped replicas until all servers are well. @throws Violation */
+  async mendAll(): Promise<void> {
+    await this.#cluster.until("all servers follow the log", async () => {
+      for (const server of this.#cluster.servers) {
+        const { complaint } = server;
+        if (complaint !== undefined) {
+          await this.#restart(server, this.#releaseFor(server, complaint), "SIGTERM");
+        }
+      }
+      return (await this.#cluster.areInStep()) || null;
+    });
+  }
+
+  /** The release that `complaint` asks for. @throws Violation if the server's own would do. */
+  #releaseFor({ id, release }: Server, complaint: string): number {
+    const [, version] = /version (\d+) or a later one/.exec(complaint) ?? [];
+    const [, key = "", leader = "", term] =
+      /(payment\.\d+\.\d+) is too new.*the code that (\w+) ran in term (\d+)/.exec(complaint) ?? [];
+    if (Number(version) > this.#cluster.commonVersion) {
+      throw new Violation(`a version is in force that not all members had: ${complaint}`);
+    }
+    if (Number(version) > versionOfRelease(release)) {
+      this.counts.stoppedAtVersion++;
+      return 2 * Number(version);
+    }
+    const asked = this.#cluster.runs.findLast(({ process }) =>
+      process.said.some((line) => line.endsWith(`${leader} leads term ${term}`)),
+    );
+    if (asked === undefined || asked.release <= release) {
+      throw new Violation(`${id} stops, although release ${release} should do: ${complaint}`);
+    }
+    this.payments.cite(key);
+    this.counts.stoppedAtCommand++;
+    return asked.release;
+  }
+}
