@@ -1,8 +1,8 @@
 /**
- * `npm run bench:adapter -- [--seed N] [--sample N] [BUG...]`: the CPU time in which
+ * `npm run bench:adapter -- [--seed N] [--sample N] [--assertions] [BUG...]`: the CPU time in which
  * `check --adapter --random`, without other flags, finds each seeded bug that harms safety. The
- * kernel runs behind its example adapter, in a process of its own and without assertions. The time
- * is that of both processes, from their start to the first violation, before shrinking.
+ * kernel runs behind its example adapter, in a process of its own, and by default without its
+ * assertions. The time is that of both processes up to the first violation, before shrinking.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -14,6 +14,7 @@ import {
   DEFAULT_STEPS,
 } from "../model-checker/raft/adapter/check-randomly.ts";
 import { DEFAULT_TIMEOUT_SECONDS, withAdapter } from "../model-checker/raft/adapter/connection.ts";
+import { AdapterError } from "../model-checker/raft/adapter/wire.ts";
 import { bugGroups, bugNamed } from "../model-checker/raft/bugs/index.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { median, timedRun } from "./measure.ts";
@@ -38,6 +39,7 @@ const { values, positionals } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     sample: { type: "string", default: "Infinity" },
+    assertions: { type: "boolean", default: false },
     child: { type: "boolean", default: false },
   },
 });
@@ -47,13 +49,19 @@ if (!(Number.isInteger(seed) && sample > 0)) {
 }
 
 async function search(bug: string): Promise<void> {
+  const mode = values.assertions ? "with-assertions" : "";
   // With `exec`, the adapter is a child of this process, and its time counts.
-  const command = `exec ${[...NODE, fileURLToPath(ADAPTER), bug].map(quoted).join(" ")}`;
+  const command = `exec ${[...NODE, fileURLToPath(ADAPTER), bug, mode].map(quoted).join(" ")}`;
   const options = { runs: DEFAULT_RUNS, steps: DEFAULT_STEPS, seed, shrinks: false };
-  const { counterexample, figures } = await withAdapter(command, DEFAULT_TIMEOUT_SECONDS, (it) =>
-    checkRandomly(it, {}, options),
-  );
-  console.log(JSON.stringify({ ...figures, property: counterexample?.violation?.property }));
+  try {
+    const { counterexample, figures } = await withAdapter(command, DEFAULT_TIMEOUT_SECONDS, (it) =>
+      checkRandomly(it, {}, options),
+    );
+    console.log(JSON.stringify({ ...figures, property: counterexample?.violation?.property }));
+  } catch (error) {
+    if (!(error instanceof AdapterError)) throw error;
+    console.log(JSON.stringify({ runs: "?", miss: "ADAPTER ERROR" }));
+  }
 }
 
 function measureAll(): void {
@@ -66,12 +74,13 @@ function measureAll(): void {
   const missed: string[] = [];
   for (const { name } of chosen) {
     const command = [...NODE, import.meta.filename, "--child", "--seed", String(seed), name];
+    if (values.assertions) command.push("--assertions");
     const { stdout, processorSeconds: seconds } = timedRun(name, ".", command);
-    const { runs, property = "NOT FOUND" } = JSON.parse(stdout);
-    if (property !== "NOT FOUND" && seconds <= LIMIT_SECONDS) times.push(seconds);
+    const { runs, property, miss = "NOT FOUND" } = JSON.parse(stdout);
+    if (property !== undefined && seconds <= LIMIT_SECONDS) times.push(seconds);
     else missed.push(name);
     const figures = `${seconds.toFixed(1).padStart(5)} s ${String(runs).padStart(5)} runs`;
-    console.log(`${name.padEnd(38)}${figures}  ${property}`);
+    console.log(`${name.padEnd(38)}${figures}  ${property ?? miss}`);
   }
   console.log(
     `\nSeed ${seed}: tried ${chosen.length} of ${expressible.length} bugs, and found ` +

@@ -19,7 +19,7 @@ export const connectionFlags = {
 export const adapterFlags = {
   ...connectionFlags,
   random: switchFlag("random", "With --adapter: random schedules that shrink, not every state"),
-  runs: limitFlag("runs", "N", "With --random: how many schedules (default: 500)"),
+  runs: limitFlag("runs", "N", "With --random: how many schedules (default: 600)"),
   steps: countFlag(
     "steps",
     "With --random: the most steps of each, before its ending (default: 200)",

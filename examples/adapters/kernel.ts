@@ -64,6 +64,17 @@ function canonical(value: unknown): string {
   );
 }
 
+/** An exception of the library. Any other is the adapter's own, and must not count against it. */
+class Panic extends Error {}
+
+function inLibrary<T>(call: () => T): T {
+  try {
+    return call();
+  } catch (error) {
+    throw new Panic((error as Error).message);
+  }
+}
+
 /** A host. Its public fields are all of its state, and the digest covers them. */
 class Server {
   readonly #kernel: Kernel;
@@ -119,7 +130,7 @@ class Server {
   }
 
   private step(event: real.Event): readonly real.Effect[] {
-    const { state, effects } = this.#kernel.step(this.config, this.state, event);
+    const { state, effects } = inLibrary(() => this.#kernel.step(this.config, this.state, event));
     this.state = state;
     return effects;
   }
@@ -173,7 +184,7 @@ class Server {
   }
 
   private recover(): void {
-    const { state, effects } = this.#kernel.recover(this.config, this.disk);
+    const { state, effects } = inLibrary(() => this.#kernel.recover(this.config, this.disk));
     Object.assign(this, {
       state,
       machine: { index: 0, commands: [] },
@@ -225,8 +236,7 @@ export function adapterOf(kernel: Kernel): (request: Request) => object {
       const hashed = digest ? { digest: hash("sha1", canonical(server)) } : {};
       return { id, ...outputs, view: server.view(), ...hashed };
     } catch (error) {
-      // Any other error is the adapter's own, and must not count against the library.
-      if ((error as Error).name !== "InvariantError") throw error;
+      if (!(error instanceof Panic) && (error as Error).name !== "InvariantError") throw error;
       return { id, panic: (error as Error).message };
     }
   };

@@ -18,7 +18,7 @@ export class Ambushes {
   private readonly moves: Moves;
   private readonly chance: Chance;
   private readonly names: readonly string[];
-  private readonly odds: Readonly<Record<"coup" | "staleRead" | "crash", number>>;
+  private readonly odds: Readonly<Record<"coup" | "patience" | "staleRead" | "crash", number>>;
   /** The sets of voters that may be in force somewhere. */
   private readonly electorates: (readonly string[])[];
   private readonly seen: Map<string, View>;
@@ -33,8 +33,9 @@ export class Ambushes {
     this.chance = chance;
     this.names = [...cluster.views.keys()];
     this.odds = {
-      coup: cluster.setup.hasChanges ? chance.pick([0.3, 0.8]) : 1,
-      staleRead: chance.pick([0.3, 1]),
+      coup: cluster.setup.hasChanges ? chance.pick([0.5, 0.9]) : 1,
+      patience: cluster.setup.hasChanges ? chance.pick([0, 1, 1]) : 0,
+      staleRead: chance.pick([0.5, 1, 1]),
       crash: chance.pick([0, 0, 0.5]),
     };
     this.electorates = [this.names.slice(0, cluster.setup.servers)];
@@ -57,7 +58,10 @@ export class Ambushes {
     if (after.role === "leader" && after.commit > before.commit) {
       const hasApplied = after.applied.length > before.applied.length;
       if (hasApplied && this.chance.happens(this.odds.staleRead)) yield* this.staleReads(name);
-      if (this.chance.happens(this.odds.coup)) yield* this.coup();
+      // A coup would end the term in which a deposed leader is to get its read.
+      const hasDeposed = this.names.some((it) => it !== name && this.moves.leads(it));
+      const waits = hasDeposed && !hasApplied && this.chance.happens(this.odds.patience);
+      if (!waits && this.chance.happens(this.odds.coup)) yield* this.coup();
     }
     for (const [server, view] of this.cluster.views) this.seen.set(server, view);
   }

@@ -10,7 +10,7 @@ import { LiveCluster } from "./live-cluster.ts";
 import { takeRandomSteps } from "./random-schedule.ts";
 import { assertReproducible } from "./replay.ts";
 import { type AdapterResult, checkedProperties, coverageOf, type Sample } from "./result.ts";
-import { shrunk } from "./shrinking.ts";
+import { type RandomRun, shortestFailure } from "./shrinking.ts";
 import { tryAdapter } from "./trial-run.ts";
 import type { Adapter } from "./wire.ts";
 
@@ -26,7 +26,7 @@ export interface RandomOptions extends Limits {
   readonly shrinks?: boolean;
 }
 
-export const DEFAULT_RUNS = 500;
+export const DEFAULT_RUNS = 600;
 export const DEFAULT_STEPS = 200;
 
 /** One run in so many is made twice, as a test of determinism. */
@@ -45,28 +45,33 @@ export async function checkRandomly(
   const { greeting } = adapter;
   const { seed, isStrict = false, shrinks = true } = options;
   const bounds = boundsFor(greeting, given, true);
-  const usual = { bounds, setup: setupOf(bounds, greeting, isStrict) };
   const hasEnding = options.hasEnding !== false && bounds.heartbeats;
-  tryAdapter(adapter, usual.setup, false);
+  tryAdapter(adapter, setupOf(bounds, greeting, isStrict), false);
   const draw = randomIntegers(seed);
   const situations = new Set<string>();
   const samples: Sample[] = [];
   const figures = { runs: 0, steps: 0, seed };
 
-  function* runAll(): Generator<void, LiveCluster | null> {
+  const runOf = (steps: number): RandomRun & Pick<LiveCluster, "situations"> => {
+    const chance = new Chance(randomNumbers(draw(2 ** 32)));
+    const drawn = drawBounds(greeting, given, chance);
+    const cluster = new LiveCluster(adapter, setupOf(drawn, greeting, isStrict));
+    takeRandomSteps(cluster, drawn, chance, steps);
+    if (hasEnding && cluster.violation === null) endRun(cluster);
+    return { bounds: drawn, run: cluster.run, situations: cluster.situations };
+  };
+
+  function* runAll(): Generator<void, RandomRun | null> {
     while (figures.runs < options.runs) {
       if (figures.runs > 0) yield;
-      const chance = new Chance(randomNumbers(draw(2 ** 32)));
-      const drawn = drawBounds(greeting, given, chance);
-      const cluster = new LiveCluster(adapter, setupOf(drawn, greeting, isStrict));
-      samples.push({ bounds: drawn, setup: cluster.setup });
-      takeRandomSteps(cluster, drawn, chance, options.steps);
-      if (hasEnding && cluster.violation === null) endRun(cluster);
-      for (const name of cluster.situations) situations.add(name);
-      figures.steps += cluster.steps.length;
-      const isRepeated = figures.runs++ % REPEAT_ONE_IN === 0 || cluster.violation !== null;
-      if (isRepeated) assertReproducible(adapter, cluster.run);
-      if (cluster.violation !== null) return cluster;
+      const made = runOf(options.steps);
+      const { setup, steps, violation } = made.run;
+      samples.push({ bounds: made.bounds, setup });
+      for (const name of made.situations) situations.add(name);
+      figures.steps += steps.length;
+      const isRepeated = figures.runs++ % REPEAT_ONE_IN === 0 || violation !== null;
+      if (isRepeated) assertReproducible(adapter, made.run);
+      if (violation !== null) return made;
     }
     return null;
   }
@@ -78,14 +83,16 @@ export async function checkRandomly(
     },
     ...{ generated: 0, depth: 0, queue: 0 },
   });
-  const failed = "value" in outcome ? (outcome.value?.run ?? null) : null;
+  const failed = "value" in outcome ? outcome.value : null;
   const stoppedBy = "stoppedBy" in outcome ? outcome.stoppedBy : null;
   const isLate = (): boolean => run.seconds > (options.maxSeconds ?? Number.POSITIVE_INFINITY);
+  const again = (steps: number): RandomRun => runOf(Math.min(steps, options.steps));
+  const shown = failed && shrinks ? shortestFailure(adapter, failed, again, isLate) : failed;
   return {
     verdict: failed !== null ? "violated" : stoppedBy === null ? "sampled" : "limit",
     stoppedBy,
-    counterexample: failed !== null && shrinks ? shrunk(adapter, failed, isLate) : failed,
-    bounds: (failed && samples.at(-1)?.bounds) ?? bounds,
+    counterexample: shown?.run ?? null,
+    bounds: shown?.bounds ?? bounds,
     drawn: failed === null ? drawnBoundsOf(greeting, given) : [],
     properties: checkedProperties(samples, hasEnding),
     ...coverageOf(samples, (name) => situations.has(name)),

@@ -38,8 +38,10 @@ export function drawBounds(
 ): AdapterBounds {
   const drawn = drawnBoundsOf(greeting, given);
   const usual = boundsFor(greeting, given, true);
-  const servers = drawn.includes("servers") ? chance.pick(DRAWN_SERVERS) : usual.servers;
-  const hasChanges = drawn.includes("changes") && chance.happens(0.5);
+  const hasChanges = drawn.includes("changes") && chance.happens(0.55);
+  // A small cluster has more room to change.
+  const size = chance.pick(hasChanges ? [3, ...DRAWN_SERVERS, 3, 3] : DRAWN_SERVERS);
+  const servers = drawn.includes("servers") ? size : usual.servers;
   const bounds = {
     ...usual,
     servers,

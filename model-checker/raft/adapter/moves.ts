@@ -16,6 +16,14 @@ export type Filter = (packet: Packet<Envelope>) => boolean;
 export const EXCHANGE = 16;
 const MAX_CATCH_UP = 40;
 
+interface CatchUp {
+  /** The probability that the peer crashes before a message. */
+  readonly crash: number;
+  /** The peer gets no more messages once its log is so long. */
+  readonly upTo?: number;
+  goesOn(): boolean;
+}
+
 export class Moves {
   private readonly cluster: LiveCluster;
   private readonly allowance: Allowance;
@@ -115,8 +123,11 @@ export class Moves {
   }
 
   /** `leader` and `peer` exchange messages while `goesOn`. A heartbeat starts them again, once. */
-  *catchUp(leader: string, peer: string, options: { crash: number; goesOn(): boolean }): Script {
-    const isOpen = star(leader, [peer]);
+  *catchUp(leader: string, peer: string, options: CatchUp): Script {
+    const { upTo = Number.POSITIVE_INFINITY } = options;
+    const isBetween = star(leader, [peer]);
+    const isOpen: Filter = (it) =>
+      isBetween(it) && (it.to !== peer || lastIndexOf(this.view(peer)) < upTo);
     const isWaiting = (): boolean =>
       this.cluster.packets.some((it) => isOpen(it) && this.isOnItsWay(it));
     let hasBeaten = false;

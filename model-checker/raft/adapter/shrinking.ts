@@ -1,21 +1,56 @@
 /** Shrinks a random run that violates a property. */
 import { minimised, type Rerun } from "../../search/delta-debugging.ts";
 import { type Action, actorOf } from "./actions.ts";
+import type { AdapterBounds } from "./bounds.ts";
 import { endRun } from "./ending.ts";
 import type { LiveRun } from "./live-run.ts";
 import { actionsOf, assertReproducible, clusterAfter } from "./replay.ts";
 import type { Adapter } from "./wire.ts";
 
-/** Shrinking is quadratic. It ends after so many steps in all. */
-const MAX_STEPS = 100_000;
+/** Shrinking is quadratic. For one run, it ends after so many steps. */
+const MAX_STEPS = 20_000;
 /** Of the endings that are only tried. The result must fail with the full patience too. */
 const SHORT_PATIENCE = 0.1;
 
 /** Delta debugging removes aligned chunks. An election or an exchange may begin anywhere. */
 const WINDOWS = [12, 9, 7, 6, 5, 4, 3, 2];
 
+/** A longer counterexample is worth a second search, which takes up to so many steps. */
+const SHORT = 20;
+const SEARCH_STEPS = 20_000;
+const MAX_FINDS = 3;
+
+export interface RandomRun {
+  readonly bounds: AdapterBounds;
+  readonly run: LiveRun;
+}
+
+/**
+ * Removing steps cannot undo a detour, such as a needless election that later terms count on. So
+ * this also shrinks new short runs, of `runOf`, that violate the same property.
+ */
+export function shortestFailure(
+  adapter: Adapter,
+  failed: RandomRun,
+  runOf: (steps: number) => RandomRun,
+  isLate: () => boolean,
+): RandomRun {
+  let best = { ...failed, run: shrunk(adapter, failed.run, isLate) };
+  for (let [effort, finds] = [0, 0]; effort < SEARCH_STEPS && finds < MAX_FINDS && !isLate(); ) {
+    const { length } = faultyPart(best.run);
+    if (length <= SHORT) break;
+    const other = runOf(2 * length);
+    effort += 1 + other.run.steps.length;
+    if (other.run.violation?.property !== failed.run.violation?.property) continue;
+    finds++;
+    const run = shrunk(adapter, other.run, isLate);
+    if (faultyPart(run).length < length) best = { ...other, run };
+  }
+  return best;
+}
+
 /** Of a violation of Progress, only the faulty part shrinks. Each attempt gets a new ending. */
-export function shrunk(adapter: Adapter, failed: LiveRun, isLate: () => boolean): LiveRun {
+function shrunk(adapter: Adapter, failed: LiveRun, isLate: () => boolean): LiveRun {
   let effort = 0;
   const attempt = (actions: readonly Action[], patience: number): LiveRun | null => {
     const cluster = clusterAfter(adapter, failed.setup, actions, "similar");
@@ -66,11 +101,12 @@ function shortest(
 
 type Removal = (actions: readonly Action[]) => readonly Action[];
 
-/** All steps of one server, all messages of one term, and each window. */
+/** All steps of one server, all messages of one term, all steps of one kind, and each window. */
 function* removals(actions: readonly Action[]): Generator<Removal> {
   const termOf = (it: Action): number | null =>
     it.kind === "input" ? null : it.message.senderTerm;
-  for (const keyOf of [actorOf, termOf]) {
+  const kindOf = (it: Action): string => (it.kind === "input" ? it.input : it.message.body).kind;
+  for (const keyOf of [actorOf, termOf, kindOf]) {
     for (const key of new Set(actions.map((it) => keyOf(it)))) {
       yield (all) => all.filter((it) => keyOf(it) !== key);
     }

@@ -9,6 +9,8 @@ const ANY = {
   /** A server crashes before it gets messages. */
   crash: [0, 0, 0.05, 0.25],
   snapshot: [0, 0.15, 0.6],
+  /** Entries overtake a snapshot. */
+  overtake: [0],
   read: [0, 0, 0.3, 0.7],
   propose: [0.3, 0.6, 0.9],
   /** A leader gets proposals that it replicates no more. */
@@ -52,44 +54,81 @@ const QUIET: Theme = {
 
 const ELECTIONS: Theme = {
   ...QUIET,
-  ...{ crash: [0.1, 0.5], giveUp: [0.2, 0.5], contest: [0.5], hold: [0.2, 0.6], late: [0.3, 0.8] },
-  ...{ rule: [0.1, 0.3], stay: [0], propose: [0.2], feud: [0] },
+  crash: [0.1, 0.5],
+  giveUp: [0.2, 0.5],
+  contest: [0.5],
+  hold: [0.2, 0.6],
+  late: [0.3, 0.8],
+  rule: [0.1, 0.3],
+  stay: [0],
+  propose: [0.2],
+  feud: [0],
 };
 const DIVERGING_LOGS: Theme = {
   ...QUIET,
-  ...{ crash: [0, 0, 0.15], contest: [0.05], hold: [0.3, 0.7], late: [0.3, 0.7], feud: [0.95] },
-  ...{
-    rule: [0.6, 0.9],
-    stay: [0.2, 0.5],
-    commit: [0.05, 0.3],
-    propose: [0.3, 0.7],
-    burst: [0.1, 0.4],
-    comeback: [0, 0.6],
-  },
+  crash: [0, 0, 0.15],
+  contest: [0.05],
+  hold: [0.3, 0.7],
+  late: [0.3, 0.7],
+  feud: [0.95],
+  rule: [0.6, 0.9],
+  stay: [0.2, 0.5],
+  commit: [0.05, 0.3],
+  propose: [0.3, 0.7],
+  burst: [0.1, 0.4],
+  comeback: [0, 0.6],
 };
 const SNAPSHOTS: Theme = {
   ...QUIET,
-  ...{ snapshot: [0.4, 0.8], crash: [0, 0.2], hold: [0.3], late: [0.3, 0.7], contest: [0.1] },
-  ...{ rule: [1], stay: [0.4, 0.9], commit: [0.6], propose: [0.8], burst: [0.3, 0.8] },
+  snapshot: [0.4, 0.8],
+  overtake: [0, 0.3],
+  crash: [0, 0.2],
+  hold: [0.3],
+  late: [0.3, 0.7],
+  contest: [0.1],
+  rule: [1],
+  stay: [0.4, 0.9],
+  commit: [0.6],
+  propose: [0.8],
+  burst: [0.3, 0.8],
 };
 const READS: Theme = {
   ...QUIET,
-  ...{ read: [0.3, 0.7], hold: [0.5], late: [0.1], contest: [0.1], split: [0.9], feud: [0] },
-  ...{ rule: [1], stay: [0.3, 0.6], commit: [0.9], propose: [0.9] },
+  read: [0.3, 0.7],
+  hold: [0.5],
+  late: [0.1],
+  contest: [0.1],
+  split: [0.9],
+  feud: [0],
+  rule: [1],
+  stay: [0.3, 0.6],
+  commit: [0.9],
+  propose: [0.9],
 };
 const MEMBERS: Theme = {
   ...QUIET,
-  ...{ crash: [0, 0, 0.1], hold: [0], late: [0.05], contest: [0.05], feud: [0], split: [0.5, 0.9] },
-  ...{
-    rule: [1],
-    stay: [0.3, 0.6],
-    commit: [0.6, 0.9],
-    propose: [0.2, 0.6],
-    configure: [0.4, 0.8],
-  },
+  crash: [0, 0, 0.1],
+  hold: [0],
+  late: [0.05],
+  contest: [0.05],
+  feud: [0, 0.9],
+  split: [0.5, 0.9],
+  rule: [1],
+  stay: [0.3, 0.6],
+  commit: [0.6, 0.9],
+  propose: [0.2, 0.6],
+  configure: [0.4, 0.8],
 };
 
-const OF_FIXED_MEMBERS = [{}, ELECTIONS, DIVERGING_LOGS, DIVERGING_LOGS, SNAPSHOTS, READS];
+const OF_FIXED_MEMBERS = [
+  {},
+  ELECTIONS,
+  DIVERGING_LOGS,
+  DIVERGING_LOGS,
+  SNAPSHOTS,
+  SNAPSHOTS,
+  READS,
+];
 const MEMBERS_AND_SNAPSHOTS: Theme = { ...MEMBERS, snapshot: [0.5, 0.9] };
 const OF_CHANGES = [{}, READS, MEMBERS, MEMBERS, MEMBERS_AND_SNAPSHOTS, MEMBERS_AND_SNAPSHOTS];
 

@@ -4,4 +4,4 @@ import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
 
 const kernel = await kernelWith(bugNamed(process.argv[2] ?? ""));
-serve(kernel.withoutAssertions ?? kernel);
+serve(process.argv[3] === "with-assertions" ? kernel : (kernel.withoutAssertions ?? kernel));
