@@ -3,7 +3,6 @@
  * its result, and all others must get the same.
  */
 import type { LogIndex, ServerId } from "../kernel/index.ts";
-import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { commandTextOf, diffExcerpts } from "./format.ts";
 
@@ -28,10 +27,14 @@ export interface Step<S, R> {
   readonly by: ServerId;
 }
 
+/** A command that has failed in the machine, and changed nothing. */
+export type Failure = Pick<Step<unknown, unknown>, "index" | "command" | "by">;
+
 export class Agreement<S, R> {
   readonly #find: (finding: Finding) => void;
   readonly #show: (state: S) => string;
   readonly #byIndex = new Map<LogIndex, Step<S, R>>();
+  readonly #failures = new Map<LogIndex, Failure>();
   /** The commands that took effect, in the order of the log. */
   readonly steps: Step<S, R>[] = [];
   onStep: (step: Step<S, R>) => void = () => {};
@@ -41,28 +44,36 @@ export class Agreement<S, R> {
     this.#show = show;
   }
 
-  /** Wraps the machine of server `id`, to compare its results with those of the others. */
-  watched(id: ServerId, machine: StateMachine<S, R>): StateMachine<S, R> {
-    return {
-      initial: machine.initial,
-      snapshot: (state) => machine.snapshot(state),
-      snapshotParts: (state) => snapshotParts(machine, state),
-      restore: (text) => machine.restore(text),
-      apply: (before, command, index) => {
-        const { state, response } = machine.apply(before, command, index);
-        const text = machine.snapshot(state);
-        this.#applied({ index, command, before, state, response, text, by: id });
-        return { state, response };
-      },
-    };
-  }
-
   at(index: LogIndex): Step<S, R> | undefined {
     return this.#byIndex.get(index);
   }
 
-  #applied(step: Step<S, R>): void {
+  get failures(): readonly Failure[] {
+    return [...this.#failures.values()];
+  }
+
+  /** A server has found that a committed command failed. */
+  failed(failure: Failure): void {
+    const { index, command, by } = failure;
+    const [success, first] = [this.#byIndex.get(index), this.#failures.get(index)];
+    if (success !== undefined) this.#mixedOutcomes(success, failure);
+    else if (first === undefined) this.#failures.set(index, failure);
+    else if (first.command !== command) {
+      const what = `entry ${index} is the failure of another command on ${by} than on ${first.by}`;
+      this.#find({ rule: "Replicas Agree", what, details: [first.command, command] });
+    }
+  }
+
+  #mixedOutcomes({ index, command, by }: Step<S, R>, failure: Failure): void {
+    const what = `entry ${index}, ${commandTextOf(command)}, succeeds on ${by}`;
+    this.#find({ rule: "Replicas Agree", what: `${what} and fails on ${failure.by}`, details: [] });
+  }
+
+  /** A server has applied a committed command. */
+  applied(step: Step<S, R>): void {
     const { index, command, by } = step;
+    const failure = this.#failures.get(index);
+    if (failure !== undefined) return this.#mixedOutcomes(step, failure);
     const first = this.#byIndex.get(index);
     if (first !== undefined) return this.#compare(first, step);
     const last = this.steps.at(-1);

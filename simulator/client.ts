@@ -24,6 +24,8 @@ export interface Operation {
   readonly invoked: number;
   /** The response to a command, or the snapshot of the state that was read. */
   answer: { readonly at: number; readonly text: string } | null;
+  /** The client got `MachineFailed`, and gave up. Another copy of its request may yet succeed. */
+  hasFailed?: boolean;
 }
 
 type SessionRequest<S> = ServerRequest<Sessions<S>, SessionResponse<string>>;
@@ -37,7 +39,7 @@ export interface ClientEnvironment<S> {
   readonly transmit: (act: () => void) => void;
   /** Returns a request to a server. Returns false if it is down. */
   readonly ask: (server: ServerId, request: SessionRequest<S>) => boolean;
-  readonly textOf: (state: Sessions<S>) => string;
+  readonly textOf: (server: ServerId, state: Sessions<S>) => string;
   /** Records the invocation of an operation. */
   readonly begins: (operation: Operation) => void;
   readonly answered: (operation: Operation) => void;
@@ -114,7 +116,7 @@ export class Client<S> {
       );
       // The state is read now, not when the answer arrives.
       const isRead = "value" in result && operation?.command === null;
-      const text = isRead ? textOf(result.value as Sessions<S>) : "";
+      const text = isRead ? textOf(server, result.value as Sessions<S>) : "";
       transmit(() => this.#receive(attempt, operation, result, text));
     };
     transmit(() => {
@@ -144,6 +146,10 @@ export class Client<S> {
     if (operation !== this.#operation || operation?.answer) return;
     if ("error" in outcome) {
       const { error } = outcome;
+      if (error._tag === "MachineFailed" && operation !== null) {
+        operation.hasFailed = true;
+        return this.#finish(operation);
+      }
       const leader =
         "leaderId" in error ? this.#environment.servers.indexOf(error.leaderId ?? "") : -1;
       return this.#retry(attempt, leader === -1 ? this.#server + 1 : leader, RETRY_DELAY_MS);
@@ -159,6 +165,10 @@ export class Client<S> {
       const describe = response.kind === "answered" ? response.response : textOfRefusal(response);
       operation.answer = { at: this.#environment.now(), text: describe };
     }
+    this.#finish(operation);
+  }
+
+  #finish(operation: Operation | null): void {
     this.#attempt++;
     if (operation !== null) this.#environment.answered(operation);
     this.#next();

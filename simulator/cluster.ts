@@ -3,6 +3,7 @@
  * when a message is delivered, lost or duplicated, when a write becomes durable, who crashes, and
  * how time passes. So the same schedule always gives the same run.
  */
+import { createHash } from "node:crypto";
 import {
   type Durable,
   durableAfter,
@@ -18,17 +19,20 @@ import {
   transferOf,
 } from "../kernel/index.ts";
 import { Driver } from "../shell/driver/driver.ts";
-import type { Host, Input } from "../shell/driver/host.ts";
+import type { Host, Input, Reporting } from "../shell/driver/host.ts";
 import type { SnapshotPolicy } from "../shell/driver/snapshots.ts";
+import type { ReplicaReport } from "../shell/interfaces/replica-report.ts";
 import type { Journal } from "../shell/interfaces/services.ts";
 import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/interfaces/timers.ts";
 import type { Restored } from "../shell/replica/apply-entry.ts";
 import { restored } from "../shell/replica/snapshot-contents.ts";
-import type { StateMachine } from "../state-machine/index.ts";
+import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
+import { versionOf } from "../state-machine/version.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { Agreement, type Finding } from "./agreement.ts";
 import type { Bugs, DiskBugs, KernelCode } from "./system-under-test.ts";
+import { type View, watchReplica } from "./watched-replica.ts";
 
 type Sent = { readonly barrier: number; readonly early: boolean };
 
@@ -42,7 +46,17 @@ export interface Server<S, R> {
   driver: Driver<S, R> | null;
   /** The write in flight, and how many writes of the kernel it stands for. */
   writing: { readonly write: PersistEffect; readonly count: number } | null;
-  saving: { readonly snapshot: Snapshot; readonly parts: Iterable<string> } | null;
+  saving: {
+    readonly snapshot: Snapshot;
+    readonly parts: Iterable<string>;
+    readonly preamble: Uint8Array;
+  } | null;
+  /** The time on its clock at which it last got an input. */
+  handledAt?: number;
+  /** The digest that its replica waits for. */
+  digesting?: Input<S, R> | undefined;
+  /** It runs the earlier release of the machine. Change it only while the server is down. */
+  isEarlier: boolean;
   /** The writes asked for in this run that are not durable yet. */
   awaited: PersistEffect[];
   /** How many writes were asked for, and how many of them are durable, in this run. */
@@ -67,6 +81,13 @@ export interface InFlight {
   readonly data: Uint8Array | null;
 }
 
+/** The report of a replica on its way. */
+export interface ReportInFlight {
+  readonly from: ServerId;
+  readonly to: ServerId;
+  readonly report: ReplicaReport;
+}
+
 /** What a crash leaves of the write in flight: all of it, nothing, or its first entries. */
 export type CrashKind = "kept" | "lost" | "torn";
 
@@ -80,6 +101,10 @@ export interface HostObserver {
 
 export interface ClusterOptions<S, R> {
   readonly machineOf: (id: ServerId) => StateMachine<S, R>;
+  /** The release with which all servers begin. Its states may be of another type. */
+  readonly earlierMachineOf?: ((id: ServerId) => StateMachine<S, R>) | undefined;
+  /** Replicas exchange reports, and leaders keep the ledger. */
+  readonly isReporting?: boolean;
   readonly show?: (state: S) => string;
   readonly servers: number;
   /** Servers that are no members at first. */
@@ -102,18 +127,34 @@ const CACHED_WRITES = 8;
 
 const keyOf = ({ lastIndex, lastTerm }: Snapshot): string => `${lastIndex}-${lastTerm}`;
 
+/** The schedule decides which commands are proposed. */
+function withoutCheck<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
+  return {
+    initial: machine.initial,
+    version: versionOf(machine),
+    apply: (state, command, index, version) => machine.apply(state, command, index, version),
+    snapshot: (state) => machine.snapshot(state),
+    snapshotParts: (state) => snapshotParts(machine, state),
+    restore: (text) => machine.restore(text),
+  };
+}
+
 /** Servers of machines with states `S` and responses `R`, their disks, and the network. */
 export class Cluster<S, R> {
   readonly #options: ClusterOptions<S, R>;
   readonly #machines: ReadonlyMap<ServerId, StateMachine<S, R>>;
+  readonly #earlierMachines: ReadonlyMap<ServerId, StateMachine<S, R> | undefined>;
   readonly servers: readonly Server<S, R>[];
   network: InFlight[] = [];
+  readonly reports: ReportInFlight[] = [];
   /** Milliseconds since the start. */
   now = 0;
   readonly random: () => number;
   /** What the servers applied, as far as they agree. */
   readonly agreement: Agreement<S, R>;
   readonly findings: Finding[] = [];
+  /** Is told why a server has stopped or diverged, and returns whether that is to be expected. */
+  excuses: (server: Server<S, R>, why: string) => boolean = () => false;
 
   constructor(options: ClusterOptions<S, R>) {
     this.#options = options;
@@ -123,9 +164,8 @@ export class Cluster<S, R> {
     const voters = ids.slice(0, options.servers);
     const bootstrap = { voters, outgoingVoters: [], learners: [] };
     this.agreement = new Agreement((it) => this.findings.push(it), options.show ?? textOf);
-    this.#machines = new Map(
-      ids.map((id) => [id, this.agreement.watched(id, options.machineOf(id))]),
-    );
+    this.#machines = new Map(ids.map((id) => [id, withoutCheck(options.machineOf(id))]));
+    this.#earlierMachines = new Map(ids.map((id) => [id, options.earlierMachineOf?.(id)]));
     this.servers = ids.map((id) => {
       const durable = initialDurable(voters.includes(id) ? bootstrap : noConfiguration);
       return {
@@ -136,6 +176,7 @@ export class Cluster<S, R> {
         driver: null,
         writing: null,
         saving: null,
+        isEarlier: options.earlierMachineOf !== undefined,
         awaited: [],
         asked: 0,
         done: 0,
@@ -154,6 +195,7 @@ export class Cluster<S, R> {
   /** Starts a server with what its disk holds. */
   start(server: Server<S, R>): void {
     server.runs++;
+    server.handledAt = this.timeOf(server);
     server.asked = server.done = 0;
     server.awaited = [];
     server.sends.clear();
@@ -176,30 +218,69 @@ export class Cluster<S, R> {
       maxRequests: 100,
       onApplied: () => {},
       ...(code === undefined ? {} : { code }),
+      ...(this.#options.isReporting && { reporting: this.#reportingOf(server) }),
     };
     this.#guarded(server, () => {
       const state = data === undefined ? null : this.#restored(server, snapshot, data);
-      server.driver = new Driver(options, this.#hostOf(server), this.#journalOf(server), {
-        durable: server.durable,
-        restored: state,
-        run: `${server.id}.${server.runs}`,
-        now: this.timeOf(server),
-        wallClock: () =>
-          this.#options.diskBugs?.ignoresWallClock ? 0 : this.timeOf(server) + (server.slept ?? 0),
-        random: () => this.random(),
+      const subscriptions = watchReplica({
+        id: server.id,
+        agreement: this.agreement,
+        start: this.viewOf(server, state === null ? options.machine.initial : state.state).state,
+        viewOf: (it) => this.viewOf(server, it),
+        onDiverged: (why) => this.#stopped(server, why),
       });
+      server.driver = new Driver(
+        { ...options, subscriptions },
+        this.#hostOf(server),
+        this.#journalOf(server),
+        {
+          durable: server.durable,
+          restored: state,
+          run: `${server.id}.${server.runs}`,
+          now: this.timeOf(server),
+          wallClock: () =>
+            this.#options.diskBugs?.ignoresWallClock
+              ? 0
+              : this.timeOf(server) + (server.slept ?? 0),
+          random: () => this.random(),
+        },
+      );
     });
   }
 
-  #machineOf({ id }: Server<S, R>): StateMachine<S, R> {
-    return this.#machines.get(id) as StateMachine<S, R>;
+  #machineOf({ id, isEarlier }: Server<S, R>): StateMachine<S, R> {
+    return (isEarlier ? this.#earlierMachines : this.#machines).get(id) as StateMachine<S, R>;
+  }
+
+  /** Makes a state of `server` comparable with those of servers that run another release. */
+  viewOf(server: Server<S, R>, own: S): View<S> {
+    const latest = this.#machines.get(server.id) as StateMachine<S, R>;
+    const state = server.isEarlier ? latest.restore(this.#machineOf(server).snapshot(own)) : own;
+    return { state, text: latest.snapshot(state) };
   }
 
   #restored(server: Server<S, R>, snapshot: Snapshot, data: Uint8Array): Restored<S> {
-    const state = restored(this.#machineOf(server), snapshot, data);
-    const text = this.#machineOf(server).snapshot(state.state);
-    this.agreement.restored(server.id, snapshot.lastIndex, state.state, text);
-    return state;
+    const at = restored(this.#machineOf(server), snapshot, data);
+    const { state, text } = this.viewOf(server, at.state);
+    this.agreement.restored(server.id, snapshot.lastIndex, state, text);
+    return at;
+  }
+
+  #reportingOf(server: Server<S, R>): Reporting<S, R> {
+    return {
+      send: (to, report) => this.reports.push({ from: server.id, to, report }),
+      isPure: () => true,
+      mayMeetEarlierReleases: false,
+      keepsPlainSnapshots: false,
+      digesting: {
+        scheme: () => "view",
+        isBinding: true,
+        begin: ({ index, state }) => {
+          const digest = createHash("sha256").update(this.viewOf(server, state).text).digest("hex");
+          server.digesting = { kind: "digested", digested: { index, digest, ms: 0 } };
+        },
+      },
+    };
   }
 
   /** Runs the code of a server. A server that throws has stopped, which no schedule may cause. */
@@ -208,9 +289,12 @@ export class Cluster<S, R> {
       work();
     } catch (error) {
       server.driver = null;
-      const why = String((error as Error).message ?? error);
-      this.find("Servers Run", `${server.id} stopped: ${why}`);
+      this.#stopped(server, String((error as Error).message ?? error));
     }
+  }
+
+  #stopped(server: Server<S, R>, why: string): void {
+    if (!this.excuses(server, why)) this.find("Servers Run", `${server.id} stopped: ${why}`);
   }
 
   #journalOf(server: Server<S, R>): typeof Journal.Service {
@@ -260,8 +344,8 @@ export class Cluster<S, R> {
         if (server.writing !== null) this.find("Effects", `${id} begins two writes at once`);
         server.writing = { write, count: server.awaited.length };
       },
-      saveSnapshot: (snapshot, parts) => {
-        server.saving = { snapshot, parts };
+      saveSnapshot: (snapshot, parts, preamble) => {
+        server.saving = { snapshot, parts, preamble };
       },
     };
   }
@@ -299,7 +383,9 @@ export class Cluster<S, R> {
   input(server: Server<S, R>, ...inputs: Input<S, R>[]): void {
     const { driver, suspended } = server;
     if (driver !== null && suspended !== undefined) return void suspended.inputs.push(...inputs);
-    if (driver !== null) this.#guarded(server, () => driver.handle(inputs, this.timeOf(server)));
+    if (driver === null) return;
+    server.handledAt = this.timeOf(server);
+    this.#guarded(server, () => driver.handle(inputs, this.timeOf(server)));
   }
 
   serverNamed(id: ServerId): Server<S, R> | undefined {
@@ -320,6 +406,17 @@ export class Cluster<S, R> {
       this.input(server, { kind: "snapshot-received", message, restored: state });
     });
     this.#notifySender(flight, "snapshot-sent");
+  }
+
+  deliverReport({ from, to, report }: ReportInFlight): void {
+    const server = this.serverNamed(to);
+    if (server && !server.suspended) this.input(server, { kind: "report", from, report });
+  }
+
+  completeDigest(server: Server<S, R>): void {
+    const { digesting } = server;
+    server.digesting = undefined;
+    if (digesting !== undefined) this.input(server, digesting);
   }
 
   /** Drops a message. The sender of a snapshot is notified. */
@@ -355,8 +452,8 @@ export class Cluster<S, R> {
 
   completeSnapshot(server: Server<S, R>): void {
     if (server.saving === null) return;
-    const { snapshot, parts } = server.saving;
-    const data = new TextEncoder().encode([...parts].join(""));
+    const { snapshot, parts, preamble } = server.saving;
+    const data = Buffer.concat([preamble, Buffer.from([...parts].join(""))]);
     server.saving = null;
     server.snapshots.set(keyOf(snapshot), data);
     this.input(server, { kind: "snapshot-saved", snapshot, bytes: data.length });
@@ -373,6 +470,7 @@ export class Cluster<S, R> {
     driver?.refuseAll(server.suspended?.inputs ?? []);
     this.resume(server);
     server.writing = server.saving = null;
+    server.digesting = undefined;
     if (kind !== "kept") server.durable = server.synced;
     else if (writing !== null) server.durable = durableAfter(server.durable, writing.write);
     // A good storage finds by its checksum that the write is not whole, and drops it.

@@ -14,6 +14,7 @@ import {
   type ClientOperation,
   checked,
   clientTime,
+  type Deployment,
   type Fault,
   LONGEST_FAULT,
   type Plan,
@@ -23,18 +24,20 @@ import { runPlan } from "./run.ts";
 import { sizeOf } from "./shrink.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
-export type { ClientOperation, Fault, Plan } from "./plan.ts";
+export type { ClientOperation, Deployment, Fault, Plan } from "./plan.ts";
 
 /** A command, or a function that makes it of the client's time in milliseconds. */
 export type DrawnCommand = string | ((now: number) => string);
 
 export interface PlanOptions extends ClusterOptions {
   readonly commands: fc.Arbitrary<DrawnCommand>;
+  /** If it is given, plans also upgrade servers and roll them back. */
+  readonly upgradeFrom?: SystemUnderTest<unknown, unknown>["upgradeFrom"];
 }
 
 export interface PropertyOptions<S, R>
   extends PlanOptions,
-    Omit<SystemUnderTest<S, R>, "machine"> {}
+    Omit<SystemUnderTest<S, R>, "machine" | "upgradeFrom"> {}
 
 /** Milliseconds in which a run begins its commands and faults, for each command. */
 const PACE = 60;
@@ -64,7 +67,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
   const jump = fc.record({ at, by: fc.constantFrom(...CLOCK_JUMPS) });
   const size = { size: "max" } as const;
   const count = faults.length === 0 ? 0 : Math.ceil((length * PACE) / 200);
-  return fc
+  const plans = fc
     .record({
       seed: fc.nat(),
       servers: fc.constant(servers),
@@ -80,6 +83,20 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
       });
       return readable({ ...rest, orders: byTime(written), faults: byTime(faults) });
     });
+  return options.upgradeFrom === undefined ? plans : withDeployments(plans, at, servers);
+}
+
+function withDeployments(
+  plans: fc.Arbitrary<Plan>,
+  at: fc.Arbitrary<number>,
+  servers: number,
+): fc.Arbitrary<Plan> {
+  // Most are upgrades, so that the new version comes into force while clients still work.
+  const kind = fc.constantFrom<Deployment["kind"]>("upgrade", "upgrade", "upgrade", "rollback");
+  const deployment = fc.record({ at, server: fc.nat(servers), kind });
+  return fc
+    .tuple(plans, fc.array(deployment, { maxLength: 6 * servers, size: "max" }))
+    .map(([plan, deployments]) => readable({ ...plan, deployments: byTime(deployments) }));
 }
 
 /**
@@ -101,7 +118,9 @@ export function clusterProperty<S, R>(
   });
 }
 
-function byTime<T extends ClientOperation | Fault>(things: readonly T[]): readonly T[] {
+function byTime<T extends ClientOperation | Fault | Deployment>(
+  things: readonly T[],
+): readonly T[] {
   return things.toSorted((a, b) => a.at - b.at);
 }
 

@@ -18,7 +18,7 @@ const OTHER_SETTINGS = {
 
 /** What a crash leaves of the write in flight. */
 const CRASHES = { crash: "kept", "lost-write": "lost", "torn-write": "torn" } as const;
-const CRASH_KINDS = Object.keys(CRASHES) as (keyof typeof CRASHES)[];
+export const CRASH_KINDS = Object.keys(CRASHES) as (keyof typeof CRASHES)[];
 
 export interface FaultContext<S, R> {
   readonly cluster: Cluster<S, R>;

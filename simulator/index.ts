@@ -13,6 +13,7 @@ export type { ClusterOptions } from "./options.ts";
 export {
   type ClientOperation,
   type Commands,
+  type Deployment,
   type Fault,
   type FaultKind,
   faultKinds,

@@ -1,21 +1,24 @@
 /** The checks of the user's state machine: determinism, the invariant, and linearizability. */
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability } from "../linearizability/index.ts";
-import { withContractChecks } from "../state-machine/contract.ts";
+import { type ContractError, withContractChecks } from "../state-machine/contract.ts";
 import {
+  type Applied,
   checkDeterminism,
   type SessionResponse,
   type Sessions,
   type StateMachine,
   withSessions,
 } from "../state-machine/index.ts";
-import { callPure } from "../state-machine/purity.ts";
+import { callPure, withPurityChecks } from "../state-machine/purity.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
+import { catching, mayThrowUnder } from "./failing-machine.ts";
 import { commandTextOf, diffExcerpts, quoted, shown } from "./format.ts";
 import { findClientAnomaly } from "./history.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
+import { checkUpgrade } from "./upgrade-check.ts";
 
 /** The machine that a simulated cluster replicates. */
 export type Machine<S> = StateMachine<Sessions<S>, SessionResponse<string>>;
@@ -25,14 +28,17 @@ const MODEL_STEPS = 1_000_000;
 
 const OWN_RULE = "Your State Machine";
 
-/** The violation that `checkDeterminism` finds without a cluster; null if there is none. */
+/** The violation that shows without a cluster; null if there is none. */
 export function checkWithoutCluster<S, R>(
-  { machine }: SystemUnderTest<S, R>,
+  system: SystemUnderTest<S, R>,
   commands: readonly string[],
 ): Finding | null {
+  const { machine, upgradeFrom } = system;
+  const tested = catching(machine, (version) => mayThrowUnder(system, version));
   const cuts = [0, Math.floor(commands.length / 2), commands.length];
-  const what = checkDeterminism(machine, commands, { cuts });
-  return what === null ? null : { rule: OWN_RULE, what, details: [] };
+  const what = checkDeterminism(tested, commands, { cuts });
+  if (what !== null) return { rule: OWN_RULE, what, details: [] };
+  return upgradeFrom ? withPurityChecks(() => checkUpgrade(upgradeFrom, machine, commands)) : null;
 }
 
 export class MachineChecker<S, R> {
@@ -41,8 +47,8 @@ export class MachineChecker<S, R> {
   readonly #find: (finding: Finding) => void;
   readonly #effects = new Map<string, { readonly index: LogIndex; readonly response: R }>();
   readonly #steps: OuterStep<S>[] = [];
-  /** The response of the user's machine, if the present command reached it. */
-  #reached: { readonly response: R } | null = null;
+  /** The response of the user's machine within a session's, if the command has reached it. */
+  readonly #responses = new WeakMap<SessionResponse<string>, { readonly response: R }>();
 
   constructor(system: SystemUnderTest<S, R>, find: (finding: Finding) => void) {
     this.#system = system;
@@ -52,17 +58,26 @@ export class MachineChecker<S, R> {
 
   /** The machine of one server, with sessions around it. */
   machineForServer(): Machine<S> {
-    const own = this.#machine;
+    return this.#withSessions(this.#machine, (version) => mayThrowUnder(this.#system, version));
+  }
+
+  /** The same for the earlier release. Only that release looks at its states. */
+  earlierMachineForServer(): Machine<S> {
+    const earlier = this.#system.upgradeFrom as StateMachine<S, R>;
+    return this.#withSessions(withContractChecks(earlier), () => true);
+  }
+
+  #withSessions(own: StateMachine<S, R>, mayThrow: (version: number) => boolean): Machine<S> {
+    let reached: { readonly response: R } | null = null;
     // Any response can be compared as a text, and sessions store only plain JSON.
     const wrapped: StateMachine<S, string> = {
       ...own,
       // Each server has its own, as in real processes.
       initial: own.restore(own.snapshot(own.initial)),
-      apply: (before, command, index) => {
-        const { state, response } = this.#guarded(quoted(command), () =>
-          own.apply(before, command, index),
-        );
-        this.#reached = { response };
+      apply: (before, command, index, version = 0) => {
+        const apply = (): Applied<S, R> => own.apply(before, command, index, version);
+        const { state, response } = this.#guarded(quoted(command), apply, mayThrow(version));
+        reached = { response };
         return { state, response: textOf(response) };
       },
       snapshot: (state) => this.#guarded("a snapshot", () => own.snapshot(state)),
@@ -72,18 +87,22 @@ export class MachineChecker<S, R> {
     const outer = make(wrapped, { maxSessions: 1000 });
     return {
       ...outer,
-      apply: (state, command, index) => {
-        this.#reached = null;
-        return outer.apply(state, command, index);
+      apply: (state, command, index, version) => {
+        reached = null;
+        const applied = outer.apply(state, command, index, version);
+        if (reached !== null) this.#responses.set(applied.response, reached);
+        return applied;
       },
     };
   }
 
-  /** An exception of the user's machine ends the run. A real server would skip the command. */
-  #guarded<T>(what: string, work: () => T): T {
+  /** An exception of the user's machine ends the run, unless it `mayThrow`. */
+  #guarded<T>(what: string, work: () => T, mayThrow = false): T {
     try {
       return work();
     } catch (error) {
+      // A breach of the contract has no cause.
+      if (mayThrow && "cause" in (error as ContractError)) throw (error as ContractError).cause;
       this.#find({ rule: OWN_RULE, what: `${what}: ${(error as Error).message}`, details: [] });
       throw error;
     }
@@ -97,14 +116,15 @@ export class MachineChecker<S, R> {
   check(step: OuterStep<S>): void {
     this.#steps.push(step);
     const { command, index, state, before } = step;
-    if (this.#reached === null) return;
+    const reached = this.#responses.get(step.response);
+    if (reached === undefined) return;
     const earlier = this.#effects.get(command);
     const text = commandTextOf(command);
     if (earlier !== undefined) {
       const what = `${text} took effect twice, as entries ${earlier.index} and ${index}`;
       return this.#find({ rule: "Commands Take Effect Once", what, details: [] });
     }
-    this.#effects.set(command, { index, response: this.#reached.response });
+    this.#effects.set(command, { index, response: reached.response });
     this.#checkInvariant(state.machine, before.machine, `after ${text}`, ` (entry ${index})`);
   }
 

@@ -1,5 +1,7 @@
 /** The options common to all simulations, and their validation. */
 import { validateMachine } from "../state-machine/contract.ts";
+import type { StateMachine } from "../state-machine/index.ts";
+import { versionOf } from "../state-machine/version.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
@@ -32,6 +34,8 @@ export const COMMON: Readonly<
   length: true,
   faults: true,
   replay: true,
+  upgradeFrom: true,
+  mayThrow: true,
   bugs: true,
 };
 
@@ -55,22 +59,32 @@ export function assertInteger(name: string, value: number, least: number): void 
 }
 
 /** Throws TypeError if the machine, the invariant or the model cannot be simulated. */
-export function assertSimulatable<S, R>({
-  machine,
-  invariant,
-  model,
-}: SystemUnderTest<S, R>): void {
-  const error = validateMachine(machine);
-  if (error !== null) throw new TypeError(error);
-  const { initial } = machine;
-  const isObject = typeof initial === "object" && initial !== null;
-  if (isObject && "opened" in initial && "table" in initial) {
-    throw new TypeError("the simulator adds sessions: give it the machine without `withSessions`");
+export function assertSimulatable<S, R>(system: SystemUnderTest<S, R>): void {
+  const { machine, upgradeFrom, mayThrow, invariant, model } = system;
+  assertMachine(machine, "");
+  if (upgradeFrom !== undefined) {
+    assertMachine(upgradeFrom, "upgradeFrom: ");
+    const [from, to] = [versionOf(upgradeFrom), versionOf(machine)];
+    if (from > to) throw new RangeError(`upgradeFrom: its version ${from} is above the new ${to}`);
+  }
+  if (mayThrow !== undefined && typeof mayThrow !== "boolean") {
+    throw new TypeError("mayThrow: expected true or false");
   }
   if (invariant !== undefined && typeof invariant !== "function") {
     throw new TypeError("invariant: expected a function of the state");
   }
   if (model !== undefined && typeof model?.step !== "function") {
     throw new TypeError("model: expected { name, initial, step }");
+  }
+}
+
+function assertMachine(machine: StateMachine<unknown, unknown>, prefix: string): void {
+  const error = validateMachine(machine);
+  if (error !== null) throw new TypeError(prefix + error);
+  const { initial } = machine;
+  const isObject = typeof initial === "object" && initial !== null;
+  if (isObject && "opened" in initial && "table" in initial) {
+    const advice = "give it the machine without `withSessions`";
+    throw new TypeError(`${prefix}the simulator adds sessions: ${advice}`);
   }
 }

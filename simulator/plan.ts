@@ -46,6 +46,14 @@ export interface ClientOperation {
   readonly command: string | null;
 }
 
+/** The restart of one server with the other release of the machine. */
+export interface Deployment {
+  readonly at: number;
+  /** The position of the server, from 0. */
+  readonly server: number;
+  readonly kind: "upgrade" | "rollback";
+}
+
 export interface Plan {
   /** Decides how long messages and writes take, and which messages are lost. */
   readonly seed: number;
@@ -56,6 +64,8 @@ export interface Plan {
   /** The workload: client operations, sorted by time. */
   readonly orders: readonly ClientOperation[];
   readonly faults: readonly Fault[];
+  /** Only with `upgradeFrom`. After the last, the remaining servers are upgraded. */
+  readonly deployments?: readonly Deployment[];
 }
 
 /**
@@ -86,6 +96,7 @@ export interface PlanSettings {
   /** How many commands and reads there are. */
   readonly length: number;
   readonly faults: readonly FaultKind[];
+  readonly hasUpgrade?: boolean;
 }
 
 /** Milliseconds between two operations, on average. Each run has one of these. */
@@ -138,6 +149,35 @@ function drawLeaseFault(seed: number, at: number, faults: readonly FaultKind[]):
   if (kind === undefined) return [];
   // An even number chooses the leader.
   return [{ kind, at: at + below(40), lasts: LONGEST_FAULT - below(500), pick: 2 * below(500) }];
+}
+
+/**
+ * Some upgrades and rollbacks, then a rolling upgrade, and some rollbacks that may come too late.
+ * It also has a separate PRNG.
+ */
+function drawDeployments(seed: number, servers: number, span: number): readonly Deployment[] {
+  const random = randomNumbers(seed ^ 0x27d4eb2f);
+  const below = (end: number): number => Math.floor(random() * end);
+  const [roll, pause, all] = [START + below((span - START) / 2), below(150), servers + 1];
+  const trials = Array.from({ length: below(4) }, (): readonly Deployment[] => {
+    const [at, server] = [below(roll), below(all)];
+    return [
+      { at, server, kind: "upgrade" },
+      { at: at + 1 + below(roll - at), server, kind: "rollback" },
+    ];
+  });
+  const first = below(all);
+  const rolling = Array.from({ length: all }, (_, turn): Deployment => {
+    return { at: roll + turn * pause, server: (first + turn) % all, kind: "upgrade" };
+  });
+  const late = Array.from({ length: below(3) }, (): Deployment => {
+    return {
+      at: roll + servers * pause + below(LONGEST_FAULT),
+      server: below(all),
+      kind: "rollback",
+    };
+  });
+  return [...trials.flat(), ...rolling, ...late].sort((a, b) => a.at - b.at);
 }
 
 function generateCommand(
@@ -196,7 +236,8 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const all = [...drawn, ...together, ...drawLeaseFault(seed, burst, faults)].sort(
     (a, b) => a.at - b.at,
   );
-  return { seed, servers, leases, orders: operations, faults: all };
+  const upgrade = settings.hasUpgrade && { deployments: drawDeployments(seed, servers, span) };
+  return { seed, servers, leases, orders: operations, faults: all, ...upgrade };
 }
 
 /** `command`, if a server would take it. Throws RangeError if not. */
@@ -215,13 +256,15 @@ export function checked(command: string): string {
 /** Tokens of another format begin with another character. */
 const FORMAT = "1";
 
-export function tokenOf({ seed, servers, leases, orders: operations, faults }: Plan): string {
+export function tokenOf(plan: Plan): string {
+  const { seed, servers, leases, orders: operations, faults, deployments } = plan;
   const data = [
     seed,
     servers,
     leases ? 1 : 0,
     operations.map(({ at, client, command }) => [at, client, command]),
     faults.map(({ kind, at, lasts, pick }) => [kind, at, lasts, pick]),
+    ...(deployments ? [deployments.map(({ kind, at, server }) => [kind, at, server])] : []),
   ];
   return FORMAT + deflateRawSync(JSON.stringify(data)).toString("base64url");
 }
@@ -235,13 +278,16 @@ export function planOf(token: string): Plan {
     throw wrong("this is no token of this version of quorate");
   try {
     const text = inflateRawSync(Buffer.from(token.slice(1), "base64url")).toString();
-    const [seed, servers, leases, operations, faults] = JSON.parse(text);
+    const [seed, servers, leases, operations, faults, deployments] = JSON.parse(text);
     return {
       seed,
       servers,
       leases: leases === 1,
       orders: operations.map(([at, client, command]: never[]) => ({ at, client, command })),
       faults: faults.map(([kind, at, lasts, pick]: never[]) => ({ kind, at, lasts, pick })),
+      ...(deployments && {
+        deployments: deployments.map(([kind, at, server]: never[]) => ({ kind, at, server })),
+      }),
     };
   } catch {
     throw wrong("the token is damaged");

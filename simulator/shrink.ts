@@ -6,16 +6,21 @@ const ATTEMPTS = 400;
 /** Other seeds to try if a candidate passes: it may still fail with other timing. */
 const SEEDS = [1, 2, 3];
 
+const PARTS = ["faults", "deployments", "orders"] as const;
+type Part = (typeof PARTS)[number];
+
 /** How much happens in a plan, in words. */
-export function sizeOf({ orders: operations, faults }: Plan): string {
+export function sizeOf({ orders: operations, faults, deployments = [] }: Plan): string {
   const counted = (count: number, what: string): string =>
     `${count} ${what}${count === 1 ? "" : "s"}`;
-  return `${counted(operations.length, "command")} and ${counted(faults.length, "fault")}`;
+  const events = faults.length + deployments.length;
+  return `${counted(operations.length, "command")} and ${counted(events, "fault")}`;
 }
 
 export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
   let best = plan;
   let attempts = 0;
+  const itemsOf = (part: Part): readonly unknown[] => best[part] ?? [];
   const tried = (smaller: Plan): boolean => {
     attempts++;
     if (!fails(smaller)) return false;
@@ -23,20 +28,20 @@ export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
     return true;
   };
   /** Removes `size` consecutive items at a time. Returns whether the plan has shrunk. */
-  const prune = (part: "orders" | "faults", size: number): boolean => {
-    const before = best[part].length;
-    for (let at = 0; at < best[part].length && attempts < ATTEMPTS; ) {
-      const smaller = { ...best, [part]: best[part].toSpliced(at, size) };
+  const prune = (part: Part, size: number): boolean => {
+    const before = itemsOf(part).length;
+    for (let at = 0; at < itemsOf(part).length && attempts < ATTEMPTS; ) {
+      const smaller = { ...best, [part]: itemsOf(part).toSpliced(at, size) };
       const seeds = size === 1 ? SEEDS : [];
       const isEnough = tried(smaller) || seeds.some((seed) => tried({ ...smaller, seed }));
       if (!isEnough) at += size;
     }
-    return best[part].length < before;
+    return itemsOf(part).length < before;
   };
   for (let hasShrunk = true; hasShrunk && attempts < ATTEMPTS; ) {
     hasShrunk = false;
-    for (const part of ["faults", "orders"] as const) {
-      for (let size = best[part].length; size >= 1; size = Math.floor(size / 2)) {
+    for (const part of PARTS) {
+      for (let size = itemsOf(part).length; size >= 1; size = Math.floor(size / 2)) {
         hasShrunk = prune(part, size) || hasShrunk;
       }
     }

@@ -81,7 +81,11 @@ function simulated<S, R>(
   assertInteger("seed", seed, 0);
   assertInteger("runs", runs, 1);
   assertCommands(commands);
-  const settings = { ...settingsOf(options), commands };
+  const settings = {
+    ...settingsOf(options),
+    commands,
+    hasUpgrade: system.upgradeFrom !== undefined,
+  };
   const counts: Record<string, number> = {};
   let [milliseconds, hash] = [0, ""];
   for (let at = 0; at < runs; at++) {

@@ -47,5 +47,12 @@ export interface SystemUnderTest<S, R> {
   /** What the responses must look like. Default: those of the machine. */
   // biome-ignore lint/suspicious/noExplicitAny: its states matter to nobody else
   readonly model?: Model<any, string, R> | undefined;
+  /**
+   * The release of the machine that runs today. Servers begin with it, are upgraded and rolled back
+   * among the other faults, and end with the new one. Its state may be of another type.
+   */
+  readonly upgradeFrom?: StateMachine<unknown, unknown> | undefined;
+  /** An exception of `apply` is no violation: the command fails, as on a real server. */
+  readonly mayThrow?: boolean | undefined;
   readonly bugs?: Bugs | undefined;
 }

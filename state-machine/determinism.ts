@@ -16,6 +16,7 @@ import { withPurityChecks } from "./purity.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
+import { versionOf, versionsUpTo } from "./version.ts";
 
 export interface DeterminismOptions {
   /**
@@ -50,6 +51,8 @@ class ContractViolation extends Difference {}
  * - No snapshot has a lone surrogate, which cannot be stored as UTF-8.
  * - Nothing throws.
  *
+ * A machine with a `version` is tested under version 0, and under the last 32 up to its own.
+ *
  * The message counts commands from 0. For n commands, `apply` runs O(n^2) times; fewer `cuts` make
  * it faster. Throws RangeError for options and commands that make no sense.
  */
@@ -69,6 +72,33 @@ export function checkDeterminism<S, R>(
   }
   const error = validateMachine(machine);
   if (error !== null) return error;
+  const own = versionOf(machine);
+  for (const version of versionsUpTo(own)) {
+    const difference = firstDifference(under(machine, version), commands, cuts);
+    if (difference === null) continue;
+    return own === 0 ? difference : `under version ${version}: ${difference}`;
+  }
+  return null;
+}
+
+/** `machine` while `version` is in force. */
+function under<S, R>(machine: StateMachine<S, R>, version: number): StateMachine<S, R> {
+  return {
+    get initial() {
+      return machine.initial;
+    },
+    apply: (state, command, index) => machine.apply(state, command, index, version),
+    snapshot: (state) => machine.snapshot(state),
+    ...(machine.snapshotParts && { snapshotParts: (state) => snapshotParts(machine, state) }),
+    restore: (text) => machine.restore(text),
+  };
+}
+
+function firstDifference<S, R>(
+  machine: StateMachine<S, R>,
+  commands: readonly string[],
+  cuts: readonly number[],
+): string | null {
   try {
     withPurityChecks(() => {
       const own = withContractChecks(machine);

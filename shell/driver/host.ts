@@ -101,7 +101,7 @@ export interface DriverOptions<S, R> {
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;
   /** Notified of each applied entry and each installed snapshot. */
-  readonly subscriptions?: Subscriptions<S, R>;
+  readonly subscriptions?: Pick<Subscriptions<S, R>, "applied" | "installed" | "suspend" | "stop">;
   /** Replaces the kernel, so that simulations can run seeded bugs. */
   readonly code?: KernelCode;
 }

@@ -517,3 +517,21 @@ describe("cuts", () => {
     expect(check).toThrow(`cuts: ${cut} is no whole number from 0 to 4`);
   });
 });
+
+it("tests a machine under each version up to its own", () => {
+  const wrongUnder = (wrong: number, version: number): StateMachine<number, number> => ({
+    version,
+    initial: 0,
+    apply: (state, _command, _index, inForce) => ({
+      state,
+      response: inForce === wrong ? Date.now() : 0,
+    }),
+    snapshot: String,
+    restore: Number,
+  });
+  for (const wrong of [0, 1, 2]) {
+    expect(checkDeterminism(wrongUnder(wrong, 2), ["a"])).toContain(`under version ${wrong}: `);
+  }
+  expect(checkDeterminism(wrongUnder(3, 2), ["a"])).toBeNull();
+  expect(checkDeterminism(wrongUnder(20260101, 20260101), ["a"])).toContain("version 20260101");
+});
