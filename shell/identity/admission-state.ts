@@ -27,6 +27,8 @@ export interface Admission {
   readonly hasTerm: boolean;
   /** The data of each peer that has said in this run that this server lacks writes. */
   readonly accusers: Readonly<Record<ServerId, DataIdentity>>;
+  /** The run of a copy of this server that has accused each of these peers. */
+  readonly disowned: Readonly<Record<ServerId, string>>;
   /** The runs of accusers that turned out to be stray copies. */
   readonly strays: readonly string[];
   /** The peers that know this server's data and have no objection, while it is excluded. */

@@ -22,6 +22,7 @@ import { afterBootstrapStep } from "./bootstrap.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
 import {
   accusationOf,
+  afterDisowning,
   afterTestimony,
   afterWitnessing,
   oldCopyAdvice,
@@ -46,7 +47,7 @@ export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: 
   const self: Admission = {
     ...{ ...start, bootstrapHash, blank: null, excluded: stored.excluded ?? null },
     ...{ configuration: noConfiguration, hasTerm: false },
-    ...{ accusers: stored.accusers ?? {}, strays: [], vouchers: [], witnesses: {} },
+    ...{ accusers: stored.accusers ?? {}, disowned: {}, strays: [], vouchers: [], witnesses: {} },
   };
   if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
   if (!hasWritten(data)) {
@@ -66,12 +67,15 @@ export function introduction(
 ): Introduction {
   const { peers, cluster, backup, promised, excluded } = self.stored;
   const seen = valueFor(peers, peer);
+  const [accuser, disowns] = [valueFor(self.accusers, peer)?.run, valueFor(self.disowned, peer)];
   const marks = marksOfOthers(self, peer).flatMap((mark) => lastWritingRun(mark) ?? []);
   return {
     ...(cluster && { cluster }),
     ...(backup !== undefined && { backup }),
     ...(promised !== undefined && { promised }),
     ...(excluded !== undefined && { isExcluded: true }),
+    ...(accuser !== undefined && { accuser }),
+    ...(disowns !== undefined && { disowns }),
     ...(marks.length > 0 && { marks: marks.slice(0, MAX_MARKS) }),
     ...(self.blank && { founding: self.blank.bootstrapHash }),
     ...(seen && { seen }),
@@ -85,7 +89,7 @@ export function meet(
   before: Admission,
   peer: Peer,
 ): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
-  const heard = afterHearing(afterRebinding(before, peer), peer);
+  const heard = afterHearing(afterRebinding(afterDisowning(before, peer), peer), peer);
   if (heard.excluded !== null) {
     const reason = `${heard.id} takes no part: ${heard.excluded}`;
     return { next: heard, refusal: { reason, isFinal: false } };

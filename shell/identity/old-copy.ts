@@ -47,6 +47,14 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
   return { ...next, excluded: why, stored: { ...stored, excluded: why, accusers } };
 }
 
+/** Notes that a run which this server never had has accused `peer` under this server's name. */
+export function afterDisowning(self: Admission, { id, identity }: Peer): Admission {
+  const run = identity?.accuser;
+  if (run === undefined || valueFor(self.disowned, id) === run) return self;
+  const isOwn = [self.data, ...(self.data.earlier ?? [])].some((it) => it.run === run);
+  return isOwn ? self : { ...self, disowned: { ...self.disowned, [id]: run } };
+}
+
 /** Notes the writes of this server that an admitted peer has seen, and those that a quorum has. */
 export function afterWitnessing(self: Admission, { id, identity }: Peer): Admission {
   const { stored, data, configuration } = self;
@@ -73,14 +81,21 @@ function hasRunOnSinceFork({ data, stored }: Admission, mark: DataIdentity): boo
   return wasCopiedInThisRun || (stored.witnessed ?? 0) > commonWrites(mark, data);
 }
 
+/** Whether the peer, which has the name of `accuser`, runs on although that is not its past. */
+function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Peer): boolean {
+  if (accuser.directory !== data.directory || descendsFrom(data, accuser)) return false;
+  // Late credentials of the accuser's own past cannot name its run. Earlier releases name none.
+  return data.earlier === undefined || identity?.disowns === accuser.run;
+}
+
 /**
- * Forgets the accusers that `peer` shows to be strays: it has the accuser's name and does not
- * descend from it, or it has seen the accuser's directory take another course.
+ * Forgets the accusers that `peer` shows to be strays: it is the real owner of the accuser's name,
+ * or it has seen the accuser's directory take another course.
  */
 function afterUnmasking(self: Admission, peer: Peer, data: DataIdentity): Admission {
   const unmasked = Object.entries(self.accusers).filter(([id, accuser]) =>
     id === peer.id
-      ? accuser.directory === data.directory && !descendsFrom(data, accuser)
+      ? isRealOwner(accuser, data, peer)
       : peer.identity?.marks?.some((mark) => haveForked(mark, accuser)),
   );
   if (unmasked.length === 0) return self;

@@ -72,6 +72,10 @@ export interface Introduction extends Pick<StoredIdentity, "cluster" | "backup" 
   readonly seen?: DataIdentity;
   /** In a handshake: its high-water marks of other members, each with its last run only. */
   readonly marks?: readonly DataIdentity[];
+  /** The run under the receiver's name that takes it for an old copy. */
+  readonly accuser?: string;
+  /** The `accuser` that the receiver has named, if that is no run of this directory's lineage. */
+  readonly disowns?: string;
   /** It does not participate, so its data must not become a high-water mark. */
   readonly isExcluded?: boolean;
   /** Whether its configuration has the receiver. */

@@ -52,6 +52,8 @@ const credentials = {
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),
       marks: Schema.optionalKey(Schema.Array(Data).check(Schema.isMaxLength(64))),
+      accuser: Schema.optionalKey(Short),
+      disowns: Schema.optionalKey(Short),
       isExcluded: Schema.optionalKey(Schema.Boolean),
       isMember: Schema.Boolean,
       removedAt: Schema.optionalKey(Count),

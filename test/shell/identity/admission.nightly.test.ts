@@ -1,4 +1,4 @@
-/** The bootstrap with reordered credentials, which takes millions of states. */
+/** The admission protocol with reordered credentials, which takes millions of states. */
 import { expect, it } from "vitest";
 import { checkProtocol } from "../../../model-checker/index.ts";
 import { type Code, identityProtocol, rightCode } from "./model.ts";
@@ -13,6 +13,14 @@ it("all holds if the coordinator changes disks, and its credentials come late", 
   const { verdict, violation, unreached } = await checkProtocol(...checkOf(scenario));
   expect([verdict, violation?.property, unreached]).toEqual(["exhausted", undefined, []]);
 });
+
+it.each(Object.entries(SCENARIOS).filter(([name]) => /cop(y|ie)|crashes/.test(name)))(
+  "all holds if %s, and credentials come late",
+  async (_, check) => {
+    const { verdict, violation } = await checkProtocol(...checkOf({ ...check, messages: 2 }));
+    expect([verdict, violation?.property]).toEqual(["exhausted", undefined]);
+  },
+);
 
 it.each(Object.entries(SCENARIOS))("no order of keys matters if %s", async (_, check) => {
   const { verdict } = await checkProtocol(identityProtocol(check), { messages: check.messages });

@@ -139,10 +139,11 @@ describe("a seeded bug breaks a property", () => {
       "an accuser that has forgotten its mark takes its word back",
       "a disk is rolled back, and the peer that knows crashes",
       "a directory with data that was excluded stays so",
-      (self, { data, ...peer }) => {
-        const earlier = data?.earlier?.slice(0, 1) ?? [];
-        const isAccuser = peer.id in self.accusers;
-        return meet(self, { ...peer, data: isAccuser ? { ...data!, earlier } : data! });
+      (self, peer) => {
+        const accuser = self.accusers[peer.id];
+        if (accuser === undefined) return meet(self, peer);
+        const identity = { ...peer.identity!, disowns: accuser.run };
+        return meet(self, { ...peer, identity, data: { ...peer.data!, earlier: [] } });
       },
     ],
     [
