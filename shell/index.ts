@@ -19,6 +19,7 @@ export {
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
+export { type SqliteMachineOptions, sqliteMachine } from "./embed/sqlite-machine.ts";
 export {
   type Abortable,
   type PromiseServer,
@@ -38,10 +39,11 @@ export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.
 export type { CheckpointReport, FailureVote, ReplicaReport } from "./interfaces/replica-report.ts";
 export * from "./interfaces/server.ts";
 export * from "./interfaces/services.ts";
+export type { SnapshotSource } from "./interfaces/snapshot-source.ts";
 export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
-export { makeServer, type ServerOptions } from "./runtime/make-server.ts";
+export { makeServer, type ServerOptions, type WithStoredMachine } from "./runtime/make-server.ts";
 export * from "./storage/index.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";
 export * from "./transport/index.ts";

@@ -17,4 +17,6 @@ export {
 } from "./sessions.ts";
 export { differsAt, endOfCharacter, snapshotParts } from "./snapshot-parts.ts";
 export * from "./state-machine.ts";
+export type { OpenedMachine, StoredMachine } from "./stored-machine.ts";
+export { type SessionStore, type StoredSessions, storedSessions } from "./stored-sessions.ts";
 export * from "./typed-machine.ts";

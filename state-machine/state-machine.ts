@@ -48,9 +48,10 @@ export interface StateMachine<S, R> {
   /**
    * The state with which a cluster begins that was restored from a backup, before any command.
    * Clients may hold numbers, such as fencing tokens, that were issued after the backup. Continue
-   * such counters above `floor`: the time of the restore, in microseconds since 1970.
+   * such counters above `floor`: the time of the restore, in microseconds since 1970. `index` is
+   * that of its entry in the log.
    */
-  afterRestore?(state: S, floor: number): S;
+  afterRestore?(state: S, floor: number, index?: LogIndex): S;
 }
 
 /** The result of a command. */

@@ -3,8 +3,10 @@
  * order. It is synchronous and has no clock. `Host` does the I/O, and reports the outcome
  * as an input. The kernel makes every decision of the protocol.
  */
+
 import * as Effect from "effect/Effect";
 import {
+  baseIndex,
   type Entry,
   type Event,
   isMember,
@@ -33,7 +35,7 @@ import {
   Stopped,
   statusOf,
 } from "../interfaces/server.ts";
-import type { Journal } from "../interfaces/services.ts";
+import { type Journal, StorageError } from "../interfaces/services.ts";
 import { Timers } from "../interfaces/timers.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import { Monitor } from "../replica/monitor.ts";
@@ -41,6 +43,7 @@ import { Recorder } from "../replica/recorder.ts";
 import { Replica } from "../replica/replica.ts";
 import { preambleOf } from "../replica/snapshot-contents.ts";
 import { Announcements } from "./announcements.ts";
+import { ApplyQueue } from "./apply-queue.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
@@ -75,6 +78,8 @@ export class Driver<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #monitor: Monitor<S, R>;
   readonly #recorder: Recorder<S, R> | null;
+  /** Null if the machine is in memory: it takes entries and snapshots at once. */
+  readonly #queue: ApplyQueue | null;
   readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
   readonly #log: LogFunction;
@@ -108,7 +113,7 @@ export class Driver<S, R> {
     this.#journal = journal;
     this.#timers = new Timers(options.timing, random, wallClock);
     this.#snapshots = new Snapshots(options.snapshots, {
-      save: (snapshot) => this.#saveSnapshot(snapshot),
+      save: (snapshot, isForPeer) => this.#saveSnapshot(snapshot, isForPeer),
       compact: (lastIndex) => {
         // A diverged replica needs the entries to recover.
         if (this.#monitor.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
@@ -135,6 +140,7 @@ export class Driver<S, R> {
       send: reporting?.send ?? (() => {}),
       digesting: reporting?.digesting ?? null,
     });
+    this.#queue = options.disk ? new ApplyQueue(options.disk) : null;
     this.#recorder = reporting ? this.#newRecorder(reporting) : null;
     this.#now = now;
     this.#code = options.code ?? { step, recover };
@@ -243,8 +249,7 @@ export class Driver<S, R> {
 
   #expireRequests(): void {
     if (this.#batcher.pending === 0 || !this.#timeouts.isDue(this.#awake.now)) return;
-    const hears = (peer: ServerId): boolean =>
-      this.#lastHeard.silentMs(peer, this.#now) <= 2 * this.#options.timing.electionTimeout;
+    const hears = (peer: ServerId): boolean => this.#hears(peer);
     const seen = { state: this.#state, appliedIndex: this.#replica.at.index, hears };
     this.#timeouts.observe(seen, this.#awake.now);
     this.#batcher.expire(this.#timeouts);
@@ -256,7 +261,8 @@ export class Driver<S, R> {
   }
 
   get machineState(): S {
-    return this.#replica.at.state;
+    const { disk } = this.#options;
+    return disk ? disk.view() : this.#replica.at.state;
   }
 
   get status(): Status {
@@ -362,14 +368,25 @@ export class Driver<S, R> {
       case "snapshot-received": {
         const effects = this.#step({ kind: "message", message: input.message });
         const isTaken = effects.some(({ kind }) => kind === "install-snapshot");
-        if (isTaken) this.#received.push(input.restored);
+        if (isTaken && input.restored !== null) this.#received.push(input.restored);
         return;
       }
+      case "installed":
+        if (!this.#queue?.installEnded()) return;
+        if (input.result instanceof StorageError) throw input.result;
+        this.#installed(input.snapshot, input.result);
+        return this.#serve(-1);
+      case "image-needed":
+        return this.#captureFor(input.peer, input.after);
       case "written":
         return this.#written();
       case "snapshot-saved":
         this.#logSnapshot("stored", input.snapshot, { bytes: input.bytes });
-        return this.#snapshots.saved(input.snapshot, input.bytes);
+        // The log need not grow in proportion to an image that was made only for a peer.
+        return this.#snapshots.saved(
+          input.snapshot,
+          this.#options.disk?.canSkipImage ? 0 : input.bytes,
+        );
       case "snapshot-impossible":
         this.#count(input.failure._tag === "Refused" ? "snapshots_too_large" : "snapshots_failed");
         this.#log("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
@@ -476,17 +493,35 @@ export class Driver<S, R> {
       this.#ready = [];
       for (const { effect, request } of items) this.#perform(effect, request);
     }
+    this.#queue?.drain((entry) => this.#applyToMachine(entry));
     this.#serve(applied);
   }
 
   /** Serves reads and snapshots. `applied` is the replica's previous index. */
   #serve(applied: LogIndex): void {
-    if (this.#monitor.divergence !== null) return;
+    if (this.#monitor.divergence !== null || this.#queue?.isInstalling) return;
     const { index, state } = this.#replica.at;
     this.#requests.serveReads(index, state);
     if (index === applied) return;
     this.#notifyApplied(state);
-    this.#snapshots.consider(this.#state, this.#replica.at);
+    if (!this.#sendsImage) this.#snapshots.consider(this.#state, this.#replica.at);
+  }
+
+  /** An image may take long. If the log were compacted meanwhile, its receiver would need another. */
+  get #sendsImage(): boolean {
+    const { role } = this.#state;
+    if (this.#queue === null || role.kind !== "leader") return false;
+    return role.peers.some(({ id, mode }) => mode === "snapshot" && this.#hears(id));
+  }
+
+  #hears(peer: ServerId): boolean {
+    return this.#lastHeard.silentMs(peer, this.#now) <= 2 * this.#options.timing.electionTimeout;
+  }
+
+  #captureFor(peer: ServerId, after: LogIndex): void {
+    const isWanted = this.#hears(peer) && after === baseIndex(this.#state.log);
+    if (!isWanted || this.#monitor.divergence !== null || this.#queue?.isInstalling) return;
+    this.#snapshots.forPeer(this.#state, this.#replica.at);
   }
 
   /** Each server of a cluster may throw at the same entry, so none stops for it. */
@@ -553,6 +588,12 @@ export class Driver<S, R> {
   #apply(entry: Entry): void {
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
     this.#identityProposer?.applied(entry);
+    if (this.#queue === null) this.#applyToMachine(entry);
+    // After a restart, a machine on disk has some entries already.
+    else if (entry.index > this.#replica.at.index) this.#queue.push(entry);
+  }
+
+  #applyToMachine(entry: Entry): void {
     const step = this.#replica.apply(entry);
     if (step === null) return;
     const { at, outcome } = step;
@@ -566,26 +607,32 @@ export class Driver<S, R> {
 
   #install(snapshot: Snapshot): void {
     const { lastIndex, lastTerm, configuration } = snapshot;
+    this.#members.commit(configuration);
+    if (this.#queue !== null) return this.#queue.install(snapshot);
     const restored = this.#received.shift();
     if (restored?.index !== lastIndex || restored.term !== lastTerm) {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
-    this.#members.commit(configuration);
+    this.#installed(snapshot, restored);
+  }
+
+  #installed(snapshot: Snapshot, restored: Restored<S>): void {
     this.#replica.install(restored);
     this.#monitor.installed();
     this.#options.subscriptions?.installed(restored);
-    this.#requests.installed(lastIndex, lastTerm);
+    this.#requests.installed(restored.index, restored.term);
     this.#count("snapshots_installed");
     this.#logSnapshot("received", snapshot);
   }
 
-  #saveSnapshot(snapshot: Snapshot): void {
-    const [{ machine }, { state, ledger }] = [this.#options, this.#replica.at];
+  #saveSnapshot(snapshot: Snapshot, isForPeer: boolean): void {
+    const [{ machine, disk }, { state, ledger }] = [this.#options, this.#replica.at];
     // A generator, so that even the first part is made lazily.
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);
     };
-    this.#host.saveSnapshot(snapshot, parts(), preambleOf(ledger));
+    if (disk) disk.save(snapshot, ledger, isForPeer || !disk.canSkipImage);
+    else this.#host.saveSnapshot(snapshot, parts(), preambleOf(ledger));
     this.#count("snapshots_taken");
   }
 }

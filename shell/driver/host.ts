@@ -1,9 +1,11 @@
 /** The driver's inputs and options, and the interface of its host. */
+
 import type {
   Durable,
   Event,
   InstallSnapshotRequest,
   KernelConfig,
+  LogIndex,
   Message,
   PersistEffect,
   recover,
@@ -16,10 +18,11 @@ import type { AdmissionController } from "../identity/admission-controller.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { MachineFailed, Refused } from "../interfaces/server.ts";
-import type { PeerRegistry } from "../interfaces/services.ts";
+import type { PeerRegistry, StorageError } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import type { Digested } from "../replica/checkpoints.ts";
+import type { Ledger } from "../replica/ledger.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
 import type { OnLeader } from "./announcements.ts";
@@ -30,12 +33,20 @@ import type { Subscriptions } from "./subscriptions.ts";
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }
   | { readonly kind: "request"; readonly request: ServerRequest<S, R> }
-  /** A snapshot arrived, is stored, and gave this state. */
+  /** A snapshot arrived, is stored, and gave this state. A machine on disk has not seen it yet. */
   | {
       readonly kind: "snapshot-received";
       readonly message: InstallSnapshotRequest;
-      readonly restored: Restored<S>;
+      readonly restored: Restored<S> | null;
     }
+  /** `MachineDisk.install` has ended. */
+  | {
+      readonly kind: "installed";
+      readonly snapshot: Snapshot;
+      readonly result: Restored<S> | StorageError;
+    }
+  /** `peer` needs an image, and the snapshot of entry `after` has none. */
+  | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
   /** The write in flight is durable. */
   | { readonly kind: "written" }
   /** The snapshot that `saveSnapshot` was given is durable. */
@@ -72,6 +83,20 @@ export interface KernelCode {
   readonly recover: typeof recover;
 }
 
+/** The I/O of a machine that keeps its state on disk. */
+export interface MachineDisk<S> {
+  /** The log may be compacted behind a snapshot without an image. */
+  readonly canSkipImage: boolean;
+  readonly view: () => S;
+  /** In the place of `Host.saveSnapshot`. */
+  readonly save: (snapshot: Snapshot, ledger: Ledger, hasImage: boolean) => void;
+  readonly install: (snapshot: Snapshot) => void;
+  /** Milliseconds of a clock that also runs during a batch. */
+  readonly stopwatch: () => number;
+  /** Begins another batch, after the event loop has had its turn. */
+  readonly wake: () => void;
+}
+
 /** What a replica needs to keep a ledger with the others. */
 export interface Reporting<S, R>
   extends Pick<MonitorHost<S>, "send" | "digesting">,
@@ -85,6 +110,8 @@ export interface Reporting<S, R>
 export interface DriverOptions<S, R> {
   readonly config: KernelConfig;
   readonly machine: StateMachine<S, R>;
+  /** Present if the machine keeps its state on disk. */
+  readonly disk?: MachineDisk<S>;
   readonly timing: Timing;
   readonly snapshots: SnapshotPolicy;
   /** How many requests may wait for an answer. More are refused as `overloaded`. */
@@ -108,7 +135,7 @@ export interface DriverOptions<S, R> {
 
 export interface Boot<S> {
   readonly durable: Durable;
-  /** The state of the durable snapshot, if there is one. */
+  /** The state of the durable snapshot, if there is one. A machine on disk may be ahead of it. */
   readonly restored: Restored<S> | null;
   /** A unique name of this run of the server. The names of reads begin with it. */
   readonly run: string;

@@ -40,7 +40,7 @@ type At = Omit<Restored<unknown>, "state">;
 
 export interface SnapshotWork {
   /** Begins to store the machine's present state. Then `saved` or `impossible` is called. */
-  readonly save: (snapshot: Snapshot) => void;
+  readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;
   /** Compacts the log up to a snapshot that is stored. */
   readonly compact: (lastIndex: LogIndex) => void;
 }
@@ -99,6 +99,11 @@ export class Snapshots {
     this.#asks.push(answer);
   }
 
+  /** Takes a snapshot that can be sent, and compacts the log up to it at once. */
+  forPeer(state: State, at: At): void {
+    if (!this.#isSaving && this.#save(state, at, true)) this.#asks.push(() => {});
+  }
+
   /** The snapshot that `save` was given is durable. */
   saved(snapshot: Snapshot, bytes: number): void {
     this.#isSaving = false;
@@ -131,15 +136,15 @@ export class Snapshots {
   }
 
   /** Returns false if the kernel does not know the configuration at this point of the log. */
-  #save(state: State, { index, term }: At): boolean {
+  #save(state: State, { index, term }: At, isForPeer = false): boolean {
     // A received snapshot that is not durable yet may be ahead of the machine.
-    if (index <= baseIndex(state.log)) return false;
+    if (index < baseIndex(state.log) + (isForPeer ? 0 : 1)) return false;
     const { configuration } = configurationAt(state.configurations, index);
     if (configuration.voters.length === 0) return false;
     this.#isSaving = true;
     this.#triedChars = this.#appliedChars;
     this.#appliedChars = 0;
-    this.#work.save({ lastIndex: index, lastTerm: term, configuration });
+    this.#work.save({ lastIndex: index, lastTerm: term, configuration }, isForPeer);
     return true;
   }
 

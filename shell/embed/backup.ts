@@ -2,27 +2,34 @@
  * Backups of an embedded server. Each function takes the options of `startServer`, and reads only
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
+
 import {
   type Json,
   type StateMachine,
+  type StoredMachine,
   snapshotParts,
   type TypedMachineOptions,
 } from "../../state-machine/index.ts";
+import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { StorageError } from "../interfaces/services.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import { emptyLedger } from "../replica/ledger.ts";
 import { type Replayed, replay } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
-import { readBackup, restoreContents, saveBackup } from "../storage/backup.ts";
+import { StoredReplica } from "../replica/stored-replica.ts";
+import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { fail } from "../storage/errors.ts";
 import { readStored } from "../storage/inspect.ts";
+import { wholeOf } from "../storage/snapshot-file.ts";
 import { machineMismatch } from "./machine-mismatch.ts";
 import { checkSimple, encodingMachine, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./start-server.ts";
+import { backupStoredDirectory, saveImage } from "./stored-backup.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
-  StateMachine<S, R> | TypedMachineOptions<S, R, I, O>
+  StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>
 >;
 
 /** What a backup holds. */
@@ -43,6 +50,14 @@ function withMachine<A>(where: string, what: string, work: () => A): A {
   } catch (error) {
     return fail(where, `${what}: ${messageOf(error)}`, ITS_MACHINE);
   }
+}
+
+/** Makes a failure of `work`, which calls a stored machine, one about `where`. */
+function rethrown(where: string, what: string): (error: unknown) => never {
+  return (error) => {
+    if (error instanceof StorageError) throw error;
+    return fail(where, `${what}: ${messageOf(error)}`, ITS_MACHINE);
+  };
 }
 
 /** Writes no file that the machine cannot read again. */
@@ -80,11 +95,12 @@ export async function backupServer<S, R, I, O extends Json>(
   const [state, status] = [server.stale(), server.status()];
   const { appliedIndex, term, configuration, machineVersion: version = 0 } = status;
   const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-  const saved = await save(file, cluster, encodingMachine(machine).machine, {
-    state,
-    version,
-    snapshot,
-  });
+  const at = { state, version, snapshot };
+  const saved = isStoredMachine(machine)
+    ? await saveImage(file, cluster, machine, at).catch(
+        rethrown(file, "the machine gives no image"),
+      )
+    : await save(file, cluster, encodingMachine(machine).machine, at);
   return { ...saved, failedCommands: 0 };
 }
 
@@ -98,14 +114,26 @@ export async function backupDirectory<S, R, I, O extends Json>(
   options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
     /** Also take a directory that is known to have lost writes, is quarantined or seems foreign. */
     readonly force?: boolean;
+    /** With a stored `machine`: a second, empty one, in which the backup is put together. */
+    readonly scratch?: StoredMachine<R, S>;
   },
 ): Promise<BackupSummary> {
-  const [{ dataDir }, { machine }] = [options, encodingMachine(options.machine)];
-  const { cluster, durable, data, warnings } = await readStored(dataDir);
-  if (warnings !== undefined && options.force !== true) {
+  const { dataDir, machine: given, scratch } = options;
+  const trust = (warnings: readonly string[] | undefined): void => {
+    if (warnings === undefined || options.force === true) return;
     const advice = "back up another server's, or give `force: true` if no better one is left";
     fail(dataDir, `it cannot be trusted (${warnings.join("; ")})`, advice);
+  };
+  if (isStoredMachine(given)) {
+    if (!isStoredMachine(scratch) || scratch === given) {
+      throw new TypeError("scratch: expected a second stored machine, with files of its own");
+    }
+    const saved = backupStoredDirectory(file, dataDir, { machine: given, scratch }, trust);
+    return saved.catch(rethrown(dataDir, "it cannot be replayed"));
   }
+  const { machine } = encodingMachine(given);
+  const { cluster, durable, data, warnings } = await readStored(dataDir);
+  trust(warnings);
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data),
   );
@@ -134,10 +162,19 @@ export async function restoreDirectory<S, R, I, O extends Json>(
   const { id, cluster, members, dataDir, machine } = options;
   const voters = Object.keys(members);
   if (!voters.includes(id)) throw new RangeError(`members: expected ${id}, this server`);
-  const { header, data } = await readBackup(file);
-  withMachine(file, "the machine cannot restore it", () =>
-    restored(encodingMachine(machine).machine, header.snapshot, data),
-  );
+  await using backup = await openBackup(file);
+  const { header, read } = backup;
+  const data = isStoredMachine(machine) ? read(0) : await wholeOf(backup);
+  const what = "the machine cannot restore it";
+  if (isStoredMachine(machine)) {
+    await new StoredReplica(machine).opened(read(0)).catch(rethrown(file, what));
+    // A damaged file must not leave half a directory.
+    for await (const _ of read(0));
+  } else {
+    withMachine(file, what, () =>
+      restored(encodingMachine(machine).machine, header.snapshot, data as Uint8Array),
+    );
+  }
   const founding = { voters, outgoingVoters: [], learners: [] };
   await restoreContents(
     file,

@@ -6,7 +6,12 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
-import type { Json, StateMachine, TypedMachineOptions } from "../../state-machine/index.ts";
+import type {
+  Json,
+  StateMachine,
+  StoredMachine,
+  TypedMachineOptions,
+} from "../../state-machine/index.ts";
 import { transferLeadership } from "../driver/leadership-transfer.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -24,7 +29,7 @@ import {
   Transport,
   type TransportError,
 } from "../interfaces/services.ts";
-import { makeServer, type ServerOptions } from "../runtime/make-server.ts";
+import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
 import { type CallOptions, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
@@ -95,6 +100,10 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
 export async function startServer<S, R, I, O extends Json>(
   options: SimpleOptions<TypedMachineOptions<S, R, I, O>>,
 ): Promise<PromiseServer<S, R, I, O>>;
+/** Starts a server whose machine keeps its state on disk, such as `sqliteMachine`. */
+export async function startServer<R, V = null>(
+  options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,
+): Promise<PromiseServer<V, R>>;
 /** Starts a server on a directory and TCP. */
 export async function startServer<S, R>(
   options: SimpleOptions<StateMachine<S, R>>,
@@ -106,8 +115,15 @@ export async function startServer<S, R>(
  */
 export async function startServer<S, R>(options: StartOptions<S, R>): Promise<PromiseServer<S, R>>;
 export async function startServer<S, R, I, O extends Json>(
-  options: StartOptions<S, R> | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O>>,
+  given:
+    | StartOptions<S, R>
+    | WithStoredMachine<StartOptions<S, R>, R, S>
+    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>>,
 ): Promise<PromiseServer<S, R, never, unknown>> {
+  // `makeServer` tells a stored machine from one in memory.
+  const options = given as
+    | StartOptions<S, R>
+    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O>>;
   if ("storage" in Object(options)) {
     warnOfUnknownOptions(options, "general");
     return start(options as StartOptions<S, R>);
@@ -227,10 +243,10 @@ function withPromises<S, R, A>(
  */
 export function serverLayer<Self, S, R>(
   key: Context.Key<Self, Server<S, R>>,
-  options: ServerOptions<S, R>,
+  options: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   warnOfUnknownOptions(options, "layer");
-  const server = Effect.tap(makeServer(options), (it) =>
+  const server = Effect.tap(makeServer(options as ServerOptions<S, R>), (it) =>
     Effect.addFinalizer(() => transferLeadership(it)),
   );
   return Layer.effect(key, server);

@@ -2,6 +2,7 @@
  * The services that a server needs: storage, transport and journal. The same driver runs on real
  * ones and in a simulation. Time and randomness come from Effect's `Clock` and `Random`.
  */
+
 import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
@@ -21,6 +22,7 @@ import type {
 import type { Credentials, DataIdentity, PeerRefusal, StoredIdentity } from "./identity.ts";
 import type { LogFunction } from "./log.ts";
 import type { ReplicaReport } from "./replica-report.ts";
+import type { SnapshotSource } from "./snapshot-source.ts";
 
 /**
  * The storage cannot be read, written or trusted. The message says what is wrong, where, and what
@@ -71,6 +73,17 @@ export interface PeerRegistry {
   readonly remove: (ids: readonly ServerId[]) => void;
 }
 
+/** Snapshots that need not fit in memory, for machines on disk. */
+export interface SnapshotStreams {
+  /** As `saveSnapshot`, but it replaces a stored one. It stores nothing if `chunks` throws. */
+  readonly save: (
+    snapshot: Snapshot,
+    chunks: AsyncIterable<Uint8Array>,
+  ) => Effect.Effect<void, StorageError>;
+  /** It can be read until the scope closes, even if it is deleted meanwhile. */
+  readonly open: (snapshot: Snapshot) => Effect.Effect<SnapshotSource, StorageError, Scope.Scope>;
+}
+
 /** What survives a crash: Figure 3.1's persistent state, and snapshots (§5.1). */
 export class Storage extends Context.Service<
   Storage,
@@ -96,6 +109,7 @@ export class Storage extends Context.Service<
     ) => Effect.Effect<void, StorageError>;
     /** The bytes of a snapshot that was stored: those of `load().snapshot` always are. */
     readonly readSnapshot: (snapshot: Snapshot) => Effect.Effect<Uint8Array, StorageError>;
+    readonly snapshotStreams?: SnapshotStreams;
     readonly peerRegistry?: PeerRegistry;
     /** @deprecated Use `peerRegistry`. */
     readonly acquaintances?: PeerRegistry;
@@ -176,6 +190,14 @@ export interface Receiver {
     message: InstallSnapshotRequest,
     data: Uint8Array,
   ) => Effect.Effect<void, TransportError>;
+  /**
+   * Present if the server takes a snapshot while it arrives, whatever its size. `chunks` must throw
+   * instead of ending if they are incomplete or damaged.
+   */
+  readonly receiveSnapshotStream?: (
+    message: InstallSnapshotRequest,
+    chunks: AsyncIterable<Uint8Array>,
+  ) => Effect.Effect<void, TransportError>;
 }
 
 /** The transport cannot start, or could not transfer a snapshot. */
@@ -211,6 +233,11 @@ export class Transport extends Context.Service<
     readonly sendSnapshot: (
       message: InstallSnapshotRequest,
       data: Uint8Array,
+    ) => Effect.Effect<void, TransportError>;
+    /** As `sendSnapshot`, for bytes that need not fit in memory. */
+    readonly streamSnapshot?: (
+      message: InstallSnapshotRequest,
+      source: SnapshotSource,
     ) => Effect.Effect<void, TransportError>;
     /**
      * Sets the addresses of the peers, `host:port` each. Several are separated by commas, and tried

@@ -58,7 +58,7 @@ export function applyEntry<S, R>(
   if (payload.kind !== "command") return { at };
   const record = recordOf(payload.command);
   if (record?.floor !== undefined && machine.afterRestore) {
-    return { at: { ...at, state: machine.afterRestore(at.state, record.floor) } };
+    return { at: { ...at, state: machine.afterRestore(at.state, record.floor, index) } };
   }
   if (record !== null) return applyRecord(versionOf(machine), at, entry);
   const step = applyCommand(machine, before, term, payload.command);

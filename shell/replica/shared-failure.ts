@@ -10,12 +10,17 @@ import { MachineFailed } from "../interfaces/server.ts";
 const EXHAUSTED =
   /^(Maximum call stack size exceeded|Array buffer allocation failed|WebAssembly\b.*memory.*)$/is;
 
-/** Whether an error may be local to this server: a failed system call, or exhaustion. */
-function isLocal(error: unknown): boolean {
+/** SQLite's result codes for a lock, memory, the disk and a damaged file. */
+const LOCAL_RESULTS = new Set([5, 7, 10, 11, 13, 14, 15, 26]);
+
+/** Whether an error may be local to this server: a failed system call or disk, or exhaustion. */
+export function isLocal(error: unknown): boolean {
   try {
     let cause: unknown = error;
     for (let depth = 0; depth < 10 && cause instanceof Error; depth++, cause = cause.cause) {
       if ("syscall" in cause) return true;
+      const { code, errcode = 0 } = cause as { code?: string; errcode?: number };
+      if (code === "ERR_SQLITE_ERROR" && LOCAL_RESULTS.has(errcode & 0xff)) return true;
       if (cause instanceof RangeError && EXHAUSTED.test(messageOf(cause))) return true;
     }
   } catch {

@@ -3,7 +3,7 @@
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
  * earlier releases refuse it.
  */
-import type { Snapshot } from "../../kernel/index.ts";
+import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { type Restored, versionShortfall } from "./apply-entry.ts";
@@ -15,10 +15,40 @@ const REPLACED = Buffer.from("\ufffdquorate-state/");
 const NAME = "quorate-state/2 ";
 const NEWLINE = 0x0a;
 
-/** The bytes that precede the machine's text. */
-export function preambleOf(ledger: Ledger): Uint8Array {
-  if (!ledger.isInSnapshots && ledger.version === 0) return new Uint8Array();
-  return Uint8Array.of(MARK, ...new TextEncoder().encode(`${NAME}${JSON.stringify(ledger)}\n`));
+/** What the first line says in the snapshot of a machine on disk. */
+export interface ImageInfo {
+  /** The last entry that had changed the machine. */
+  readonly lastCommand: LogIndex;
+  /** If not, nothing follows: the machine has made that state durable itself. */
+  readonly hasBytes: boolean;
+  /** A random name of the image. */
+  readonly id: string;
+}
+
+interface Preamble {
+  readonly ledger: Ledger;
+  readonly image?: ImageInfo;
+}
+
+/** The bytes that precede the machine's. */
+export function preambleOf(ledger: Ledger, image?: ImageInfo): Uint8Array {
+  if (!ledger.isInSnapshots && ledger.version === 0 && !image) return new Uint8Array();
+  const line = `${NAME}${JSON.stringify({ ...ledger, image })}\n`;
+  return Uint8Array.of(MARK, ...new TextEncoder().encode(line));
+}
+
+/** Reads the first line, and says where the machine's bytes `start`. Throws `SnapshotError`. */
+export function splitPreamble(data: Uint8Array): Preamble & { readonly start: number } {
+  const isReplaced = REPLACED.equals(data.subarray(0, REPLACED.length));
+  if (data[0] !== MARK && !isReplaced) return { ledger: emptyLedger, start: 0 };
+  const start = data.indexOf(NEWLINE) + 1;
+  return { ...parsed(textOf(data.subarray(isReplaced ? 3 : 1, start))), start };
+}
+
+/** Throws `SnapshotError` if a machine of version `own` cannot go on from `ledger`. */
+export function assertVersion(own: number, ledger: Ledger): void {
+  const shortfall = versionShortfall(own, ledger);
+  if (shortfall !== null) throw new SnapshotError(`${shortfall.what}: it needs ${shortfall.needs}`);
 }
 
 /** The state that a snapshot's bytes stand for. Throws `SnapshotError` if they are invalid. */
@@ -27,20 +57,19 @@ export function restored<S, R>(
   { lastIndex, lastTerm }: Snapshot,
   data: Uint8Array,
 ): Restored<S> {
-  const markBytes =
-    data[0] === MARK ? 1 : REPLACED.equals(data.subarray(0, REPLACED.length)) ? 3 : 0;
-  const start = markBytes === 0 ? 0 : data.indexOf(NEWLINE) + 1;
-  const ledger = start === 0 ? emptyLedger : ledgerOf(textOf(data.subarray(markBytes, start)));
-  const shortfall = versionShortfall(versionOf(machine), ledger);
-  if (shortfall !== null) throw new SnapshotError(`${shortfall.what}: it needs ${shortfall.needs}`);
+  const { ledger, image, start } = splitPreamble(data);
+  if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
+  assertVersion(versionOf(machine), ledger);
   const state = machine.restore(textOf(data.subarray(start)));
   return { index: lastIndex, term: lastTerm, state, ledger };
 }
 
-function ledgerOf(line: string): Ledger {
+function parsed(line: string): Preamble {
   try {
-    const ledger: unknown = JSON.parse(line.slice(NAME.length));
-    if (line.startsWith(NAME) && isLedger(ledger)) return ledger;
+    const { image, ...ledger } = JSON.parse(line.slice(NAME.length)) as { image?: ImageInfo };
+    const isWhole = image === undefined || Number.isSafeInteger(image.lastCommand);
+    if (line.startsWith(NAME) && isLedger(ledger) && isWhole)
+      return { ledger, ...(image && { image }) };
   } catch {
     // Refused below.
   }

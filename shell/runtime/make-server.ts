@@ -11,14 +11,10 @@ import * as Option from "effect/Option";
 import * as Queue from "effect/Queue";
 import * as Random from "effect/Random";
 import * as Scope from "effect/Scope";
-import {
-  type KernelConfig,
-  kernelConfig,
-  type ServerId,
-  type Snapshot,
-} from "../../kernel/index.ts";
+import { type KernelConfig, kernelConfig, type ServerId } from "../../kernel/index.ts";
 import { validateMachine } from "../../state-machine/contract.ts";
-import type { StateMachine } from "../../state-machine/index.ts";
+import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
+import { isStoredMachine, validateStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
@@ -41,10 +37,9 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
-import type { Restored } from "../replica/apply-entry.ts";
-import { restored } from "../replica/snapshot-contents.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
+import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
 import { receiverOf } from "./receiver.ts";
 import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
@@ -92,6 +87,11 @@ export interface ServerOptions<S, R> {
   readonly logger?: Logger;
 }
 
+/** The options `O` of a server whose machine keeps its state on disk. It takes no digests. */
+export type WithStoredMachine<O, R, V> = Omit<O, "stateMachine" | "digest"> & {
+  readonly stateMachine: StoredMachine<R, V>;
+};
+
 /** For low-latency networks: few, large messages. */
 const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 4, maxEntriesPerMessage: 512 };
 const snapshotDefaults: SnapshotPolicy = {
@@ -113,28 +113,30 @@ function monotonicMs(clock: Clock.Clock): number {
  * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
  */
 export const makeServer = Effect.fnUntraced(function* <S, R>(
-  options: ServerOptions<S, R>,
+  given: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Effect.fn.Return<
   Server<S, R>,
   StorageError | TransportError,
   Storage | Transport | Scope.Scope
 > {
-  const timing = timingOf(options.timing);
-  assertValid(options, timing);
+  const timing = timingOf(given.timing);
+  assertValid(given as ServerOptions<S, R>, timing);
   const storage = yield* Storage;
   const transport = yield* Transport;
-  checkOwners(options.id, { storage: storage.owner, transport: transport.owner });
+  checkOwners(given.id, { storage: storage.owner, transport: transport.owner });
   const journal = Option.getOrNull(Context.getOption(yield* Effect.context<never>(), Journal));
   const clock = yield* Clock.Clock;
   const random = yield* Random.Random;
   const runtime = yield* makeRuntime<S, R>(() => driver);
   const { inbox, offer, stop } = runtime;
+  const { machine, stored, open } = serverMachineOf(given.id, given.stateMachine, storage, runtime);
+  const options: ServerOptions<S, R> = { ...given, stateMachine: machine };
   const log = logFunctionOf(options.id, options.logger);
   const peerRegistry = memberOf(storage, "peerRegistry");
   const wallClock = (): number => clock.currentTimeMillisUnsafe();
   const { durable, snapshotState, identity } = yield* load(
     storage,
-    options.stateMachine,
+    open,
     peerRegistry && {
       ...{ id: options.id, peerRegistry, log, wallClock },
       isChecked: transport.introduces === true,
@@ -144,10 +146,12 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     },
   );
   const admission = identity?.controller;
+  const isCancelled = (): boolean => driver.hasStopped;
   const reporting = reportingOf(options, transport, {
     offer,
     log,
-    isCancelled: () => driver.hasStopped,
+    isCancelled,
+    isStored: !!stored,
   });
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied);
@@ -157,9 +161,10 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
+      ...(stored && { disk: stored.disk }),
       subscriptions,
     },
-    hostOf(runtime, storage, transport, admission, log),
+    hostOf(runtime, storage, transport, admission, stored, log),
     journal,
     {
       ...{ durable, restored: snapshotState, now: monotonicMs(clock), wallClock },
@@ -171,7 +176,15 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), runtime.ended));
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
-  const { reported, ...receiver } = receiverOf(storage, driver, admission, options, inbox, log);
+  const { reported, ...receiver } = receiverOf(
+    storage,
+    driver,
+    admission,
+    options,
+    inbox,
+    stored,
+    log,
+  );
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
   startFibers(runtime, clock, timing, admission);
@@ -183,24 +196,27 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
 function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
   const timingError = validateTiming(timing);
   if (timingError !== null) throw new RangeError(timingError);
-  const machineError = validateMachine(options.stateMachine);
+  const machine: unknown = options.stateMachine;
+  const isStored = isStoredMachine(machine);
+  const machineError = isStored
+    ? validateStoredMachine(machine)
+    : validateMachine(options.stateMachine);
   if (machineError !== null) throw new TypeError(machineError);
   const { digest = false } = options;
+  if (digest !== false && isStored) throw new TypeError("digest: a stored machine takes none");
   if (digest !== false && typeof digest !== "function") {
     throw new TypeError("digest: expected a function that gives the text of a state, or false");
   }
 }
 
 /** Recovers the durable state. No closure that outlives this keeps the snapshot's bytes alive. */
-const load = Effect.fnUntraced(function* <S, R>(
+const load = Effect.fnUntraced(function* <S>(
   storage: typeof Storage.Service,
-  machine: StateMachine<S, R>,
+  open: ServerMachine<S, unknown>["open"],
   admission: Omit<AdmissionOptions, "durable" | "data"> | undefined,
 ) {
   const durable = yield* storage.load;
-  const hasSnapshot = durable.snapshot.lastIndex > 0;
-  const data = hasSnapshot ? yield* storage.readSnapshot(durable.snapshot) : null;
-  const snapshotState = data && (yield* restoreDurable(machine, durable.snapshot, data));
+  const { at: snapshotState, data } = yield* open(durable);
   const identity = yield* Effect.try({
     try: () => admission && setUpAdmission({ ...admission, durable, data }),
     catch: (error) => new StorageError({ message: messageOf(error) }),
@@ -299,19 +315,4 @@ function runTimers<S, R>(
     Effect.andThen(Effect.sync(() => offer({ kind: "wake" }))),
     Effect.forever({ disableYield: true }),
   );
-}
-
-function restoreDurable<S, R>(
-  machine: StateMachine<S, R>,
-  snapshot: Snapshot,
-  data: Uint8Array,
-): Effect.Effect<Restored<S>, StorageError> {
-  return Effect.try({
-    try: () => restored(machine, snapshot, data),
-    catch: (error) => {
-      const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
-      const advice = "start this server with the state machine that made it";
-      return new StorageError({ message: `${what}: ${messageOf(error)}; ${advice}` });
-    },
-  });
 }

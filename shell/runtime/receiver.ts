@@ -9,17 +9,21 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
+import { sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { restored } from "../replica/snapshot-contents.ts";
+import type { StoredHost } from "./stored-host.ts";
 
-/** Queues inbound messages. A snapshot is restored and stored before the kernel sees it. */
+/** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
 export function receiverOf<S, R>(
   storage: typeof Storage.Service,
   driver: Driver<S, R>,
   admission: AdmissionController | undefined,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
   inbox: Queue.Queue<Input<S, R>>,
+  stored: StoredHost<S, R> | null,
   log: LogFunction,
-): Required<Pick<Receiver, "receive" | "reported" | "receiveSnapshot">> {
+): Pick<Receiver, "receive" | "receiveSnapshot" | "receiveSnapshotStream"> &
+  Required<Pick<Receiver, "reported">> {
   const [machine, maxArrivals] = [options.stateMachine, options.maxArrivals ?? 10_000];
   const isBlank = (): boolean => admission?.isOpen === false;
   const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
@@ -36,18 +40,33 @@ export function receiverOf<S, R>(
     }
     return new TransportError({ message: why });
   };
+  const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
+    if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
+    if (driver.nonMemberReason(message) === null) return;
+    const error = `${message.from} is not a member, as far as this server knows`;
+    return yield* new TransportError({ message: error });
+  });
+  const receiveStream =
+    stored &&
+    Effect.fnUntraced(function* (
+      message: InstallSnapshotRequest,
+      chunks: AsyncIterable<Uint8Array>,
+    ) {
+      yield* admitted(message);
+      const received = stored.receive(message.snapshot, chunks);
+      yield* Effect.mapError(received, (error) => unrestorable(message, error.message));
+      Queue.offerUnsafe(inbox, { kind: "snapshot-received", message, restored: null });
+    });
   return {
     receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
       if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });
     },
+    ...(receiveStream && { receiveSnapshotStream: receiveStream }),
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
-      if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
-      if (driver.nonMemberReason(message) !== null) {
-        const error = `${message.from} is not a member, as far as this server knows`;
-        return yield* new TransportError({ message: error });
-      }
+      if (receiveStream) return yield* receiveStream(message, sourceOfBytes(data).read(0));
+      yield* admitted(message);
       const state = yield* Effect.try({
         try: () => restored(machine, message.snapshot, data),
         catch: (error) => unrestorable(message, messageOf(error)),

@@ -18,6 +18,8 @@ interface Wiring<S, R> {
   readonly offer: (input: Input<S, R>) => boolean;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
+  /** A machine on disk changes its state in place, as its contract says. */
+  readonly isStored: boolean;
 }
 
 /** Undefined if the transport carries no reports. */
@@ -37,10 +39,10 @@ export function reportingOf<S, R>(
     const what = "cannot compare its state with other servers, nor commit failures";
     log("error", "digest", `${what}: \`apply\` changes the state that it is given`);
   });
-  const isPure = (): boolean => watch.isPure;
+  const isPure = (): boolean => !wiring.isStored && watch.isPure;
   return {
     send: report,
-    machine: watch.machine,
+    machine: wiring.isStored ? stateMachine : watch.machine,
     isPure,
     stopwatch: () => performance.now(),
     digesting: digestingOf(options, wiring, isPure),
@@ -51,10 +53,10 @@ export function reportingOf<S, R>(
 
 function digestingOf<S, R>(
   { stateMachine, digest }: Options<S, R>,
-  { offer, log, isCancelled }: Wiring<S, R>,
+  { offer, log, isCancelled, isStored }: Wiring<S, R>,
   isPure: () => boolean,
 ): Digesting<S> | null {
-  if (digest === false) return null;
+  if (digest === false || isStored) return null;
   const textOf = (state: S): Iterable<string> => {
     if (digest === undefined) return snapshotParts(stateMachine, state);
     const text = digest(state);

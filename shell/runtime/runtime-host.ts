@@ -1,4 +1,5 @@
 /** The driver's `Host` on a `Storage` and a `Transport`. Each I/O operation runs in a fiber. */
+
 import * as Effect from "effect/Effect";
 import { type InstallSnapshotRequest, transferOf } from "../../kernel/index.ts";
 import type { Host } from "../driver/host.ts";
@@ -9,15 +10,28 @@ import { nextTurn } from "../interfaces/next-turn.ts";
 import type { Storage, Transport, TransportError } from "../interfaces/services.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import type { Runtime } from "./runtime.ts";
+import type { StoredHost } from "./stored-host.ts";
 
 export function hostOf<S, R>(
   { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
   storage: typeof Storage.Service,
   transport: typeof Transport.Service,
   admission: AdmissionController | undefined,
+  stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): Host {
   const logFailure = transferFailureLog(log);
+  const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
+    storage.readSnapshot(message.snapshot).pipe(
+      // An older snapshot may be deleted by now. The one that the log begins at must be good.
+      Effect.tapError((error) =>
+        driver().status.snapshotIndex === message.snapshot.lastIndex
+          ? stop(`the storage failed: ${error.message}`)
+          : Effect.void,
+      ),
+      Effect.mapError(() => null),
+      Effect.flatMap((data) => transport.sendSnapshot(message, data)),
+    );
   return {
     log,
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
@@ -46,18 +60,8 @@ export function hostOf<S, R>(
     },
     sendSnapshot: (message) =>
       fork(
-        storage.readSnapshot(message.snapshot).pipe(
-          // An older snapshot may be deleted by now. The one that the log begins at must be good.
-          Effect.tapError((error) =>
-            driver().status.snapshotIndex === message.snapshot.lastIndex
-              ? stop(`the storage failed: ${error.message}`)
-              : Effect.void,
-          ),
-          Effect.flatMap((data) =>
-            Effect.tapError(transport.sendSnapshot(message, data), (error) =>
-              logFailure(message, error),
-            ),
-          ),
+        (stored?.send(transport, message) ?? sendWhole(message)).pipe(
+          Effect.tapError((error) => (error === null ? Effect.void : logFailure(message, error))),
           Effect.tap(() =>
             Effect.sync(() => {
               const { to, snapshot } = message;

@@ -8,10 +8,12 @@ import { firstDataEntry } from "./empty-directory.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { makeDirectory } from "./files.ts";
 import {
-  readSnapshotFile,
+  type OpenSnapshotFile,
+  openSnapshotFile,
   type SnapshotFile,
   snapshotPath,
   snapshotsFolder,
+  wholeOf,
   writeSnapshotFile,
 } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
@@ -24,17 +26,24 @@ export async function saveBackup(
   file: string,
   cluster: string,
   snapshot: Snapshot,
-  data: Uint8Array,
+  data: Bytes,
 ): Promise<void> {
   if (existsSync(file)) fail(file, "the file exists", "give the name of a new file");
-  await writeSnapshotFile(file, { cluster, server: null }, snapshot, [data]);
+  await writeSnapshotFile(file, { cluster, server: null }, snapshot, chunksOf(data));
 }
 
 /** Reads and checks a backup. Rejects with StorageError if it is damaged, or not a backup. */
 export async function readBackup(file: string): Promise<SnapshotFile> {
-  const backup = await readSnapshotFile(file, "use another backup");
+  await using backup = await openBackup(file);
+  return { header: backup.header, data: await wholeOf(backup) };
+}
+
+/** As `readBackup`, to read it in pieces. */
+export async function openBackup(file: string): Promise<OpenSnapshotFile> {
+  const backup = await openSnapshotFile(file, "use another backup");
   const { server } = backup.header;
   if (server === null) return backup;
+  await backup[Symbol.asyncDispose]();
   return fail(file, `it is a snapshot of server "${server}", not a backup`, "give a backup");
 }
 
@@ -57,10 +66,16 @@ export interface Backup {
   readonly data: Uint8Array;
 }
 
+type Bytes = Uint8Array | AsyncIterable<Uint8Array>;
+
+function chunksOf(data: Bytes): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
+  return data instanceof Uint8Array ? [data] : data;
+}
+
 /** As `restoreBackup`, for a backup that was read from `file` already. */
 export async function restoreContents(
   file: string,
-  backup: Backup,
+  backup: Omit<Backup, "data"> & { readonly data: Bytes },
   options: StorageOptions,
 ): Promise<Snapshot> {
   const { directory, cluster, server, founding } = options;
@@ -80,7 +95,12 @@ export async function restoreContents(
     }
     makeDirectory(snapshotsFolder(directory), 0o700);
   });
-  await writeSnapshotFile(snapshotPath(directory, snapshot), { cluster, server }, snapshot, [data]);
+  await writeSnapshotFile(
+    snapshotPath(directory, snapshot),
+    { cluster, server },
+    snapshot,
+    chunksOf(data),
+  );
   const first = { currentTerm: lastTerm, votedFor: null, snapshot, entries: [] };
   Store.open(options, first).close();
   return snapshot;

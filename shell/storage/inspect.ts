@@ -8,7 +8,7 @@ import { exclusionOf } from "../identity/admission.ts";
 import { checkDatabase, databasePath, openToRead } from "./database.ts";
 import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
-import { checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
+import { checkMark, loadEntries, loadMeta, loadSnapshot, verifySnapshot } from "./load.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
@@ -92,7 +92,15 @@ export interface Stored {
  * Reads all that the server of `directory` has stored. Rejects with StorageError if the server
  * runs, or if a record is damaged.
  */
-export async function readStored(directory: string): Promise<Stored> {
+export function readStored(directory: string): Promise<Stored> {
+  return readStoredWith(directory, loadSnapshot);
+}
+
+/** As `readStored`, but `data` is what `read` makes of the snapshot. */
+export async function readStoredWith<D>(
+  directory: string,
+  read: (...where: Parameters<typeof loadSnapshot>) => Promise<D>,
+): Promise<Omit<Stored, "data"> & { readonly data: D | null }> {
   const database = openToRead(directory);
   try {
     checkDatabase(database, directory);
@@ -102,7 +110,7 @@ export async function readStored(directory: string): Promise<Stored> {
     const durable = { currentTerm, votedFor, snapshot, entries };
     const hasData = snapshot.lastIndex > 0;
     const advice = "use the directory of another server";
-    const data = hasData ? await loadSnapshot(directory, meta, snapshot, advice) : null;
+    const data = hasData ? await read(directory, meta, snapshot, advice) : null;
     const warnings: string[] = [];
     checked(warnings, directory, () => checkMark(meta, directory));
     checked(warnings, directory, () => checkQuarantine(directory));
@@ -125,7 +133,7 @@ function checked<A>(errors: string[], where: string, work: () => A): A | null {
 function inspectSnapshots(directory: string, owner: Meta): Promise<readonly InspectedSnapshot[]> {
   const inspected = listSnapshots(directory).map(async (listed) => {
     const advice = "take a new snapshot, or replace this server";
-    const read = loadSnapshot(directory, owner, listed, advice);
+    const read = verifySnapshot(directory, owner, listed, advice);
     const error = await read.then(
       () => null,
       (error: Error) => error.message,

@@ -12,7 +12,7 @@ import {
   type Meta,
   ownerOf,
 } from "./records.ts";
-import { readSnapshotFile, snapshotPath } from "./snapshot-file.ts";
+import { type OpenSnapshotFile, openSnapshotFile, snapshotPath, wholeOf } from "./snapshot-file.ts";
 
 /** Reads the meta record. Throws if it is missing or damaged. */
 export function loadMeta(database: DatabaseSync, directory: string): Meta {
@@ -75,19 +75,38 @@ export function loadEntries(
   return entries;
 }
 
-/** Reads a snapshot, and checks that it is the one that is meant, and this server's. */
-export async function loadSnapshot(
+/** Opens a snapshot, and checks that it is the one that is meant, and this server's. */
+export async function openSnapshot(
   directory: string,
   owner: Identity,
   { lastIndex, lastTerm }: Pick<Snapshot, "lastIndex" | "lastTerm">,
   advice: string,
-): Promise<Uint8Array> {
+): Promise<OpenSnapshotFile> {
   const path = snapshotPath(directory, { lastIndex, lastTerm });
-  const { header, data } = await readSnapshotFile(path, advice);
-  checkIdentity({ cluster: header.cluster, server: header.server ?? "" }, owner, path);
-  const found = header.snapshot;
-  if (found.lastIndex !== lastIndex || found.lastTerm !== lastTerm) {
-    fail(path, `it is the snapshot of index ${found.lastIndex}, term ${found.lastTerm}`, advice);
+  const file = await openSnapshotFile(path, advice);
+  try {
+    const { cluster, server, snapshot: found } = file.header;
+    checkIdentity({ cluster, server: server ?? "" }, owner, path);
+    if (found.lastIndex === lastIndex && found.lastTerm === lastTerm) return file;
+    return fail(
+      path,
+      `it is the snapshot of index ${found.lastIndex}, term ${found.lastTerm}`,
+      advice,
+    );
+  } catch (error) {
+    await file[Symbol.asyncDispose]();
+    throw error;
   }
-  return data;
+}
+
+/** The bytes of the snapshot that `openSnapshot` opens. */
+export async function loadSnapshot(...where: Parameters<typeof openSnapshot>): Promise<Uint8Array> {
+  await using file = await openSnapshot(...where);
+  return await wholeOf(file);
+}
+
+/** Reads that snapshot only to check it. */
+export async function verifySnapshot(...where: Parameters<typeof openSnapshot>): Promise<void> {
+  await using file = await openSnapshot(...where);
+  for await (const _ of file.read(0));
 }

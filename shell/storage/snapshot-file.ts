@@ -5,11 +5,13 @@
  * Snapshots could be rows of the database instead. But then the thread that runs the server would
  * do the work: `npm run bench:parts` shows how much more. Files are written off that thread.
  */
+
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
 import { fail, storageError } from "./errors.ts";
 import { syncDirectoryAsync } from "./files.ts";
 import { checksumOf, digest } from "./records.ts";
@@ -39,6 +41,7 @@ const MAGIC = "quorate-snapshot";
 const NAME = /^(\d{16})-(\d{16})\.snapshot$/;
 /** Bytes that are read at a time. The header is shorter. */
 const PIECE = 1 << 20;
+const SYNCED_EVERY = 1 << 25;
 
 export function snapshotsFolder(directory: string): string {
   return join(directory, "snapshots");
@@ -94,7 +97,7 @@ export async function writeSnapshotFile(
   path: string,
   owner: SnapshotOwner,
   snapshot: Snapshot,
-  chunks: Iterable<Uint8Array>,
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   signal?: AbortSignal,
 ): Promise<void> {
   const io = <A>(work: Promise<A>): Promise<A> =>
@@ -106,10 +109,14 @@ export async function writeSnapshotFile(
     // The header has the same length for every `bytes` and checksum: it is written last.
     const start = headerLine(owner, snapshot, 0, checksumOf("")).length;
     let bytes = 0;
-    for (const chunk of chunks) {
+    const isStream = signal !== undefined && Symbol.asyncIterator in chunks;
+    for await (const chunk of isStream ? untilAborted(chunks, signal) : chunks) {
       signal?.throwIfAborted();
       hash.update(chunk);
       await io(writeAll(file, chunk, start + bytes));
+      // A large backlog of dirty pages would hold up the fsyncs of the log.
+      const isDue = (bytes % SYNCED_EVERY) + chunk.length >= SYNCED_EVERY;
+      if (isDue) await io(file.datasync());
       bytes += chunk.length;
     }
     await io(writeAll(file, headerLine(owner, snapshot, bytes, digest(hash)), 0));
@@ -152,35 +159,65 @@ function headerLine(
   return Buffer.from(`${MAGIC} ${checksumOf(text)} ${text}\n`);
 }
 
+/** A snapshot file of which only the header was read. */
+export interface OpenSnapshotFile extends SnapshotSource, AsyncDisposable {
+  readonly header: SnapshotHeader;
+}
+
 /**
- * Reads and checks a snapshot or backup, in pieces, so that other work goes on. Rejects with
- * StorageError if it is damaged; `advice` says what to do then.
+ * Opens a snapshot or backup, to read it in pieces. This and its reads fail with StorageError if it
+ * is damaged; `advice` says what to do then.
  */
-export async function readSnapshotFile(path: string, advice: string): Promise<SnapshotFile> {
+export async function openSnapshotFile(path: string, advice: string): Promise<OpenSnapshotFile> {
+  const rethrown = (error: unknown): Promise<never> => Promise.reject(storageError(path, error));
+  if (!existsSync(path)) fail(path, "there is no such file", advice);
+  const file = await open(path, "r").catch(rethrown);
+  const pieceAt = async (position: number, size: number): Promise<Buffer> => {
+    const piece = Buffer.allocUnsafeSlow(Math.min(PIECE, size - position));
+    const { bytesRead } = await file.read(piece, 0, piece.length, position).catch(rethrown);
+    return piece.subarray(0, bytesRead);
+  };
   try {
-    if (!existsSync(path)) fail(path, "there is no such file", advice);
-    await using file = await open(path, "r");
-    const bytes = Buffer.allocUnsafeSlow((await file.stat()).size);
-    const hash = createHash("sha256");
-    let head: ReturnType<typeof readHeader> | null = null;
-    let at = 0;
-    for (;;) {
-      const { bytesRead } = await file.read(bytes, at, Math.min(PIECE, bytes.length - at), at);
-      at += bytesRead;
-      head ??= readHeader(path, bytes.subarray(0, at), advice);
-      if (bytesRead === 0) break;
-      hash.update(bytes.subarray(Math.max(head.start, at - bytesRead), at));
-    }
-    const { header, start } = head;
-    const data = new Uint8Array(bytes.buffer, bytes.byteOffset + start, at - start);
-    if (data.length !== header.bytes) {
-      fail(path, `it holds ${data.length} bytes, not ${header.bytes}`, advice);
-    }
-    if (digest(hash) !== header.checksum) fail(path, "the checksum does not match", advice);
-    return { header, data };
+    const { size } = await file.stat();
+    const { header, start } = readHeader(path, await pieceAt(0, size), advice);
+    const cutShort = (end: number): never =>
+      fail(path, `it holds ${end - start} bytes, not ${header.bytes}`, advice);
+    if (size - start !== header.bytes) cutShort(size);
+    const read = async function* (from: number): AsyncGenerator<Uint8Array> {
+      const hash = from === 0 ? createHash("sha256") : null;
+      let at = start + from;
+      do {
+        const piece = await pieceAt(at, size);
+        if (piece.length === 0 && at < size) cutShort(at);
+        hash?.update(piece);
+        at += piece.length;
+        const isWrong = at === size && hash !== null && digest(hash) !== header.checksum;
+        if (isWrong) fail(path, "the checksum does not match", advice);
+        if (piece.length > 0) yield piece;
+      } while (at < size);
+    };
+    return { header, bytes: header.bytes, read, [Symbol.asyncDispose]: () => file.close() };
   } catch (error) {
+    await file.close();
     throw storageError(path, error);
   }
+}
+
+/** All bytes of `source`. */
+export async function wholeOf({ bytes, read }: SnapshotSource): Promise<Uint8Array> {
+  const data = new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
+  let at = 0;
+  for await (const piece of read(0)) {
+    data.set(piece, at);
+    at += piece.length;
+  }
+  return data;
+}
+
+/** Reads and checks a snapshot or backup. Rejects as `openSnapshotFile` does. */
+export async function readSnapshotFile(path: string, advice: string): Promise<SnapshotFile> {
+  await using file = await openSnapshotFile(path, advice);
+  return { header: file.header, data: await wholeOf(file) };
 }
 
 /** The header of a file that begins with `bytes`, and where the state machine's bytes begin. */

@@ -41,6 +41,15 @@ export function openStorage(
       saveSnapshot: (snapshot, chunks) =>
         attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
       readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),
+      snapshotStreams: {
+        save: (snapshot, chunks) =>
+          attempt((signal) => store.replaceSnapshot(snapshot, chunks, signal)),
+        open: (snapshot) =>
+          Effect.acquireRelease(
+            attempt(() => store.openSnapshot(snapshot)),
+            (file) => Effect.promise(() => file[Symbol.asyncDispose]()),
+          ),
+      },
       peerRegistry: store.peerRegistry,
       quarantine: (why) => sync(() => store.quarantine(why)),
     }),

@@ -2,6 +2,7 @@
  * The durable state of one server in one directory. A call that fails poisons it: its outcome is
  * unknown, so every later call fails too.
  */
+
 import { closeSync, existsSync, fdatasync } from "node:fs";
 import { basename } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
@@ -14,6 +15,7 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import { StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
@@ -27,14 +29,22 @@ import {
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncDirectoryAsync } from "./files.ts";
-import { checkIdentity, checkMark, loadEntries, loadMeta, loadSnapshot } from "./load.ts";
+import {
+  checkIdentity,
+  checkMark,
+  loadEntries,
+  loadMeta,
+  loadSnapshot,
+  openSnapshot,
+  verifySnapshot,
+} from "./load.ts";
 import { Mark, markPath } from "./mark.ts";
 import { openPeerRegistry } from "./peer-registry.ts";
 import { checkQuarantine, quarantine } from "./quarantine.ts";
 import { hasPagesToReturn, rebuildIfMostlyFree, returnSomePages } from "./reclaim.ts";
 import { chainStart, encodeEntry, encodeMeta, type Meta, ownerOf } from "./records.ts";
 import {
-  readSnapshotFile,
+  type OpenSnapshotFile,
   removeOldSnapshots,
   removeTemporaryFiles,
   snapshotPath,
@@ -264,7 +274,12 @@ export class Store {
     if (this.#poison !== null) throw this.#poison;
     const path = snapshotPath(this.directory, snapshot);
     // A damaged file is written anew.
-    const isStored = existsSync(path) && (await readSnapshotFile(path, "").catch(() => null));
+    const isStored =
+      existsSync(path) &&
+      (await verifySnapshot(this.directory, this.#meta, snapshot, "").then(
+        () => true,
+        () => false,
+      ));
     try {
       // A crash may have come between its rename and the fsync that makes the name durable.
       if (isStored) await syncDirectoryAsync(snapshotsFolder(this.directory));
@@ -274,13 +289,33 @@ export class Store {
     }
   }
 
+  /** Stores a snapshot in the place of any other of its name. An error of `chunks` harms nothing. */
+  async replaceSnapshot(
+    snapshot: Snapshot,
+    chunks: AsyncIterable<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (this.#poison !== null) throw this.#poison;
+    const path = snapshotPath(this.directory, snapshot);
+    await writeSnapshotFile(path, this.#meta, snapshot, chunks, signal).catch((error: unknown) => {
+      throw error instanceof StorageError ? error : new StorageError({ message: messageOf(error) });
+    });
+  }
+
   /** The bytes of a snapshot. Rejects with StorageError if they are not stored, or damaged. */
   async readSnapshot(snapshot: Snapshot): Promise<Uint8Array> {
+    return loadSnapshot(...this.#placeOf(snapshot));
+  }
+
+  async openSnapshot(snapshot: Snapshot): Promise<OpenSnapshotFile> {
+    return openSnapshot(...this.#placeOf(snapshot));
+  }
+
+  #placeOf(snapshot: Snapshot): Parameters<typeof openSnapshot> {
     if (this.#poison !== null) throw this.#poison;
     // Without the snapshot that the log begins at, the rest of the log is worth nothing.
     const isBase = snapshot.lastIndex === this.#meta.snapshot.lastIndex;
-    const advice = isBase ? REPLACE : "take a new snapshot";
-    return loadSnapshot(this.directory, this.#meta, snapshot, advice);
+    return [this.directory, this.#meta, snapshot, isBase ? REPLACE : "take a new snapshot"];
   }
 
   quarantine(why: string): void {

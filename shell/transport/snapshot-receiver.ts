@@ -2,6 +2,7 @@
  * Receives snapshots (Figure 5.3), in chunks on connections of their own. If a connection breaks,
  * the bytes so far are kept for a while, and the sender continues from there.
  */
+
 import { createHash, type Hash } from "node:crypto";
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
@@ -15,6 +16,7 @@ import { type ConnectionHandler, type FrameHandler, refuse } from "./inbound.ts"
 import type { MessageFilter } from "./message-filter.ts";
 import { type SnapshotHeader, SnapshotHeaderSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
+import { memorySink, type SnapshotSink, streamSink } from "./snapshot-sink.ts";
 
 const readHeader = decoderOf(SnapshotHeaderSchema);
 /** How long an incomplete snapshot is kept, as a multiple of `stallMs`. */
@@ -22,7 +24,9 @@ const KEPT_STALLS = 6;
 
 interface Partial {
   readonly key: string;
-  readonly data: Buffer;
+  readonly sink: SnapshotSink;
+  /** Refuses on the connection that continues the transfer. */
+  refuse: (reason: string) => void;
   readonly hash: Hash;
   received: number;
   /** Discards it. The timer runs while no connection continues the transfer. */
@@ -86,7 +90,7 @@ export class SnapshotReceiver {
       if (message.kind !== "install-snapshot-request") {
         return refused("malformed", `${message.kind} brings no snapshot`);
       }
-      if (bytes > limits.maxSnapshotBytes) {
+      if (bytes > limits.maxSnapshotBytes && !this.receiver.receiveSnapshotStream) {
         return tooLarge(`${bytes} bytes, at most ${limits.maxSnapshotBytes}`);
       }
       const header = { ...read.success, message };
@@ -107,13 +111,16 @@ export class SnapshotReceiver {
   ): FrameHandler {
     socket.on("close", () => this.keepForAWhile(peer, partial));
     socket.write(frame(FRAME.snapshotOffset, encode({ offset: partial.received })));
+    partial.refuse = (reason) => refused("snapshot", reason);
+    const onRoom = (): void => void socket.resume();
     const finish = (): boolean => {
-      this.forget(peer);
+      this.partials.delete(peer);
       if (partial.hash.digest("hex") !== header.sha256) {
+        partial.sink.discard();
         return refused("checksum", "the bytes do not match their checksum");
       }
-      socket.setTimeout(0);
-      this.store(socket, header, partial.data);
+      socket.setTimeout(0).resume();
+      this.store(socket, header, partial.sink);
       return true;
     };
     if (partial.received === header.bytes) finish();
@@ -122,16 +129,17 @@ export class SnapshotReceiver {
         return refused("malformed", `a frame of type ${type} and ${body.length} bytes`);
       }
       if (body.length === 0) return refused("malformed", "an empty chunk");
-      partial.data.set(body, partial.received);
+      if (this.partials.get(peer) !== partial) return refused("snapshot", "another one has begun");
+      if (!partial.sink.write(body, partial.received, onRoom)) socket.pause();
       partial.hash.update(body);
       partial.received += body.length;
       return partial.received < header.bytes || finish();
     };
   }
 
-  private store(socket: Socket, header: SnapshotHeader, data: Buffer): void {
+  private store(socket: Socket, header: SnapshotHeader, sink: SnapshotSink): void {
     const { counts } = this.settings;
-    const stored = this.receiver.receiveSnapshot(header.message, data).pipe(
+    const stored = sink.end(header.message).pipe(
       Effect.match({
         onSuccess: () => {
           counts.add("snapshots_received");
@@ -151,7 +159,9 @@ export class SnapshotReceiver {
   /** The incomplete snapshot; null if there is no memory. Another one of this peer is forgotten. */
   private partialOf(peer: ServerId, header: SnapshotHeader): Partial | null {
     const { lastIndex, lastTerm } = header.message.snapshot;
-    const key = `${lastIndex} ${lastTerm} ${header.bytes} ${header.sha256}`;
+    // A stream is bound to the message with which it began.
+    const term = this.receiver.receiveSnapshotStream ? header.message.term : 0;
+    const key = `${term} ${lastIndex} ${lastTerm} ${header.bytes} ${header.sha256}`;
     const found = this.partials.get(peer);
     if (found?.timer != null) clearTimeout(found.timer);
     if (found?.key === key) {
@@ -159,10 +169,18 @@ export class SnapshotReceiver {
       found.timer = null;
       return found;
     }
-    this.partials.delete(peer);
-    const data = allocated(header.bytes);
-    if (data === null) return null;
-    const partial = { key, data, hash: createHash("sha256"), received: 0, timer: null };
+    this.forget(peer);
+    const { receiveSnapshotStream: receive } = this.receiver;
+    const onRefusal = (reason: string): void => {
+      if (this.partials.get(peer) === partial) this.forget(peer);
+      partial.refuse(reason);
+    };
+    const sink = receive
+      ? streamSink((chunks) => receive(header.message, chunks), this.fork, onRefusal)
+      : memorySink(this.receiver, header.bytes);
+    if (sink === null) return null;
+    const hash = createHash("sha256");
+    const partial: Partial = { key, sink, hash, received: 0, timer: null, refuse: () => {} };
     this.partials.set(peer, partial);
     return partial;
   }
@@ -180,15 +198,7 @@ export class SnapshotReceiver {
   private forget(peer: ServerId): void {
     const timer = this.partials.get(peer)?.timer ?? null;
     if (timer !== null) clearTimeout(timer);
+    this.partials.get(peer)?.sink.discard();
     this.partials.delete(peer);
-  }
-}
-
-/** Memory that is not zeroed. All of it is written before use. Null if there is not enough. */
-function allocated(bytes: number): Buffer | null {
-  try {
-    return Buffer.allocUnsafeSlow(bytes);
-  } catch {
-    return null;
   }
 }

@@ -1,10 +1,13 @@
 /** Sends a snapshot to a peer (Figure 5.3), on a connection of its own, which may break. */
+
 import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import { TransportError } from "../interfaces/services.ts";
+import type { SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
@@ -17,8 +20,6 @@ const readOffset = decoderOf(SnapshotOffsetSchema);
 const MAX_STALLED_ATTEMPTS = 5;
 /** How long the receiver may take to store the snapshot, as a multiple of `stallMs`. */
 const STORE_STALLS = 6;
-/** Bytes hashed at a time: about a millisecond. */
-const HASH_BYTES = 1 << 20;
 /** Chunks that may wait in the socket. */
 const CHUNKS_AHEAD = 4;
 
@@ -31,20 +32,20 @@ interface Ended {
 }
 
 /**
- * Sends `data` and then `message` to the server at `address`. Completes when the snapshot is
+ * Sends `source` and then `message` to the server at `address`. Completes when the snapshot is
  * stored there. Fails if the server refuses it, or if repeated attempts make no progress.
  */
 export const transferSnapshot = Effect.fnUntraced(function* (
   settings: Settings,
   address: string,
   message: InstallSnapshotRequest,
-  data: Uint8Array,
+  source: SnapshotSource,
 ): Effect.fn.Return<void, TransportError> {
   const removed = settings.peerRegistry?.removed() ?? [];
-  const header = { message, bytes: data.length, sha256: yield* sha256(data), removed };
+  const header = { message, bytes: source.bytes, sha256: yield* sha256(source), removed };
   let farthest = 0;
   for (let stalled = 1; ; stalled++) {
-    const ended = yield* attempt(settings, address, header, data);
+    const ended = yield* attempt(settings, address, header, source);
     if (ended === null) return settings.counts.add("snapshots_sent");
     if (ended.offset > farthest) {
       farthest = ended.offset;
@@ -58,18 +59,17 @@ export const transferSnapshot = Effect.fnUntraced(function* (
   }
 });
 
-/** The hash of the bytes, made in slices, so that other work goes on. */
-function sha256(data: Uint8Array): Effect.Effect<string> {
-  return Effect.callback<string>((resume) => {
-    const hash = createHash("sha256");
-    let next: NodeJS.Immediate;
-    const hashFrom = (from: number): void => {
-      hash.update(data.subarray(from, from + HASH_BYTES));
-      if (from + HASH_BYTES >= data.length) resume(Effect.succeed(hash.digest("hex")));
-      else next = setImmediate(hashFrom, from + HASH_BYTES);
-    };
-    next = setImmediate(hashFrom, 0);
-    return Effect.sync(() => clearImmediate(next));
+function sha256(source: SnapshotSource): Effect.Effect<string, TransportError> {
+  return Effect.tryPromise({
+    try: async (signal) => {
+      const hash = createHash("sha256");
+      for await (const chunk of source.read(0)) {
+        signal.throwIfAborted();
+        hash.update(chunk);
+      }
+      return hash.digest("hex");
+    },
+    catch: (error) => new TransportError({ message: messageOf(error) }),
   });
 }
 
@@ -77,10 +77,10 @@ function attempt(
   settings: Settings,
   address: string,
   header: SnapshotHeader,
-  data: Uint8Array,
+  source: SnapshotSource,
 ): Effect.Effect<Ended | null> {
   return dial(settings, header.message.to, address, "snapshots").pipe(
-    Effect.flatMap((socket) => transfer(settings, socket, header, data)),
+    Effect.flatMap((socket) => transfer(settings, socket, header, source)),
     Effect.catch(({ message }) => Effect.succeed({ why: message, isRefused: false, offset: 0 })),
     Effect.scoped,
   );
@@ -91,7 +91,7 @@ function transfer(
   settings: Settings,
   socket: Socket,
   header: SnapshotHeader,
-  data: Uint8Array,
+  source: SnapshotSource,
 ): Effect.Effect<Ended | null> {
   const { snapshotChunkBytes, stallMs } = settings.limits;
   return Effect.callback<Ended | null>((resume) => {
@@ -101,28 +101,35 @@ function transfer(
       resume(Effect.succeed({ why, isRefused, offset }));
       return false;
     };
-    const pump = (): void => {
-      if (at === null) return;
-      while (at < data.length && socket.writableLength < snapshotChunkBytes * CHUNKS_AHEAD) {
-        const chunk = data.subarray(at, at + snapshotChunkBytes);
-        at += chunk.length;
-        socket.write(frame(FRAME.snapshotChunk, chunk), pump);
+    const pump = async (): Promise<void> => {
+      let sent = offset;
+      for await (const piece of source.read(offset)) {
+        for (let from = 0; from < piece.length; from += snapshotChunkBytes) {
+          if (socket.destroyed) return;
+          const chunk = piece.subarray(from, from + snapshotChunkBytes);
+          sent += chunk.length;
+          at = sent;
+          const flushed = new Promise((done) =>
+            socket.write(frame(FRAME.snapshotChunk, chunk), done),
+          );
+          if (socket.writableLength >= snapshotChunkBytes * CHUNKS_AHEAD) await flushed;
+        }
       }
-      if (at === data.length) socket.setTimeout(stallMs * STORE_STALLS);
+      socket.setTimeout(stallMs * STORE_STALLS);
     };
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES, false, (type, body) => {
-      if (type === FRAME.snapshotStored && at === data.length) {
+      if (type === FRAME.snapshotStored && at === source.bytes) {
         resume(Effect.succeed(null));
         return false;
       }
       if (type === FRAME.refusal) return end(refusalReason(body), true);
       const read = type === FRAME.snapshotOffset ? readOffset(body) : Result.fail("");
-      if (at !== null || Result.isFailure(read) || read.success.offset > data.length) {
+      if (at !== null || Result.isFailure(read) || read.success.offset > source.bytes) {
         return end(`an unexpected frame of type ${type}`, false);
       }
       offset = read.success.offset;
       at = offset;
-      pump();
+      pump().catch((error: unknown) => end(messageOf(error), true));
       return true;
     });
     socket.on("data", (piece: Buffer) => {

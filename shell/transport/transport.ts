@@ -6,10 +6,11 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
-import type { Message, ServerId } from "../../kernel/index.ts";
+import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../interfaces/services.ts";
+import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { TransportCertificates, validateReplacement } from "./certificates.ts";
 import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { encode } from "./codec.ts";
@@ -56,7 +57,8 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
     start: transport.start,
     send: transport.send,
     report: transport.report,
-    sendSnapshot: transport.sendSnapshot,
+    sendSnapshot: (message, data) => transport.streamSnapshot(message, sourceOfBytes(data)),
+    streamSnapshot: transport.streamSnapshot,
     setPeers: transport.setPeers,
   }).pipe(
     Context.add(TransportStatus, {
@@ -202,10 +204,13 @@ class TcpTransport {
       return this.requests.ask(peer, address, request, this.running.fork);
     });
 
-  readonly sendSnapshot: typeof Transport.Service.sendSnapshot = (message, data) =>
+  readonly streamSnapshot = (
+    message: InstallSnapshotRequest,
+    source: SnapshotSource,
+  ): Effect.Effect<void, TransportError> =>
     Effect.suspend(() => {
       const address = this.addressOf(message.to);
-      if (address !== undefined) return transferSnapshot(this.settings, address, message, data);
+      if (address !== undefined) return transferSnapshot(this.settings, address, message, source);
       const error = `snapshot to ${message.to}: no address is known`;
       return Effect.fail(new TransportError({ message: error }));
     });

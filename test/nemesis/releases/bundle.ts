@@ -12,7 +12,7 @@ type Edit = readonly [file: string, from: string, to: string];
 /** Seeded bugs of the ledger. */
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   "failures-appended": ["shell/replica/replica.ts", "if (!step.outcome?.failure) {", "if (true) {"],
-  "failures-unrecorded": ["shell/runtime/reporting.ts", "=> watch.isPure", "=> false"],
+  "failures-unrecorded": ["shell/runtime/reporting.ts", "&& watch.isPure", "&& false"],
   "version-ignored": [
     "shell/replica/apply-entry.ts",
     "index, before.ledger.version)",

@@ -1,0 +1,68 @@
+/**
+ * A replicated SQLite database. Three servers run in this process; in production each has its own.
+ * A command is one statement with its parameters, and a read is a query on any server.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { LocalNetwork, sqliteMachine, sqliteStorage, startServer } from "quorate/shell";
+
+const folder = mkdtempSync(join(tmpdir(), "replicated-sql-"));
+const ids = ["n1", "n2", "n3"];
+const network = new LocalNetwork();
+
+function start(id: string) {
+  const founding = { voters: ids, outgoingVoters: [], learners: [] };
+  return startServer({
+    id,
+    stateMachine: sqliteMachine({
+      file: join(folder, `${id}.sqlite`),
+      schema: "CREATE TABLE accounts (name TEXT PRIMARY KEY, cents INTEGER CHECK (cents >= 0))",
+      apply(db, command) {
+        const [sql, ...parameters] = JSON.parse(command) as [string, ...(string | number)[]];
+        return Number(db.prepare(sql).run(...parameters).changes);
+      },
+    }),
+    storage: sqliteStorage({ directory: join(folder, id), cluster: "bank", server: id, founding }),
+    transport: network.transport(id),
+    peers: new Map(ids.map((it) => [it, it])),
+  });
+}
+
+const servers = await Promise.all(ids.map(start));
+await Promise.all(servers.map((server) => server.ready()));
+
+/** Runs a statement on the cluster, and returns how many rows it has changed. */
+async function run(...statement: [string, ...(string | number)[]]): Promise<number> {
+  for (;;) {
+    const leader = servers.find((server) => server.status().role === "leader");
+    if (leader !== undefined) return leader.propose(JSON.stringify(statement));
+    await servers[0]?.ready();
+  }
+}
+
+await run("INSERT INTO accounts VALUES (?, ?), (?, ?)", "ann", 500, "bob", 100);
+console.log(`${await run("UPDATE accounts SET cents = cents + ?", 10)} rows changed`);
+
+// A statement that fails changes nothing, on any server.
+await run("UPDATE accounts SET cents = cents - ?", 200).catch(() => console.log("overdrawn"));
+
+// After a restart, a server goes on from its own database.
+const follower = servers.findIndex((server) => server.status().role !== "leader");
+await servers[follower]?.crash();
+await run("DELETE FROM accounts WHERE name = ?", "bob");
+const back = await start(ids[follower] as string);
+servers[follower] = back;
+await back.ready();
+
+const db = await back.read();
+console.log(JSON.stringify(db.prepare("SELECT * FROM accounts").all()));
+
+await Promise.all(servers.map((server) => server.crash()));
+rmSync(folder, { recursive: true });
+
+/* It prints:
+2 rows changed
+overdrawn
+[{"name":"ann","cents":510}]
+*/

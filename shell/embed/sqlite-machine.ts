@@ -1,0 +1,107 @@
+/** A replicated SQLite database: a `StoredMachine` around the program's `apply(db, command)`. */
+import type { DatabaseSync } from "node:sqlite";
+import type { LogIndex } from "../../kernel/index.ts";
+import {
+  type Json,
+  parseSessionCommand,
+  type SessionOptions,
+  type SessionResponse,
+  type SessionStore,
+  type StoredMachine,
+  storedSessions,
+} from "../../state-machine/index.ts";
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
+import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
+import { SqliteFile } from "../storage/sqlite-file.ts";
+
+export interface SqliteMachineOptions<R> {
+  /** The database. It and its folder are made if they do not exist. Nothing else may write it. */
+  readonly file: string;
+  /** SQL that is run once, when the database is made. It must be the same on all servers. */
+  readonly schema?: string;
+  /**
+   * Runs in a transaction, which it must not end. If it throws, that is rolled back, and the caller
+   * gets `MachineFailed`. Use `db` only during the call.
+   */
+  readonly apply: (db: DatabaseSync, command: string, index: LogIndex, version: number) => R;
+  /** As `StateMachine.check`. */
+  readonly check?: (command: string) => string | null;
+  /** As `StateMachine.version`. */
+  readonly version?: number;
+  /** As `StateMachine.afterRestore`, in a transaction. */
+  readonly afterRestore?: (db: DatabaseSync, floor: number) => void;
+}
+
+const OPTIONS = {
+  file: 0,
+  schema: 0,
+  apply: 0,
+  check: 0,
+  version: 0,
+  afterRestore: 0,
+  sessions: 0,
+};
+
+/** With the client sessions of `withSessions`, which it keeps in the database. */
+export function sqliteMachine<R extends Json>(
+  options: SqliteMachineOptions<R> & { readonly sessions: SessionOptions },
+): StoredMachine<SessionResponse<R>, DatabaseSync>;
+/**
+ * A machine for one run of one server. `read` and `stale` give a connection that cannot write: use
+ * it at once, because an install replaces it. Throws TypeError for bad options.
+ */
+export function sqliteMachine<R>(options: SqliteMachineOptions<R>): StoredMachine<R, DatabaseSync>;
+export function sqliteMachine(
+  options: SqliteMachineOptions<unknown> & { readonly sessions?: SessionOptions },
+): StoredMachine<unknown, DatabaseSync> {
+  assertKnownOptions("sqliteMachine", options, OPTIONS);
+  const { file: path, schema = "", check, version, afterRestore } = options;
+  if (typeof path !== "string" || path === "" || path === ":memory:") {
+    throw new TypeError("file: expected the path of a database");
+  }
+  if (typeof options.apply !== "function") throw new TypeError("apply: expected a function");
+  const file = new SqliteFile(path, schema);
+  const apply = (command: string, index: LogIndex, inForce: number): Json => {
+    const response = options.apply(file.writer, command, index, inForce);
+    if (silenceIfPromise(response)) throw new TypeError("`apply` is async. Return at once");
+    return response as Json;
+  };
+  const sessions =
+    options.sessions && storedSessions(sessionStoreOf(file), apply, options.sessions);
+  const checkInSession = (text: string): string | null => {
+    const parsed = parseSessionCommand(text);
+    return parsed.kind === "command" ? (check?.(parsed.command) ?? null) : null;
+  };
+  return {
+    version,
+    ...(check && { check: sessions ? checkInSession : check }),
+    open: async (owner) => file.open(owner),
+    apply: (command, index, inForce) =>
+      file.transaction(index, () => (sessions?.apply ?? apply)(command, index, inForce)),
+    afterRestore: (floor, index) =>
+      file.transaction(index, () => {
+        sessions?.afterRestore(floor, index);
+        afterRestore?.(file.writer, floor);
+      }),
+    capture: () => file.capture(),
+    install: (bytes) => file.install(bytes),
+    sync: () => file.sync(),
+    view: () => file.reader,
+    close: () => file.close(),
+  };
+}
+
+function sessionStoreOf(file: SqliteFile): SessionStore {
+  const latest =
+    "SELECT key FROM quorate_sessions WHERE key > 0 ORDER BY used DESC LIMIT -1 OFFSET ?";
+  return {
+    read: (key) =>
+      file.prepared("SELECT text FROM quorate_sessions WHERE key = ?").get(key)?.["text"] as
+        | string
+        | undefined,
+    write: (key, text, index) =>
+      void file.prepared("REPLACE INTO quorate_sessions VALUES (?, ?, ?)").run(key, text, index),
+    trim: (count) =>
+      void file.prepared(`DELETE FROM quorate_sessions WHERE key IN (${latest})`).run(count),
+  };
+}

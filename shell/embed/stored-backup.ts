@@ -1,0 +1,78 @@
+/** Backups of a server whose machine is on disk. They stream, whatever their size. */
+import type { Snapshot } from "../../kernel/index.ts";
+import type { StoredMachine } from "../../state-machine/index.ts";
+import { applyEntry } from "../replica/apply-entry.ts";
+import { emptyLedger } from "../replica/ledger.ts";
+import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
+import { saveBackup } from "../storage/backup.ts";
+import { readStoredWith } from "../storage/inspect.ts";
+import { openSnapshot } from "../storage/load.ts";
+import { readIdentityFile } from "../storage/peer-registry.ts";
+
+type Saved = { readonly lastIndex: number; readonly bytes: number };
+type Machine = StoredMachine<unknown, unknown>;
+
+/** Writes the image that `machine` has at this moment, which is that after `snapshot`. */
+export async function saveImage(
+  file: string,
+  cluster: string,
+  machine: Machine,
+  { snapshot, version }: { readonly snapshot: Snapshot; readonly version: number },
+): Promise<Saved> {
+  const image = replicaOf(machine)?.capture({ ...emptyLedger, version });
+  if (image === undefined) throw new Error("no server has opened this object");
+  let bytes = 0;
+  const counted = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const chunk of image) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+  };
+  try {
+    await saveBackup(file, cluster, snapshot, counted());
+  } finally {
+    await image.return?.();
+  }
+  return { lastIndex: snapshot.lastIndex, bytes };
+}
+
+/**
+ * Copies `machine` into `scratch`, and applies the rest of the log there: it may have entries that
+ * were never committed, which the server's own machine must not get. `trust` sees the warnings.
+ */
+export async function backupStoredDirectory(
+  file: string,
+  dataDir: string,
+  { machine, scratch }: { readonly machine: Machine; readonly scratch: Machine },
+  trust: (warnings: readonly string[] | undefined) => void,
+): Promise<Saved & { readonly failedCommands: number }> {
+  const { cluster, server, durable, data, warnings } = await readStoredWith(dataDir, openSnapshot);
+  const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
+  try {
+    trust(warnings);
+    const owner = ownerName(server, cluster, readIdentityFile(dataDir)?.directory);
+    let at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
+    await copy.resume(
+      "a backup",
+      { snapshot: { ...durable.snapshot, lastIndex: 0 }, entries: [] },
+      null,
+    );
+    await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
+    let [{ configuration }, failedCommands] = [durable.snapshot, 0];
+    for (const entry of durable.entries) {
+      if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
+      if (entry.index <= at.index) continue;
+      const step = applyEntry(copy.machine, at, entry);
+      if (step.halt) throw new Error(`${step.halt.what}: it needs ${step.halt.needs}`);
+      if (step.outcome?.failure) failedCommands++;
+      at = step.at;
+    }
+    if (at.index === 0) throw new Error("its log is empty");
+    const snapshot = { lastIndex: at.index, lastTerm: at.term, configuration };
+    const saved = await saveImage(file, cluster, scratch, { snapshot, version: at.ledger.version });
+    return { ...saved, failedCommands };
+  } finally {
+    await data?.[Symbol.asyncDispose]();
+    await Promise.all([machine.close?.(), scratch.close?.()]);
+  }
+}

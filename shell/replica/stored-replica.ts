@@ -1,0 +1,197 @@
+/** A machine on disk as a replica sees it: where it resumes, and the bytes of its snapshots. */
+import { randomUUID } from "node:crypto";
+import type { Durable, LogIndex, Snapshot } from "../../kernel/index.ts";
+import { SnapshotError, type StateMachine, type StoredMachine } from "../../state-machine/index.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import { applyEntry, type Restored } from "./apply-entry.ts";
+import { emptyLedger, type Ledger } from "./ledger.ts";
+import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
+
+/** A snapshot of a stored machine, of which only the first line was read. */
+export interface OpenedImage {
+  readonly ledger: Ledger;
+  readonly image: ImageInfo;
+  readonly preamble: Uint8Array;
+  /** The machine's bytes. */
+  readonly rest: AsyncIterable<Uint8Array>;
+}
+
+/** No first line is longer. */
+const MAX_PREAMBLE = 1 << 16;
+
+const opened = new WeakMap<object, StoredReplica<unknown, unknown>>();
+
+/** The replica that has last opened `machine`, if one has. */
+export function replicaOf(machine: object): StoredReplica<unknown, unknown> | undefined {
+  return opened.get(machine);
+}
+
+export class StoredReplica<V, R> {
+  readonly #own: StoredMachine<R, V>;
+  /** The last entry that has changed the machine. It never sees Raft's own, which may follow. */
+  #lastCommand: LogIndex = 0;
+  /** The machine for a `Replica`. Its state is the view. */
+  readonly machine: StateMachine<V, R>;
+
+  constructor(own: StoredMachine<R, V>) {
+    this.#own = own;
+    const inMemory = (): never => {
+      throw new SnapshotError("a stored machine has no snapshot in memory");
+    };
+    this.machine = {
+      initial: null as V,
+      version: own.version,
+      ...(own.check && { check: own.check.bind(own) }),
+      apply: (state, command, index, version = 0) => {
+        const response = own.apply(command, index, version);
+        this.#lastCommand = index;
+        return { state, response };
+      },
+      ...(own.afterRestore && {
+        afterRestore: (state: V, floor: number, index: LogIndex = 0) => {
+          own.afterRestore?.(floor, index);
+          this.#lastCommand = index;
+          return state;
+        },
+      }),
+      snapshot: inMemory,
+      restore: inMemory,
+    };
+  }
+
+  get view(): V {
+    return this.#own.view?.() ?? (null as V);
+  }
+
+  /**
+   * Opens the machine, and returns where it stands in `durable`. `base` is the snapshot at which
+   * the log begins: it is installed only if the machine is behind it. Throws if they do not match.
+   */
+  async resume(
+    owner: string,
+    durable: Pick<Durable, "snapshot" | "entries">,
+    base: OpenedImage | null,
+  ): Promise<Restored<V>> {
+    const { snapshot, entries } = durable;
+    const index = await this.#open(owner);
+    const last = entries.at(-1)?.index ?? snapshot.lastIndex;
+    const own = entries[index - snapshot.lastIndex - 1];
+    if (index > last || (own !== undefined && own.payload.kind !== "command")) {
+      const log = index > last ? `ends at entry ${last}` : "has no command there";
+      const what = `the stored machine has applied entry ${index}, but the log of ${owner} ${log}`;
+      throw new Error(
+        `${what}: give it the machine's files and the data directory that belong together`,
+      );
+    }
+    this.#lastCommand = index;
+    opened.set(this.#own, this as StoredReplica<unknown, unknown>);
+    if (base !== null && index < base.image.lastCommand) {
+      if (base.image.hasBytes) return this.install(snapshot, base);
+      const what = `the stored machine is at entry ${index}, but it had made entry ${base.image.lastCommand} durable`;
+      const otherwise = "replace this server by one with a new name and empty directories";
+      throw new Error(
+        `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
+      );
+    }
+    let at = this.#at(snapshot, base?.ledger ?? emptyLedger);
+    // Only for the ledger.
+    const { afterRestore: _, ...machine } = this.machine;
+    const skipping = { ...machine, apply: (state: V) => ({ state, response: null }) };
+    for (const entry of entries.slice(0, Math.max(0, index - snapshot.lastIndex))) {
+      const step = applyEntry(skipping, at, entry);
+      if (step.halt) throw new Error(`${step.halt.what}: it needs ${step.halt.needs}`);
+      at = step.at;
+    }
+    return at;
+  }
+
+  async install(snapshot: Snapshot, { ledger, image, rest }: OpenedImage): Promise<Restored<V>> {
+    let isWhole = false;
+    const bytes = async function* (): AsyncGenerator<Uint8Array> {
+      yield* rest;
+      isWhole = true;
+    };
+    await this.#own.install(bytes());
+    // Only the end shows that the bytes were not damaged.
+    if (!isWhole) throw new Error("`install` has ended before the end of its bytes");
+    this.#lastCommand = image.lastCommand;
+    return this.#at(snapshot, ledger);
+  }
+
+  /** The snapshot of this moment. The capture begins at once. */
+  capture(ledger: Ledger): AsyncIterableIterator<Uint8Array> {
+    const preamble = preambleOf(ledger, {
+      lastCommand: this.#lastCommand,
+      hasBytes: true,
+      id: randomUUID(),
+    });
+    const iterator = this.#own.capture()[Symbol.asyncIterator]();
+    // The body of a generator runs only when it is asked.
+    const first = iterator.next();
+    first.catch(() => {});
+    const waiting = [Promise.resolve({ value: preamble }), first];
+    const image: AsyncIterableIterator<Uint8Array> = {
+      [Symbol.asyncIterator]: () => image,
+      next: async () => {
+        const next: IteratorResult<unknown> = await (waiting.shift() ?? iterator.next());
+        if (next.done || next.value instanceof Uint8Array)
+          return next as IteratorResult<Uint8Array>;
+        throw new TypeError(`\`capture\` gave ${typeof next.value}: yield Uint8Array`);
+      },
+      return: async () => (await iterator.return?.()) ?? { done: true, value: undefined },
+    };
+    return image;
+  }
+
+  /** A snapshot without an image: it says only that the machine has this moment on its disk. */
+  async synced(ledger: Ledger): Promise<Uint8Array> {
+    const image = { lastCommand: this.#lastCommand, hasBytes: false, id: "" };
+    await this.#own.sync?.();
+    return preambleOf(ledger, image);
+  }
+
+  /** Reads the first line of a snapshot. Throws `SnapshotError` if this machine cannot take it. */
+  async opened(chunks: AsyncIterable<Uint8Array>): Promise<OpenedImage> {
+    const iterator = chunks[Symbol.asyncIterator]();
+    let head: Buffer = Buffer.alloc(0);
+    while (!head.includes("\n") && head.length < MAX_PREAMBLE) {
+      const next = await iterator.next();
+      if (next.done) break;
+      head = Buffer.concat([head, next.value]);
+    }
+    const { ledger, image, start } = splitPreamble(head);
+    if (image === undefined)
+      throw new SnapshotError("it is of a machine in memory, not a stored one");
+    assertVersion(versionOf(this.#own), ledger);
+    const rest = async function* (): AsyncGenerator<Uint8Array> {
+      if (start < head.length) yield head.subarray(start);
+      yield* { [Symbol.asyncIterator]: () => iterator };
+    };
+    return { ledger, image, preamble: head.subarray(0, start), rest: rest() };
+  }
+
+  async #open(owner: string): Promise<LogIndex> {
+    const given: unknown = await this.#own.open(owner);
+    const found = typeof given === "object" ? given : { index: given, owner };
+    const { index, owner: known = owner } = Object(found) as { index?: number; owner?: string };
+    if (!Number.isSafeInteger(index) || (index as number) < 0) {
+      throw new Error(
+        `\`open\` gave ${String(index)}: return the last index that was applied, or 0`,
+      );
+    }
+    if (known === owner) return index as LogIndex;
+    throw new Error(
+      `the stored machine belongs to ${known}, not to ${owner}: give it its own files`,
+    );
+  }
+
+  #at({ lastIndex, lastTerm }: Snapshot, ledger: Ledger): Restored<V> {
+    return { index: lastIndex, term: lastTerm, state: this.view, ledger };
+  }
+}
+
+/** The name by which a machine knows its server's log. */
+export function ownerName(server: string, cluster?: string, incarnation?: string): string {
+  const of = cluster === undefined ? "" : ` of cluster "${cluster}"`;
+  return `server "${server}"${of}${incarnation === undefined ? "" : ` (data directory ${incarnation})`}`;
+}

@@ -1,0 +1,239 @@
+/**
+ * The database of `sqliteMachine`. Each command is a transaction that also stores its index. It is
+ * not fsynced: the log has the commands until `sync`.
+ */
+import { randomUUID } from "node:crypto";
+import { createReadStream, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { open, rm } from "node:fs/promises";
+import { basename, dirname, join, resolve } from "node:path";
+import { backup, DatabaseSync, type StatementSync } from "node:sqlite";
+import type { LogIndex } from "../../kernel/index.ts";
+import type { OpenedMachine } from "../../state-machine/index.ts";
+import { CHUNK } from "../interfaces/snapshot-chunks.ts";
+import { isLocal } from "../replica/shared-failure.ts";
+import { fail, withErrorContext } from "./errors.ts";
+import { makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
+
+const FORMAT = 1;
+const TABLES = `
+  CREATE TABLE quorate_machine (format INTEGER NOT NULL, owner TEXT NOT NULL, applied INTEGER NOT NULL);
+  CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT NOT NULL, used INTEGER NOT NULL);
+  CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
+const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
+/** These give each server another value. */
+const UNSTEADY = [
+  "random",
+  "randomblob",
+  "current_date",
+  "current_time",
+  "current_timestamp",
+  "total_changes",
+];
+
+interface Connections {
+  readonly writer: DatabaseSync;
+  readonly reader: DatabaseSync;
+  readonly statements: Map<string, StatementSync>;
+}
+
+export class SqliteFile {
+  readonly #path: string;
+  readonly #schema: string;
+  #connections: Connections | null = null;
+  /** An exclusive transaction on a file of its own keeps every other machine away. */
+  #lock: DatabaseSync | null = null;
+  #owner = "";
+  /** The work for which the file must stay in its place. */
+  readonly #pending = new Set<Promise<unknown>>();
+
+  constructor(path: string, schema: string) {
+    this.#path = resolve(path);
+    this.#schema = schema;
+  }
+
+  get writer(): DatabaseSync {
+    return this.#opened.writer;
+  }
+
+  get reader(): DatabaseSync {
+    return this.#opened.reader;
+  }
+
+  /** A statement of the writer, which is compiled once. */
+  prepared(sql: string): StatementSync {
+    const { writer, statements } = this.#opened;
+    if (!statements.has(sql)) statements.set(sql, writer.prepare(sql));
+    return statements.get(sql) as StatementSync;
+  }
+
+  open(owner: string): OpenedMachine {
+    const [path, folder] = [this.#path, dirname(this.#path)];
+    if (this.#lock !== null) fail(path, "it is open already", "give each server its own");
+    return withErrorContext(path, () => {
+      makeDirectory(folder, 0o700);
+      this.#lock = new DatabaseSync(join(folder, `.${basename(path)}.lock`));
+      this.#lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+      for (const name of readdirSync(folder)) {
+        if (name.startsWith(`.${basename(path)}.tmp-`)) rmSync(join(folder, name));
+      }
+      this.#connect();
+      const { writer } = this;
+      if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) {
+        writer.exec(`BEGIN IMMEDIATE; ${TABLES} ${this.#schema}\n;`);
+        writer.prepare("INSERT INTO quorate_machine VALUES (?, ?, 0)").run(FORMAT, owner);
+        writer.exec("COMMIT");
+      }
+      this.#owner = owner;
+      // Before its first command it belongs to nobody.
+      if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
+      return positionOf(writer, path);
+    });
+  }
+
+  /** Runs `work` and stores `index`, both or neither. If it throws, only the index is stored. */
+  transaction<A>(index: LogIndex, work: () => A): A {
+    const store = this.prepared("UPDATE quorate_machine SET applied = ?");
+    this.prepared("BEGIN IMMEDIATE").run();
+    try {
+      store.run(index);
+      const result = work();
+      if (!this.writer.isTransaction) throw new Error("the command has ended its transaction");
+      if (store.run(index).changes !== 1)
+        throw new Error("the command has changed quorate_machine");
+      this.prepared("COMMIT").run();
+      return result;
+    } catch (error) {
+      if (this.writer.isTransaction) this.prepared("ROLLBACK").run();
+      // After a fault of this server the command is tried again. Any other stays failed.
+      if (!isLocal(error)) store.run(index);
+      throw error;
+    }
+  }
+
+  /** A read transaction fixes the image. SQLite copies it to a file, off the main thread. */
+  async *capture(): AsyncGenerator<Uint8Array> {
+    const copy = this.#temporary();
+    const source = new DatabaseSync(this.#path, { readOnly: true });
+    try {
+      const copying = async (): Promise<void> => {
+        try {
+          source.exec("BEGIN; SELECT applied FROM quorate_machine");
+          await backup(source, copy, { rate: 1024 });
+        } finally {
+          source.close();
+        }
+      };
+      await this.#holding(copying());
+      yield* createReadStream(copy, { highWaterMark: CHUNK });
+    } finally {
+      for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
+    }
+  }
+
+  async install(bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    const copy = this.#temporary();
+    try {
+      {
+        await using file = await open(copy, "wx", 0o600);
+        for await (const chunk of bytes) await file.writeFile(chunk);
+        await file.sync();
+      }
+      this.#adopt(copy);
+      // While a descriptor holds the old file, no call on the main thread has to free its blocks.
+      await using _old = await open(this.#path, "r");
+      while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
+      this.#replaceBy(copy);
+    } finally {
+      for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
+    }
+  }
+
+  /** A checkpoint syncs the database by itself, so the write-ahead log is all that is left. */
+  sync(): Promise<void> {
+    const syncing = async (): Promise<void> => {
+      await using log = await open(`${this.#path}-wal`, "r+");
+      await log.sync();
+      await syncDirectoryAsync(dirname(this.#path));
+    };
+    return this.#holding(syncing());
+  }
+
+  async close(): Promise<void> {
+    while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
+    this.#disconnect();
+    this.#lock?.close();
+    this.#lock = null;
+  }
+
+  get #opened(): Connections {
+    return this.#connections ?? fail(this.#path, "it is not open", "use it while its server runs");
+  }
+
+  #connect(): void {
+    const writer = new DatabaseSync(this.#path);
+    try {
+      writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+      writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
+      for (const name of UNSTEADY) {
+        writer.function(name, { varargs: true }, () => {
+          throw new Error(`${name} differs between servers: put the value into the command`);
+        });
+      }
+      const reader = new DatabaseSync(this.#path, { readOnly: true });
+      this.#connections = { writer, reader, statements: new Map() };
+    } catch (error) {
+      writer.close();
+      throw error;
+    }
+  }
+
+  /** The writer goes last: it moves the write-ahead log into the database, and deletes it. */
+  #disconnect(): void {
+    const connections = this.#connections;
+    this.#connections = null;
+    if (connections?.reader.isOpen) connections.reader.close();
+    if (connections?.writer.isOpen) connections.writer.close();
+  }
+
+  /** Checks that the image is a machine's, and makes it this server's. */
+  #adopt(copy: string): void {
+    using image = new DatabaseSync(copy);
+    positionOf(image, copy);
+    image.prepare(SET_OWNER).run(this.#owner);
+  }
+
+  #replaceBy(copy: string): void {
+    const [path, folder] = [this.#path, dirname(this.#path)];
+    this.#disconnect();
+    try {
+      // The old write-ahead log would be replayed onto the new database.
+      if (existsSync(`${path}-wal`)) fail(path, "another connection has it open", "close that");
+      syncDirectory(folder);
+      renameSync(copy, path);
+      syncDirectory(folder);
+    } finally {
+      this.#connect();
+    }
+  }
+
+  #holding<A>(work: Promise<A>): Promise<A> {
+    const held = work.finally(() => this.#pending.delete(held));
+    this.#pending.add(held);
+    return held;
+  }
+
+  #temporary(): string {
+    return join(dirname(this.#path), `.${basename(this.#path)}.tmp-${randomUUID()}`);
+  }
+}
+
+function positionOf(database: DatabaseSync, path: string): OpenedMachine {
+  const has = "SELECT 1 FROM sqlite_schema WHERE name = 'quorate_machine'";
+  const row =
+    database.prepare(has).get() && database.prepare("SELECT * FROM quorate_machine").get();
+  if (!row) fail(path, "it has data that no log has made", "give the name of a new file");
+  if (row["format"] !== FORMAT) {
+    fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
+  }
+  return { index: Number(row["applied"]), owner: String(row["owner"]) };
+}

@@ -1,0 +1,70 @@
+/** The contract of a state machine that keeps its state on disk, such as a database. */
+import type { LogIndex } from "../kernel/types.ts";
+import { validateVersion } from "./version.ts";
+
+/**
+ * A deterministic machine with responses `R`, which changes its own files. Reads give a `V`. It is
+ * given only committed commands, each once, unless a crash has lost it.
+ */
+export interface StoredMachine<R, V = null> {
+  /** As `StateMachine.version`. */
+  readonly version?: number | undefined;
+  /**
+   * Called once, first. Resolves with the index of the last command that the state includes: 0 if
+   * it is new. `owner` names the server and its log. A machine that keeps it from its first `open`
+   * on, also through an `install`, and gives it back, is refused beside any other log.
+   */
+  open(owner: string): Promise<LogIndex | OpenedMachine>;
+  /** As `StateMachine.check`. */
+  check?(command: string): string | null;
+  /**
+   * Applies a command, and stores `index` with its effects: a crash leaves both or neither. They
+   * need not be durable yet. If it throws, it must have changed nothing but the index.
+   */
+  apply(command: string, index: LogIndex, version: number): R;
+  /**
+   * An image of the state and its index. Commands go on while it is read, so the machine must fix
+   * the image before its first `await`.
+   */
+  capture(): AsyncIterable<Uint8Array>;
+  /**
+   * Replaces the state by an image, durably. A crash, or an error of `bytes`, leaves the old state
+   * or the new. No `apply` is called meanwhile.
+   */
+  install(bytes: AsyncIterable<Uint8Array>): Promise<void>;
+  /**
+   * Makes durable all that was applied before the call. With it, the log is compacted without an
+   * image, and one is captured only for a server that needs it.
+   */
+  sync?(): Promise<void>;
+  /** What `read` and `stale` give, such as a connection that cannot write. */
+  view?(): V;
+  /** As `StateMachine.afterRestore`. It stores `index` as `apply` does. */
+  afterRestore?(floor: number, index: LogIndex): void;
+  /** Called last, when the server has stopped. */
+  close?(): void | Promise<void>;
+}
+
+/** Where a machine stands, and the `owner` that it was first opened with. */
+export interface OpenedMachine {
+  readonly index: LogIndex;
+  readonly owner: string;
+}
+
+/** Whether `machine` is meant as a `StoredMachine`, even if it lacks a part of one. */
+export function isStoredMachine(machine: unknown): machine is StoredMachine<unknown, unknown> {
+  const parts = Object(machine) as object;
+  return !("initial" in parts) && ["open", "capture", "install"].some((name) => name in parts);
+}
+
+/** Validates the shape of a machine. Returns the error, or null. */
+export function validateStoredMachine(machine: StoredMachine<unknown, unknown>): string | null {
+  const missing = (["open", "apply", "capture", "install"] as const).find(
+    (name) => typeof machine[name] !== "function",
+  );
+  if (missing !== undefined) {
+    return `the stored machine has no function \`${missing}\`. It needs { open, apply, capture, install }`;
+  }
+  if (machine.apply.constructor.name !== "AsyncFunction") return validateVersion(machine);
+  return "`apply` is async. Return the response at once";
+}

@@ -1,0 +1,80 @@
+/** The client sessions of `withSessions`, for a machine that keeps its state on disk. */
+import type { LogIndex } from "../kernel/types.ts";
+import { continuedAbove } from "./continued-above.ts";
+import type { Json } from "./json.ts";
+import { parseSessionCommand } from "./session-command.ts";
+import { emptySessionTable, type Session, sessionOf, useSession } from "./session-table.ts";
+import { type SessionOptions, type SessionResponse, withSessions } from "./sessions.ts";
+
+/** Texts by number, which the machine stores with the effects of the same command. */
+export interface SessionStore {
+  read(key: number): string | undefined;
+  write(key: number, text: string, index: LogIndex): void;
+  /** Deletes all but the `count` keys that were written at the highest indexes. Key 0 stays. */
+  trim(count: number): void;
+}
+
+/** The parts of a `StoredMachine` that sessions change. Call them inside its transaction. */
+export interface StoredSessions<R> {
+  apply(command: string, index: LogIndex, version: number): SessionResponse<R>;
+  afterRestore(floor: number, index: LogIndex): void;
+}
+
+interface Counters {
+  readonly opened: number;
+  readonly skipped?: number;
+}
+
+const COUNTERS = 0;
+
+/** Sessions around `apply`, which give it each command once. Throws as `withSessions` does. */
+export function storedSessions<R extends Json>(
+  store: SessionStore,
+  apply: (command: string, index: LogIndex, version: number) => R,
+  options: SessionOptions,
+): StoredSessions<R> {
+  // The rules are those of sessions in memory, on a table with only the session in question.
+  const rules = withSessions<null, R>(
+    {
+      initial: null,
+      apply: (state, command, index, version = 0) => ({
+        state,
+        response: apply(command, index, version),
+      }),
+      snapshot: String,
+      restore: () => null,
+    },
+    options,
+  );
+  const counters = (): Counters => JSON.parse(store.read(COUNTERS) ?? '{"opened":0}') as Counters;
+  return {
+    apply(text, index, version) {
+      const command = parseSessionCommand(text);
+      const found = command.kind === "command" ? store.read(command.client) : undefined;
+      const table =
+        found === undefined
+          ? emptySessionTable
+          : useSession(emptySessionTable, JSON.parse(found) as Session);
+      const before = counters();
+      const { state, response } = rules.apply(
+        { ...before, machine: null, table },
+        text,
+        index,
+        version,
+      );
+      if (response.kind === "refused") return response;
+      const client = command.kind === "command" ? command.client : state.opened;
+      const { sequence, response: kept } = sessionOf(state.table, client) as Session;
+      store.write(client, JSON.stringify({ client, sequence, response: kept }), index);
+      if (response.kind === "answered") return response;
+      store.write(COUNTERS, JSON.stringify({ ...before, opened: client }), index);
+      store.trim(options.maxSessions);
+      return response;
+    },
+    afterRestore(floor, index) {
+      const opened = continuedAbove(counters().opened, floor);
+      store.write(COUNTERS, JSON.stringify({ opened, skipped: opened }), index);
+      store.trim(0);
+    },
+  };
+}
