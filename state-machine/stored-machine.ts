@@ -63,7 +63,8 @@ export function validateStoredMachine(machine: StoredMachine<unknown, unknown>):
     (name) => typeof machine[name] !== "function",
   );
   if (missing !== undefined) {
-    return `the stored machine has no function \`${missing}\`. It needs { open, apply, capture, install }`;
+    const form = "{ open, apply, capture, install }";
+    return `the stored machine has no function \`${missing}\`. It needs ${form}`;
   }
   if (machine.apply.constructor.name !== "AsyncFunction") return validateVersion(machine);
   return "`apply` is async. Return the response at once";

@@ -507,7 +507,7 @@ export class Driver<S, R> {
     if (!this.#sendsImage) this.#snapshots.consider(this.#state, this.#replica.at);
   }
 
-  /** An image may take long. If the log were compacted meanwhile, its receiver would need another. */
+  /** An image takes long. If the log were compacted meanwhile, the peer would need another. */
   get #sendsImage(): boolean {
     const { role } = this.#state;
     if (this.#queue === null || role.kind !== "leader") return false;

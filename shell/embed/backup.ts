@@ -146,7 +146,8 @@ export async function backupDirectory<S, R, I, O extends Json>(
     options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
   );
   if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
-  return { ...(await save(file, cluster, machine, replayed)), failedCommands: failures.length };
+  const failedCommands = failures.length + replayed.recorded;
+  return { ...(await save(file, cluster, machine, replayed)), failedCommands };
 }
 
 /**

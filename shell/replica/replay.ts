@@ -11,9 +11,11 @@ export interface Replayed<S> {
   readonly version: number;
   /** The end of the log, with the configuration in force there. */
   readonly snapshot: Snapshot;
-  /** How many commands the log has, and why those failed that did. */
+  /** How many commands the machine was given, and why those failed that did. */
   readonly commands: number;
   readonly failures: readonly MachineFailed[];
+  /** How many more the log has as failures. */
+  readonly recorded: number;
 }
 
 /**
@@ -28,16 +30,17 @@ export function replay<S, R>(
 ): Replayed<S> {
   let at = data === null ? beginningOf(machine) : restored(machine, snapshot, data);
   const failures: MachineFailed[] = [];
-  let [{ configuration }, commands] = [snapshot, 0];
+  let [{ configuration }, commands, recorded] = [snapshot, 0, 0];
   for (const entry of entries) {
     const { outcome, halt, ...step } = applyEntry(machine, at, entry);
     if (halt !== undefined) throw new Error(`${halt.what}: it needs ${halt.needs}`);
     at = step.at;
-    if (outcome !== undefined) commands += 1;
-    if (outcome?.failure) failures.push(outcome.failure);
+    if (outcome?.failure && step.mark !== "unrecorded") recorded += 1;
+    else if (outcome !== undefined) commands += 1;
+    if (outcome?.failure && step.mark === "unrecorded") failures.push(outcome.failure);
     if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
   }
   const { index: lastIndex, term: lastTerm, state, ledger } = at;
   const end = { lastIndex, lastTerm, configuration };
-  return { state, version: ledger.version, snapshot: end, commands, failures };
+  return { state, version: ledger.version, snapshot: end, commands, failures, recorded };
 }

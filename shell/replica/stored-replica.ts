@@ -87,7 +87,8 @@ export class StoredReplica<V, R> {
     opened.set(this.#own, this as StoredReplica<unknown, unknown>);
     if (base !== null && index < base.image.lastCommand) {
       if (base.image.hasBytes) return this.install(snapshot, base);
-      const what = `the stored machine is at entry ${index}, but it had made entry ${base.image.lastCommand} durable`;
+      const lost = `it had made entry ${base.image.lastCommand} durable`;
+      const what = `the stored machine is at entry ${index}, but ${lost}`;
       const otherwise = "replace this server by one with a new name and empty directories";
       throw new Error(
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
@@ -193,5 +194,6 @@ export class StoredReplica<V, R> {
 /** The name by which a machine knows its server's log. */
 export function ownerName(server: string, cluster?: string, incarnation?: string): string {
   const of = cluster === undefined ? "" : ` of cluster "${cluster}"`;
-  return `server "${server}"${of}${incarnation === undefined ? "" : ` (data directory ${incarnation})`}`;
+  const place = incarnation === undefined ? "" : ` (data directory ${incarnation})`;
+  return `server "${server}"${of}${place}`;
 }

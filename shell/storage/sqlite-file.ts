@@ -16,8 +16,8 @@ import { makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
 
 const FORMAT = 1;
 const TABLES = `
-  CREATE TABLE quorate_machine (format INTEGER NOT NULL, owner TEXT NOT NULL, applied INTEGER NOT NULL);
-  CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT NOT NULL, used INTEGER NOT NULL);
+  CREATE TABLE quorate_machine (format INTEGER, owner TEXT, applied INTEGER);
+  CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT, used INTEGER);
   CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
 const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
 /** These give each server another value. */

@@ -289,7 +289,7 @@ export class Store {
     }
   }
 
-  /** Stores a snapshot in the place of any other of its name. An error of `chunks` harms nothing. */
+  /** Stores a snapshot in the place of any of its name. An error of `chunks` harms nothing. */
   async replaceSnapshot(
     snapshot: Snapshot,
     chunks: AsyncIterable<Uint8Array>,

@@ -122,7 +122,6 @@ describe("another machine", () => {
 
   it.each([
     ["leave the machine in its initial state", deaf, false],
-    ["2 of 3 commands fail", picky, false],
     ["makes another snapshot of the stored one", lossy, true],
   ])("needs force: %s", async (why, machine, hasSnapshot) => {
     const { server, file, options } = await shop(sum, "5", "6", "7");
@@ -132,6 +131,20 @@ describe("another machine", () => {
     await expect(backupDirectory(file, { ...options, machine })).rejects.toThrow(why);
     await backupDirectory(file, { ...options, machine, force: true });
     expect(existsSync(file)).toBe(true);
+  });
+
+  it("gets none, even by force, if it throws at a success", async () => {
+    const { server, file, options } = await shop(sum, "5", "6");
+    await server.stop();
+    const forced = backupDirectory(file, { ...options, machine: picky, force: true });
+    await expect(forced).rejects.toThrow("the log has that command as a success");
+  });
+
+  it("is not suspected where the log itself has only failures", async () => {
+    const { server, file, options } = await shop(sum);
+    for (const command of ["x", "y"]) await server.propose(command).catch(() => {});
+    await server.stop();
+    expect(await backupDirectory(file, options)).toMatchObject({ failedCommands: 2 });
   });
 
   it("writes no backup that it cannot read, and restores none", async () => {

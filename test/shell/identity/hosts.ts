@@ -190,7 +190,9 @@ export class Site {
 
   async alarmOf(id: string, text: string): Promise<string> {
     const alarm = (): string | undefined =>
-      (this.server(id).status() as { alarms?: readonly string[] }).alarms?.find((it) => it.includes(text));
+      (this.server(id).status() as { alarms?: readonly string[] }).alarms?.find((it) =>
+        it.includes(text),
+      );
     await until(alarm);
     return alarm() as string;
   }
