@@ -107,9 +107,9 @@ export class Monitor<S, R> {
    * record. It says so once, when the cluster has gone on from this state.
    */
   takeSealing(): boolean {
-    const { ledger, term } = this.#replica.at;
+    const { ledger } = this.#replica.at;
     const isDue = this.#unrecordedAt > 0 && this.#agreedAt >= this.#unrecordedAt;
-    if (!isDue || !isRehearsedIn(ledger, term)) return false;
+    if (!isDue || !ledger.isRehearsed || ledger.index < this.#unrecordedAt) return false;
     this.#unrecordedAt = 0;
     return true;
   }
@@ -174,12 +174,10 @@ export class Monitor<S, R> {
       return found ? [[peer, found] as const] : [];
     });
     const taken = own ?? { scheme: "", digests: [] };
-    const { incomparable, differing, decided } = compareDigests(
-      id,
-      taken,
-      reports,
-      configurationOf(state),
-    );
+    const { incomparable, differing } = compareDigests(id, taken, reports, configurationOf(state));
+    // Replicas that cannot follow the log must not stop the last one that can.
+    const following = reports.filter(([it]) => this.#heard.get(it)?.report?.health !== "stopped");
+    const { decided } = compareDigests(id, taken, following, configurationOf(state));
     if (decided?.agrees) this.#outvotedAt = null;
     else if (decided && digesting?.isBinding) this.#outvotedAt ??= decided.index;
     if (own === null) this.#agreedAt = Number.POSITIVE_INFINITY;

@@ -22,6 +22,9 @@ import { applyCommand, applyEntry, beginningOf, type Restored, type Step } from 
  */
 const MAX_REHEARSED = { entries: 2048, ms: 100 };
 
+/** No code helps a replica whose snapshot has another state than the leader had. */
+const OTHER_STATE = "if it stops again, replace it under a new name";
+
 interface Rehearsed<S, R> {
   /** The text of the entry, if it is a command. */
   readonly text: string | null;
@@ -59,7 +62,8 @@ export class Replica<S, R> {
     if (this.#halt !== null) return null;
     const step = this.#takeRehearsed(entry) ?? applyEntry(this.#machine, this.#at, entry);
     if (step.halt !== undefined) {
-      this.#halt = `${step.halt.what}; restart this server with ${step.halt.needs}`;
+      const otherwise = step.outcome ? `; ${OTHER_STATE}` : "";
+      this.#halt = `${step.halt.what}; restart this server with ${step.halt.needs}${otherwise}`;
       return null;
     }
     this.#at = step.at;

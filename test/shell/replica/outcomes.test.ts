@@ -5,6 +5,7 @@ import { describe, expect, it } from "vitest";
 import type { PersistEffect } from "../../../kernel/index.ts";
 import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
+import { ledgerCommand } from "../../../shell/replica/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { cluster, until } from "./cluster.ts";
 
@@ -28,6 +29,8 @@ const bank = (amountOf: (text: string) => number): Bank => ({
 const buggy = bank((text) => Number(BigInt(text)));
 const fixed = bank(Number);
 const ids = ["n1", "n2", "n3"] as const;
+const rules = { version: 0, by: "n1", code: 0, isRehearsed: true, isInSnapshots: true };
+const opening = ledgerCommand("none", { kind: "opening", ...rules });
 
 describe("a failure stays one", () => {
   it("after an upgrade that mends the throw, and on a new server", async () => {
@@ -83,6 +86,15 @@ describe("a failure stays one", () => {
     await (await start("n1", fixed)).ready();
     expect((await all.n1.read()).paid).toEqual(["bob", "cy"]);
   });
+
+  it("that an earlier release left, also if a restart came before its snapshot", async () => {
+    const { all, start, disks } = await cluster([buggy]);
+    await all.n1.crash();
+    await Effect.runPromise(disks.get("n1")!.write(writeOf(["ann 80.0", opening, "bob 70"])));
+    await (await start("n1", buggy)).ready();
+    await until(() => all.n1.status().snapshotIndex > 2);
+    expect((await all.n1.read()).paid).toEqual(["bob"]);
+  });
 });
 
 /** Appends to a log that has only the no-op of term 1. */
@@ -98,7 +110,7 @@ function writeOf(commands: readonly string[]): PersistEffect {
 
 describe("a replica that cannot reproduce a success", () => {
   const why =
-    /threw at entry \d+: .*as a success; restart this server with the code that n1 ran in term 1$/;
+    /threw at entry \d+: .*as a success; restart this server with the code that n1 ran in term 1; if it stops again, replace it/;
 
   it("serves nothing, says which code it needs, and serves with that", async () => {
     const { all, start, errors } = await cluster([fixed, fixed, buggy]);
@@ -134,6 +146,25 @@ describe("a replica that cannot reproduce a success", () => {
       expect((await atLeader((it) => it.read())).paid).toEqual(["bob", "ann"]);
     },
   );
+
+  it("outvotes no replica that can", async () => {
+    const digest = (state: { balance: number }): string => String(state.balance);
+    const greedy = bank((text) => Number(BigInt(text)) + 5);
+    const { all, start, disks, troubled } = await cluster([fixed, greedy, greedy]);
+    for (const id of ids) await all[id].crash();
+    const write = writeOf([
+      opening,
+      "bob 10",
+      ledgerCommand("none", { kind: "checkpoint" }),
+      "ann 1.0",
+    ]);
+    for (const disk of disks.values()) await Effect.runPromise(disk.write(write));
+    for (const id of ["n2", "n3"]) await start(id, greedy, { digest });
+    await start("n1", fixed, { digest });
+    await until(() => /n2, n3/.test(String(all.n1.status().alarms)));
+    expect(await all.n1.propose("cy 1")).toBe("paid");
+    expect(troubled()).toEqual(["n2", "n3"]);
+  });
 
   it("hands its leadership to one that can", async () => {
     const { all, start, atLeader } = await cluster([fixed, fixed, fixed]);
