@@ -1,0 +1,150 @@
+/**
+ * `npm run bench:stored`: three processes replicate a SQLite database at the default timing. They
+ * load it, a follower restarts, and a fourth server joins, while small writes go on.
+ *
+ *   npm run bench:stored                        200 and 2,000 MB
+ *   npm run bench:stored -- --megabytes 200 --kills
+ *
+ * `--kills` then kills each server during an install, and restores a new cluster from a backup.
+ * It needs ten times the size on the disk of the temporary folder.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { tableLines } from "../cli/common/table.ts";
+import { StoredServer } from "./stored/process.ts";
+import type { Place } from "./stored/server.ts";
+
+const IDS = ["n1", "n2", "n3"];
+const FIRST_PORT = 19_400;
+
+const membersOf = (ids: readonly string[]): Place["members"] =>
+  Object.fromEntries(ids.map((id) => [id, `127.0.0.1:${FIRST_PORT + Number(id.slice(1))}`]));
+
+class Run {
+  readonly folder = mkdtempSync(join(tmpdir(), "quorate-stored-"));
+  readonly all = new Map<string, StoredServer>();
+  readonly rows: string[][] = [];
+
+  async start(id: string, more: Partial<Place> = {}): Promise<StoredServer> {
+    await this.all.get(id)?.kill();
+    const join = !IDS.includes(id);
+    const [members, folder] = [membersOf(join ? [...IDS, id] : IDS), `${this.folder}/${id}`];
+    const server = new StoredServer({ id, cluster: "rows", folder, members, join, ...more });
+    this.all.set(id, server);
+    await server.call("setPeers", membersOf([...IDS, "n4"]));
+    return server;
+  }
+
+  async leader(): Promise<StoredServer> {
+    for (; ; await sleep(20)) {
+      for (const it of this.all.values())
+        if ((await it.call("status")).role === "leader") return it;
+    }
+  }
+
+  /** Adds a row with the worst figures of all servers during `work`. */
+  async measure(name: string, work: (leader: StoredServer) => Promise<unknown>): Promise<void> {
+    const figures = () => Promise.all([...this.all.values()].map((it) => it.call("figures")));
+    const leader = await this.leader();
+    const { term } = await leader.call("status");
+    await figures();
+    await leader.call("trickle");
+    const began = performance.now();
+    await work(leader);
+    const seconds = (performance.now() - began) / 1000;
+    const [failed, found] = [await leader.call("rest"), await figures()];
+    const peak = Math.max(...found.map((it) => it.peakBytes)) / 1e6;
+    const stall = Math.max(...found.map((it) => it.stallMs));
+    const terms = (await leader.call("status")).term - term;
+    this.rows.push([
+      name,
+      seconds.toFixed(1),
+      ...[peak, stall, terms, failed ?? 0].map((it) => it.toFixed(0)),
+    ]);
+  }
+
+  /** What all servers hold. Throws if they differ. */
+  async contents(): Promise<string> {
+    const found = new Set<string>();
+    for (const server of this.all.values()) {
+      await server.call("ready");
+      found.add(await server.call("contents"));
+    }
+    if (found.size !== 1) throw new Error(`the servers differ: ${[...found].join(" ")}`);
+    return [...found].join();
+  }
+
+  /** Asks whoever leads, until one succeeds. */
+  async atLeader(work: (leader: StoredServer) => Promise<unknown>): Promise<void> {
+    while (
+      !(await work(await this.leader()).then(
+        () => true,
+        () => false,
+      ))
+    )
+      await sleep(100);
+  }
+
+  async end(): Promise<void> {
+    for (const server of this.all.values()) await server.kill();
+    this.all.clear();
+    for (const id of [...IDS, "n4"])
+      rmSync(join(this.folder, id), { recursive: true, force: true });
+  }
+}
+
+async function measure(run: Run, megabytes: number): Promise<void> {
+  const servers = await Promise.all(IDS.map((id) => run.start(id)));
+  await Promise.all(servers.map((it) => it.call("ready")));
+  await run.measure(`${megabytes} MB: load`, (leader) => leader.call("load", megabytes * 1e6));
+  await run.measure(`${megabytes} MB: restart`, async ({ place }) => {
+    await (await run.start(IDS.find((id) => id !== place.id) as string)).call("ready");
+  });
+  await run.measure(`${megabytes} MB: new server`, async (leader) => {
+    const joiner = await run.start("n4");
+    await leader.call("changeMembers", { voters: IDS, learners: ["n4"] });
+    await joiner.call("ready");
+  });
+  await run.contents();
+}
+
+async function survive(run: Run): Promise<void> {
+  await run.atLeader((it) => it.call("changeMembers", { voters: [...IDS, "n4"], learners: [] }));
+  for (const id of IDS) {
+    await run.all.get(id)?.kill();
+    run.all.delete(id);
+    await run.atLeader((it) => it.call("load", 100_000));
+    for (const other of run.all.values()) await other.call("takeSnapshot");
+    const server = await run.start(id);
+    while (!(await server.call("status")).isInstalling) await sleep(10);
+    await sleep(Math.random() * 200);
+    await (await run.start(id)).call("ready");
+    console.log(`${id} was killed during an install, and serves again`);
+  }
+  const [before, restore] = [await run.contents(), join(run.folder, "backup")];
+  await run.atLeader((it) => it.call("backup", restore));
+  await run.end();
+  await Promise.all(IDS.map((id) => run.start(id, { cluster: "restored", restore })));
+  if ((await run.contents()) !== before) throw new Error("the restored cluster differs");
+  console.log(`a restored cluster holds the same: ${before}`);
+}
+
+const { values } = parseArgs({
+  options: { megabytes: { type: "string", default: "200,2000" }, kills: { type: "boolean" } },
+});
+const head = ["", "seconds", "peak MB", "longest stall, ms", "new terms", "failed writes"];
+for (const megabytes of values.megabytes.split(",").map(Number)) {
+  if (!(megabytes > 0)) throw new RangeError("--megabytes: expected numbers, such as 200,2000");
+  const run = new Run();
+  try {
+    await measure(run, megabytes);
+    console.log(tableLines([head, ...run.rows]).join("\n"));
+    if (values.kills) await survive(run);
+  } finally {
+    await run.end();
+    rmSync(run.folder, { recursive: true });
+  }
+}
