@@ -10,7 +10,7 @@ import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
 import { findTypeLoss } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
-import { validateVersion, versionOf } from "./version.ts";
+import { versionOf } from "./version.ts";
 
 /** Thrown by `withContractChecks`. The message says which function is wrong, and how. */
 export class ContractError extends Error {}
@@ -53,7 +53,7 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
   }
   const { initial } = machine;
   if (initial !== undefined && typeof initial !== "function" && !silenceIfPromise(initial))
-    return validateVersion(machine);
+    return null;
   return `\`initial\` is ${kindOf(initial)}. Give the state before the first command`;
 }
 

@@ -1,6 +1,5 @@
 /** The contract of a state machine that keeps its state on disk, such as a database. */
 import type { LogIndex } from "../kernel/types.ts";
-import { validateVersion } from "./version.ts";
 
 /**
  * A deterministic machine with responses `R`, which changes its own files. Reads give a `V`. It is
@@ -66,6 +65,6 @@ export function validateStoredMachine(machine: StoredMachine<unknown, unknown>):
     const form = "{ open, apply, capture, install }";
     return `the stored machine has no function \`${missing}\`. It needs ${form}`;
   }
-  if (machine.apply.constructor.name !== "AsyncFunction") return validateVersion(machine);
+  if (machine.apply.constructor.name !== "AsyncFunction") return null;
   return "`apply` is async. Return the response at once";
 }

@@ -1,15 +1,8 @@
 /** The version that a machine declares. */
 
-/** It is 0 for none. Programs may have a `version` of another type for purposes of their own. */
+/** It is 0 for none. A program may have another kind of `version` for a purpose of its own. */
 export function versionOf({ version }: { readonly version?: unknown }): number {
-  return typeof version === "number" ? version : 0;
-}
-
-/** What is wrong with the declared version; null if nothing is. */
-export function validateVersion(machine: { readonly version?: unknown }): string | null {
-  const version = versionOf(machine);
-  if (Number.isSafeInteger(version) && version >= 0) return null;
-  return `\`version\` is ${version}. Give a whole number from 0`;
+  return Number.isSafeInteger(version) && (version as number) > 0 ? (version as number) : 0;
 }
 
 /** A version may be a date, so a test cannot take all below it. */

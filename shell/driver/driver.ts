@@ -134,7 +134,7 @@ export class Driver<S, R> {
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
     const { config, machine, timing, reporting } = options;
-    this.#replica = new Replica(reporting?.machine ?? machine, restored, reporting?.stopwatch);
+    this.#replica = new Replica(reporting?.machine ?? machine, restored, reporting);
     this.#monitor = new Monitor(this.#replica, {
       ...{ id: config.id, run, version: versionOf(machine), timing, log: this.#log },
       send: reporting?.send ?? (() => {}),

@@ -25,6 +25,7 @@ import type { Digested } from "../replica/checkpoints.ts";
 import type { Ledger } from "../replica/ledger.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
+import type { RehearsalChecks } from "../replica/replica.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshots.ts";
@@ -99,12 +100,11 @@ export interface MachineDisk<S> {
 
 /** What a replica needs to keep a ledger with the others. */
 export interface Reporting<S, R>
-  extends Pick<MonitorHost<S>, "send" | "digesting">,
+  extends RehearsalChecks,
+    Pick<MonitorHost<S>, "send" | "digesting">,
     Pick<RecorderHost, "isPure" | "mayMeetEarlierReleases" | "keepsPlainSnapshots"> {
   /** Applies the commands in the place of the driver's machine. */
   readonly machine?: StateMachine<S, R>;
-  /** Milliseconds of a clock that also runs during a batch. */
-  readonly stopwatch?: () => number;
 }
 
 export interface DriverOptions<S, R> {

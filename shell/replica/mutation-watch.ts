@@ -15,6 +15,8 @@ export class MutationWatch<S, R> {
   readonly #own: StateMachine<S, R>;
   readonly #onMutation: () => void;
   #left = { ...WATCHED };
+  /** The first state of this run, if its digest is cheap. Later states may share parts with it. */
+  #first: { readonly state: S; readonly digest: string | null } | undefined;
   isPure = true;
 
   constructor(own: StateMachine<S, R>, onMutation: () => void) {
@@ -31,6 +33,7 @@ export class MutationWatch<S, R> {
           return own.apply(state, command, index, version);
         }
         const before = this.#digest(state);
+        if (this.#left.ms > 0) this.#first ??= { state, digest: before };
         try {
           return own.apply(state, command, index, version);
         } finally {
@@ -38,6 +41,12 @@ export class MutationWatch<S, R> {
         }
       },
     };
+  }
+
+  /** Whether `apply` has changed a state in place, as far as a second look at the first shows. */
+  hasMutated(): boolean {
+    if (this.isPure && this.#first) this.#compare(this.#first.state, this.#first.digest);
+    return !this.isPure;
   }
 
   #compare(state: S, before: string | null): void {

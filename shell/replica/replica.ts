@@ -32,18 +32,27 @@ interface Rehearsed<S, R> {
   readonly ms: number;
 }
 
+export interface RehearsalChecks {
+  /** Milliseconds of a clock that also runs during a batch. */
+  readonly stopwatch?: () => number;
+  /** Whether the machine is known to change its state in place. It may be slow. */
+  readonly hasMutated?: () => boolean;
+}
+
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
   readonly #stopwatch: () => number;
+  readonly #hasMutated: () => boolean;
   /** The entries that follow `#at` without a gap. */
   readonly #rehearsed = new Map<LogIndex, Rehearsed<S, R>>();
   #rehearsedMs = 0;
   #at: Restored<S>;
   #halt: string | null = null;
 
-  constructor(machine: StateMachine<S, R>, at: Restored<S> | null, stopwatch = (): number => 0) {
+  constructor(machine: StateMachine<S, R>, at: Restored<S> | null, checks: RehearsalChecks = {}) {
     this.#machine = machine;
-    this.#stopwatch = stopwatch;
+    this.#stopwatch = checks.stopwatch ?? (() => 0);
+    this.#hasMutated = checks.hasMutated ?? (() => false);
     this.#at = at ?? beginningOf(machine);
   }
 
@@ -60,7 +69,9 @@ export class Replica<S, R> {
   /** Applies the next committed entry; null if the replica has halted. Throws as `applyEntry`. */
   apply(entry: Entry): Step<S, R> | null {
     if (this.#halt !== null) return null;
-    const step = this.#takeRehearsed(entry) ?? applyEntry(this.#machine, this.#at, entry);
+    const rehearsed = this.#takeRehearsed(entry);
+    if (this.#halt !== null) return null;
+    const step = rehearsed ?? applyEntry(this.#machine, this.#at, entry);
     if (step.halt !== undefined) {
       const otherwise = step.outcome ? `; ${OTHER_STATE}` : "";
       this.#halt = `${step.halt.what}; restart this server with ${step.halt.needs}${otherwise}`;
@@ -81,9 +92,13 @@ export class Replica<S, R> {
   catchUp(log: Log): boolean {
     // A received snapshot may still wait for the disk.
     if (this.#halt !== null || this.#at.index < baseIndex(log)) return false;
+    let hasLostCommand = false;
     while (this.#rehearsed.size > 0 && !hasEntry(log, this.#tip.index, this.#tip.term)) {
+      hasLostCommand ||= this.#rehearsed.get(this.#tip.index)?.step.outcome !== undefined;
       this.takeBack();
     }
+    if (hasLostCommand) this.#noteLoss();
+    if (this.#halt !== null) return false;
     while (this.hasRoom && this.#tip.index < lastIndex(log)) {
       const [tip, began] = [this.#tip, this.#stopwatch()];
       const entry = entriesBetween(log, tip.index + 1, tip.index + 1)[0] as Entry;
@@ -139,12 +154,21 @@ export class Replica<S, R> {
   #takeRehearsed(entry: Entry): Step<S, R> | null {
     const found = this.#rehearsed.get(entry.index);
     if (found?.step.at.term !== entry.term || found.text !== textOf(entry)) {
+      if (this.#rehearsed.size === 0) return null;
+      if ([...this.#rehearsed.values()].some(({ step }) => step.outcome)) this.#noteLoss();
       this.#forgetAll();
       return null;
     }
     this.#rehearsed.delete(entry.index);
     this.#rehearsedMs -= found.ms;
     return found.step;
+  }
+
+  /** A rehearsed command will never be committed. */
+  #noteLoss(): void {
+    if (this.#halt !== null || !this.#hasMutated()) return;
+    const what = "`apply` has changed its state in place, for a command that was not committed";
+    this.#halt = `${what}; restart this server's process, and let \`apply\` return a new state`;
   }
 
   #forgetAll(): void {

@@ -101,6 +101,9 @@ const snapshotDefaults: SnapshotPolicy = {
   maxLogChars: 1 << 26,
 };
 
+/** Where a snapshot needs no image, a shorter log costs nothing, and saves memory. */
+const cheapSnapshots: SnapshotPolicy = { ...snapshotDefaults, maxLogChars: 1 << 24 };
+
 /** The longest interval at which peers are sent this server's write count. */
 const CREDENTIALS_INTERVAL_MS = 250;
 
@@ -162,6 +165,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ...(admission && { admission }),
       ...(reporting && { reporting }),
       ...(stored && { disk: stored.disk }),
+      ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
     },
     hostOf(runtime, storage, transport, admission, stored, log),

@@ -30,8 +30,8 @@ export function reportingOf<S, R>(
 ): Reporting<S, R> | undefined {
   const [{ stateMachine }, { log }] = [options, wiring];
   const { version } = stateMachine;
-  if (version !== undefined && (typeof version !== "number" || report === undefined)) {
-    const why = report ? "it is no number" : "the transport has no `report`";
+  if (version !== undefined && (version !== versionOf(stateMachine) || report === undefined)) {
+    const why = report ? "it is no whole number from 0" : "the transport has no `report`";
     log("error", "machine-version", `ignores the \`version\` of its machine: ${why}`);
   }
   if (report === undefined) return undefined;
@@ -44,6 +44,7 @@ export function reportingOf<S, R>(
     send: report,
     machine: wiring.isStored ? stateMachine : watch.machine,
     isPure,
+    hasMutated: () => watch.hasMutated(),
     stopwatch: () => performance.now(),
     digesting: digestingOf(options, wiring, isPure),
     mayMeetEarlierReleases: introduces === true,

@@ -237,6 +237,36 @@ describe("a rehearsal", () => {
     expect(await all.n1.propose("first")).toBe(0);
   });
 
+  it.each([0, 70])(
+    "that changed the state in place after %i commands is not served",
+    async (count) => {
+      const careless = (): StateMachine<{ all: string[] }, number> => ({
+        initial: { all: [] },
+        apply: (state, it) => ({
+          state: { ...state },
+          response: it === "" ? 0 : state.all.push(it),
+        }),
+        snapshot: JSON.stringify,
+        restore: JSON.parse,
+      });
+      const { all, network, start, atLeader } = await cluster([careless(), careless(), careless()]);
+      await Promise.all(Array.from({ length: count }, () => all.n1.propose("")));
+      await Promise.all([all.n2.read(), all.n3.read()]);
+      network.isolate("n1");
+      void all.n1.propose("lost").catch(() => {});
+      const timing = { electionTimeout: 100, heartbeatInterval: 20 };
+      for (const id of ["n2", "n3"]) await start(id, careless(), { timing });
+      await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
+      network.reconnect("n1");
+      await until(() => all.n1.status().trouble);
+      expect(all.n1.status().trouble).toContain(
+        "in place, for a command that was not committed; restart",
+      );
+      await start("n1", careless());
+      expect(await atLeader((it) => it.read())).toEqual({ all: [] });
+    },
+  );
+
   it("is left out for a machine that changes its state in place", async () => {
     const inPlace = (): StateMachine<string[], number> => ({
       initial: [],

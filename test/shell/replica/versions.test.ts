@@ -68,8 +68,8 @@ it("reaches a machine inside sessions", async () => {
   expect(await all.n1.propose("session 1 1 x")).toEqual({ kind: "answered", response: 4 });
 });
 
-it("is a whole number; a text of that name is the program's own", async () => {
-  await expect(cluster([machine(1.5)])).rejects.toThrow("`version` is 1.5");
-  const { all, errors } = await cluster([machine("1.2.0" as never)]);
-  expect([await all.n1.propose("x"), errors]).toEqual([0, [expect.stringContaining("no number")]]);
+it.each([1.5, -1, "1.2.0"])("of %s is the program's own, and the log says so", async (version) => {
+  const { all, errors } = await cluster([machine(version as never)]);
+  expect(await all.n1.propose("x")).toBe(0);
+  expect(errors).toEqual([expect.stringContaining("no whole number")]);
 });
