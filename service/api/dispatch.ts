@@ -3,24 +3,17 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { removalText } from "../../shell/interfaces/server.ts";
 import { chunksOfText } from "../../shell/interfaces/snapshot-chunks.ts";
 import type { IsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, tokenHash } from "./auth.ts";
+import { limited } from "./batch.ts";
 import { bodyBytes, hasBody, isSending, readBody } from "./body.ts";
 import type { ClientQuota } from "./client-quota.ts";
 import { PAGE_POLICY } from "./cluster-page.ts";
 import { type Connections, endIfUnread, type Turn } from "./connections.ts";
-import { type ApiContext, type ApiRequest, leaderHint, stateAndStatus } from "./handler.ts";
+import { type ApiContext, type ApiRequest, explained } from "./handler.ts";
 import { LEADER_HEADER, type Operation, operations } from "./operations.ts";
-import {
-  type LeaderHint,
-  PROBLEMS,
-  Problem,
-  problemBody,
-  problemIn,
-  truncated,
-} from "./problem.ts";
+import { PROBLEMS, Problem, problemBody, problemIn, truncated } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
 
@@ -91,8 +84,25 @@ function handle(
   readBody(request, response, maxBodyBytes, (body) => {
     const fields = body instanceof Problem ? body : fieldsOf(match.operation, body);
     if (fields instanceof Problem) return refuse(options, response, fields);
-    serve(options, turn, match, new URLSearchParams(search), fields, response);
+    const served = match.operation === BATCH ? asBatch(options, turn, request, match) : match;
+    serve(options, turn, served, new URLSearchParams(search), fields, response);
   });
+}
+
+const BATCH: Operation = operations.keys.batch;
+
+/** Each command of a batch counts as a request, so that a batch gets around no limit. */
+function asBatch(
+  options: DispatchOptions,
+  turn: Turn,
+  request: IncomingMessage,
+  match: Match,
+): Match {
+  const { takeToken } = options;
+  const name = takeToken === null ? "" : rateName(request, true);
+  const admit = (): Problem | null =>
+    checkRate(takeToken, name) ?? checkConcurrencyLimit(options, turn, match);
+  return { ...match, handler: limited(match.handler, admit) };
 }
 
 /** Answers a problem. A connection with an unread body cannot take another request. */
@@ -120,10 +130,11 @@ function pathOf(url: string): readonly [path: string, search: string] {
 }
 
 /**
- * The fields of a body. A problem if it is not an object, or has a field that is not known. No
- * field of any operation holds others, so nothing that is nested gets further than this.
+ * The fields of a body. A problem if it is not an object, or has a field that is not known.
+ * Nothing that is nested gets further than this, except a batch, which `limited` checks.
  */
-function fieldsOf({ body: known }: Operation, body: unknown = {}): ApiRequest["body"] | Problem {
+function fieldsOf(operation: Operation, body: unknown = {}): ApiRequest["body"] | Problem {
+  const { body: known } = operation;
   if (known === undefined) return {};
   const malformed = (detail: string): Problem => new Problem({ code: "malformed", detail });
   if (typeof body !== "object" || body === null || Array.isArray(body)) {
@@ -133,7 +144,7 @@ function fieldsOf({ body: known }: Operation, body: unknown = {}): ApiRequest["b
     if (!Object.hasOwn(known.fields, name)) {
       return malformed(`body: ${JSON.stringify(truncated(name, 40))}: no such field`);
     }
-    if (typeof value === "object" && value !== null) {
+    if (typeof value === "object" && value !== null && operation !== BATCH) {
       return malformed(`${name}: expected a single value, got a list or an object`);
     }
   }
@@ -195,11 +206,19 @@ function checkAdmission(
   }
   const refusal = authorize(authorization, role);
   if (takeToken === null) return refusal;
-  // Clients without a good token are known by their address, which makes guessing slow.
-  const isKnown = refusal === null && authorization !== undefined;
-  const name = isKnown ? tokenHash(authorization) : `${request.socket.remoteAddress}`;
-  const seconds = takeToken(name, performance.now());
-  if (seconds === 0) return refusal;
+  return checkRate(takeToken, rateName(request, refusal === null)) ?? refusal;
+}
+
+/** Clients without a good token are known by their address, which makes guessing slow. */
+function rateName({ headers, socket }: IncomingMessage, isAuthorized: boolean): string {
+  const { authorization } = headers;
+  const isKnown = isAuthorized && authorization !== undefined;
+  return isKnown ? tokenHash(authorization) : `${socket.remoteAddress}`;
+}
+
+function checkRate(takeToken: TakeToken | null, name: string): Problem | null {
+  const seconds = takeToken?.(name, performance.now()) ?? 0;
+  if (seconds === 0) return null;
   const retryAfter = Math.ceil(seconds);
   const detail = `try again in ${retryAfter} s`;
   return new Problem({ code: "rate-limited", detail, retryAfter });
@@ -267,13 +286,15 @@ function answer(
   options: DispatchOptions,
   turn: Turn,
   response: ServerResponse,
-  { answer: type }: Operation,
+  operation: Operation,
   value: unknown,
 ): void {
+  const { answer: type } = operation;
   const isText = typeof type === "string";
   const body = isText ? (value as string | Iterable<string>) : JSON.stringify(value);
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
-  const refusal = checkMemoryLimit(options, turn, length ?? 0);
+  // A refusal would deny writes that have happened. The limit on commands bounds their answers.
+  const refusal = operation === BATCH ? null : checkMemoryLimit(options, turn, length ?? 0);
   if (refusal !== null) return answerProblem(options.context, response, refusal, options.timeout);
   const headers: Record<string, string | number> = {
     "content-type": isText ? type : "application/json",
@@ -287,18 +308,6 @@ function answer(
   // If this fails, the connection breaks, so the client sees that the answer is incomplete.
   else pipeline(chunksOfText(body), response, () => {});
   endIfUnread(response, options.timeout);
-}
-
-/** A problem, and who leads if that is the problem. */
-function explained(
-  context: ApiContext,
-  problem: Problem,
-): readonly [problem: Problem, leader: LeaderHint | null] {
-  if (problem.code !== "not-leader") return [problem, null];
-  const [state, status] = Effect.runSync(stateAndStatus(context.server));
-  const { id, leaderId, removedAt } = status;
-  if (removedAt === null) return [problem, leaderHint(context, state, leaderId)];
-  return [new Problem({ code: problem.code, detail: `${id} ${removalText(status)}` }), null];
 }
 
 /** Answers a problem. Without `isWhole`, the caller ends the response later. */

@@ -47,6 +47,21 @@ export const examples = {
       header: "Idempotency-Key: 1.1",
       answer: { revision: 0, previous: 1 },
     },
+    batch: {
+      path: "/v1/batch",
+      body: {
+        commands: [
+          { op: "increment", key: "visits", by: 1, idempotencyKey: "1.2" },
+          { op: "delete", key: "greeting" },
+        ],
+      },
+      answer: {
+        results: [
+          { status: 200, value: 2, revision: 4, previous: 2 },
+          { status: 200, revision: 0, previous: 0 },
+        ],
+      },
+    },
   },
   cluster: {
     status: {
@@ -110,7 +125,7 @@ export const examples = {
     replaceMember: { path: "/v1/members/n2/replace", body: { ...n4, id: "n5" }, answer: done },
     transfer: { path: "/v1/transfer", body: { to: "n3" }, answer: { leader: "n3" } },
     snapshot: { path: "/v1/snapshot", answer: { lastIndex: 120, lastTerm: 1 } },
-    backup: { path: "/v1/backup", answer: '{"format":"quorate backup 1",...}\n{"revision":3,...}' },
+    backup: { path: "/v1/backup", answer: '{"format":"quorate backup 1",...}\n{"revision":4,...}' },
   },
   system: {
     page: { path: "/", answer: "<!doctype html>..." },

@@ -10,9 +10,10 @@ import { isMember } from "../../kernel/index.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
+import { limited } from "./batch.ts";
 import type { ClientQuota } from "./client-quota.ts";
 import { type ApiContext, type ApiRequest, type Handler, leaderHint } from "./handler.ts";
-import type { AnswerTo, Operation } from "./operations.ts";
+import { type AnswerTo, type Operation, operations } from "./operations.ts";
 import { PROBLEMS, Problem, type ProblemCode, problemIn } from "./problem.ts";
 
 /** An operation with its name, as `keys.put`, and what carries it out on the leader. */
@@ -138,11 +139,19 @@ export function answerForwarded(
       if (!byLeader) return answered(context, known, read.success);
       if (role !== "leader") return refusal("not-leader", `${id} does not lead any more`);
       // Operators can always change a cluster.
-      const cost = needed === "admin" ? 0 : 1;
-      if (!waiting.take(peer, cost))
-        return refusal("overloaded", `too many requests wait at ${id}`);
+      if (needed === "admin") return answered(context, known, read.success);
+      const detail = `too many requests wait at ${id}`;
+      if (!waiting.take(peer, 1)) return refusal("overloaded", detail);
+      let cost = 1;
+      const admit = (): Problem | null => {
+        if (!waiting.take(peer, 1)) return new Problem({ code: "overloaded", detail });
+        cost++;
+        return null;
+      };
+      const isBatch = known.operation === operations.keys.batch;
+      const handler = isBatch ? limited(known.handler, admit) : known.handler;
       const free = Effect.sync(() => waiting.release(peer, cost));
-      return Effect.ensuring(answered(context, known, read.success), free);
+      return Effect.ensuring(answered(context, { ...known, handler }, read.success), free);
     });
 }
 

@@ -1,7 +1,7 @@
 /** The types of handlers, their requests and their context, and shared helpers. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { RequestError, Server } from "../../shell/interfaces/server.ts";
+import { type RequestError, removalText, type Server } from "../../shell/interfaces/server.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
@@ -85,4 +85,16 @@ export function leaderHint(
 ): LeaderHint | null {
   if (id === null) return null;
   return { id, url: (addresses.get(id) ?? knownAddresses.get(id))?.client ?? null };
+}
+
+/** A problem, and who leads if that is the problem. */
+export function explained(
+  context: ApiContext,
+  problem: Problem,
+): readonly [problem: Problem, leader: LeaderHint | null] {
+  if (problem.code !== "not-leader") return [problem, null];
+  const [state, status] = Effect.runSync(stateAndStatus(context.server));
+  const { id, leaderId, removedAt } = status;
+  if (removedAt === null) return [problem, leaderHint(context, state, leaderId)];
+  return [new Problem({ code: problem.code, detail: `${id} ${removalText(status)}` }), null];
 }

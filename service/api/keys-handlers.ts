@@ -1,14 +1,10 @@
 /** Operations on keys, and sessions for them. */
 import * as Effect from "effect/Effect";
-import { openSession, sessionCommand } from "../../state-machine/index.ts";
-import { bareCommand, type ClusterResponse, type ClusterState } from "../machines/cluster.ts";
-import {
-  getKey,
-  type KeyValueResponse,
-  type KeyValueState,
-  listKeys,
-} from "../machines/key-value.ts";
+import { openSession } from "../../state-machine/index.ts";
+import type { ClusterState } from "../machines/cluster.ts";
+import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";
 import { validateCommand } from "../machines/key-value-command.ts";
+import { batch } from "./batch.ts";
 import {
   type Answer,
   type ApiContext,
@@ -18,23 +14,17 @@ import {
   malformed,
 } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
-import { Problem, type ProblemCode } from "./problem.ts";
+import { Problem } from "./problem.ts";
+import { proposalOf, putOperation, unexpected, type Written, writtenIn } from "./writes.ts";
 
 type Keys = typeof operations.keys;
-
-/** Writes differ in their answers; each command has the response that its operation promises. */
-type Written = AnswerTo<Keys["put"]> & AnswerTo<Keys["increment"]>;
 
 export const keysHandlers: Handlers<Keys> = {
   get,
   list,
-  put: (context, request) => {
-    const { key } = request.params;
-    const { expected, expectedRevision } = request.body;
-    const isPlain = expected === undefined && expectedRevision === undefined;
-    const op = isPlain ? "put" : "compare-and-set";
-    return write(context, request, { op, key, ...request.body });
-  },
+  batch,
+  put: (context, request) =>
+    write(context, request, { op: putOperation(request.body), ...request.params, ...request.body }),
   delete: (context, request) => write(context, request, { op: "delete", ...request.params }),
   increment: (context, request) =>
     write(context, request, { op: "increment", ...request.params, ...request.body }),
@@ -42,7 +32,7 @@ export const keysHandlers: Handlers<Keys> = {
     Effect.flatMap(server.propose(openSession), (response) =>
       response.kind === "opened"
         ? Effect.succeed({ client: response.client })
-        : unexpected(response),
+        : Effect.fail(unexpected(response)),
     ),
 };
 
@@ -127,45 +117,10 @@ function list(context: ApiContext, request: ApiRequest): Answer<AnswerTo<Keys["l
 
 /** Proposes a command, in the session that the request names, if it names one. */
 function write(context: ApiContext, request: ApiRequest, command: unknown): Answer<Written> {
-  const error = validateCommand(command, context.keyValueLimits);
-  if (error !== null) return malformed(error);
-  const text = JSON.stringify(command);
-  const { idempotencyKey } = request;
-  if (idempotencyKey === undefined) {
-    return Effect.flatMap(context.server.propose(bareCommand(text)), answerOf);
-  }
-  const parts = /^([1-9][0-9]{0,15})\.([1-9][0-9]{0,15})$/.exec(idempotencyKey);
-  const client = Number(parts?.[1]);
-  const sequence = Number(parts?.[2]);
-  if (!Number.isSafeInteger(client) || !Number.isSafeInteger(sequence)) {
-    return malformed("Idempotency-Key: expected CLIENT.SEQUENCE, whole numbers from 1");
-  }
-  const inSession = sessionCommand(client, sequence, text);
-  return Effect.flatMap(context.server.propose(inSession), answerOf);
-}
-
-const REFUSALS: Readonly<Record<string, ProblemCode>> = {
-  malformed: "malformed",
-  "unknown-session": "unknown-session",
-  expired: "session-expired",
-  stale: "stale-session",
-};
-
-function answerOf(response: ClusterResponse<KeyValueResponse>): Effect.Effect<Written, Problem> {
-  if (response.kind === "refused") {
-    const code = REFUSALS[response.reason] as ProblemCode;
-    return Effect.fail(new Problem({ code, detail: response.detail }));
-  }
-  if (response.kind !== "answered") return unexpected(response);
-  const { kind, ...fields } = response.response;
-  if (response.response.kind === "conflict" || response.response.kind === "malformed") {
-    const { detail, kind: code } = response.response;
-    return Effect.fail(new Problem({ code, detail }));
-  }
-  return Effect.succeed(fields as Written);
-}
-
-function unexpected(response: unknown): Effect.Effect<never, Problem> {
-  const detail = `unexpected response ${JSON.stringify(response)}`;
-  return Effect.fail(new Problem({ code: "internal", detail }));
+  const text = proposalOf(command, request.idempotencyKey, context.keyValueLimits);
+  if (text instanceof Problem) return Effect.fail(text);
+  return Effect.flatMap(context.server.propose(text), (response) => {
+    const outcome = writtenIn(response);
+    return outcome instanceof Problem ? Effect.fail(outcome) : Effect.succeed(outcome);
+  });
 }

@@ -71,6 +71,23 @@ const KeyValue = Schema.Struct({ key: Text, value: Text, revision: Int }).annota
 const change = { revision: Int, previous: Int };
 const Written = Schema.Struct(change).annotate({ identifier: "Written" });
 
+/** The most commands in one batch. */
+export const MAX_BATCH = 256;
+
+const ofBatch = { key: Text, idempotencyKey: optional(Text) };
+const expectation = { expected: optional(Schema.NullOr(Text)), expectedRevision: optional(Int) };
+
+const BatchCommand = Schema.Union([
+  Schema.Struct({ op: Schema.Literal("put"), ...ofBatch, value: Text, ...expectation }),
+  Schema.Struct({ op: Schema.Literal("delete"), ...ofBatch }),
+  Schema.Struct({ op: Schema.Literal("increment"), ...ofBatch, by: Int }),
+]).annotate({ identifier: "BatchCommand" });
+
+const BatchResult = Schema.Union([
+  Schema.Struct({ status: Schema.Literal(200), value: optional(Int), ...change }),
+  ProblemDetails,
+]).annotate({ identifier: "BatchResult" });
+
 /** Where a server is: `peer` is `host:port` for servers, `client` is a URL. */
 const Member = Schema.Struct({ id: Text, peer: Text, client: Text }).annotate({
   identifier: "Member",
@@ -152,11 +169,7 @@ const keys = {
       "Writes a key. With `expected` (null: absent) or `expectedRevision`, only if the key is " +
       "so: otherwise `conflict`.",
     inSession: true,
-    body: Schema.Struct({
-      value: Text,
-      expected: optional(Schema.NullOr(Text)),
-      expectedRevision: optional(Int),
-    }),
+    body: Schema.Struct({ value: Text, ...expectation }),
     answer: Written,
   },
   delete: {
@@ -177,6 +190,18 @@ const keys = {
     inSession: true,
     body: Schema.Struct({ by: Int }),
     answer: Schema.Struct({ value: Int, ...change }).annotate({ identifier: "Incremented" }),
+  },
+  batch: {
+    method: "POST",
+    path: "/v1/batch",
+    role: "write",
+    byLeader: true,
+    about:
+      `Up to ${MAX_BATCH} independent writes. It is no transaction: each has its own ` +
+      "`idempotencyKey`, and its own result at the same place of `results`, which is the answer " +
+      "or the problem that it would have got alone.",
+    body: Schema.Struct({ commands: Schema.Array(BatchCommand) }),
+    answer: Schema.Struct({ results: Schema.Array(BatchResult) }),
   },
   list: {
     method: "GET",

@@ -3,7 +3,7 @@ import * as Cause from "effect/Cause";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Refused, RequestError } from "../../shell/interfaces/server.ts";
-import type { Operation } from "./operations.ts";
+import type { Operation, ProblemDetails } from "./operations.ts";
 
 interface ProblemKind {
   readonly status: number;
@@ -114,11 +114,18 @@ export function truncated(text: string, length: number): string {
 /** The maximum length of a detail, which may quote the request. */
 const MAX_DETAIL = 1000;
 
-/** The body of a problem. Only `not-leader` has the field `leader`. */
-export function problemBody(problem: Problem, leader: LeaderHint | null): string {
+/** A problem as the API shows it. Only `not-leader` has the field `leader`. */
+export function problemDetails(
+  problem: Problem,
+  leader: LeaderHint | null,
+): typeof ProblemDetails.Type {
   const { code } = problem;
   const detail = truncated(problem.detail, MAX_DETAIL);
   const { status, title } = PROBLEMS[code];
   const hint = code === "not-leader" ? { leader } : {};
-  return JSON.stringify({ type: "about:blank", status, title, detail, code, ...hint });
+  return { type: "about:blank", status, title, detail, code, ...hint };
+}
+
+export function problemBody(problem: Problem, leader: LeaderHint | null): string {
+  return JSON.stringify(problemDetails(problem, leader));
 }

@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
 import { type AnswerTo, type Operation, operations, type Parameters } from "../api/operations.ts";
+import { inBatches } from "./batches.ts";
 import { call } from "./call.ts";
 import { Endpoints } from "./endpoints.ts";
 import { Failed, type Repeat, Unknown } from "./outcome.ts";
@@ -30,6 +31,8 @@ export interface ClientOptions {
   readonly sessions?: boolean;
   /** How many sessions to use, and so how many writes at the same time; 32. */
   readonly maxSessions?: number;
+  /** If false, each write has a request of its own. By default, concurrent writes share one. */
+  readonly batches?: boolean;
 }
 
 const { keys, cluster } = operations;
@@ -99,7 +102,9 @@ export interface Client {
 
 /** A client, until the scope closes. Throws RangeError for bad endpoints. */
 export function makeClient(options: ClientOptions): Effect.Effect<Client, never, Scope.Scope> {
-  return Effect.map(makeSend(options), (send) => clientOver(send, options));
+  return Effect.map(makeSend(options), (send) =>
+    clientOver(options.batches === false ? send : inBatches(send), options),
+  );
 }
 
 function forceOf({ force = false }: ChangeOptions = {}): { readonly force?: "true" } {
@@ -187,8 +192,16 @@ function answerIn<O extends Operation>({ answer }: O, body: unknown): Outcome<An
   );
 }
 
+/** The writes that a batch can carry, with their names there. */
+const BATCHED = new Map<Operation, string>([
+  [keys.put, "put"],
+  [keys.delete, "delete"],
+  [keys.increment, "increment"],
+]);
+
 /** The request for an operation. Throws RangeError for a name that no path can carry. */
-function outgoingOf<O extends Operation>({ method, path }: O, given: Given<O>): Outgoing {
+function outgoingOf<O extends Operation>(operation: O, given: Given<O>): Outgoing {
+  const { method, path } = operation;
   const { params = {}, query = {}, body } = given;
   const filled = path.replace(/:(\w+)/g, (_, name: string) => {
     const text = (params as Readonly<Record<string, string>>)[name] as string;
@@ -200,5 +213,7 @@ function outgoingOf<O extends Operation>({ method, path }: O, given: Given<O>): 
     if (value !== undefined) search.set(name, String(value));
   }
   const target = search.size === 0 ? filled : `${filled}?${search}`;
-  return { method, path: target, ...(body === undefined ? {} : { body }) };
+  const op = BATCHED.get(operation);
+  const command = op === undefined ? {} : { command: { ...(body as object), op, ...params } };
+  return { method, path: target, ...(body === undefined ? {} : { body }), ...command };
 }

@@ -19,6 +19,8 @@ export interface Outgoing {
   readonly body?: unknown;
   /** `CLIENT.SEQUENCE` of a session. */
   readonly idempotencyKey?: string;
+  /** The same write as a command of a batch; undefined if it is no write of a key. */
+  readonly command?: Readonly<Record<string, unknown>>;
   /** Seconds after which the server should answer even if it is not done. */
   readonly wait?: number;
 }

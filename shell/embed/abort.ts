@@ -1,8 +1,11 @@
 /** Runs the requests of a `PromiseServer` until they end or their signal aborts them. */
 import { addAbortListener } from "node:events";
+import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
 import { messageOf } from "../interfaces/error-message.ts";
-import { OutcomeUnknown } from "../interfaces/server.ts";
+import { OutcomeUnknown, type Server } from "../interfaces/server.ts";
+import { submitOf } from "../interfaces/submit.ts";
 
 export interface CallOptions {
   /**
@@ -23,6 +26,21 @@ export function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOpti
     const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
     return Object.assign(new OutcomeUnknown({ message }), { cause });
   });
+}
+
+/** `propose` with promises. Only a call with a signal needs a fiber. */
+export function proposer<R>(
+  propose: Server<unknown, R>["propose"],
+): (command: string, options?: CallOptions) => Promise<R> {
+  const submit = submitOf(propose);
+  return (command, options) => {
+    if (options?.signal) return runChange(propose(command), options);
+    return new Promise((resolve, reject) =>
+      submit(command, (exit) =>
+        Exit.isSuccess(exit) ? resolve(exit.value) : reject(Cause.squash(exit.cause)),
+      ),
+    );
+  };
 }
 
 function run<A, E>(

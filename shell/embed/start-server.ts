@@ -30,7 +30,7 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
-import { type CallOptions, runChange, runQuery } from "./abort.ts";
+import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import {
   checkSimple,
@@ -214,7 +214,7 @@ function withPromises<S, R, A>(
   return {
     id: server.id,
     ready: (call?: CallOptions) => runQuery(ready(server), call),
-    propose: (command: string, call?: CallOptions) => runChange(server.propose(command), call),
+    propose: proposer(server.propose),
     read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),
     subscribe: (options) => eagerIterable(Stream.map(server.subscribe(options), decoded)),

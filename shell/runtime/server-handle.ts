@@ -7,6 +7,7 @@ import type { Input } from "../driver/host.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { Refused, type RequestError, type Server, type Stopped } from "../interfaces/server.ts";
+import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
 
 /** A defensive copy. A value that is no array is rejected later. */
@@ -23,14 +24,14 @@ export function serverOf<S, R>(
   failed: Deferred.Deferred<Stopped>,
   subscriptions: Subscriptions<S, R>,
 ): Server<S, R> {
+  const enqueue = (request: ServerRequest<S, R>): void => {
+    if (driver.hasStopped) driver.refuseAll([{ kind: "request", request }]);
+    else Queue.offerUnsafe(inbox, { kind: "request", request });
+  };
   const ask = <A>(
     make: (answer: Answer<A>) => ServerRequest<S, R>,
   ): Effect.Effect<A, RequestError> =>
-    Effect.callback<A, RequestError>((resume) => {
-      const request = make(resume);
-      if (driver.hasStopped) driver.refuseAll([{ kind: "request", request: request }]);
-      else Queue.offerUnsafe(inbox, { kind: "request", request: request });
-    });
+    Effect.callback<A, RequestError>((resume) => enqueue(make(resume)));
   /** A new voter's incarnation is bound within moments of its first connection. */
   const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>
     Effect.suspend(() => {
@@ -40,7 +41,7 @@ export function serverOf<S, R>(
     });
   return {
     id,
-    propose: (command) => ask((answer) => ({ kind: "propose", command, answer })),
+    propose: proposeBy<R>((command, answer) => enqueue({ kind: "propose", command, answer })),
     read: ask((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),

@@ -159,6 +159,12 @@ describe("a server of its own", () => {
     expect((await ask(own, `GET ${KEY}`, path)).status).toBe(404);
   });
 
+  it("answers a batch with a result for each command", async () => {
+    const commands = [{ op: "delete", key: "absent" }, { op: "delete" }];
+    const { body } = await ask(own, "POST /v1/batch", "/v1/batch", { commands });
+    expect(body).toMatchObject({ results: [{ status: 200 }, { code: "malformed" }] });
+  });
+
   it("reads under a lease where servers have them, and says so where they have not", async () => {
     const refused = {
       status: 400,
@@ -556,6 +562,7 @@ describe("tokens", () => {
     "POST /v1/kv/:key/increment": 1,
     "GET /v1/kv": 0,
     "POST /v1/sessions": 1,
+    "POST /v1/batch": 1,
     "GET /v1/status": 0,
     "GET /v1/members": 0,
     "POST /v1/members": 2,

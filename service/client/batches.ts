@@ -1,0 +1,134 @@
+/**
+ * Writes that begin in one turn of the event loop share a request. This happens below retries and
+ * sessions: each write gets the attempt that it would have had alone.
+ */
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import { operations } from "../api/operations.ts";
+import { type Attempt, verdictOf } from "./outcome.ts";
+import type { Outgoing, Send } from "./send.ts";
+
+/** Fewer than a server takes, so that it works on one batch while the next is on its way. */
+const MAX_COMMANDS = 64;
+/** Even if JSON escapes each of these characters, a batch stays below the default body limit. */
+const MAX_CHARS = 1 << 17;
+/** So long a server that has refused a batch gets single writes. Then it may be upgraded. */
+const PAUSE_MS = 60_000;
+
+interface Write {
+  readonly request: Outgoing;
+  readonly resume: (attempt: Effect.Effect<Attempt>) => void;
+}
+
+interface Batch {
+  readonly url: string;
+  /** The writes for which somebody still waits. */
+  readonly writes: Set<Write>;
+  chars: number;
+  /** Ends its request; null until that is sent. */
+  cancel: (() => void) | null;
+}
+
+/** The size of a command; Infinity if it must go alone, because it might fail a whole batch. */
+function charsOf({ command }: Outgoing): number {
+  // A URL cannot name these keys, so they could be written but never read.
+  if (command === undefined || command["key"] === "." || command["key"] === "..") return Infinity;
+  let chars = 0;
+  for (const value of Object.values(command)) {
+    if (typeof value === "string") chars += value.length;
+    else if (typeof value !== "number" && value !== null && value !== undefined) return Infinity;
+  }
+  return chars;
+}
+
+function requestOf(writes: readonly Write[]): Outgoing {
+  const { method, path } = operations.keys.batch;
+  const commands = writes.map(({ request: { command, idempotencyKey } }) => {
+    return { ...command, idempotencyKey };
+  });
+  const wait = Math.max(...writes.map(({ request }) => request.wait ?? 0));
+  return { method, path, body: { commands }, ...(wait > 0 && { wait }) };
+}
+
+/** The part of a batch's attempt that concerns the command `at` of `count`. */
+function partOf(attempt: Attempt, at: number, count: number): Attempt {
+  if (attempt.kind !== "answer" || attempt.status >= 300) return attempt;
+  const { results } = Object(attempt.body);
+  const body = Array.isArray(results) && results.length === count ? Object(results[at]) : {};
+  if (Number.isInteger(body.status)) return { ...attempt, status: body.status, body };
+  return { kind: "broken", detail: "the answer to a batch lacks the result of this write" };
+}
+
+class Batcher {
+  readonly #send: Send;
+  /** The batch that is being filled, by server. */
+  readonly #open = new Map<string, Batch>();
+  readonly #pausedUntil = new Map<string, number>();
+
+  constructor(send: Send) {
+    this.#send = send;
+  }
+
+  readonly send: Send = (url, request) => {
+    const chars = charsOf(request);
+    const isPaused = performance.now() < (this.#pausedUntil.get(url) ?? 0);
+    if (isPaused || chars > MAX_CHARS / 2) return this.#send(url, request);
+    return Effect.callback((resume) => {
+      const [batch, write] = [this.#withRoom(url, chars), { request, resume }];
+      batch.writes.add(write);
+      batch.chars += chars;
+      if (batch.writes.size === MAX_COMMANDS) this.#flush(batch);
+      return Effect.sync(() => {
+        batch.writes.delete(write);
+        if (batch.writes.size === 0) batch.cancel?.();
+      });
+    });
+  };
+
+  #withRoom(url: string, chars: number): Batch {
+    const open = this.#open.get(url);
+    if (open !== undefined && open.chars + chars <= MAX_CHARS) return open;
+    if (open !== undefined) this.#flush(open);
+    const batch: Batch = { url, writes: new Set(), chars: 0, cancel: null };
+    this.#open.set(url, batch);
+    setImmediate(() => this.#flush(batch));
+    return batch;
+  }
+
+  #flush(batch: Batch): void {
+    const { url } = batch;
+    if (this.#open.get(url) !== batch) return;
+    this.#open.delete(url);
+    const writes = [...batch.writes];
+    if (writes.length <= 1) return this.#sendAlone(url, writes);
+    const onExit = (exit: Exit.Exit<Attempt>): void => {
+      if (Exit.isSuccess(exit)) this.#answer(url, writes, exit.value);
+      else for (const { resume } of writes) resume(exit);
+    };
+    batch.cancel = Effect.runCallback(this.#send(url, requestOf(writes)), { onExit });
+  }
+
+  #answer(url: string, writes: readonly Write[], attempt: Attempt): void {
+    const { kind } = verdictOf(attempt);
+    // An older server or leader, a smaller body limit, or a proxy that knows only other routes.
+    const status = attempt.kind === "answer" ? attempt.status : 0;
+    if (kind !== "again" && status >= 400 && status < 500) {
+      this.#pausedUntil.set(url, performance.now() + PAUSE_MS);
+    }
+    // Only a server's own refusal shows that nothing has happened.
+    if (kind === "refused") return this.#sendAlone(url, writes);
+    for (const [at, { resume }] of writes.entries()) {
+      resume(Effect.succeed(partOf(attempt, at, writes.length)));
+    }
+  }
+
+  /** A call that was interrupted ignores this, so its write is not sent. */
+  #sendAlone(url: string, writes: readonly Write[]): void {
+    for (const { request, resume } of writes) resume(this.#send(url, request));
+  }
+}
+
+/** The same as `send`, with fewer requests. */
+export function inBatches(send: Send): Send {
+  return new Batcher(send).send;
+}
