@@ -6,7 +6,6 @@
 
 import * as Effect from "effect/Effect";
 import {
-  baseIndex,
   type Entry,
   type Event,
   isMember,
@@ -17,12 +16,10 @@ import {
   type PersistEffect,
   recover,
   type ServerId,
-  type Snapshot,
   type State,
   step,
   transferOf,
 } from "../../kernel/index.ts";
-import { snapshotParts } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
 import { replaceAdvice } from "../interfaces/advice.ts";
@@ -35,15 +32,11 @@ import {
   Stopped,
   statusOf,
 } from "../interfaces/server.ts";
-import { type Journal, StorageError } from "../interfaces/services.ts";
+import type { Journal } from "../interfaces/services.ts";
 import { Timers } from "../interfaces/timers.ts";
-import type { Restored } from "../replica/apply-entry.ts";
-import { Monitor } from "../replica/monitor.ts";
 import { Recorder } from "../replica/recorder.ts";
-import { Replica } from "../replica/replica.ts";
-import { preambleOf } from "../replica/snapshot-contents.ts";
 import { Announcements } from "./announcements.ts";
-import { ApplyQueue } from "./apply-queue.ts";
+import { Applier, type ApplierHost } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
@@ -56,7 +49,6 @@ import { QuorumProbe } from "./quorum-probe.ts";
 import { isRejected, RequestBatcher } from "./request-batcher.ts";
 import { RequestTimeouts } from "./request-timeouts.ts";
 import { failureOf, Requests, type ServerRequest } from "./requests.ts";
-import { Snapshots } from "./snapshots.ts";
 import { validateRequest } from "./validate-request.ts";
 
 /** An effect, and the request that caused it. */
@@ -73,13 +65,9 @@ export class Driver<S, R> {
   readonly #timers: Timers;
   readonly #stream = new EffectStream<Item<S, R>>();
   readonly #requests = new Requests<S, R>();
-  readonly #snapshots: Snapshots;
   readonly #batcher: RequestBatcher<S, R>;
-  readonly #replica: Replica<S, R>;
-  readonly #monitor: Monitor<S, R>;
+  readonly #applier: Applier<S, R>;
   readonly #recorder: Recorder<S, R> | null;
-  /** Null if the machine is in memory: it takes entries and snapshots at once. */
-  readonly #queue: ApplyQueue | null;
   readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
   readonly #log: LogFunction;
@@ -93,8 +81,6 @@ export class Driver<S, R> {
   #now: number;
   /** The effects to perform at the end of the batch. */
   #ready: Item<S, R>[] = [];
-  /** Received snapshots that the kernel will install, in that order. */
-  readonly #received: Restored<S>[] = [];
   /** When a leader that has diverged may next try a leadership transfer. */
   #nextTransferAt = 0;
   #stopped: string | null = null;
@@ -106,19 +92,13 @@ export class Driver<S, R> {
     options: DriverOptions<S, R>,
     host: Host,
     journal: typeof Journal.Service | null,
-    { durable, restored, run, now, random, wallClock }: Boot<S>,
+    boot: Boot<S>,
   ) {
+    const { durable, run, now, random, wallClock } = boot;
     this.#options = options;
     this.#host = host;
     this.#journal = journal;
     this.#timers = new Timers(options.timing, random, wallClock);
-    this.#snapshots = new Snapshots(options.snapshots, {
-      save: (snapshot, isForPeer) => this.#saveSnapshot(snapshot, isForPeer),
-      compact: (lastIndex) => {
-        // A diverged replica needs the entries to recover.
-        if (this.#monitor.divergence === null) this.#step({ kind: "snapshot-taken", lastIndex });
-      },
-    });
     const isAdded = (): boolean => options.admission?.isAdded ?? false;
     this.#members = new Members(durable.snapshot, options.peerRegistry, isAdded);
     this.#log = host.log ?? (() => {});
@@ -133,15 +113,8 @@ export class Driver<S, R> {
     this.#timeouts = new RequestTimeouts(options.config.id, options.timing);
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
-    const { config, machine, timing, reporting } = options;
-    this.#replica = new Replica(reporting?.machine ?? machine, restored, reporting);
-    this.#monitor = new Monitor(this.#replica, {
-      ...{ id: config.id, run, version: versionOf(machine), timing, log: this.#log },
-      send: reporting?.send ?? (() => {}),
-      digesting: reporting?.digesting ?? null,
-    });
-    this.#queue = options.disk ? new ApplyQueue(options.disk) : null;
-    this.#recorder = reporting ? this.#newRecorder(reporting) : null;
+    this.#applier = this.#newApplier(boot);
+    this.#recorder = options.reporting ? this.#newRecorder(options.reporting) : null;
     this.#now = now;
     this.#code = options.code ?? { step, recover };
     const { state, effects } = this.#code.recover(options.config, durable);
@@ -168,7 +141,7 @@ export class Driver<S, R> {
         now: () => this.#awake.now,
         step: (event, request) => this.#step(event, request),
         validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
-        takeSnapshot: (answer) => this.#snapshots.asked(answer, this.#state, this.#replica.at),
+        takeSnapshot: (answer) => this.#applier.takeSnapshot(answer),
         beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
         textsFor: (proposals) =>
           this.#recorder?.textsFor(proposals, this.#now) ?? proposals.map((it) => it.command),
@@ -178,10 +151,24 @@ export class Driver<S, R> {
     );
   }
 
+  #newApplier(boot: Boot<S>): Applier<S, R> {
+    const host: ApplierHost<S, R> = {
+      requests: this.#requests,
+      log: this.#log,
+      state: () => this.#state,
+      saveSnapshot: (...given) => this.#host.saveSnapshot(...given),
+      compact: (lastIndex) => void this.#step({ kind: "snapshot-taken", lastIndex }),
+      hears: this.#hears,
+      count: (name) => this.#count(name),
+      onApplied: (state) => this.#notifyApplied(state),
+    };
+    return new Applier(this.#options, host, boot);
+  }
+
   #newRecorder(reporting: Reporting<S, R>): Recorder<S, R> {
     const { config, machine, admission } = this.#options;
     const noId = admission && reporting.mayMeetEarlierReleases ? null : undefined;
-    return new Recorder(this.#replica, this.#monitor, {
+    return new Recorder(this.#applier.replica, this.#applier.monitor, {
       ...{ ...reporting, config, version: versionOf(machine), propose: this.#proposeRecord },
       state: () => this.#state,
       canCarry: (text) => text.length <= config.maxCommandChars && !this.#oversizeReason(text),
@@ -249,8 +236,11 @@ export class Driver<S, R> {
 
   #expireRequests(): void {
     if (this.#batcher.pending === 0 || !this.#timeouts.isDue(this.#awake.now)) return;
-    const hears = (peer: ServerId): boolean => this.#hears(peer);
-    const seen = { state: this.#state, appliedIndex: this.#replica.at.index, hears };
+    const seen = {
+      state: this.#state,
+      appliedIndex: this.#applier.replica.at.index,
+      hears: this.#hears,
+    };
     this.#timeouts.observe(seen, this.#awake.now);
     this.#batcher.expire(this.#timeouts);
   }
@@ -261,16 +251,18 @@ export class Driver<S, R> {
   }
 
   get machineState(): S {
-    const { disk } = this.#options;
-    return disk ? disk.view() : this.#replica.at.state;
+    return this.#applier.machineState;
   }
 
   get status(): Status {
-    const progress = { appliedIndex: this.#replica.at.index, removedAt: this.#removedAt };
+    const progress = { appliedIndex: this.#applier.replica.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, progress);
     const peers = this.#lastHeard.annotate(plain.peers, this.#now);
-    const [identity, { version }] = [this.#options.admission?.status, this.#replica.at.ledger];
-    const alarms = [...(identity?.alarms ?? []), this.#monitor.alarm ?? []].flat();
+    const [identity, { version }] = [
+      this.#options.admission?.status,
+      this.#applier.replica.at.ledger,
+    ];
+    const alarms = [...(identity?.alarms ?? []), this.#applier.monitor.alarm ?? []].flat();
     const status = {
       ...{ ...plain, peers, ...identity },
       ...(alarms.length > 0 && { alarms }),
@@ -306,7 +298,7 @@ export class Driver<S, R> {
   /** Fails all pending requests, because the server may never be able to answer them. */
   #abandon(reason: string): void {
     this.#announcements.withdrawn();
-    this.#snapshots.stop(reason);
+    this.#applier.abandon(reason);
     this.#batcher.abandon(reason);
   }
 
@@ -368,38 +360,17 @@ export class Driver<S, R> {
       case "snapshot-received": {
         const effects = this.#step({ kind: "message", message: input.message });
         const isTaken = effects.some(({ kind }) => kind === "install-snapshot");
-        if (isTaken && input.restored !== null) this.#received.push(input.restored);
+        if (isTaken && input.restored !== null) this.#applier.expect(input.restored);
         return;
       }
-      case "installed":
-        if (!this.#queue?.installEnded()) return;
-        if (input.result instanceof StorageError) throw input.result;
-        this.#installed(input.snapshot, input.result);
-        return this.#serve(-1);
-      case "image-needed":
-        return this.#captureFor(input.peer, input.after);
       case "written":
         return this.#written();
-      case "snapshot-saved":
-        this.#logSnapshot("stored", input.snapshot, { bytes: input.bytes });
-        // The log need not grow in proportion to an image that was made only for a peer.
-        return this.#snapshots.saved(
-          input.snapshot,
-          this.#options.disk?.canSkipImage ? 0 : input.bytes,
-        );
-      case "snapshot-impossible":
-        this.#count(input.failure._tag === "Refused" ? "snapshots_too_large" : "snapshots_failed");
-        this.#log("error", "snapshot", `cannot store a snapshot: ${input.failure.message}`);
-        return this.#snapshots.impossible(input.failure);
-      case "report":
-        return this.#monitor.reported(input.from, input.report, this.#now);
-      case "digested":
-        this.#count("digests");
-        return this.#monitor.digested(input.digested, this.#now);
       case "excluded":
         return this.#withdraw(input.why);
       case "wake":
         return;
+      default:
+        return this.#applier.take(input, this.#now);
     }
   }
 
@@ -445,20 +416,17 @@ export class Driver<S, R> {
 
   /** Lets the replica compare and report, and acts if it has diverged. */
   #monitorReplica(now: number): void {
-    if (this.#monitor.settle(this.#state, now)) this.#recorder?.tick(now);
-    const why = this.#health.diverges(this.#monitor.divergence);
+    const { monitor } = this.#applier;
+    if (monitor.settle(this.#state, now)) this.#recorder?.tick(now);
+    const why = this.#health.diverges(monitor.divergence);
     if (why !== undefined) {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
     }
-    if (this.#monitor.divergence === null && this.#monitor.takeSealing()) {
-      this.#snapshots.asked(() => {}, this.#state, this.#replica.at);
-    }
-    if (this.#monitor.divergence === null || now < this.#nextTransferAt) return;
+    if (monitor.divergence === null && monitor.takeSealing()) this.#applier.takeSnapshot(() => {});
+    if (monitor.divergence === null || now < this.#nextTransferAt) return;
     const { status } = this;
-    const peers = status.peers.filter(
-      ({ id }) => this.#monitor.recent(id, now)?.health === "sound",
-    );
+    const peers = status.peers.filter(({ id }) => monitor.recent(id, now)?.health === "sound");
     const to = successorOf({ ...status, peers });
     if (to === null) return;
     this.#nextTransferAt = now + this.#options.timing.electionTimeout;
@@ -487,52 +455,21 @@ export class Driver<S, R> {
   /** Performs the ready effects in order. The journal is flushed before they become visible. */
   #carryOut(): void {
     this.#journal?.flush();
-    const applied = this.#replica.at.index;
     while (this.#ready.length > 0) {
       const items = this.#ready;
       this.#ready = [];
       for (const { effect, request } of items) this.#perform(effect, request);
     }
-    this.#queue?.drain((entry) => this.#applyToMachine(entry));
-    this.#serve(applied);
+    this.#applier.serve();
   }
 
-  /** Serves reads and snapshots. `applied` is the replica's previous index. */
-  #serve(applied: LogIndex): void {
-    if (this.#monitor.divergence !== null || this.#queue?.isInstalling) return;
-    const { index, state } = this.#replica.at;
-    this.#requests.serveReads(index, state);
-    if (index === applied) return;
-    this.#notifyApplied(state);
-    if (!this.#sendsImage) this.#snapshots.consider(this.#state, this.#replica.at);
-  }
-
-  /** An image takes long. If the log were compacted meanwhile, the peer would need another. */
-  get #sendsImage(): boolean {
-    const { role } = this.#state;
-    if (this.#queue === null || role.kind !== "leader") return false;
-    return role.peers.some(({ id, mode }) => mode === "snapshot" && this.#hears(id));
-  }
-
-  #hears(peer: ServerId): boolean {
-    return this.#lastHeard.silentMs(peer, this.#now) <= 2 * this.#options.timing.electionTimeout;
-  }
-
-  #captureFor(peer: ServerId, after: LogIndex): void {
-    const isWanted = this.#hears(peer) && after === baseIndex(this.#state.log);
-    if (!isWanted || this.#monitor.divergence !== null || this.#queue?.isInstalling) return;
-    this.#snapshots.forPeer(this.#state, this.#replica.at);
-  }
+  readonly #hears = (peer: ServerId): boolean =>
+    this.#lastHeard.silentMs(peer, this.#now) <= 2 * this.#options.timing.electionTimeout;
 
   /** Each server of a cluster may throw at the same entry, so none stops for it. */
   #notifyApplied(state: S): void {
     const isGood = this.#announcements.callBack("onApplied", () => this.#options.onApplied(state));
     if (!isGood) this.#count("callbacks_failed");
-  }
-
-  #logSnapshot(verb: string, { lastIndex, lastTerm }: Snapshot, facts: object = {}): void {
-    const text = `${verb} a snapshot up to entry ${lastIndex}`;
-    this.#log("info", "snapshot", text, { lastIndex, lastTerm, ...facts });
   }
 
   #perform(effect: Action, request: ServerRequest<S, R> | null): void {
@@ -542,13 +479,15 @@ export class Driver<S, R> {
           ? this.#host.send(effect.message)
           : undefined;
       case "send-snapshot":
-        if (this.#monitor.divergence === null) return this.#host.sendSnapshot(effect.message);
+        if (this.#applier.monitor.divergence === null)
+          return this.#host.sendSnapshot(effect.message);
         return void this.#step({ kind: "snapshot-failed", ...transferOf(effect.message) });
       case "apply":
         for (const entry of effect.entries) this.#apply(entry);
         return;
       case "install-snapshot":
-        return this.#install(effect.snapshot);
+        this.#members.commit(effect.snapshot.configuration);
+        return this.#applier.install(effect.snapshot);
       case "read-ready":
         return this.#requests.readReady(effect.read, effect.index);
       case "reject":
@@ -588,51 +527,6 @@ export class Driver<S, R> {
   #apply(entry: Entry): void {
     if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
     this.#identityProposer?.applied(entry);
-    if (this.#queue === null) this.#applyToMachine(entry);
-    // After a restart, a machine on disk has some entries already.
-    else if (entry.index > this.#replica.at.index) this.#queue.push(entry);
-  }
-
-  #applyToMachine(entry: Entry): void {
-    const step = this.#replica.apply(entry);
-    if (step === null) return;
-    const { at, outcome } = step;
-    this.#monitor.applied(step);
-    if (outcome?.failure) this.#count("commands_failed");
-    this.#options.subscriptions?.applied(entry, outcome, at);
-    this.#snapshots.applied(entry);
-    this.#count("entries_applied");
-    this.#requests.applied(entry, outcome);
-  }
-
-  #install(snapshot: Snapshot): void {
-    const { lastIndex, lastTerm, configuration } = snapshot;
-    this.#members.commit(configuration);
-    if (this.#queue !== null) return this.#queue.install(snapshot);
-    const restored = this.#received.shift();
-    if (restored?.index !== lastIndex || restored.term !== lastTerm) {
-      throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
-    }
-    this.#installed(snapshot, restored);
-  }
-
-  #installed(snapshot: Snapshot, restored: Restored<S>): void {
-    this.#replica.install(restored);
-    this.#monitor.installed();
-    this.#options.subscriptions?.installed(restored);
-    this.#requests.installed(restored.index, restored.term);
-    this.#count("snapshots_installed");
-    this.#logSnapshot("received", snapshot);
-  }
-
-  #saveSnapshot(snapshot: Snapshot, isForPeer: boolean): void {
-    const [{ machine, disk }, { state, ledger }] = [this.#options, this.#replica.at];
-    // A generator, so that even the first part is made lazily.
-    const parts = function* (): Generator<string> {
-      yield* snapshotParts(machine, state);
-    };
-    if (disk) disk.save(snapshot, ledger, isForPeer || !disk.canSkipImage);
-    else this.#host.saveSnapshot(snapshot, parts(), preambleOf(ledger));
-    this.#count("snapshots_taken");
+    this.#applier.apply(entry);
   }
 }

@@ -40,6 +40,16 @@ export type Input<S, R> =
       readonly message: InstallSnapshotRequest;
       readonly restored: Restored<S> | null;
     }
+  /** The write in flight is durable. */
+  | { readonly kind: "written" }
+  /** This server has learnt that it must not participate. */
+  | { readonly kind: "excluded"; readonly why: string }
+  /** A timer may have run out. */
+  | { readonly kind: "wake" }
+  | MachineInput<S>;
+
+/** The inputs that concern the machine, and not the kernel. */
+export type MachineInput<S> =
   /** `MachineDisk.install` has ended. */
   | {
       readonly kind: "installed";
@@ -48,8 +58,6 @@ export type Input<S, R> =
     }
   /** `peer` needs an image, and the snapshot of entry `after` has none. */
   | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
-  /** The write in flight is durable. */
-  | { readonly kind: "written" }
   /** The snapshot that `saveSnapshot` was given is durable. */
   | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
   /** It was not stored, because there is none, or because no server could read so many bytes. */
@@ -57,11 +65,7 @@ export type Input<S, R> =
   /** A peer's replica reports; null if it runs a release that sends no reports. */
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
   /** The digest that `Digesting.begin` has begun is made. */
-  | { readonly kind: "digested"; readonly digested: Digested }
-  /** This server has learnt that it must not participate. */
-  | { readonly kind: "excluded"; readonly why: string }
-  /** A timer may have run out. */
-  | { readonly kind: "wake" };
+  | { readonly kind: "digested"; readonly digested: Digested };
 
 /** The driver's I/O. No call blocks: outcomes come back as inputs. */
 export interface Host {

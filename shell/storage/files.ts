@@ -81,3 +81,17 @@ export function sizeOf(path: string): number {
   if (!stats?.isDirectory()) return stats?.size ?? 0;
   return readdirSync(path).reduce((total, name) => total + sizeOf(join(path, name)), 0);
 }
+
+const FLUSHED_BYTES = 1 << 25;
+
+/** Flushes a large file while it is written. Its backlog would hold up the fsyncs of the log. */
+export class Flusher {
+  #bytes = 0;
+
+  async add(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
+    this.#bytes += bytes;
+    if (this.#bytes < FLUSHED_BYTES) return;
+    this.#bytes = 0;
+    await file.datasync();
+  }
+}

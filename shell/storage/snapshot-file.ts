@@ -13,7 +13,7 @@ import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
 import { fail, storageError } from "./errors.ts";
-import { syncDirectoryAsync } from "./files.ts";
+import { Flusher, syncDirectoryAsync } from "./files.ts";
 import { checksumOf, digest } from "./records.ts";
 
 export interface SnapshotOwner {
@@ -41,7 +41,6 @@ const MAGIC = "quorate-snapshot";
 const NAME = /^(\d{16})-(\d{16})\.snapshot$/;
 /** Bytes that are read at a time. The header is shorter. */
 const PIECE = 1 << 20;
-const SYNCED_EVERY = 1 << 25;
 
 export function snapshotsFolder(directory: string): string {
   return join(directory, "snapshots");
@@ -108,15 +107,14 @@ export async function writeSnapshotFile(
     const hash = createHash("sha256");
     // The header has the same length for every `bytes` and checksum: it is written last.
     const start = headerLine(owner, snapshot, 0, checksumOf("")).length;
+    const flushed = new Flusher();
     let bytes = 0;
     const isStream = signal !== undefined && Symbol.asyncIterator in chunks;
     for await (const chunk of isStream ? untilAborted(chunks, signal) : chunks) {
       signal?.throwIfAborted();
       hash.update(chunk);
       await io(writeAll(file, chunk, start + bytes));
-      // A large backlog of dirty pages would hold up the fsyncs of the log.
-      const isDue = (bytes % SYNCED_EVERY) + chunk.length >= SYNCED_EVERY;
-      if (isDue) await io(file.datasync());
+      await io(flushed.add(file, chunk.length));
       bytes += chunk.length;
     }
     await io(writeAll(file, headerLine(owner, snapshot, bytes, digest(hash)), 0));

@@ -12,13 +12,14 @@ import type { OpenedMachine } from "../../state-machine/index.ts";
 import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { isLocal } from "../replica/shared-failure.ts";
 import { fail, withErrorContext } from "./errors.ts";
-import { makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
+import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
 
 const FORMAT = 1;
 const TABLES = `
   CREATE TABLE quorate_machine (format INTEGER, owner TEXT, applied INTEGER);
   CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT, used INTEGER);
   CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
+const PAGES_A_STEP = 1024;
 const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
 /** These give each server another value. */
 const UNSTEADY = [
@@ -112,13 +113,16 @@ export class SqliteFile {
 
   /** A read transaction fixes the image. SQLite copies it to a file, off the main thread. */
   async *capture(): AsyncGenerator<Uint8Array> {
-    const copy = this.#temporary();
+    const [copy, flushed] = [this.#temporary(), new Flusher()];
     const source = new DatabaseSync(this.#path, { readOnly: true });
     try {
       const copying = async (): Promise<void> => {
         try {
           source.exec("BEGIN; SELECT applied FROM quorate_machine");
-          await backup(source, copy, { rate: 1024 });
+          await using written = await open(copy, "wx", 0o600);
+          const progress = (): void =>
+            void flushed.add(written, PAGES_A_STEP * 4096).catch(() => {});
+          await backup(source, copy, { rate: PAGES_A_STEP, progress });
         } finally {
           source.close();
         }
@@ -135,7 +139,11 @@ export class SqliteFile {
     try {
       {
         await using file = await open(copy, "wx", 0o600);
-        for await (const chunk of bytes) await file.writeFile(chunk);
+        const flushed = new Flusher();
+        for await (const chunk of bytes) {
+          await file.writeFile(chunk);
+          await flushed.add(file, chunk.length);
+        }
         await file.sync();
       }
       this.#adopt(copy);
