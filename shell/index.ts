@@ -22,10 +22,12 @@ export type { SimpleOptions, StartOptions } from "./embed/options.ts";
 export { type SqliteMachineOptions, sqliteMachine } from "./embed/sqlite-machine.ts";
 export {
   type Abortable,
+  type EmbeddedServer,
   type PromiseServer,
   serverLayer,
   startServer,
 } from "./embed/start-server.ts";
+export type { LeaderWork } from "./embed/while-leader.ts";
 export type * from "./interfaces/applied-event.ts";
 export type {
   ClusterIdentity,

@@ -7,7 +7,7 @@ import type { Storage } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
-import { type PromiseServer, startServer } from "./start-server.ts";
+import { type EmbeddedServer, type PromiseServer, startServer } from "./start-server.ts";
 
 /** In milliseconds. */
 const POLL_INTERVAL = 5;
@@ -28,7 +28,7 @@ export class LocalCluster<S, R> {
   readonly network = new LocalNetwork();
   private readonly options: LocalClusterOptions<S, R>;
   private readonly storages: ReadonlyMap<ServerId, Storage["Service"]>;
-  private readonly running = new Map<ServerId, PromiseServer<S, R>>();
+  private readonly running = new Map<ServerId, EmbeddedServer<S, R>>();
 
   /** No server runs yet: call `start` or `startAll`. */
   constructor(options: LocalClusterOptions<S, R>) {
@@ -42,7 +42,7 @@ export class LocalCluster<S, R> {
   }
 
   /** Starts a server with what it has stored. Rejects if `id` is unknown or runs already. */
-  async start(id: ServerId): Promise<PromiseServer<S, R>> {
+  async start(id: ServerId): Promise<EmbeddedServer<S, R>> {
     const storage = this.storages.get(id);
     if (storage === undefined) throw new RangeError(`${id} is not a server of this cluster`);
     if (this.running.has(id)) throw new RangeError(`${id} runs already`);
@@ -79,9 +79,9 @@ export class LocalCluster<S, R> {
   }
 
   /** Waits for a leader, and returns the one of the highest term. Rejects if no server runs. */
-  async leader(): Promise<PromiseServer<S, R>> {
+  async leader(): Promise<EmbeddedServer<S, R>> {
     for (;;) {
-      const leading = this.servers
+      const leading = [...this.running.values()]
         .filter((server) => server.status().role === "leader")
         .toSorted((a, b) => b.status().term - a.status().term)[0];
       if (leading !== undefined) return leading;
@@ -110,7 +110,7 @@ export class LocalCluster<S, R> {
     return this.withLeader((leader) => leader.read());
   }
 
-  private async withLeader<A>(ask: (leader: PromiseServer<S, R>) => Promise<A>): Promise<A> {
+  private async withLeader<A>(ask: (leader: EmbeddedServer<S, R>) => Promise<A>): Promise<A> {
     for (;;) {
       try {
         return await ask(await this.leader());

@@ -17,7 +17,7 @@ import type {
 } from "../interfaces/services.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { sqliteStorage } from "../storage/sqlite.ts";
-import { parseAddress, type TlsOptions } from "../transport/options.ts";
+import { parseAddress, type TlsOptions, type TransportLimits } from "../transport/options.ts";
 import { tcpTransport } from "../transport/transport.ts";
 
 /** A server, and the services that it needs. */
@@ -45,6 +45,10 @@ export interface SimpleOptions<M>
    * server that stays alone may have port 0, which takes any free port.
    */
   readonly members: Readonly<Record<ServerId, string>>;
+  /** Where to listen, if the others know this server by another address: `0.0.0.0:9101`. */
+  readonly listen?: string;
+  /** Limits on the resources that peers can use. */
+  readonly limits?: Partial<TransportLimits>;
   /** Made if it does not exist. */
   readonly dataDir: string;
   /** A state machine, or the parts of one with typed commands. */
@@ -74,9 +78,14 @@ export function checkSimple(options: unknown): void {
 export function generalOptions<S, R>(
   options: SimpleOptions<StateMachine<S, R>>,
 ): StartOptions<S, R> {
-  const { id, cluster, members, dataDir, machine, tls = null, join = false, ...rest } = options;
-  const listen = listenAddressOf(members[id] ?? "");
-  if (listen === null) throw new RangeError(`members: expected host:port for ${id}, this server`);
+  const { id, cluster, members, dataDir, machine, tls = null, join = false, ...more } = options;
+  const { listen: own, limits = {}, ...rest } = more;
+  const advertised = listenAddressOf(members[id] ?? "");
+  if (advertised === null) {
+    throw new RangeError(`members: expected host:port for ${id}, this server`);
+  }
+  const listen = own === undefined ? advertised : listenAddressOf(String(own));
+  if (listen === null) throw new RangeError("listen: expected host:port, such as 0.0.0.0:9101");
   const voters = join ? [] : Object.keys(members);
   const bootstrap: Configuration = { voters, outgoingVoters: [], learners: [] };
   return {
@@ -90,13 +99,14 @@ export function generalOptions<S, R>(
       cluster,
       listen,
       tls,
+      limits,
       ...(tls === null ? { insecure: "loopback" } : {}),
     }),
   };
 }
 
 function listenAddressOf(address: string): ReturnType<typeof parseAddress> {
-  const host = /^(.+):0$/.exec(address)?.[1];
+  const host = /^\[?(.+?)\]?:0$/.exec(address)?.[1];
   return host === undefined ? parseAddress(address) : { host, port: 0 };
 }
 

@@ -12,7 +12,6 @@ import type {
   StoredMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
-import { transferLeadership } from "../driver/leadership-transfer.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import {
@@ -39,7 +38,9 @@ import {
   type SimpleOptions,
   type StartOptions,
 } from "./options.ts";
+import { stepDown } from "./step-down.ts";
 import { warnOfUnknownOptions } from "./unknown-options.ts";
+import { type LeaderWork, withLeadership } from "./while-leader.ts";
 
 /** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
 export interface Abortable<Arguments extends readonly unknown[], A> {
@@ -91,6 +92,17 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }
 
+/** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
+export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
+  extends PromiseServer<S, R, C, A> {
+  /**
+   * Calls `work` whenever this server leads and has applied all earlier entries, and aborts its
+   * signal when that ends. A run begins only after the last one has ended. If `work` throws, it is
+   * called again after an election timeout. The result cancels it, and waits for its last run.
+   */
+  readonly whileLeader: (work: LeaderWork) => () => Promise<void>;
+}
+
 /**
  * Starts a server on a directory and TCP, with commands that a schema checks:
  *
@@ -99,27 +111,27 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
  */
 export async function startServer<S, R, I, O extends Json>(
   options: SimpleOptions<TypedMachineOptions<S, R, I, O>>,
-): Promise<PromiseServer<S, R, I, O>>;
+): Promise<EmbeddedServer<S, R, I, O>>;
 /** Starts a server whose machine keeps its state on disk, such as `sqliteMachine`. */
 export async function startServer<R, V = null>(
   options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,
-): Promise<PromiseServer<V, R>>;
+): Promise<EmbeddedServer<V, R>>;
 /** Starts a server on a directory and TCP. */
 export async function startServer<S, R>(
   options: SimpleOptions<StateMachine<S, R>>,
-): Promise<PromiseServer<S, R>>;
+): Promise<EmbeddedServer<S, R>>;
 /**
  * Starts a server, which runs until `stop` or `crash`, or until its storage fails. Rejects with
  * `StorageError` if the storage cannot be trusted, `TransportError` if the transport cannot listen,
  * `JournalError` if the journal cannot be written, and RangeError for bad options.
  */
-export async function startServer<S, R>(options: StartOptions<S, R>): Promise<PromiseServer<S, R>>;
+export async function startServer<S, R>(options: StartOptions<S, R>): Promise<EmbeddedServer<S, R>>;
 export async function startServer<S, R, I, O extends Json>(
   given:
     | StartOptions<S, R>
     | WithStoredMachine<StartOptions<S, R>, R, S>
     | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>>,
-): Promise<PromiseServer<S, R, never, unknown>> {
+): Promise<EmbeddedServer<S, R, never, unknown>> {
   // `makeServer` tells a stored machine from one in memory.
   const options = given as
     | StartOptions<S, R>
@@ -153,11 +165,13 @@ export async function startServer<S, R, I, O extends Json>(
 async function start<S, R, A = string>(
   options: StartOptions<S, R>,
   decode: (text: string) => A = (text) => text as A,
-): Promise<PromiseServer<S, R, string, A>> {
+): Promise<EmbeddedServer<S, R, string, A>> {
   const scope = Scope.makeUnsafe();
+  const { leadership, onLeader } = withLeadership(options);
   let closing: Promise<void> | null = null;
   // Only once, because a second close would not wait for the first.
   const close = (): Promise<void> => {
+    leadership.close();
     closing ??= Effect.runPromise(Scope.close(scope, Exit.void));
     return closing;
   };
@@ -169,12 +183,18 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = Effect.all([makeServer(options), Transport]);
+    const run = Effect.all([makeServer({ ...options, onLeader }), Transport]);
     return yield* Effect.provide(run, context);
   });
   try {
     const [server, { setPeers }] = await Effect.runPromise(Scope.provide(started, scope));
-    return withPromises(server, setPeers, close, decode);
+    const leave = Effect.andThen(
+      Effect.sync(() => leadership.close()),
+      stepDown(server, options),
+    );
+    const promises = withPromises(server, setPeers, leave, close, decode);
+    const catchUp = (signal: AbortSignal): Promise<void> => promises.ready({ signal });
+    return { ...promises, whileLeader: (work) => leadership.add(work, catchUp) };
   } catch (error) {
     await close();
     throw error;
@@ -201,6 +221,7 @@ function ready<S, R>(server: Server<S, R>): Effect.Effect<void, Stopped> {
 function withPromises<S, R, A>(
   server: Server<S, R>,
   setPeers: PromiseServer<S, R>["setPeers"],
+  leave: Effect.Effect<void>,
   crash: () => Promise<void>,
   decode: (text: string) => A,
 ): PromiseServer<S, R, string, A> {
@@ -208,7 +229,7 @@ function withPromises<S, R, A>(
     event.kind === "applied" ? { ...event, command: decode(event.command) } : event;
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
-    stopping ??= Effect.runPromise(transferLeadership(server)).then(crash);
+    stopping ??= Effect.runPromise(leave).then(crash);
     return stopping;
   };
   return {
@@ -247,7 +268,7 @@ export function serverLayer<Self, S, R>(
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   warnOfUnknownOptions(options, "layer");
   const server = Effect.tap(makeServer(options as ServerOptions<S, R>), (it) =>
-    Effect.addFinalizer(() => transferLeadership(it)),
+    Effect.addFinalizer(() => stepDown(it, options)),
   );
   return Layer.effect(key, server);
 }

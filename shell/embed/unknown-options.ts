@@ -7,7 +7,7 @@ import type { SnapshotPolicy } from "../driver/snapshots.ts";
 import { logFunctionOf, processLogger } from "../interfaces/log.ts";
 import { defaultTiming } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
-import type { TlsOptions } from "../transport/options.ts";
+import { defaultLimits, type TlsOptions } from "../transport/options.ts";
 import type { SimpleOptions, StartOptions } from "./options.ts";
 
 /** The compiler checks that no name of `T` is missing. */
@@ -28,11 +28,13 @@ const FORMS = {
   simple: namesOf<SimpleOptions<never> & Pick<General, "journal">>({
     ...COMMON,
     ...{ cluster: 0, members: 0, dataDir: 0, machine: 0, tls: 0, join: 0, journal: 0 },
+    ...{ listen: 0, limits: 0 },
   }),
 };
 
 const NESTED: Readonly<Record<string, readonly string[]>> = {
   kernel: Object.keys(kernelConfig("any")),
+  limits: Object.keys(defaultLimits),
   timing: Object.keys(defaultTiming),
   snapshots: namesOf<SnapshotPolicy>({ every: 0, expansion: 0, trailing: 0, maxLogChars: 0 }),
   tls: namesOf<TlsOptions>({ ca: 0, cert: 0, key: 0 }),

@@ -194,7 +194,8 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   startFibers(runtime, clock, timing, admission);
   const server = serverOf(options.id, driver, timing, inbox, runtime.failed, subscriptions);
   if (options.forwardProposals !== true) return server;
-  return yield* forwardingProposals(server, (it) => oversizeReason(it, transport) === null);
+  const fits = (command: string): boolean => oversizeReason(command, transport) === null;
+  return yield* forwardingProposals(server, fits, 2 * timing.electionTimeout);
 });
 
 function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {

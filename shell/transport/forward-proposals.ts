@@ -12,8 +12,10 @@ import {
   Refused,
   type RequestError,
   type Server,
+  type Status,
 } from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
+import { outlastingHandover } from "./handover.ts";
 import { PeerRequests } from "./requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
@@ -33,10 +35,12 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
 /**
  * The same server, which forwards proposals and answers those of other members. Throws RangeError
  * if the transport does not provide `PeerRequests`. `fits` says whether it can carry a command.
+ * A proposal waits up to `handoverMs` for the next leader.
  */
 export function forwardingProposals<S, R>(
   server: Server<S, R>,
   fits: (command: string) => boolean = () => true,
+  handoverMs = 0,
 ): Effect.Effect<Server<S, R>> {
   return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
     if (Option.isNone(found)) {
@@ -44,18 +48,19 @@ export function forwardingProposals<S, R>(
     }
     const peers = found.value;
     peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
+    const attempt = (command: string, status: Status): Effect.Effect<R, RequestError> => {
+      const leaderId = leaderToAsk(status);
+      // This server refuses what is no text or too large, and says why.
+      if (leaderId === null || typeof command !== "string" || !fits(command))
+        return server.propose(command);
+      return askLeader(server.status, peers, leaderId, { propose: command }).pipe(
+        // It was not sent, so nothing happened.
+        Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),
+        Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
+      );
+    };
     const propose: Server<S, R>["propose"] = (command) =>
-      Effect.flatMap(server.status, (status) => {
-        const leaderId = leaderToAsk(status);
-        // This server refuses what is no text or too large, and says why.
-        if (leaderId === null || typeof command !== "string" || !fits(command))
-          return server.propose(command);
-        return askLeader(server.status, peers, leaderId, { propose: command }).pipe(
-          // It was not sent, so nothing happened.
-          Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),
-          Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
-        );
-      });
+      outlastingHandover(server.status, (status) => attempt(command, status), handoverMs);
     return { ...server, propose };
   });
 }
