@@ -20,5 +20,10 @@ export {
   type Plan,
 } from "./plan.ts";
 export type { Line, Run } from "./run.ts";
-export { type SimulateOptions, type Simulation, simulate } from "./simulate.ts";
+export {
+  type SimulateOptions,
+  type Simulation,
+  simulate,
+  type TypedSimulateOptions,
+} from "./simulate.ts";
 export type { Bugs, Invariant, KernelCode } from "./system-under-test.ts";

@@ -1,8 +1,15 @@
 /** `simulate`: many runs of a cluster with your own state machine, and a shrunk failure. */
-import type { StateMachine } from "../state-machine/index.ts";
+import type { Model } from "../linearizability/index.ts";
+import type {
+  BytesMachine,
+  Json,
+  StateMachine,
+  TypedMachineOptions,
+} from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
+import { commandTexts, systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import type { Counts } from "./fault-injector.ts";
 import {
@@ -31,6 +38,16 @@ export interface SimulateOptions<S, R>
   readonly runs?: number;
 }
 
+/** The options for a machine that is proposed commands `I`, and applies them as `O`. */
+export interface TypedSimulateOptions<S, R, I, O = I>
+  extends Omit<SimulateOptions<S, R>, "commands" | "model" | "upgradeFrom"> {
+  readonly commands: readonly I[] | ((random: () => number, now: number) => I);
+  // biome-ignore lint/suspicious/noExplicitAny: its states matter to nobody else
+  readonly model?: Model<any, O, R> | undefined;
+  /** The release that runs today, in any form that `startServer` takes. */
+  readonly upgradeFrom?: { readonly initial: unknown; readonly apply: unknown } | undefined;
+}
+
 /** The summary of a simulation that found no violation. */
 export interface Simulation {
   readonly seed: number;
@@ -48,6 +65,16 @@ export interface Simulation {
 /** Keeps the runs of one seed apart from those of the next. */
 const SEED_STRIDE = 0x9e3779b1;
 
+/** Simulates a machine of bytes, as `startServer` takes it. A trace shows commands as base64. */
+export function simulate<S, R>(
+  machine: BytesMachine<S, R>,
+  options: TypedSimulateOptions<S, R, Uint8Array>,
+): Simulation;
+/** Simulates a machine with typed commands, as `startServer` takes it. */
+export function simulate<S, R, I, O extends Json>(
+  machine: TypedMachineOptions<S, R, I, O>,
+  options: TypedSimulateOptions<S, R, I, O>,
+): Simulation;
 /**
  * Runs clusters with your state machine, on simulated disks, clocks and networks that fail. Returns
  * what happened. Throws `SimulationError` if replicas or clients disagree, if an acknowledged
@@ -57,10 +84,13 @@ const SEED_STRIDE = 0x9e3779b1;
 export function simulate<S, R>(
   machine: StateMachine<S, R>,
   options: SimulateOptions<S, R>,
-): Simulation {
+): Simulation;
+export function simulate<S, R>(machine: object, given: { readonly commands: unknown }): Simulation {
   try {
-    assertKnownOptions("simulate", options, { ...COMMON, seed: true, runs: true });
-    const system = { ...options, machine };
+    assertKnownOptions("simulate", given, { ...COMMON, seed: true, runs: true });
+    const { system, textOf } = systemOf<S, R>(machine, given);
+    const commands = textOf ? commandTexts(given.commands, textOf) : given.commands;
+    const options = { ...given, commands } as SimulateOptions<S, R>;
     assertSimulatable(system);
     const { replay } = options;
     return withPurityChecks(() => {

@@ -7,6 +7,7 @@ import { callPure } from "./purity.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
+import { NEEDS_BYTES_MACHINE } from "./stored-machine.ts";
 import { textOf } from "./text-of.ts";
 import { findTypeLoss } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
@@ -40,6 +41,7 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
   if (typeof machine !== "object" || machine === null) {
     return `the state machine is ${kindOf(machine)}. Give an object: ${form}`;
   }
+  if ("command" in machine && machine.command === "bytes") return NEEDS_BYTES_MACHINE;
   for (const name of ["apply", "snapshot", "restore"] as const) {
     const found: unknown = machine[name];
     if (typeof found === "function") {

@@ -3,6 +3,7 @@
  * once, and `checkDeterminism` tests your machine.
  * @module quorate/state-machine
  */
+export { type BytesMachine, bytesMachine, type StoredBytesMachine } from "./bytes-machine.ts";
 export { continuedAbove } from "./continued-above.ts";
 export * from "./determinism.ts";
 export type { Json } from "./json.ts";

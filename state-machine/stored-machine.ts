@@ -56,8 +56,11 @@ export function isStoredMachine(machine: unknown): machine is StoredMachine<unkn
   return !("initial" in parts) && ["open", "capture", "install"].some((name) => name in parts);
 }
 
+export const NEEDS_BYTES_MACHINE = "commands are text here: give `bytesMachine(machine)`";
+
 /** Validates the shape of a machine. Returns the error, or null. */
 export function validateStoredMachine(machine: StoredMachine<unknown, unknown>): string | null {
+  if ("command" in machine && machine.command === "bytes") return NEEDS_BYTES_MACHINE;
   const missing = (["open", "apply", "capture", "install"] as const).find(
     (name) => typeof machine[name] !== "function",
   );

@@ -3,6 +3,7 @@
  * is proposed. The log holds what the schema makes of it, as JSON, so the schema may change later.
  */
 import type { LogIndex } from "../kernel/types.ts";
+import { isOfEffect3 } from "./effect-3.ts";
 import { type Json, validateJson } from "./json.ts";
 import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
 
@@ -66,6 +67,7 @@ export function typedMachine<S, R, I, O extends Json>(
     afterRestore,
     ...rest
   } = options;
+  assertSchema(schema);
   const whole = (state: S): string =>
     snapshotParts ? [...snapshotParts.call(options, state)].join("") : plainText(state);
   return {
@@ -80,6 +82,15 @@ export function typedMachine<S, R, I, O extends Json>(
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
     restore: restore?.bind(options) ?? ((text) => parsed(text) as S),
   };
+}
+
+function assertSchema(schema: unknown): void {
+  if ("~standard" in Object(schema)) return;
+  throw new TypeError(
+    isOfEffect3(schema)
+      ? "command: it is a schema of Effect 3. Give Schema.standardSchemaV1(schema)"
+      : 'command: expected "bytes" or a Standard Schema, such as Schema.toStandardSchemaV1(schema)',
+  );
 }
 
 function checked<O>(text: string, check: (command: O) => string | null): string | null {

@@ -3,9 +3,12 @@
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
 
+import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
+  type BytesMachine,
   type Json,
   type StateMachine,
+  type StoredBytesMachine,
   type StoredMachine,
   snapshotParts,
   type TypedMachineOptions,
@@ -23,13 +26,17 @@ import { fail } from "../storage/errors.ts";
 import { readStored } from "../storage/inspect.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { machineMismatch } from "./machine-mismatch.ts";
-import { checkSimple, encodingMachine, type SimpleOptions } from "./options.ts";
+import { checkSimple, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./start-server.ts";
 import { backupStoredDirectory, saveImage } from "./stored-backup.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
-  StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>
+  | StateMachine<S, R>
+  | TypedMachineOptions<S, R, I, O>
+  | StoredMachine<R, S>
+  | BytesMachine<S, R>
+  | StoredBytesMachine<R, S>
 >;
 
 /** What a backup holds. */
@@ -42,6 +49,10 @@ export interface BackupSummary {
 }
 
 const ITS_MACHINE = "give the machine that the cluster runs";
+
+function overText<S, R>(machine: object): StateMachine<S, R> | StoredMachine<R, S> {
+  return textMachineOf<S, R>(machine).machine;
+}
 
 /** Runs `work`, which calls the machine. If that throws, the error is one about `where`. */
 function withMachine<A>(where: string, what: string, work: () => A): A {
@@ -86,10 +97,11 @@ async function save<S, R>(
 export async function backupServer<S, R, I, O extends Json>(
   file: string,
   server: Pick<PromiseServer<S, R, never>, "read" | "stale" | "status">,
-  { cluster, machine }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine">,
+  { cluster, machine: given }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine">,
 ): Promise<BackupSummary> {
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
+  const machine = overText<S, R>(given);
   await server.read();
   // In one turn of the event loop, so that the index is that of the state.
   const [state, status] = [server.stale(), server.status()];
@@ -100,7 +112,7 @@ export async function backupServer<S, R, I, O extends Json>(
     ? await saveImage(file, cluster, machine, at).catch(
         rethrown(file, "the machine gives no image"),
       )
-    : await save(file, cluster, encodingMachine(machine).machine, at);
+    : await save(file, cluster, machine, at);
   return { ...saved, failedCommands: 0 };
 }
 
@@ -115,23 +127,24 @@ export async function backupDirectory<S, R, I, O extends Json>(
     /** Also take a directory that is known to have lost writes, is quarantined or seems foreign. */
     readonly force?: boolean;
     /** With a stored `machine`: a second, empty one, in which the backup is put together. */
-    readonly scratch?: StoredMachine<R, S>;
+    readonly scratch?: StoredMachine<R, S> | StoredBytesMachine<R, S>;
   },
 ): Promise<BackupSummary> {
-  const { dataDir, machine: given, scratch } = options;
+  const { dataDir } = options;
+  const machine = overText<S, R>(options.machine);
+  const scratch = options.scratch && overText<S, R>(options.scratch);
   const trust = (warnings: readonly string[] | undefined): void => {
     if (warnings === undefined || options.force === true) return;
     const advice = "back up another server's, or give `force: true` if no better one is left";
     fail(dataDir, `it cannot be trusted (${warnings.join("; ")})`, advice);
   };
-  if (isStoredMachine(given)) {
-    if (!isStoredMachine(scratch) || scratch === given) {
+  if (isStoredMachine(machine)) {
+    if (!isStoredMachine(scratch) || scratch === machine) {
       throw new TypeError("scratch: expected a second stored machine, with files of its own");
     }
-    const saved = backupStoredDirectory(file, dataDir, { machine: given, scratch }, trust);
+    const saved = backupStoredDirectory(file, dataDir, { machine, scratch }, trust);
     return saved.catch(rethrown(dataDir, "it cannot be replayed"));
   }
-  const { machine } = encodingMachine(given);
   const { cluster, durable, data, warnings } = await readStored(dataDir);
   trust(warnings);
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
@@ -160,7 +173,8 @@ export async function restoreDirectory<S, R, I, O extends Json>(
   options: Pick<BackupOptions<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
 ): Promise<void> {
   checkSimple(options);
-  const { id, cluster, members, dataDir, machine } = options;
+  const { id, cluster, members, dataDir } = options;
+  const machine = overText<S, R>(options.machine);
   const voters = Object.keys(members);
   if (!voters.includes(id)) throw new RangeError(`members: expected ${id}, this server`);
   await using backup = await openBackup(file);
@@ -172,9 +186,7 @@ export async function restoreDirectory<S, R, I, O extends Json>(
     // A damaged file must not leave half a directory.
     for await (const _ of read(0));
   } else {
-    withMachine(file, what, () =>
-      restored(encodingMachine(machine).machine, header.snapshot, data as Uint8Array),
-    );
+    withMachine(file, what, () => restored(machine, header.snapshot, data as Uint8Array));
   }
   const founding = { voters, outgoingVoters: [], learners: [] };
   await restoreContents(

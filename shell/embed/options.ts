@@ -1,12 +1,7 @@
 /** The options of an embedded server, in the general and the simple form. */
 import type * as Layer from "effect/Layer";
 import type { Configuration, ServerId } from "../../kernel/index.ts";
-import {
-  type Json,
-  type StateMachine,
-  type TypedMachineOptions,
-  typedMachine,
-} from "../../state-machine/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
 import type {
   Journal,
   JournalError,
@@ -51,7 +46,7 @@ export interface SimpleOptions<M>
   readonly limits?: Partial<TransportLimits>;
   /** Made if it does not exist. */
   readonly dataDir: string;
-  /** A state machine, or the parts of one with typed commands. */
+  /** A state machine, or the parts of one with typed commands, or a machine of bytes. */
   readonly machine: M;
   /** Certificates. Without them, servers must be on loopback addresses. */
   readonly tls?: TlsOptions;
@@ -108,13 +103,4 @@ export function generalOptions<S, R>(
 function listenAddressOf(address: string): ReturnType<typeof parseAddress> {
   const host = /^\[?(.+?)\]?:0$/.exec(address)?.[1];
   return host === undefined ? parseAddress(address) : { host, port: 0 };
-}
-
-/** The machine over text commands, and the encoder of a typed machine's commands. */
-export function encodingMachine<S, R, I, O extends Json>(
-  machine: StateMachine<S, R> | TypedMachineOptions<S, R, I, O>,
-): { readonly machine: StateMachine<S, R>; readonly encode: ((command: I) => string) | null } {
-  if (!("command" in machine)) return { machine, encode: null };
-  const typed = typedMachine(machine);
-  return { machine: typed, encode: typed.encode };
 }

@@ -7,6 +7,7 @@ import {
   type SessionOptions,
   type SessionResponse,
   type SessionStore,
+  type StoredBytesMachine,
   type StoredMachine,
   storedSessions,
 } from "../../state-machine/index.ts";
@@ -14,7 +15,7 @@ import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { SqliteFile } from "../storage/sqlite-file.ts";
 
-export interface SqliteMachineOptions<R> {
+export interface SqliteMachineOptions<R, C = string> {
   /** The database. It and its folder are made if they do not exist. Nothing else may write it. */
   readonly file: string;
   /** SQL that is run once, when the database is made. It must be the same on all servers. */
@@ -23,9 +24,9 @@ export interface SqliteMachineOptions<R> {
    * Runs in a transaction, which it must not end. If it throws, that is rolled back, and the caller
    * gets `MachineFailed`. Use `db` only during the call.
    */
-  readonly apply: (db: DatabaseSync, command: string, index: LogIndex, version: number) => R;
+  readonly apply: (db: DatabaseSync, command: C, index: LogIndex, version: number) => R;
   /** As `StateMachine.check`. */
-  readonly check?: (command: string) => string | null;
+  readonly check?: (command: C) => string | null;
   /** As `StateMachine.version`. */
   readonly version?: number;
   /** As `StateMachine.afterRestore`, in a transaction. */
@@ -33,6 +34,7 @@ export interface SqliteMachineOptions<R> {
 }
 
 const OPTIONS = {
+  command: 0,
   file: 0,
   schema: 0,
   apply: 0,
@@ -42,6 +44,10 @@ const OPTIONS = {
   sessions: 0,
 };
 
+/** With commands that are bytes. Sessions need text. */
+export function sqliteMachine<R>(
+  options: SqliteMachineOptions<R, Uint8Array> & { readonly command: "bytes" },
+): StoredBytesMachine<R, DatabaseSync>;
 /** With the client sessions of `withSessions`, which it keeps in the database. */
 export function sqliteMachine<R extends Json>(
   options: SqliteMachineOptions<R> & { readonly sessions: SessionOptions },
@@ -51,10 +57,20 @@ export function sqliteMachine<R extends Json>(
  * it at once, because an install replaces it. Throws TypeError for bad options.
  */
 export function sqliteMachine<R>(options: SqliteMachineOptions<R>): StoredMachine<R, DatabaseSync>;
-export function sqliteMachine(
-  options: SqliteMachineOptions<unknown> & { readonly sessions?: SessionOptions },
-): StoredMachine<unknown, DatabaseSync> {
-  assertKnownOptions("sqliteMachine", options, OPTIONS);
+export function sqliteMachine(given: SqliteMachineOptions<unknown, never>): object {
+  assertKnownOptions("sqliteMachine", given, OPTIONS);
+  // Without sessions, a command is only passed on.
+  const options = given as TextOptions & { readonly command?: unknown };
+  const { command, sessions } = options;
+  if (command === undefined) return machineOf(options);
+  if (command !== "bytes") throw new TypeError('command: expected "bytes"');
+  if (sessions !== undefined) throw new TypeError("sessions: they need commands that are text");
+  return { ...machineOf(options), command };
+}
+
+type TextOptions = SqliteMachineOptions<unknown> & { readonly sessions?: SessionOptions };
+
+function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
   const { file: path, schema = "", check, version, afterRestore } = options;
   if (typeof path !== "string" || path === "" || path === ":memory:") {
     throw new TypeError("file: expected the path of a database");

@@ -6,22 +6,18 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
+import { textMachineOf } from "../../state-machine/command-codec.ts";
+import { assertNoEffect3 } from "../../state-machine/effect-3.ts";
 import type {
+  BytesMachine,
   Json,
   StateMachine,
+  StoredBytesMachine,
   StoredMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
-import { messageOf } from "../interfaces/error-message.ts";
-import {
-  type Counters,
-  type MembersWanted,
-  Refused,
-  type Server,
-  type Status,
-  type Stopped,
-} from "../interfaces/server.ts";
+import type { Counters, MembersWanted, Server, Status, Stopped } from "../interfaces/server.ts";
 import {
   Storage,
   type StorageError,
@@ -31,13 +27,8 @@ import {
 import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
 import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
-import {
-  checkSimple,
-  encodingMachine,
-  generalOptions,
-  type SimpleOptions,
-  type StartOptions,
-} from "./options.ts";
+import { startEncoding } from "./encoded-commands.ts";
+import { checkSimple, generalOptions, type SimpleOptions, type StartOptions } from "./options.ts";
 import { stepDown } from "./step-down.ts";
 import { warnOfUnknownOptions } from "./unknown-options.ts";
 import { type LeaderWork, withLeadership } from "./while-leader.ts";
@@ -103,6 +94,14 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
   readonly whileLeader: (work: LeaderWork) => () => Promise<void>;
 }
 
+/** Starts a server on a directory and TCP, whose commands are bytes. */
+export async function startServer<S, R>(
+  options: SimpleOptions<BytesMachine<S, R>>,
+): Promise<EmbeddedServer<S, R, Uint8Array, Uint8Array>>;
+/** Starts a server whose commands are bytes, and whose machine keeps its state on disk. */
+export async function startServer<R, V = null>(
+  options: SimpleOptions<StoredBytesMachine<R, V>>,
+): Promise<EmbeddedServer<V, R, Uint8Array, Uint8Array>>;
 /**
  * Starts a server on a directory and TCP, with commands that a schema checks:
  *
@@ -130,7 +129,8 @@ export async function startServer<S, R, I, O extends Json>(
   given:
     | StartOptions<S, R>
     | WithStoredMachine<StartOptions<S, R>, R, S>
-    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>>,
+    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>>
+    | SimpleOptions<BytesMachine<S, R> | StoredBytesMachine<R, S>>,
 ): Promise<EmbeddedServer<S, R, never, unknown>> {
   // `makeServer` tells a stored machine from one in memory.
   const options = given as
@@ -144,21 +144,9 @@ export async function startServer<S, R, I, O extends Json>(
   warnOfUnknownOptions(Object(options), "simple");
   checkSimple(options);
   const simple = options as Exclude<typeof options, StartOptions<S, R>>;
-  const { machine, encode } = encodingMachine(simple.machine);
+  const { machine, codec } = textMachineOf<S, R>(simple.machine);
   const general = generalOptions({ ...simple, machine });
-  if (encode === null) return start(general);
-  const server = await start(general, (text) => JSON.parse(text) as O);
-  const propose = async (command: I, call?: CallOptions): Promise<R> => {
-    let text: string;
-    try {
-      text = encode(command);
-    } catch (error) {
-      const detail = messageOf(error);
-      throw new Refused({ reason: "malformed", leaderId: server.status().leaderId, detail });
-    }
-    return server.propose(text, call);
-  };
-  return { ...server, propose };
+  return codec === null ? start(general) : startEncoding(general, codec, start<S, R, unknown>);
 }
 
 /** `decode` makes the commands that subscribers get of the texts in the log. */
@@ -176,6 +164,7 @@ async function start<S, R, A = string>(
     return closing;
   };
   const { storage, transport, journal } = options;
+  assertNoEffect3({ storage, transport, journal });
   const services = Layer.mergeAll(
     "load" in storage ? Layer.succeed(Storage, storage) : storage,
     transport,
@@ -266,6 +255,7 @@ export function serverLayer<Self, S, R>(
   key: Context.Key<Self, Server<S, R>>,
   options: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
+  assertNoEffect3({ key });
   warnOfUnknownOptions(options, "layer");
   const server = Effect.tap(makeServer(options as ServerOptions<S, R>), (it) =>
     Effect.addFinalizer(() => stepDown(it, options)),

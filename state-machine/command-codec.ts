@@ -1,0 +1,40 @@
+/** Every form of a machine that a server or the simulator takes, as one over text commands. */
+import { type BytesMachine, bytesMachine, decodeBytes } from "./bytes-machine.ts";
+import type { Json } from "./json.ts";
+import type { StateMachine } from "./state-machine.ts";
+import { isStoredMachine } from "./stored-machine.ts";
+import { type TypedMachine, type TypedMachineOptions, typedMachine } from "./typed-machine.ts";
+
+/** Between the commands of a program and the texts of the log. */
+export interface CommandCodec {
+  readonly isBytes: boolean;
+  /** Throws TypeError for a bad command. */
+  readonly encode: (command: unknown) => string;
+  readonly decode: (text: string) => unknown;
+}
+
+export interface TextMachine<S, R> {
+  readonly machine: StateMachine<S, R>;
+  /** Null if the commands are text already. */
+  readonly codec: CommandCodec | null;
+}
+
+/** A backup finds a running stored machine by its identity, so that one is converted only once. */
+const stored = new WeakMap<object, object>();
+
+function overText<S, R>(own: BytesMachine<S, R>): TypedMachine<S, R, Uint8Array> {
+  const machine = stored.get(own) ?? bytesMachine(own);
+  if (isStoredMachine(own)) stored.set(own, machine);
+  return machine as TypedMachine<S, R, Uint8Array>;
+}
+
+/** Throws TypeError if `command` is neither a schema nor "bytes". A stored machine stays one. */
+export function textMachineOf<S, R>(given: object): TextMachine<S, R> {
+  if (!("command" in given)) return { machine: given as StateMachine<S, R>, codec: null };
+  const isBytes = given.command === "bytes";
+  const machine = isBytes
+    ? overText(given as BytesMachine<S, R>)
+    : typedMachine(given as TypedMachineOptions<S, R, unknown, Json>);
+  const encode = machine.encode as CommandCodec["encode"];
+  return { machine, codec: { isBytes, encode, decode: isBytes ? decodeBytes : JSON.parse } };
+}
