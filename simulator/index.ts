@@ -26,4 +26,11 @@ export {
   simulate,
   type TypedSimulateOptions,
 } from "./simulate.ts";
+export type { StoredRule } from "./stored/run.ts";
+export {
+  type StoredSimulation,
+  StoredSimulationError,
+  type StoredSimulationOptions,
+  simulateStored,
+} from "./stored/simulate-stored.ts";
 export type { Bugs, Invariant, KernelCode } from "./system-under-test.ts";

@@ -88,3 +88,12 @@ function assertMachine(machine: StateMachine<unknown, unknown>, prefix: string):
     throw new TypeError(`${prefix}the simulator adds sessions: ${advice}`);
   }
 }
+
+export function assertCommands(commands: unknown): void {
+  if (typeof commands === "function" || (Array.isArray(commands) && commands.length > 0)) return;
+  const isArbitrary = typeof (commands as { generate?: unknown } | null)?.generate === "function";
+  const advice = isArbitrary ? ". Arbitraries are for `clusterProperty`" : "";
+  throw new RangeError(
+    `commands: expected a list of commands, or a function that makes one${advice}`,
+  );
+}

@@ -13,6 +13,7 @@ import { commandTexts, systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import type { Counts } from "./fault-injector.ts";
 import {
+  assertCommands,
   assertInteger,
   assertSimulatable,
   type ClusterOptions,
@@ -136,15 +137,6 @@ function checkedOf<S, R>({ invariant, model }: SystemUnderTest<S, R>): string {
   const own = [invariant && "your invariant", model && "your model"].filter((it) => it);
   if (own.length > 0) return `${common}, and ${own.join(" and ")}`;
   return `only ${common}: an invariant or a model would say what your machine must do`;
-}
-
-function assertCommands(commands: unknown): void {
-  if (typeof commands === "function" || (Array.isArray(commands) && commands.length > 0)) return;
-  const isArbitrary = typeof (commands as { generate?: unknown } | null)?.generate === "function";
-  const advice = isArbitrary ? ". Arbitraries are for `clusterProperty`" : "";
-  throw new RangeError(
-    `commands: expected a list of commands, or a function that makes one${advice}`,
-  );
 }
 
 /** One hash for two, in this order. */

@@ -1,0 +1,290 @@
+/**
+ * One run of `simulateStored`. Raft is a given: there is one log. Two replicas follow it with the
+ * server's own code for restarts and snapshots. A third machine, without faults, is the model.
+ */
+
+import { join } from "node:path";
+import { type Entry, type LogIndex, noConfiguration, type Snapshot } from "../../kernel/index.ts";
+import { collected, sourceOfBytes } from "../../shell/interfaces/snapshot-source.ts";
+import { emptyLedger } from "../../shell/replica/ledger.ts";
+import { StoredReplica } from "../../shell/replica/stored-replica.ts";
+import { makeDirectory } from "../../shell/storage/files.ts";
+import type { StoredMachine } from "../../state-machine/index.ts";
+import { textOf } from "../../state-machine/text-of.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import { diffExcerpts, quoted } from "../format.ts";
+import { crashDuring } from "./crash-image.ts";
+
+/** What a stored machine must keep. */
+export type StoredRule =
+  | "Commands Are Atomic"
+  | "Captures Are Consistent"
+  | "Installs Are Atomic"
+  | "Replicas Agree";
+
+export class Broken extends Error {
+  readonly rule: StoredRule;
+  constructor(rule: StoredRule, what: string) {
+    super(what);
+    this.rule = rule;
+  }
+}
+
+export interface Subject<M> {
+  readonly machineIn: (folder: string) => M;
+  readonly stateOf: (machine: M) => unknown;
+}
+
+interface Server<M> {
+  readonly id: string;
+  machine: M;
+  replica: StoredReplica<unknown, unknown>;
+  index: LogIndex;
+  /** The snapshot at which its log begins. It is durable. */
+  base: { readonly index: LogIndex; readonly bytes: Uint8Array } | null;
+}
+
+const snapshotAt = (lastIndex: LogIndex): Snapshot => ({
+  lastIndex,
+  lastTerm: 1,
+  configuration: noConfiguration,
+});
+
+export class StoredRun<M extends StoredMachine<unknown, unknown>> {
+  readonly lines: string[] = [];
+  readonly #subject: Subject<M>;
+  readonly #folder: string;
+  readonly #random: () => number;
+  readonly #count: (name: string) => void;
+  readonly #log: readonly Entry[];
+  /** For each index: the outcome of its entry, and the state after it. */
+  readonly #right: { readonly outcome: string; readonly state: string }[] = [];
+  readonly #open = new Set<M>();
+
+  constructor(
+    subject: Subject<M>,
+    folder: string,
+    log: readonly Entry[],
+    random: () => number,
+    count: (name: string) => void,
+  ) {
+    this.#subject = subject;
+    this.#folder = folder;
+    this.#log = log;
+    this.#random = random;
+    this.#count = count;
+  }
+
+  /** Whether some command has changed what `stateOf` gives. */
+  get hasChanged(): boolean {
+    return this.#right.some(({ state }) => state !== this.#right[0]?.state);
+  }
+
+  /** Throws `Broken`. */
+  async run(): Promise<void> {
+    try {
+      const model = await this.#started("model", null, "Replicas Agree");
+      this.#right.push({ outcome: "", state: this.#stateOf(model.machine) });
+      for (const entry of this.#log) {
+        this.#right.push({
+          outcome: this.#outcomeOf(model, entry),
+          state: this.#stateOf(model.machine),
+        });
+      }
+      const servers = [
+        await this.#started("n1", null, "Replicas Agree"),
+        await this.#started("n2", null, "Replicas Agree"),
+      ];
+      while (servers.some(({ index }) => index < this.#log.length)) {
+        const [self, other] = (this.#random() < 0.7 ? servers : servers.toReversed()) as [
+          Server<M>,
+          Server<M>,
+        ];
+        const choice = this.#random();
+        if (choice < 0.3 && self.index > other.index) await this.#transfer(self, other);
+        else if (choice < 0.45) await this.#compact(self);
+        else
+          await this.#mayCrash(self, "Commands Are Atomic", "its commands", async () =>
+            this.#apply(self, 3),
+          );
+      }
+    } finally {
+      for (const machine of this.#open) await machine.close?.();
+    }
+  }
+
+  /** Opens the machine of `id`, and checks it both as it is found and once it has resumed. */
+  async #started(id: string, base: Server<M>["base"], rule: StoredRule): Promise<Server<M>> {
+    const folder = join(this.#folder, id);
+    makeDirectory(folder);
+    const machine = this.#subject.machineIn(folder);
+    this.#open.add(machine);
+    const open: M["open"] = async (owner) => {
+      const found = await machine.open(owner);
+      const index = typeof found === "object" ? found.index : found;
+      this.#compare({ id, machine, index }, rule, "opens at");
+      return found;
+    };
+    const replica = new StoredReplica(withOpen(machine, open));
+    const durable = {
+      snapshot: snapshotAt(base?.index ?? 0),
+      entries: this.#log.slice(base?.index),
+    };
+    const { index } = await this.#guarded(rule, `${id} cannot start`, async () =>
+      replica.resume(
+        id,
+        durable,
+        base && (await replica.opened(sourceOfBytes(base.bytes).read(0))),
+      ),
+    );
+    const server = { id, machine, replica, index, base };
+    this.#compare(server, rule, "resumes at");
+    return server;
+  }
+
+  /** Does `work`. Half of the time, the server then turns out to have been killed during it. */
+  async #mayCrash(
+    server: Server<M>,
+    rule: StoredRule,
+    what: string,
+    work: () => Promise<void>,
+  ): Promise<void> {
+    if (this.#random() < 0.5) return work();
+    const { when, putBack } = await crashDuring(join(this.#folder, server.id), this.#random, work);
+    this.#count(`crashes during ${what}`);
+    this.lines.push(`${server.id} is killed during ${what}, ${when}`);
+    this.#open.delete(server.machine);
+    await server.machine.close?.();
+    putBack();
+    Object.assign(server, await this.#started(server.id, server.base, rule));
+  }
+
+  #apply(server: Server<M>, most: number): void {
+    const entries = this.#log.slice(
+      server.index,
+      server.index + 1 + Math.floor(this.#random() * most),
+    );
+    for (const entry of entries) {
+      const [outcome, right] = [this.#outcomeOf(server, entry), this.#right[entry.index]?.outcome];
+      if (entry.payload.kind !== "command") continue;
+      const what = `${server.id} applies entry ${entry.index}, ${quoted(entry.payload.command)}`;
+      this.#count("commands");
+      this.lines.push(`${what} -> ${outcome}`);
+      if (outcome !== right)
+        throw new Broken(
+          "Replicas Agree",
+          `${what}, with ${outcome}, but a machine without faults with ${right}`,
+        );
+    }
+    this.#compare(server, "Replicas Agree", "is at");
+  }
+
+  #outcomeOf(server: Server<M>, { index, payload }: Entry): string {
+    server.index = index;
+    if (payload.kind !== "command") return "";
+    try {
+      const version = versionOf(server.machine);
+      return textOf(server.replica.machine.apply(null, payload.command, index, version).response);
+    } catch {
+      return "a failure";
+    }
+  }
+
+  /** The snapshot of this moment. Commands go on while it is read. */
+  #capture(server: Server<M>): Promise<NonNullable<Server<M>["base"]>> {
+    const { id, index } = server;
+    this.#count("captures");
+    this.lines.push(`${id} begins a capture after entry ${index}`);
+    const goOn = (): void => void (this.#random() < 0.5 && this.#apply(server, 1));
+    const interleaved = async function* (): AsyncGenerator<Uint8Array> {
+      for await (const chunk of server.replica.capture(emptyLedger)) {
+        yield chunk;
+        goOn();
+      }
+    };
+    return this.#guarded("Captures Are Consistent", `${id} gives no image`, async () => ({
+      index,
+      bytes: await collected(interleaved()),
+    }));
+  }
+
+  /** A crash comes before the server has stored the snapshot, or after. */
+  async #compact(server: Server<M>): Promise<void> {
+    if (server.index === 0) return;
+    let base = server.base;
+    const { machine } = server;
+    await this.#mayCrash(server, "Commands Are Atomic", "a compaction", async () => {
+      const { index, replica } = server;
+      base = machine.sync
+        ? { index, bytes: await replica.synced(emptyLedger) }
+        : await this.#capture(server);
+    });
+    if (server.machine !== machine) return;
+    server.base = base;
+    this.lines.push(`${server.id} compacts its log up to entry ${base?.index}`);
+  }
+
+  async #transfer(from: Server<M>, to: Server<M>): Promise<void> {
+    const base = await this.#capture(from);
+    to.base = base;
+    this.#count("installs");
+    this.lines.push(`${to.id} installs that image`);
+    await this.#mayCrash(to, "Installs Are Atomic", "an install", async () => {
+      // In several chunks, however small it is.
+      const size = Math.ceil(base.bytes.length / 8);
+      const chunks = async function* (): AsyncGenerator<Uint8Array> {
+        for (let at = 0; at < base.bytes.length; at += size)
+          yield base.bytes.subarray(at, at + size);
+      };
+      await this.#guarded("Captures Are Consistent", `${to.id} cannot install it`, async () =>
+        to.replica.install(snapshotAt(base.index), await to.replica.opened(chunks())),
+      );
+      to.index = base.index;
+      this.#compare(to, "Captures Are Consistent", "has installed the image of");
+    });
+  }
+
+  #compare(
+    { id, machine, index }: Pick<Server<M>, "id" | "machine" | "index">,
+    rule: StoredRule,
+    verb: string,
+  ): void {
+    const right = this.#right[index]?.state;
+    const found = right === undefined ? right : this.#stateOf(machine);
+    if (found === right) return;
+    const [own, other] = diffExcerpts(found ?? "", right ?? "");
+    const what = `${id} ${verb} entry ${index}, but differs from a machine without faults`;
+    throw new Broken(rule, `${what}\n  ${id}: ${own}\n  right: ${other}`);
+  }
+
+  #stateOf(machine: M): string {
+    try {
+      const state = this.#subject.stateOf(machine);
+      if (state === undefined || state instanceof Promise)
+        throw new TypeError("expected the state, at once");
+      return textOf(state);
+    } catch (error) {
+      if (this.#right.length === 0) throw new TypeError(`stateOf: ${(error as Error).message}`);
+      return `stateOf throws: ${(error as Error).message}`;
+    }
+  }
+
+  async #guarded<A>(rule: StoredRule, what: string, work: () => Promise<A>): Promise<A> {
+    try {
+      return await work();
+    } catch (error) {
+      const isOurs = error instanceof Broken || this.#right.length === 0;
+      throw isOurs ? error : new Broken(rule, `${what}: ${(error as Error).message}`);
+    }
+  }
+}
+
+/** `machine` with another `open`. Its methods keep their own `this`. */
+function withOpen<M extends object>(machine: M, open: unknown): M {
+  return new Proxy({} as M, {
+    get: (_, name) => {
+      const value: unknown = name === "open" ? open : Reflect.get(machine, name);
+      return typeof value === "function" ? value.bind(machine) : value;
+    },
+  });
+}
