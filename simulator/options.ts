@@ -1,6 +1,8 @@
 /** The options common to all simulations, and their validation. */
+
 import { validateMachine } from "../state-machine/contract.ts";
 import type { StateMachine } from "../state-machine/index.ts";
+import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
@@ -79,6 +81,8 @@ export function assertSimulatable<S, R>(system: SystemUnderTest<S, R>): void {
 }
 
 function assertMachine(machine: StateMachine<unknown, unknown>, prefix: string): void {
+  if (isStoredMachine(machine))
+    throw new TypeError(`${prefix}a stored machine is for \`simulateStored\``);
   const error = validateMachine(machine);
   if (error !== null) throw new TypeError(prefix + error);
   const { initial } = machine;

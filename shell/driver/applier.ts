@@ -69,8 +69,7 @@ export class Applier<S, R> {
   }
 
   get machineState(): S {
-    const { disk } = this.#options;
-    return disk ? disk.view() : this.replica.at.state;
+    return this.#at.state;
   }
 
   /** Throws `StorageError` if the machine could not install a snapshot. */
@@ -132,7 +131,7 @@ export class Applier<S, R> {
   serve(): void {
     this.#queue?.drain((entry) => this.#apply(entry));
     if (!this.#isUsable) return;
-    const { at } = this.replica;
+    const at = this.#at;
     this.#host.requests.serveReads(at.index, at.state);
     if (at.index === this.#served) return;
     this.#served = at.index;
@@ -149,6 +148,12 @@ export class Applier<S, R> {
     this.#snapshots.stop(reason);
   }
 
+  /** The view of a machine on disk may be another object after each command. */
+  get #at(): Restored<S> {
+    const [{ at }, { disk }] = [this.replica, this.#options];
+    return disk ? { ...at, state: disk.view() } : at;
+  }
+
   get #isUsable(): boolean {
     return this.monitor.divergence === null && !this.#queue?.isInstalling;
   }
@@ -163,10 +168,10 @@ export class Applier<S, R> {
   #apply(entry: Entry): void {
     const step = this.replica.apply(entry);
     if (step === null) return;
-    const { at, outcome } = step;
+    const { outcome } = step;
     this.monitor.applied(step);
     if (outcome?.failure) this.#host.count("commands_failed");
-    this.#options.subscriptions?.applied(entry, outcome, at);
+    this.#options.subscriptions?.applied(entry, outcome, this.#at);
     this.#snapshots.applied(entry);
     this.#host.count("entries_applied");
     this.#host.requests.applied(entry, outcome);

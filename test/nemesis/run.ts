@@ -17,17 +17,18 @@ import { Cluster, type LoadSettings } from "./cluster.ts";
 import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
 import { releaseFaults } from "./faults/releases.ts";
-import { bundleReleases, LEDGER_BUGS } from "./releases/bundle.ts";
+import { bundleReleases, bundleStored, LEDGER_BUGS } from "./releases/bundle.ts";
 import { Operator } from "./releases/operator.ts";
 import { type Report, reportOf, textOf } from "./report.ts";
 import { Violation } from "./violation.ts";
 
-const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--only TEXT] [--plant BUG]
-                   [--json FILE] [--keep]
+const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases | --stored] [--only TEXT]
+                   [--plant BUG] [--json FILE] [--keep]
 
   --minutes N   go on for N minutes, and until every kind of fault came (5)
   --seed S      which faults, in which order, and to whom (1)
   --releases    also upgrade and roll back the state machine, which throws at some commands
+  --stored      keep the state in SQLite, by sqliteMachine; without restores
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
                 for done that they never sent; stale-reads: clients ask for old values.
@@ -47,6 +48,7 @@ interface Options {
   readonly minutes: number;
   readonly seed: number;
   readonly releases: boolean;
+  readonly stored: boolean;
   readonly only: string;
   readonly json?: string;
   readonly plant: string | undefined;
@@ -70,9 +72,15 @@ function say(text: string): void {
 }
 
 /** The faults of one round. Each change of releases comes three times, as there are few kinds. */
-function chosenBy({ only, releases }: Pick<Options, "only" | "releases">): readonly Fault[] {
+function chosenBy({
+  only,
+  releases,
+  stored,
+}: Pick<Options, "only" | "releases" | "stored">): readonly Fault[] {
   const changes = releases ? [...releaseFaults, ...releaseFaults, ...releaseFaults] : [];
-  return [...FAULTS, ...changes].filter(({ name }) => name.includes(only));
+  // `quorate restore` makes directories for a machine in memory.
+  const faults = FAULTS.filter(({ name }) => !(stored && name.includes("restored")));
+  return [...faults, ...changes].filter(({ name }) => name.includes(only));
 }
 
 /** The faults in the order that the seed draws: each kind once, then each once more. */
@@ -157,9 +165,13 @@ async function audit(given: readonly string[]): Promise<number> {
   return 70;
 }
 
-async function found(directory: string, { plant, releases }: Options): Promise<Cluster> {
+async function found(directory: string, { plant, releases, stored }: Options): Promise<Cluster> {
   const withoutFsync = ["--import", new URL("no-sync.mjs", import.meta.url).href];
-  const main = releases ? await bundleReleases(directory, plant) : MAIN;
+  const main = releases
+    ? await bundleReleases(directory, plant)
+    : stored
+      ? await bundleStored(directory)
+      : MAIN;
   const program = [...(plant === "no-sync" ? withoutFsync : []), main];
   const load = CLIENT_BUGS.includes(plant ?? "") ? ({ plant } as LoadSettings) : {};
   return await Cluster.found(directory, program, load);
@@ -200,10 +212,11 @@ async function run(options: Options): Promise<number> {
 }
 
 function conclude(options: Options, code: number, report: Report): void {
-  const { minutes, seed, releases, only, plant, json } = options;
+  const { minutes, seed, releases, stored, only, plant, json } = options;
   const again = [
     `npm run nemesis -- --minutes ${minutes} --seed ${seed}`,
     ...(releases ? ["--releases"] : []),
+    ...(stored ? ["--stored"] : []),
     ...(only ? [`--only "${only}"`] : []),
     ...(plant ? [`--plant ${plant}`] : []),
   ].join(" ");
@@ -221,6 +234,7 @@ function parse(): Options | null {
       minutes: { type: "string", default: "5" },
       seed: { type: "string", default: "1" },
       releases: { type: "boolean", default: false },
+      stored: { type: "boolean", default: false },
       json: { type: "string" },
       only: { type: "string", default: "" },
       plant: { type: "string" },
@@ -232,7 +246,7 @@ function parse(): Options | null {
   const ledgerBugs = values.releases ? Object.keys(LEDGER_BUGS) : [];
   const isPlant = [undefined, "no-sync", ...CLIENT_BUGS, ...ledgerBugs].includes(values.plant);
   if (values.help || !(minutes >= 0) || !Number.isSafeInteger(seed) || !isPlant) return null;
-  if (chosenBy(values).length === 0) return null;
+  if (chosenBy(values).length === 0 || (values.releases && values.stored)) return null;
   return { ...values, minutes, seed, plant: values.plant };
 }
 

@@ -6,6 +6,7 @@ import { build, type Plugin } from "esbuild";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const MACHINE = fileURLToPath(new URL("machine.ts", import.meta.url));
+const STORED = fileURLToPath(new URL("stored-machine.ts", import.meta.url));
 
 type Edit = readonly [file: string, from: string, to: string];
 
@@ -20,12 +21,19 @@ export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   ],
 };
 
+/** Puts the service on the machine of `stored-machine.ts`, which takes no digests. */
+const ON_DISK: Edit = [
+  "service/service.ts",
+  "    stateMachine,\n    digest: (state) => snapshotParts(stateMachine, state),",
+  `    stateMachine: require(${JSON.stringify(STORED)}).storedMachine(options.dataDir),`,
+];
+
 function substitutions(edit: Edit | undefined): Plugin {
   return {
     name: "releases",
     setup: ({ onLoad }) =>
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        if (path === join(ROOT, "service/machine.ts")) {
+        if (edit !== ON_DISK && path === join(ROOT, "service/machine.ts")) {
           return { contents: `export { serviceMachine } from ${JSON.stringify(MACHINE)};` };
         }
         if (edit === undefined || path !== join(ROOT, edit[0])) return undefined;
@@ -36,8 +44,11 @@ function substitutions(edit: Edit | undefined): Plugin {
   };
 }
 
-/** Returns the main file, which is below `directory`. */
-export async function bundleReleases(directory: string, bug = ""): Promise<string> {
+/** Each returns the main file, which is below `directory`. */
+export const bundleReleases = (directory: string, bug = "") => bundle(directory, LEDGER_BUGS[bug]);
+export const bundleStored = (directory: string) => bundle(directory, ON_DISK);
+
+async function bundle(directory: string, edit: Edit | undefined): Promise<string> {
   const outdir = join(directory, "program");
   // The command looks for its own package.
   mkdirSync(join(outdir, "node_modules"), { recursive: true });
@@ -51,7 +62,7 @@ export async function bundleReleases(directory: string, bug = ""): Promise<strin
     format: "esm",
     platform: "node",
     external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver", "fast-check"],
-    plugins: [substitutions(LEDGER_BUGS[bug])],
+    plugins: [substitutions(edit)],
     logLevel: "error",
   });
   return join(outdir, "main.mjs");

@@ -25,7 +25,7 @@ function list(disk: Disk, more: Partial<StoredMachine<number, string[]>> = {}) {
     async install(bytes) {
       Object.assign(disk, JSON.parse(Buffer.from(await collected(bytes)).toString()));
     },
-    view: () => disk.commands,
+    view: () => [...disk.commands],
     ...more,
   };
   return machine as unknown as StateMachine<string[], number>;
