@@ -26,7 +26,7 @@ export async function saveBackup(
   file: string,
   cluster: string,
   snapshot: Snapshot,
-  data: Bytes,
+  data: Uint8Array | AsyncIterable<Uint8Array>,
 ): Promise<void> {
   if (existsSync(file)) fail(file, "the file exists", "give the name of a new file");
   await writeSnapshotFile(file, { cluster, server: null }, snapshot, chunksOf(data));

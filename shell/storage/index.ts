@@ -7,6 +7,14 @@ export {
   type StoragePlace,
   storageChecks,
 } from "./conformance.ts";
-export * from "./inspect.ts";
+export {
+  type DiskUsage,
+  diskUsage,
+  type InspectedSnapshot,
+  type Inspection,
+  inspectStorage,
+  readStored,
+  type Stored,
+} from "./inspect.ts";
 export * from "./memory.ts";
 export * from "./sqlite.ts";
