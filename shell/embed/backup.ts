@@ -76,7 +76,7 @@ async function save<S, R>(
   file: string,
   cluster: string,
   machine: StateMachine<S, R>,
-  { state, version, snapshot }: Pick<Replayed<S>, "state" | "version" | "snapshot">,
+  { state, ledger: { version }, snapshot }: Pick<Replayed<S>, "state" | "ledger" | "snapshot">,
 ): Promise<Omit<BackupSummary, "failedCommands">> {
   const data = withMachine(file, "the machine gives no snapshot that it can restore", () => {
     const preamble = preambleOf({ ...emptyLedger, version });
@@ -107,7 +107,7 @@ export async function backupServer<S, R, I, O extends Json>(
   const [state, status] = [server.stale(), server.status()];
   const { appliedIndex, term, configuration, machineVersion: version = 0 } = status;
   const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-  const at = { state, version, snapshot };
+  const at = { state, ledger: { ...emptyLedger, version }, snapshot };
   const saved = isStoredMachine(machine)
     ? await saveImage(file, cluster, machine, at).catch(
         rethrown(file, "the machine gives no image"),

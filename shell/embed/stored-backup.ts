@@ -1,8 +1,8 @@
 /** Backups of a server whose machine is on disk. They stream, whatever their size. */
-import type { Snapshot } from "../../kernel/index.ts";
+
 import type { StoredMachine } from "../../state-machine/index.ts";
-import { applyEntry } from "../replica/apply-entry.ts";
 import { emptyLedger } from "../replica/ledger.ts";
+import { type Replayed, replayFrom } from "../replica/replay.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { readStoredWith } from "../storage/inspect.ts";
@@ -17,7 +17,7 @@ export async function saveImage(
   file: string,
   cluster: string,
   machine: Machine,
-  { snapshot, version }: { readonly snapshot: Snapshot; readonly version: number },
+  { snapshot, ledger: { version } }: Pick<Replayed<unknown>, "snapshot" | "ledger">,
 ): Promise<Saved> {
   const image = replicaOf(machine)?.capture({ ...emptyLedger, version });
   if (image === undefined) throw new Error("no server has opened this object");
@@ -51,26 +51,17 @@ export async function backupStoredDirectory(
   try {
     trust(warnings);
     const owner = ownerName(server, cluster, readIdentityFile(dataDir)?.directory);
-    let at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
+    const at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
     await copy.resume(
       "a backup",
       { snapshot: { ...durable.snapshot, lastIndex: 0 }, entries: [] },
       null,
     );
     await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
-    let [{ configuration }, failedCommands] = [durable.snapshot, 0];
-    for (const entry of durable.entries) {
-      if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
-      if (entry.index <= at.index) continue;
-      const step = applyEntry(copy.machine, at, entry);
-      if (step.halt) throw new Error(`${step.halt.what}: it needs ${step.halt.needs}`);
-      if (step.outcome?.failure) failedCommands++;
-      at = step.at;
-    }
-    if (at.index === 0) throw new Error("its log is empty");
-    const snapshot = { lastIndex: at.index, lastTerm: at.term, configuration };
-    const saved = await saveImage(file, cluster, scratch, { snapshot, version: at.ledger.version });
-    return { ...saved, failedCommands };
+    const replayed = replayFrom(copy.machine, at, durable);
+    if (replayed.snapshot.lastIndex === 0) throw new Error("its log is empty");
+    const failedCommands = replayed.failures.length + replayed.recorded;
+    return { ...(await saveImage(file, cluster, scratch, replayed)), failedCommands };
   } finally {
     await data?.[Symbol.asyncDispose]();
     await Promise.all([machine.close?.(), scratch.close?.()]);

@@ -40,6 +40,10 @@ export interface Halt {
   readonly needs: string;
 }
 
+export function haltText({ what, needs }: Halt): string {
+  return `${what}: it needs ${needs}`;
+}
+
 export function beginningOf<S, R>(machine: StateMachine<S, R>): Restored<S> {
   return { index: 0, term: 0, state: machine.initial, ledger: emptyLedger };
 }

@@ -31,6 +31,8 @@ export function compareDigests(
   { scheme, digests: own }: Taken,
   reports: readonly (readonly [ServerId, Taken])[],
   configuration: Configuration,
+  /** Replicas that cannot follow the log must not stop the last one that can. */
+  halted: readonly ServerId[] = [],
 ): Comparison {
   const incomparable = reports.flatMap(([id, it]) => (it.scheme === scheme ? [] : [id]));
   const others = reports.flatMap(([id, it]) =>
@@ -40,7 +42,7 @@ export function compareDigests(
     const last = own.findLast(([index]) => digestAt(digests, index) !== undefined);
     return last && last[1] !== digestAt(digests, last[0]) ? [[id, last[0]] as const] : [];
   });
-  const all = [...others, [self, own] as const];
+  const all = [...others.filter(([id]) => !halted.includes(id)), [self, own] as const];
   for (const [index, ownDigest] of own.toReversed()) {
     for (const digest of new Set(all.map(([, digests]) => digestAt(digests, index)))) {
       const ids = all

@@ -174,10 +174,14 @@ export class Monitor<S, R> {
       return found ? [[peer, found] as const] : [];
     });
     const taken = own ?? { scheme: "", digests: [] };
-    const { incomparable, differing } = compareDigests(id, taken, reports, configurationOf(state));
-    // Replicas that cannot follow the log must not stop the last one that can.
-    const following = reports.filter(([it]) => this.#heard.get(it)?.report?.health !== "stopped");
-    const { decided } = compareDigests(id, taken, following, configurationOf(state));
+    const halted = members.filter((peer) => this.#heard.get(peer)?.report?.health === "stopped");
+    const { incomparable, differing, decided } = compareDigests(
+      id,
+      taken,
+      reports,
+      configurationOf(state),
+      halted,
+    );
     if (decided?.agrees) this.#outvotedAt = null;
     else if (decided && digesting?.isBinding) this.#outvotedAt ??= decided.index;
     if (own === null) this.#agreedAt = Number.POSITIVE_INFINITY;

@@ -6,7 +6,7 @@
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import { type Restored, versionShortfall } from "./apply-entry.ts";
+import { haltText, type Restored, versionShortfall } from "./apply-entry.ts";
 import { emptyLedger, isLedger, type Ledger } from "./ledger.ts";
 
 const MARK = 0xff;
@@ -48,7 +48,7 @@ export function splitPreamble(data: Uint8Array): Preamble & { readonly start: nu
 /** Throws `SnapshotError` if a machine of version `own` cannot go on from `ledger`. */
 export function assertVersion(own: number, ledger: Ledger): void {
   const shortfall = versionShortfall(own, ledger);
-  if (shortfall !== null) throw new SnapshotError(`${shortfall.what}: it needs ${shortfall.needs}`);
+  if (shortfall !== null) throw new SnapshotError(haltText(shortfall));
 }
 
 /** The state that a snapshot's bytes stand for. Throws `SnapshotError` if they are invalid. */

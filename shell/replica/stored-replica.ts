@@ -1,10 +1,12 @@
 /** A machine on disk as a replica sees it: where it resumes, and the bytes of its snapshots. */
+
 import { randomUUID } from "node:crypto";
 import type { Durable, LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine, type StoredMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import { applyEntry, type Restored } from "./apply-entry.ts";
+import type { Restored } from "./apply-entry.ts";
 import { emptyLedger, type Ledger } from "./ledger.ts";
+import { replayFrom } from "./replay.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
 /** A snapshot of a stored machine, of which only the first line was read. */
@@ -94,16 +96,13 @@ export class StoredReplica<V, R> {
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
       );
     }
-    let at = this.#at(snapshot, base?.ledger ?? emptyLedger);
+    const from = this.#at(snapshot, base?.ledger ?? emptyLedger);
     // Only for the ledger.
     const { afterRestore: _, ...machine } = this.machine;
     const skipping = { ...machine, apply: (state: V) => ({ state, response: null }) };
-    for (const entry of entries.slice(0, Math.max(0, index - snapshot.lastIndex))) {
-      const step = applyEntry(skipping, at, entry);
-      if (step.halt) throw new Error(`${step.halt.what}: it needs ${step.halt.needs}`);
-      at = step.at;
-    }
-    return at;
+    const applied = entries.slice(0, Math.max(0, index - snapshot.lastIndex));
+    const end = replayFrom(skipping, from, { snapshot, entries: applied });
+    return this.#at(end.snapshot, end.ledger);
   }
 
   async install(snapshot: Snapshot, { ledger, image, rest }: OpenedImage): Promise<Restored<V>> {

@@ -2,11 +2,13 @@
  * The I/O of a server whose machine is on disk. Snapshots stream between the machine, the storage
  * and the transport. They pass through memory only if one of the last two cannot stream.
  */
+
 import * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
 import type { Durable, InstallSnapshotRequest, Snapshot } from "../../kernel/index.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
 import type { MachineDisk } from "../driver/host.ts";
+import { abortable } from "../interfaces/abortable.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import {
@@ -26,15 +28,9 @@ import type { Runtime } from "./runtime.ts";
 /** After a capture has failed, no peer gets another for so many milliseconds. */
 const REST_MS = 5_000;
 
-/** Runs `work`. An interruption aborts it and waits for its end, so the machine can be closed. */
+/** `work` calls the machine, so any error may come. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return Effect.callback<A, StorageError>((resume, signal) => {
-    const end = (async () => work(signal))().then(
-      (value) => resume(Effect.succeed(value)),
-      (error) => resume(Effect.fail(new StorageError({ message: messageOf(error) }))),
-    );
-    return Effect.promise(() => end);
-  });
+  return abortable(work, (error) => Effect.fail(new StorageError({ message: messageOf(error) })));
 }
 
 function streamsOf(storage: typeof Storage.Service): SnapshotStreams {

@@ -3,6 +3,7 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
+import { abortable } from "../interfaces/abortable.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
 import { storageError } from "./errors.ts";
@@ -10,16 +11,10 @@ import { type StorageOptions, Store } from "./store.ts";
 
 export type { StorageOptions } from "./store.ts";
 
-/** Runs `work`. An interruption aborts it and waits for its end. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return Effect.callback<A, StorageError>((resume, signal) => {
-    const end = work(signal).then(
-      (value) => resume(Effect.succeed(value)),
-      (error) => resume(error instanceof StorageError ? Effect.fail(error) : Effect.die(error)),
-    );
-    // Nothing is written after the lock is released.
-    return Effect.promise(() => end);
-  });
+  return abortable(work, (error) =>
+    error instanceof StorageError ? Effect.fail(error) : Effect.die(error),
+  );
 }
 
 /**
