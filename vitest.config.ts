@@ -62,7 +62,7 @@ export function configFor(words: readonly string[]): ViteUserConfig {
           isolate: false,
         }),
         project("tla", 10, { include: [TLA], exclude: [SLOW, NIGHTLY] }),
-        project("slow", 30, { include: asked("slow", SLOW) }),
+        project("slow", 15, { include: asked("slow", SLOW) }),
         project("nightly", 180, { include: asked("nightly", NIGHTLY) }),
       ],
     },

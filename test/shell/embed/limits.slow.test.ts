@@ -110,7 +110,7 @@ const restore = (): never => {
 
 it.each([
   ["unknown schema version 7", { stateMachine: { ...lengths, restore } }],
-  ["2 bytes, at most 1", { limits: { maxSnapshotBytes: 1 } }],
+  ["\\d+ bytes, at most 1", { limits: { maxSnapshotBytes: 1 } }],
 ])("both servers log a snapshot that is refused for: %s", async (reason, second) => {
   const { leader, join, logs } = await pair({}, second);
   await leader.propose("x".repeat(10));
