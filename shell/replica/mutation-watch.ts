@@ -16,7 +16,9 @@ export class MutationWatch<S, R> {
   readonly #onMutation: () => void;
   #left = { ...WATCHED };
   /** The first state of this run, if its digest is cheap. Later states may share parts with it. */
-  #first: { readonly state: S; readonly digest: string | null } | undefined;
+  #first: { readonly state: S; readonly digest: string | null; control: string | null } | undefined;
+  /** A state that `apply` never gets. If its text changes too, snapshots tell the time. */
+  #control: S | undefined;
   isPure = true;
 
   constructor(own: StateMachine<S, R>, onMutation: () => void) {
@@ -32,8 +34,9 @@ export class MutationWatch<S, R> {
         if (this.#left.commands <= 0 || this.#left.ms <= 0) {
           return own.apply(state, command, index, version);
         }
+        const control = this.#first ? null : this.#controlDigest();
         const before = this.#digest(state);
-        if (this.#left.ms > 0) this.#first ??= { state, digest: before };
+        if (this.#left.ms > 0) this.#first ??= { state, digest: before, control };
         try {
           return own.apply(state, command, index, version);
         } finally {
@@ -45,7 +48,8 @@ export class MutationWatch<S, R> {
 
   /** Whether `apply` has changed a state in place, as far as a second look at the first shows. */
   hasMutated(): boolean {
-    if (this.isPure && this.#first) this.#compare(this.#first.state, this.#first.digest);
+    const first = this.isPure ? this.#first : undefined;
+    if (first && this.#controlDigest() === first.control) this.#compare(first.state, first.digest);
     return !this.isPure;
   }
 
@@ -59,6 +63,13 @@ export class MutationWatch<S, R> {
     if (this.#digest(state) !== after) return;
     this.isPure = false;
     this.#onMutation();
+  }
+
+  #controlDigest(): string | null {
+    return firstSliceDigest(() => {
+      this.#control ??= structuredClone(this.#own.initial);
+      return snapshotParts(this.#own, this.#control);
+    });
   }
 
   #digest(state: S): string | null {

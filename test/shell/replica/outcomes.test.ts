@@ -267,6 +267,29 @@ describe("a rehearsal", () => {
     },
   );
 
+  it("that is lost does not stop a pure machine whose snapshots tell the day", async () => {
+    let day = 1;
+    const dated = (): StateMachine<number, number> => ({
+      initial: 0,
+      apply: (count) => ({ state: count + 1, response: count + 1 }),
+      snapshot: (count) => JSON.stringify({ day, count }),
+      restore: (text) => JSON.parse(text).count,
+    });
+    const { all, network, start, atLeader } = await cluster([dated(), dated(), dated()]);
+    await all.n1.propose("kept");
+    await Promise.all([all.n2.read(), all.n3.read()]);
+    network.isolate("n1");
+    void all.n1.propose("lost").catch(() => {});
+    const timing = { electionTimeout: 100, heartbeatInterval: 20 };
+    for (const id of ["n2", "n3"]) await start(id, dated(), { timing });
+    await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
+    day++;
+    network.reconnect("n1");
+    const count = await atLeader((it) => it.propose("next"));
+    await until(() => all.n1.status().trouble || all.n1.stale() >= count);
+    expect(all.n1.status().trouble ?? null).toBe(null);
+  });
+
   it("is left out for a machine that changes its state in place", async () => {
     const inPlace = (): StateMachine<string[], number> => ({
       initial: [],
