@@ -3,6 +3,7 @@
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
  * earlier releases refuse it.
  */
+import { hash } from "node:crypto";
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
@@ -30,10 +31,16 @@ interface Preamble {
   readonly image?: ImageInfo;
 }
 
+/** A restart reads only this line of an image, and so cannot use the checksum of the whole. */
+function sumOf(said: object): string {
+  return hash("sha256", JSON.stringify(said), "base64url").slice(0, 22);
+}
+
 /** The bytes that precede the machine's. */
 export function preambleOf(ledger: Ledger, image?: ImageInfo): Uint8Array {
   if (!ledger.isInSnapshots && ledger.version === 0 && !image) return new Uint8Array();
-  const line = `${NAME}${JSON.stringify({ ...ledger, image })}\n`;
+  const said = { ...ledger, image };
+  const line = `${NAME}${JSON.stringify(image ? { ...said, sum: sumOf(said) } : said)}\n`;
   return Uint8Array.of(MARK, ...new TextEncoder().encode(line));
 }
 
@@ -66,14 +73,17 @@ export function restored<S, R>(
 
 function parsed(line: string): Preamble {
   try {
-    const { image, ...ledger } = JSON.parse(line.slice(NAME.length)) as { image?: ImageInfo };
-    const isWhole = image === undefined || Number.isSafeInteger(image.lastCommand);
+    const { sum, ...said } = JSON.parse(line.slice(NAME.length)) as Record<string, unknown>;
+    const { image, ...ledger } = said as { image?: ImageInfo };
+    const isWhole = (sum ?? image) === undefined || sum === sumOf(said);
     if (line.startsWith(NAME) && isLedger(ledger) && isWhole)
       return { ledger, ...(image && { image }) };
   } catch {
     // Refused below.
   }
-  throw new SnapshotError("the snapshot: its first line is of a later release of quorate");
+  throw new SnapshotError(
+    "the snapshot: its first line is damaged, or of a later release of quorate",
+  );
 }
 
 function textOf(data: Uint8Array): string {

@@ -2,6 +2,8 @@
 
 import { expect, it } from "vitest";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
+import { emptyLedger } from "../../../shell/replica/ledger.ts";
+import { preambleOf, splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
 import type { StateMachine, StoredMachine } from "../../../state-machine/index.ts";
 import { cluster, until } from "../replica/cluster.ts";
 
@@ -145,5 +147,14 @@ it("is refused if it is not whole, gives no index, or meets a snapshot of the ot
     await expect(start("n1", second)).rejects.toThrow(
       /it is of a (stored machine|machine in memory)/,
     );
+  }
+});
+
+it("refuses an image with any bit of its first line changed", () => {
+  const line = preambleOf(emptyLedger, { lastCommand: 41, hasBytes: true, id: "x" });
+  expect(splitPreamble(line).image?.lastCommand).toBe(41);
+  for (let bit = 8; bit < line.length * 8; bit++) {
+    const damaged = line.with(bit >> 3, (line[bit >> 3] as number) ^ (1 << (bit & 7)));
+    expect(() => splitPreamble(damaged), `bit ${bit}`).toThrow("the snapshot");
   }
 });
