@@ -1,4 +1,5 @@
 /** Starts a server in a program: with promises, or as a layer of Effect. */
+
 import type * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -24,6 +25,7 @@ import {
   Transport,
   type TransportError,
 } from "../interfaces/services.ts";
+import { withMembers } from "../interfaces/with-members.ts";
 import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
 import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
@@ -172,7 +174,7 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = Effect.all([makeServer({ ...options, onLeader }), Transport]);
+    const run = Effect.all([makeServer(withMembers(options, { onLeader })), Transport]);
     return yield* Effect.provide(run, context);
   });
   try {

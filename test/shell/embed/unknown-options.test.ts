@@ -45,3 +45,21 @@ it("without a logger it is a warning of the process", async () => {
   await using _server = await startServer({ ...general(), ...{ loger: console } });
   expect(`${await warned}`).toContain("n1 ignores the unknown option loger: it knows id,");
 });
+
+it("options that an instance inherits have their effect", async () => {
+  const seen: number[] = [];
+  class Options {
+    get stateMachine() {
+      return sum;
+    }
+    onApplied(total: number) {
+      seen.push(total);
+    }
+  }
+  const { stateMachine: _, ...own } = general();
+  await using server = await startServer(Object.assign(new Options(), own));
+  await server.ready();
+  await server.propose("2");
+  await server.read();
+  expect(seen).toContain(2);
+});
