@@ -1,23 +1,27 @@
 /**
  * The build steps after `tsc`, which keep the package's dependencies few: bundles of the command
- * and of the simulator, the explorer's page, and the TLA+ parser.
+ * and of the simulator, the explorer's page, the TLA+ parser, and the package `quorate-kernel`.
  */
 
+import { execSync } from "node:child_process";
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   globSync,
   mkdirSync,
+  mkdtempSync,
   readFileSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
 import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
-import { hashesOf, ROOT } from "./cli/common/package-files.ts";
+import { BUILT_KERNEL, hashesOf, KERNEL, ROOT } from "./cli/common/package-files.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -133,9 +137,43 @@ function removeUnusedDeclarations(): void {
   for (const file of globSync("dist/**/*.d.ts")) if (!used.has(file)) rmSync(file);
 }
 
+/** The very files of the kernel that `verify` hashes, for whoever needs no server or checker. */
+function packKernel(): void {
+  const { version, license, type, sideEffects } = JSON.parse(readFileSync("package.json", "utf8"));
+  const entry = (folder: string): object => ({
+    types: `./dist/${folder}/index.d.ts`,
+    default: `./dist/${folder}/index.js`,
+  });
+  const manifest = {
+    ...{ name: "quorate-kernel", version, license, type, sideEffects },
+    description: "The Raft kernel of quorate: pure, formally specified, and without dependencies",
+    exports: {
+      ".": entry("kernel"),
+      "./state-machine": entry("state-machine"),
+      "./package.json": "./package.json",
+    },
+  };
+  const types = "dist/{kernel,state-machine}/*.d.ts";
+  const tarball = `quorate-kernel-${version}.tgz`;
+  const cwd = mkdtempSync(join(tmpdir(), "quorate-kernel-"));
+  try {
+    for (const file of globSync([...KERNEL, BUILT_KERNEL, types, "LICENSE"])) {
+      cpSync(file, join(cwd, file));
+    }
+    writeFileSync(join(cwd, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+    // An npm that runs this build passes its own flags down.
+    const flags = "--dry-run=false --global=false --pack-destination=. --no-update-notifier";
+    execSync(`npm pack ${flags}`, { cwd, stdio: "pipe" });
+    copyFileSync(join(cwd, tarball), join("dist", tarball));
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
+packKernel();
 const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();

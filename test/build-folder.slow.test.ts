@@ -8,6 +8,7 @@ import { PRODUCT } from "./tools/tidy.ts";
 const ROOT = join(import.meta.dirname, "..");
 const INPUTS = [
   "build.ts",
+  "LICENSE",
   "package.json",
   "tsconfig.json",
   "dist/kernel",

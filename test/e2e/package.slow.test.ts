@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { BUILT_KERNEL, hashesOf, KERNEL } from "../../cli/common/package-files.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -181,6 +182,46 @@ describe("the package", () => {
       .filter(({ to }) => !/^[a-z]+:/.test(to))
       .filter(({ page, to }) => !existsSync(join(installed, dirname(page), to)));
     expect(dead).toEqual([]);
+  });
+});
+
+describe("the package quorate-kernel", () => {
+  const small = join(folder, "small");
+  const kernel = join(small, "node_modules/quorate-kernel");
+  beforeAll(() => {
+    const [tarball = ""] = readdirSync(join(copy, "dist")).filter((it) => it.endsWith(".tgz"));
+    mkdirSync(small);
+    writeFileSync(join(small, "package.json"), '{ "type": "module" }');
+    run(small, "npm", "install", "--offline", join(copy, "dist", tarball));
+  });
+
+  it("installs alone, has no scripts, and is not in the other package", () => {
+    const names = readdirSync(join(small, "node_modules")).filter((it) => /^[^.]/.test(it));
+    expect(names).toEqual(["quorate-kernel"]);
+    const manifest = JSON.parse(readFileSync(join(kernel, "package.json"), "utf8"));
+    expect(Object.keys(manifest).filter((it) => /scripts|dependencies/i.test(it))).toEqual([]);
+    expect(readdirSync(join(installed, "dist")).filter((it) => it.endsWith(".tgz"))).toEqual([]);
+  });
+
+  it("has the sources and the compiled files that verify hashes", () => {
+    const { hashes } = JSON.parse(
+      readFileSync(join(installed, "dist/cli/built-from.json"), "utf8"),
+    );
+    expect(hashes).toMatchObject(hashesOf([...KERNEL, BUILT_KERNEL], kernel));
+  });
+
+  it("runs, and has types that need no others", () => {
+    const program = `
+      import { initialDurable, kernelConfig, recover, step } from "quorate-kernel";
+      import { openSession, type StateMachine } from "quorate-kernel/state-machine";
+      export type Counter = StateMachine<number, number>;
+      const config = kernelConfig("n1");
+      const { state } = recover(config, initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] }));
+      console.log(step(config, state, { kind: "election-timeout" }).state.currentTerm, openSession);`;
+    writeFileSync(join(small, "main.ts"), program);
+    expect(run(small, process.execPath, "main.ts")).toMatch(/1.* open-session/);
+    const how = ["--strict", "--noEmit", "--module", "nodenext", "--types", "", "main.ts"];
+    run(small, process.execPath, join(MODULES, "typescript/bin/tsc"), ...how);
   });
 });
 
