@@ -16,6 +16,7 @@ const parameters = {
 function linesOf(it: Inspection): readonly string[] {
   const { snapshot } = it;
   const { voters, learners } = snapshot.configuration;
+  const format = it.format === undefined ? "" : `; format ${it.format}`;
   return [
     `server ${it.server} of cluster ${it.cluster}${it.clusterId ? `, id ${it.clusterId}` : ""}`,
     `  term ${it.currentTerm}, voted for ${it.votedFor ?? "nobody"}`,
@@ -25,7 +26,7 @@ function linesOf(it: Inspection): readonly string[] {
     ...it.snapshots.map(
       ({ path, bytes, fault: error }) => `  ${path}: ${bytes} bytes, ${error ?? "good"}`,
     ),
-    `  ${it.writes} writes; ${it.records} records checked`,
+    `  ${it.writes} writes; ${it.records} records checked${format}`,
     ...it.faults.map((error) => `  ERROR ${error}`),
     it.faults.length === 0 ? "good" : "this server cannot start",
   ];

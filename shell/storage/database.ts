@@ -7,10 +7,17 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
+import { BlockTable } from "./block-table.ts";
+import { EntryTable } from "./entry-table.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
+import type { LogTable } from "./log-table.ts";
 
-export const FORMAT = 1;
+/** How a database holds its log: 1 has a row for each entry, and 2 a row for each write. */
+export type DatabaseFormat = 1 | 2;
+
+/** The format of a new database. An existing one keeps its own: see `migrate.ts`. */
+const FORMAT: DatabaseFormat = 2;
 /** A flag that is added to the format: the log needs a release that knows identity records. */
 const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
@@ -25,11 +32,21 @@ const SCHEMA = `
   CREATE TABLE meta (
     id INTEGER PRIMARY KEY CHECK (id = 1), record TEXT NOT NULL, checksum TEXT NOT NULL
   ) STRICT;
-  CREATE TABLE entries (
-    "index" INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind TEXT NOT NULL, body TEXT NOT NULL,
-    checksum TEXT NOT NULL
-  ) STRICT;
 `;
+
+const LOG_TABLES = {
+  1: {
+    name: "entries",
+    columns: `"index" INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind TEXT NOT NULL,
+      body TEXT NOT NULL, checksum TEXT NOT NULL`,
+    Table: EntryTable,
+  },
+  2: {
+    name: "blocks",
+    columns: "last INTEGER PRIMARY KEY, checksum TEXT NOT NULL, body BLOB NOT NULL",
+    Table: BlockTable,
+  },
+} as const;
 
 export function databasePath(directory: string): string {
   return join(directory, "log.sqlite");
@@ -121,6 +138,29 @@ export function openToRead(directory: string): DatabaseSync {
 /** Creates the tables, within the transaction of the caller. */
 export function createTables(database: DatabaseSync): void {
   database.exec(SCHEMA);
+  createLogTable(database, FORMAT);
+}
+
+function createLogTable(database: DatabaseSync, format: DatabaseFormat): void {
+  const { name, columns } = LOG_TABLES[format];
+  database.exec(`CREATE TABLE ${name} (${columns}) STRICT`);
+}
+
+/** Leaves an empty log table of `format`, within the transaction of the caller. */
+export function replaceLogTable(database: DatabaseSync, format: DatabaseFormat): void {
+  const old = formatOf(database);
+  const flags = Number(pragma(database, "user_version")) - old;
+  database.exec(`DROP TABLE ${LOG_TABLES[old].name}; PRAGMA user_version = ${format + flags}`);
+  createLogTable(database, format);
+}
+
+/** The format of a database that `checkDatabase` accepts. */
+export function formatOf(database: DatabaseSync): DatabaseFormat {
+  return Number(pragma(database, "user_version")) % HAS_IDENTITY_RECORDS === 1 ? 1 : 2;
+}
+
+export function logTableOf(database: DatabaseSync, directory: string): LogTable {
+  return new LOG_TABLES[formatOf(database)].Table(database, databasePath(directory));
 }
 
 export function pragma(database: DatabaseSync, name: string): unknown {
@@ -129,7 +169,7 @@ export function pragma(database: DatabaseSync, name: string): unknown {
 
 /** Makes releases that know no identity records refuse the database. */
 export function flagIdentityRecords(database: DatabaseSync): void {
-  const flagged = FORMAT + HAS_IDENTITY_RECORDS;
+  const flagged = formatOf(database) + HAS_IDENTITY_RECORDS;
   if (pragma(database, "user_version") !== flagged)
     database.exec(`PRAGMA user_version = ${flagged}`);
 }
@@ -146,9 +186,9 @@ export function checkDatabase(database: DatabaseSync, directory: string): void {
     if (pragma(database, "application_id") !== APPLICATION) {
       fail(path, "it is not a database of quorate", "check the path of the directory");
     }
-    const format = pragma(database, "user_version");
-    if (format !== FORMAT && format !== FORMAT + HAS_IDENTITY_RECORDS) {
-      fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
+    const [version, format] = [pragma(database, "user_version"), formatOf(database)];
+    if (version !== format && version !== format + HAS_IDENTITY_RECORDS) {
+      fail(path, `its format is ${version}, not 1 or 2`, "use the version that wrote it");
     }
     const verdict = pragma(database, "integrity_check(1)");
     if (verdict !== "ok") fail(path, `the database is damaged: ${verdict}`, REPLACE);

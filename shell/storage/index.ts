@@ -7,6 +7,7 @@ export {
   type StoragePlace,
   storageChecks,
 } from "./conformance.ts";
+export type { DatabaseFormat } from "./database.ts";
 export {
   type DiskUsage,
   diskUsage,
@@ -17,4 +18,5 @@ export {
   type Stored,
 } from "./inspect.ts";
 export * from "./memory.ts";
+export { migrateStorage } from "./migrate.ts";
 export * from "./sqlite.ts";

@@ -5,7 +5,13 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { exclusionOf } from "../identity/admission.ts";
-import { checkDatabase, databasePath, openToRead } from "./database.ts";
+import {
+  checkDatabase,
+  type DatabaseFormat,
+  databasePath,
+  formatOf,
+  openToRead,
+} from "./database.ts";
 import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
 import { checkMark, loadEntries, loadMeta, loadSnapshot, verifySnapshot } from "./load.ts";
@@ -66,6 +72,8 @@ export interface Inspection {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
+  /** The format of the database; absent if it is unknown or damaged. */
+  readonly format?: DatabaseFormat;
   /** Durable writes since the directory was created. */
   readonly writes: number;
   /** Of the database and SQLite's write-ahead log, in bytes. */
@@ -147,6 +155,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const errors: string[] = [];
   const path = databasePath(directory);
   checked(errors, path, () => checkDatabase(database, directory));
+  const format = errors.length === 0 && { format: formatOf(database) };
   // Nothing can be said of a log whose meta record cannot be read.
   const meta = withErrorContext(path, () => loadMeta(database, directory));
   checked(errors, directory, () => checkMark(meta, directory));
@@ -171,6 +180,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
     ...(clusterId !== undefined && { clusterId }),
     firstIndex: snapshot.lastIndex + 1,
     ...{ lastIndex, lastTerm },
+    ...format,
     writes: meta.sequence,
     logBytes: logBytesOf(directory),
     snapshots,

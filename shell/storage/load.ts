@@ -1,17 +1,10 @@
 /** Loads the durable state, and verifies every checksum. */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, Snapshot } from "../../kernel/index.ts";
-import { databasePath } from "./database.ts";
-import { fail, REPLACE } from "./errors.ts";
+import { databasePath, logTableOf } from "./database.ts";
+import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { readMark } from "./mark.ts";
-import {
-  decodeEntry,
-  decodeMeta,
-  type EntryRow,
-  type Identity,
-  type Meta,
-  ownerOf,
-} from "./records.ts";
+import { decodeMeta, type Identity, type Meta } from "./records.ts";
 import { type OpenSnapshotFile, openSnapshotFile, snapshotPath, wholeOf } from "./snapshot-file.ts";
 
 /** Reads the meta record. Throws if it is missing or damaged. */
@@ -52,27 +45,9 @@ export function loadEntries(
   directory: string,
   meta: Meta,
 ): readonly Entry[] {
-  const path = databasePath(directory);
-  const owner = ownerOf(meta);
-  const select = `SELECT * FROM entries WHERE "index" > ? ORDER BY "index"`;
-  const entries: Entry[] = [];
-  let [index, previous] = [meta.snapshot.lastIndex as number, meta.baseChecksum];
-  for (const it of database.prepare(select).iterate(meta.snapshot.lastIndex)) {
-    const row = it as unknown as EntryRow;
-    index += 1;
-    const where = `${path}, table entries, index ${index}`;
-    if (row.index !== index) fail(where, "the entry is missing", REPLACE);
-    if (index > meta.lastIndex) fail(where, `the log ends at ${meta.lastIndex}`, REPLACE);
-    const entry = decodeEntry(owner, previous, row);
-    if (entry === null) fail(where, "the entry's checksum does not match", REPLACE);
-    entries.push(entry);
-    previous = row.checksum;
-  }
-  if (index !== meta.lastIndex || (entries.length > 0 && previous !== meta.lastChecksum)) {
-    const what = `the log ends here, but should end with another entry at ${meta.lastIndex}`;
-    fail(`${path}, table entries, index ${index}`, what, REPLACE);
-  }
-  return entries;
+  return withErrorContext(databasePath(directory), () =>
+    logTableOf(database, directory).load(meta),
+  );
 }
 
 /** Opens a snapshot, and checks that it is the one that is meant, and this server's. */

@@ -20,7 +20,7 @@ export interface Meta extends Identity {
   /** Releases that do not know it keep it as it is. */
   readonly leasePromise?: number;
   readonly snapshot: Snapshot;
-  /** The checksum of the entry at the snapshot's index, where the chain begins. */
+  /** The checksum of the entry at the snapshot's index, where the chain of format 1 begins. */
   readonly baseChecksum: string;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;

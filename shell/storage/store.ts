@@ -23,6 +23,7 @@ import {
   databasePath,
   flagIdentityRecords,
   isBlank,
+  logTableOf,
   openDatabase,
   takeOverFsync,
 } from "./database.ts";
@@ -32,17 +33,17 @@ import { makeDirectory, syncDirectoryAsync } from "./files.ts";
 import {
   checkIdentity,
   checkMark,
-  loadEntries,
   loadMeta,
   loadSnapshot,
   openSnapshot,
   verifySnapshot,
 } from "./load.ts";
+import type { LogTable } from "./log-table.ts";
 import { Mark, markPath } from "./mark.ts";
 import { openPeerRegistry } from "./peer-registry.ts";
 import { checkQuarantine, quarantine } from "./quarantine.ts";
 import { hasPagesToReturn, rebuildIfMostlyFree, returnSomePages } from "./reclaim.ts";
-import { chainStart, encodeEntry, encodeMeta, type Meta, ownerOf } from "./records.ts";
+import { chainStart, encodeMeta, type Meta } from "./records.ts";
 import {
   type OpenSnapshotFile,
   removeOldSnapshots,
@@ -119,8 +120,9 @@ export class Store {
   /** The file to which SQLite appends each write. */
   readonly #log: number;
   readonly #mark: Mark;
+  readonly #table: LogTable;
   #meta: Meta;
-  /** The index of the first entry in the table, or beyond: entries before the log are waste. */
+  /** No row of the table ends before this index. Rows that end before the log are waste. */
   #firstStored: number;
   #pages = 0;
   #isWriting = false;
@@ -164,9 +166,9 @@ export class Store {
     removeTemporaryFiles(directory);
     removeOldSnapshots(directory, meta.snapshot);
     this.#statements = prepare(database);
-    rebuildIfMostlyFree(database, () => this.#statements.compact.run(meta.snapshot.lastIndex));
-    const least = database.prepare(`SELECT min("index") AS least FROM entries`).get();
-    this.#firstStored = Number(least?.["least"] ?? meta.lastIndex + 1);
+    this.#table = logTableOf(database, directory);
+    rebuildIfMostlyFree(database, () => this.#table.compact(meta.snapshot.lastIndex));
+    this.#firstStored = this.#table.leastToCompact() ?? meta.lastIndex + 1;
     this.#mark = Mark.open(directory, meta, meta.sequence);
     this.peerRegistry = openPeerRegistry(
       directory,
@@ -182,7 +184,7 @@ export class Store {
   load(): Durable {
     return this.#guarded(() => {
       const { currentTerm, votedFor, snapshot } = this.#meta;
-      const entries = loadEntries(this.#database, this.directory, this.#meta);
+      const entries = this.#table.load(this.#meta);
       return { currentTerm, votedFor, snapshot, entries, ...promiseOf(this.#meta) };
     });
   }
@@ -245,7 +247,7 @@ export class Store {
   /** Deletes some entries from before the log. Returns about how many pages that writes. */
   #deleteCompacted({ lastIndex }: Snapshot): number {
     const end = Math.min(lastIndex, this.#firstStored + MAX_DELETED - 1);
-    this.#statements.compact.run(end);
+    this.#table.compact(end);
     this.#firstStored = end + 1;
     return MAX_DELETED / 32;
   }
@@ -348,52 +350,22 @@ export class Store {
   }
 
   /** Changes the tables as `write` asks, within a transaction. Returns the new meta record. */
-  #change({ currentTerm, votedFor, snapshot, ...write }: PersistEffect): Meta {
-    const [old, statements] = [this.#meta, this.#statements];
-    const begin = write.replaceFrom - 1;
-    const base = snapshot === null ? old.baseChecksum : this.#checksumAt(snapshot.lastIndex);
-    const at = snapshot ?? old.snapshot;
-    let last = begin === at.lastIndex ? base : this.#checksumAt(begin);
-    if (begin < old.lastIndex) statements.truncate.run(begin);
-    let pages = 3;
-    const owner = ownerOf(old);
-    for (const entry of write.entries) {
-      const row = encodeEntry(owner, last, entry);
-      statements.insert.run(row.index, row.term, row.kind, row.body, row.checksum);
-      last = row.checksum;
-      pages += (row.body.length + 64) / 4096;
-    }
-    if (this.#firstStored <= at.lastIndex) pages += this.#deleteCompacted(at);
-    const chain = { baseChecksum: base, lastChecksum: last };
-    const end = { lastIndex: write.lastIndex, lastTerm: write.lastTerm };
-    const hard = { currentTerm, votedFor, snapshot: at };
-    const { leasePromise: _, ...kept } = old;
+  #change(write: PersistEffect): Meta {
+    const { leasePromise: _, ...old } = this.#meta;
+    const { currentTerm, votedFor, lastIndex, lastTerm } = write;
+    const snapshot = write.snapshot ?? old.snapshot;
+    const { pages, baseChecksum, lastChecksum } = this.#table.change(old, write);
+    this.#pages += 3 + pages;
+    if (this.#firstStored <= snapshot.lastIndex) this.#pages += this.#deleteCompacted(snapshot);
     const meta: Meta = {
-      ...kept,
+      ...old,
       sequence: old.sequence + 1,
-      ...hard,
-      ...chain,
-      ...end,
+      ...{ currentTerm, votedFor, snapshot, baseChecksum, lastChecksum, lastIndex, lastTerm },
       ...promiseOf(write),
     };
-    const { changes } = statements.meta.run(...encodeMeta(meta));
+    const { changes } = this.#statements.meta.run(...encodeMeta(meta));
     if (changes !== 1) fail(databasePath(this.directory), "the meta record is missing", REPLACE);
-    this.#pages += pages;
     return meta;
-  }
-
-  /** The chain's checksum at `index`. If no entry is stored there, a new chain begins. */
-  #checksumAt(index: number): string {
-    const meta = this.#meta;
-    if (index === meta.lastIndex) return meta.lastChecksum;
-    if (index === meta.snapshot.lastIndex) return meta.baseChecksum;
-    if (index > meta.lastIndex) return chainStart(meta);
-    const row = this.#statements.checksum.get(index);
-    if (row === undefined) {
-      const where = `${databasePath(this.directory)}, table entries, index ${index}`;
-      fail(where, "the entry is missing", REPLACE);
-    }
-    return String(row["checksum"]);
   }
 
   /** Moves SQLite's write-ahead log into the database. Its errors are errors of the write. */
@@ -409,10 +381,6 @@ export class Store {
 
 function prepare(database: DatabaseSync) {
   return {
-    insert: database.prepare("INSERT INTO entries VALUES (?, ?, ?, ?, ?)"),
-    truncate: database.prepare(`DELETE FROM entries WHERE "index" > ?`),
-    compact: database.prepare(`DELETE FROM entries WHERE "index" <= ?`),
-    checksum: database.prepare(`SELECT checksum FROM entries WHERE "index" = ?`),
     meta: database.prepare("UPDATE meta SET record = ?, checksum = ? WHERE id = 1"),
     checkpoint: database.prepare("PRAGMA wal_checkpoint(PASSIVE)"),
   };

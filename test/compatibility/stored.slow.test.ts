@@ -4,6 +4,7 @@ import { once } from "node:events";
 import {
   appendFileSync,
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempDisposableSync,
   readdirSync,
@@ -13,8 +14,9 @@ import {
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
 import { PRODUCT } from "../tools/tidy.ts";
 import { checkoutAt, clientFlags, freePort, memberAt, output, serve, urlOf } from "./checkout.ts";
 import {
@@ -73,6 +75,22 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
   database: async (at) => {
     await using storage = await storageAt(today, at("stopped"));
     expect(await storage.run(storage.load)).toMatchObject(read(at("durable.json")));
+  },
+  "database in a migration and back": async (at) => {
+    const logs = globSync("*/log.sqlite", { cwd: at(".") }).map((it) => at(dirname(it)));
+    expect(logs).toEqual(expect.arrayContaining([at("stopped"), at("crashed")]));
+    for (const directory of logs) {
+      const contents = async () => {
+        const { format, logBytes, ...rest } = await inspectStorage(directory);
+        return [format, rest, await readStored(directory)];
+      };
+      const [first, ...before] = await contents();
+      expect(first).toBe(1);
+      for (const format of [2, 1, 2] as const) {
+        migrateStorage(directory, format);
+        expect(await contents(), directory).toEqual([format, ...before]);
+      }
+    }
   },
   "snapshot and log after a crash": async (at) => {
     const port = await freePort();

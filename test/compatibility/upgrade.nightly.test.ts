@@ -68,6 +68,17 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
 
   await run("n2", earlier);
   await isWell(IDS);
+  await running.get("n2")?.end("SIGTERM");
+  expect(await quorate(["migrate", join(folder, "n2")])).toMatchObject({ code: 0 });
+  await run("n2", earlier);
+  expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
+  expect(running.get("n2")?.said.join()).toMatch(/its format is 2(58)?, not 1/);
+  await run("n2");
+  await isWell(IDS);
+  await running.get("n2")?.end("SIGTERM");
+  expect(await quorate(["migrate", join(folder, "n2"), "--back"])).toMatchObject({ code: 0 });
+  await run("n2", earlier);
+  await isWell(IDS);
   await run("n2");
   await run("n3", undefined, "empty");
   await until(async () => (await statusOf("n3"))["trouble"]);

@@ -15,10 +15,14 @@ import {
   type Snapshot,
 } from "../../../kernel/index.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import { inspectStorage, type StorageOptions } from "../../../shell/storage/index.ts";
+import {
+  type DatabaseFormat,
+  inspectStorage,
+  type StorageOptions,
+} from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { randomIntegers } from "../../../tables/random-numbers.ts";
-import { FAST, newFolder, newOptions, using } from "./directories.ts";
+import { FAST, newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
 import { type Image, imageOf, spliced, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";
@@ -36,8 +40,9 @@ interface Moment {
 async function momentsOf(
   next: (durable: Durable, i: number) => PersistEffect,
   count: number,
+  format: DatabaseFormat = 2,
 ): Promise<readonly Moment[]> {
-  const options = newOptions();
+  const options = newOptionsOf(format);
   const moments: Moment[] = [];
   let durable = initialDurable(conformanceConfiguration);
   await using(options, (storage) =>
@@ -152,7 +157,11 @@ it("a crash while a snapshot is stored leaves the earlier one", async () => {
 });
 
 describe("a crash within a write leaves what was before it or what is after it", () => {
-  it.each([1, 2])("votes, entries, cuts and snapshots: seed %i", async (seed) => {
+  it.each([
+    [1, 2],
+    [2, 2],
+    [1, 1],
+  ] as const)("votes, entries, cuts and snapshots: seed %i, format %i", async (seed, format) => {
     const draw = randomWrites(seed);
     // A write that changes nothing has no two states to tell apart.
     const next = (durable: Durable): PersistEffect => {
@@ -160,7 +169,7 @@ describe("a crash within a write leaves what was before it or what is after it",
       const isIdle = JSON.stringify(durableAfter(durable, write)) === JSON.stringify(durable);
       return isIdle ? next(durable) : write;
     };
-    const moments = await momentsOf(next, 8);
+    const moments = await momentsOf(next, 8, format);
     const counts = moments.map(countStarts);
     expect(counts.every(([before]) => before > 0)).toBe(true);
     expect(counts.every(([, after]) => after > 0)).toBe(true);

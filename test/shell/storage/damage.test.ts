@@ -6,7 +6,13 @@ import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import { FAST, newFolder, newOptions, using } from "./directories.ts";
+import {
+  type DatabaseFormat,
+  migrateStorage,
+  type StorageOptions,
+} from "../../../shell/storage/index.ts";
+import { Store } from "../../../shell/storage/store.ts";
+import { FAST, FORMATS, newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
 import { flipped, type Image, imageOf, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";
@@ -39,8 +45,8 @@ interface Images {
   readonly closed: Image;
 }
 
-async function imagesOf(): Promise<Images> {
-  const options = newOptions();
+async function imagesOf(format: DatabaseFormat): Promise<Images> {
+  const options = newOptionsOf(format);
   const [old, crashed] = await using(options, (storage) =>
     Effect.gen(function* () {
       yield* storage.write(put(commands(1, 9, 1), 9, 1));
@@ -80,13 +86,13 @@ function positions(length: number, stride: number): readonly number[] {
   return Array.from({ length: Math.ceil(length / stride) }, (_, i) => i * stride);
 }
 
-describe("a flipped bit is detected, or changes nothing", () => {
+describe.each(FORMATS)("in format %i a flipped bit is detected, or changes nothing", (format) => {
   it.each([
     ["closed", DB, 67],
     ["crashed", WAL, 293],
     ["closed", "mark", 31],
   ] as const)("server %s, file %s", async (which, name, stride) => {
-    const image = (await imagesOf())[which];
+    const image = (await imagesOf(format))[which];
     const start = starter();
     expect(start(image)).toEqual(durable);
     const bytes = bytesOf(image, name);
@@ -99,7 +105,7 @@ describe("a flipped bit is detected, or changes nothing", () => {
   });
 
   it("in the snapshot's file it is always detected", async () => {
-    const { closed } = await imagesOf();
+    const { closed } = await imagesOf(format);
     const options = { ...newOptions(), directory: join(newFolder(FAST), "damaged") };
     expect(startOn(closed, options)).toEqual(durable);
     const bytes = bytesOf(closed, SNAPSHOT);
@@ -114,7 +120,7 @@ describe("a flipped bit is detected, or changes nothing", () => {
   });
 
   it.each(["set 9", '"currentTerm":9', '"votedFor":null'])("in the record of %s", async (text) => {
-    const { closed } = await imagesOf();
+    const { closed } = await imagesOf(format);
     const start = starter();
     const bytes = bytesOf(closed, DB);
     const position = bytes.lastIndexOf(text);
@@ -126,12 +132,12 @@ describe("a flipped bit is detected, or changes nothing", () => {
   });
 });
 
-describe("lost data is detected", () => {
+describe.each(FORMATS)("in format %i lost data is detected", (format) => {
   it.each([
     ["closed", DB],
     ["crashed", WAL],
   ] as const)("a page of zeros: server %s, file %s", async (which, name) => {
-    const image = (await imagesOf())[which];
+    const image = (await imagesOf(format))[which];
     const start = starter();
     const bytes = bytesOf(image, name);
     const refused = positions(bytes.length, 4096).filter((position) => {
@@ -142,7 +148,7 @@ describe("lost data is detected", () => {
   });
 
   it("a stale page among newer ones", async () => {
-    const [{ closed, old: older }, start] = [await imagesOf(), starter()];
+    const [{ closed, old: older }, start] = [await imagesOf(format), starter()];
     // The older files as one database: a start and stop of their own brings SQLite's WAL into it.
     const options = { ...newOptions(), directory: join(newFolder(), "older") };
     startOn(older, options);
@@ -159,7 +165,7 @@ describe("lost data is detected", () => {
   });
 
   it("SQLite's WAL, by the high-water mark", async () => {
-    const { crashed, old } = await imagesOf();
+    const { crashed, old } = await imagesOf(format);
     const start = starter();
     const lost = { ...crashed, [WAL]: bytesOf(old, WAL) };
     expect(start(lost)).toMatch(/log\.sqlite: it holds 3 writes, but 6 were made durable; do not/);
@@ -171,12 +177,12 @@ describe("lost data is detected", () => {
     [DB, /it holds "mark" but no "log.sqlite"; give an empty directory/],
     ["mark", /the file "mark" is missing/],
   ])("the file %s", async (name, message) => {
-    const { [name]: _, ...rest } = (await imagesOf()).closed;
+    const { [name]: _, ...rest } = (await imagesOf(format)).closed;
     expect(starter()(rest)).toMatch(message);
   });
 
   it("the snapshot that the log begins at", async () => {
-    const { [SNAPSHOT]: _, ...rest } = (await imagesOf()).closed;
+    const { [SNAPSHOT]: _, ...rest } = (await imagesOf(format)).closed;
     const options = { ...newOptions(), directory: join(newFolder(FAST), "damaged") };
     startOn(rest, options);
     await expect(using(options, ({ readSnapshot }) => readSnapshot(at))).rejects.toThrow(
@@ -185,12 +191,12 @@ describe("lost data is detected", () => {
   });
 
   it("the whole database", async () => {
-    const { closed } = await imagesOf();
+    const { closed } = await imagesOf(format);
     expect(starter()({ ...closed, [DB]: Buffer.alloc(0) })).toMatch(/empty, but was not always/);
   });
 });
 
-describe("a replaced record", () => {
+describe("a replaced record of format 1", () => {
   it.each([
     [`UPDATE entries SET term = 1 WHERE "index" = 10`, /entries, index 10: the entry's checksum/],
     [`UPDATE entries SET kind = 'no-op' WHERE "index" = 8`, /entries, index 8: the entry's/],
@@ -202,10 +208,10 @@ describe("a replaced record", () => {
     [`UPDATE meta SET record = replace(record, '"n2"', '"n3"')`, /table meta: the checksum/],
     [`UPDATE meta SET checksum = 'x'`, /table meta: the checksum of the record does not match/],
     ["DELETE FROM meta", /table meta: 0 records, not 1/],
-    ["PRAGMA user_version = 2", /its format is 2, not 1; use the version that wrote it/],
+    ["PRAGMA user_version = 3", /its format is 3, not 1 or 2; use the version that wrote it/],
     ["PRAGMA application_id = 7", /it is not a database of quorate/],
   ])("%s", async (sql, message) => {
-    const { closed } = await imagesOf();
+    const { closed } = await imagesOf(1);
     const path = join(newFolder(), DB);
     writeFileSync(path, bytesOf(closed, DB));
     const database = new DatabaseSync(path);
@@ -217,7 +223,7 @@ describe("a replaced record", () => {
   });
 
   it("an entry as it was before it was replaced, with a valid checksum", async () => {
-    const { old, closed } = await imagesOf();
+    const { old, closed } = await imagesOf(1);
     const options = { ...newOptions(), directory: join(newFolder(), "older") };
     startOn(old, options);
     const path = join(newFolder(), DB);
@@ -231,14 +237,14 @@ describe("a replaced record", () => {
   });
 
   it("SQLite's own book-keeping", async () => {
-    const { closed } = await imagesOf();
+    const { closed } = await imagesOf(1);
     // The count of free pages: only SQLite's own check reads it.
     const changed = flipped(bytesOf(closed, DB), 39, 3);
     expect(starter()({ ...closed, [DB]: changed })).toMatch(/the database is damaged: /);
   });
 
   it("an entry of another log, with a valid checksum, does not fit", async () => {
-    const [mine, other] = [(await imagesOf()).closed, newOptions()];
+    const [mine, other] = [(await imagesOf(1)).closed, newOptionsOf(1)];
     await using(other, (storage) => storage.write(put(commands(1, 9, 1), 9, 1)));
     const path = join(newFolder(), DB);
     writeFileSync(path, bytesOf(mine, DB));
@@ -249,6 +255,8 @@ describe("a replaced record", () => {
     const changed = bytesOf(imageOf(join(path, "..")), DB);
     expect(starter()({ ...mine, [DB]: changed })).toEqual(durable);
     const again = { ...other, cluster: "d", directory: join(newFolder(), "n1") };
+    Store.open(again).close();
+    migrateStorage(again.directory, 1);
     await using(again, (storage) => storage.write(put(commands(1, 9, 1), 9, 1)));
     const foreign = new DatabaseSync(path);
     foreign.exec(`ATTACH '${join(again.directory, DB)}' AS other`);
@@ -256,5 +264,60 @@ describe("a replaced record", () => {
     foreign.close();
     const mixed = bytesOf(imageOf(join(path, "..")), DB);
     expect(starter()({ ...mine, [DB]: mixed })).toMatch(/index 7: the entry's checksum/);
+  });
+});
+
+/** Its blocks are 1-10, which was cut after 7 and written anew, and 11-12. */
+describe("a replaced record of format 2", () => {
+  /** The options of a directory with `image`, after `sql`. */
+  function changed(image: Image, sql: string): StorageOptions {
+    const options = newOptions();
+    startOn(image, options);
+    using database = new DatabaseSync(join(options.directory, DB));
+    database.exec(sql);
+    return options;
+  }
+  const startAfter = (image: Image, sql: string) =>
+    starter()(imageOf(changed(image, sql).directory));
+  const DAMAGE = "UPDATE blocks SET body = CAST(replace(body, 'set 6', 'set 0') AS BLOB)";
+
+  it.each([
+    [DAMAGE, /blocks, index 5: the block's checksum does not match/],
+    ["UPDATE blocks SET checksum = 'x' WHERE last = 12", /index 11: the block's checksum/],
+    ["UPDATE blocks SET last = 9 WHERE last = 10", /index 5: the block is out of place/],
+    ["UPDATE blocks SET last = 13 WHERE last = 12", /index 11: the block is out of place/],
+    ["DELETE FROM blocks WHERE last = 10", /index 5: the entry is missing/],
+    ["DELETE FROM blocks WHERE last = 12", /index 10: the log ends here, .* at 12/],
+    ["DELETE FROM blocks", /index 4: the log ends here, .* at 12/],
+    ["INSERT INTO blocks VALUES (13, '', x'')", /index 13: the log ends at 12/],
+    ["PRAGMA user_version = 1", /no such table: entries/],
+  ])("%s", async (sql, message) => {
+    expect(startAfter((await imagesOf(2)).closed, sql)).toMatch(message);
+  });
+
+  it.each([
+    [10, /index 11: the block does not follow the one before/],
+    [12, /index 11: the block does not follow the one before/],
+    ["10, 12", /index 12: the log ends here, but should end with another entry at 12/],
+  ])("the blocks %s of another log, with valid checksums, do not fit", async (lasts, message) => {
+    const other = newOptions();
+    await using(other, (storage) =>
+      Effect.andThen(
+        storage.write(put(commands(1, 10, 1), 10, 1)),
+        storage.write(put(commands(11, 12, 2), 12, 2)),
+      ),
+    );
+    const sql = `ATTACH '${join(other.directory, DB)}' AS other;
+      REPLACE INTO main.blocks SELECT * FROM other.blocks WHERE last IN (${lasts})`;
+    expect(startAfter((await imagesOf(2)).closed, sql)).toMatch(message);
+  });
+
+  it("neither a cut nor a migration gives a damaged block a new checksum", async () => {
+    const options = changed((await imagesOf(2)).closed, DAMAGE);
+    const cut = { ...put(commands(9, 9, 9), 9, 9), currentTerm: 9 };
+    const message = /the block's checksum does not match/;
+    await expect(using(options, ({ write }) => write(cut))).rejects.toThrow(message);
+    expect(() => migrateStorage(options.directory, 1)).toThrow(message);
+    expect(starter()(imageOf(options.directory))).toMatch(message);
   });
 });

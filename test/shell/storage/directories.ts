@@ -6,7 +6,13 @@ import * as Effect from "effect/Effect";
 import { onTestFinished } from "vitest";
 import type { Storage } from "../../../shell/interfaces/services.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
+import {
+  type DatabaseFormat,
+  migrateStorage,
+  openStorage,
+  type StorageOptions,
+} from "../../../shell/storage/index.ts";
+import { Store } from "../../../shell/storage/store.ts";
 
 /** Where fsync takes no time, if there is such a place: for tests that start very often. */
 export const FAST = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
@@ -22,6 +28,16 @@ export function newFolder(within = tmpdir()): string {
 export function newOptions(): StorageOptions {
   const directory = join(newFolder(), "n1");
   return { directory, cluster: "c", server: "n1", founding: conformanceConfiguration };
+}
+
+export const FORMATS: readonly DatabaseFormat[] = [1, 2];
+
+/** The same, with an empty log of `format`. */
+export function newOptionsOf(format: DatabaseFormat): StorageOptions {
+  const options = newOptions();
+  Store.open(options).close();
+  migrateStorage(options.directory, format);
+  return options;
 }
 
 /** Opens the storage, uses it, closes it. Rejects with what fails. */

@@ -12,6 +12,7 @@ import { conformanceConfiguration } from "../../../shell/storage/conformance.ts"
 import {
   diskUsage,
   inspectStorage,
+  migrateStorage,
   readBackup,
   restoreBackup,
   type StorageOptions,
@@ -94,14 +95,17 @@ describe("inspectStorage", () => {
     expect(durable.entries).toEqual(entries);
   });
 
-  it("names the entry that is bad", async () => {
+  it.each([
+    [1, `UPDATE entries SET body = 'set 9' WHERE "index" = 4`, "entries, index 4: the entry's"],
+    [2, "UPDATE blocks SET body = x'00'", "blocks, index 3: the block's"],
+  ] as const)("names the entry that is bad in format %i", async (format, sql, where) => {
     const options = await stopped();
-    change(options, `UPDATE entries SET body = 'set 9' WHERE "index" = 4`);
-    const { faults } = await inspectStorage(options.directory);
-    expect(faults).toHaveLength(1);
-    expect(faults[0]).toMatch(
-      /log\.sqlite, table entries, index 4: the entry's checksum .* server/,
-    );
+    migrateStorage(options.directory, format);
+    change(options, sql);
+    expect(await inspectStorage(options.directory)).toMatchObject({
+      format,
+      faults: [expect.stringMatching(`log\\.sqlite, table ${where} checksum .* server`)],
+    });
   });
 
   it("names the snapshot that is bad, and gives no verdict that it is good", async () => {

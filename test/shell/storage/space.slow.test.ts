@@ -10,7 +10,7 @@ import { sizeOf } from "../../../shell/storage/files.ts";
 import { diskUsage } from "../../../shell/storage/index.ts";
 import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
 import { append, compact } from "./child.ts";
-import { newFolder, newOptions } from "./directories.ts";
+import { FORMATS, newFolder, newOptions, newOptionsOf } from "./directories.ts";
 
 const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 const [ENTRIES, MB] = [20_000, 1 << 20];
@@ -32,8 +32,8 @@ const isSmall = ({ directory }: StorageOptions) =>
   expect(diskUsage(directory)?.log).toBeLessThan(14 * MB);
 
 describe("the space of compacted entries comes back", () => {
-  it("without further writes", WAIT, async () => {
-    const options = newOptions();
+  it.each(FORMATS)("without further writes, in format %i", WAIT, async (format) => {
+    const options = newOptionsOf(format);
     const store = await compacted(options);
     await vi.waitFor(() => isSmall(options), WAIT);
     store.close();
@@ -52,8 +52,7 @@ describe("the space of compacted entries comes back", () => {
   });
 
   it("at the start, from a database as earlier releases made it", WAIT, async () => {
-    const options = newOptions();
-    Store.open(options).close();
+    const options = newOptionsOf(1);
     const plain = new DatabaseSync(databasePath(options.directory));
     plain.exec("PRAGMA auto_vacuum = NONE; VACUUM");
     plain.close();

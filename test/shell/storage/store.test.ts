@@ -20,7 +20,7 @@ import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { append, compact } from "./child.ts";
-import { newFolder, newOptions, using } from "./directories.ts";
+import { newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
 import { flipped } from "./images.ts";
 
 const data = new Uint8Array(Buffer.from("state"));
@@ -82,37 +82,44 @@ function appendAll(from: number, to: number): PersistEffect {
   return { ...append(to), replaceFrom: from, entries };
 }
 
-it("compacted entries are deleted incrementally, and their space is reused", async () => {
-  // Between writes a timer deletes more.
-  vi.useFakeTimers({ toFake: ["setTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const options = newOptions();
-  const count = (): number => {
-    const database = new DatabaseSync(join(options.directory, "log.sqlite"));
-    const row = database.prepare("SELECT count(*) AS count FROM entries").get();
-    database.close();
-    return Number(row?.["count"]);
-  };
-  const size = (): number => statSync(join(options.directory, "log.sqlite")).size;
-  const at: Snapshot = { lastIndex: 3000, lastTerm: 1, configuration: conformanceConfiguration };
-  await using(options, (storage) =>
-    Effect.gen(function* () {
-      yield* storage.write(appendAll(1, 3000));
-      yield* storage.saveSnapshot(at, [data]);
-      yield* storage.write(compact(3000, at));
-    }),
-  );
-  expect(count()).toBe(3000 - 1024);
-  const before = size();
-  await using(options, (storage) =>
-    Effect.gen(function* () {
-      for (let i = 1; i <= 5; i++) yield* storage.write(append(3000 + i));
-    }),
-  );
-  expect(count()).toBe(5);
-  await using(options, (storage) => storage.write(appendAll(3006, 5000)));
-  expect(size()).toBeLessThan(before * 1.1);
-});
+it.each([
+  [1, "entries", 3000 - 1024],
+  // Six blocks of at most 2^20 characters, of which one ends within the first 1,024 entries.
+  [2, "blocks", 5],
+] as const)(
+  "format %i deletes compacted %s incrementally, and reuses their space",
+  async (format, table, left) => {
+    // Between writes a timer deletes more.
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const options = newOptionsOf(format);
+    const count = (): number => {
+      const database = new DatabaseSync(join(options.directory, "log.sqlite"));
+      const row = database.prepare(`SELECT count(*) AS count FROM ${table}`).get();
+      database.close();
+      return Number(row?.["count"]);
+    };
+    const size = (): number => statSync(join(options.directory, "log.sqlite")).size;
+    const at: Snapshot = { lastIndex: 3000, lastTerm: 1, configuration: conformanceConfiguration };
+    await using(options, (storage) =>
+      Effect.gen(function* () {
+        yield* storage.write(appendAll(1, 3000));
+        yield* storage.saveSnapshot(at, [data]);
+        yield* storage.write(compact(3000, at));
+      }),
+    );
+    expect(count()).toBe(left);
+    const before = size();
+    await using(options, (storage) =>
+      Effect.gen(function* () {
+        for (let i = 1; i <= 5; i++) yield* storage.write(append(3000 + i));
+      }),
+    );
+    expect(count()).toBe(5);
+    await using(options, (storage) => storage.write(appendAll(3006, 5000)));
+    expect(size()).toBeLessThan(before * 1.1);
+  },
+);
 
 it("older snapshots go when the log begins at a newer, and half-written ones at a start", async () => {
   const options = newOptions();

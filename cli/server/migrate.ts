@@ -1,0 +1,29 @@
+/** `quorate migrate DIR`: changes the format of a stopped server's log. */
+import * as Command from "effect/cli/Command";
+import { migrateStorage } from "../../shell/storage/index.ts";
+import { positional, switchFlag } from "../common/flags.ts";
+import { work } from "../common/handler.ts";
+import { jsonText } from "../common/json.ts";
+import { asUsageError } from "../common/storage-error.ts";
+import { printLines } from "../common/terminal.ts";
+
+const parameters = {
+  directory: positional("dir", "The server's data directory"),
+  back: switchFlag("back", "Write format 1, which earlier releases read"),
+  json: switchFlag("json", "Print the result as JSON"),
+};
+
+export const command = Command.make("migrate", parameters, ({ directory, back, json }) =>
+  work(async () => {
+    const to = back ? 1 : 2;
+    const from = await Promise.resolve()
+      .then(() => migrateStorage(directory, to))
+      .catch(asUsageError);
+    const what = from === to ? `has format ${to} already` : `had format ${from}, and has ${to} now`;
+    printLines([json ? jsonText({ from, to }) : `the log in ${directory} ${what}`]);
+  }),
+).pipe(
+  Command.withDescription(
+    "Rewrite the log of a stopped server in format 2, which is faster; earlier releases refuse it",
+  ),
+);
