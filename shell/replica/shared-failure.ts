@@ -12,15 +12,23 @@ const EXHAUSTED =
 
 /** SQLite's result codes for a lock, memory, the disk and a damaged file. */
 const LOCAL_RESULTS = new Set([5, 7, 10, 11, 13, 14, 15, 26]);
+/** A virtual table, such as a full-text index, contradicts its content: commands can do that. */
+const INCONSISTENT_TABLE = 267;
+
+function isLocalToSqlite(error: Error): boolean {
+  const { code, errcode = 0 } = error as { code?: string; errcode?: number };
+  // A statement that was kept across an install, which only this server has had.
+  if (code === "ERR_INVALID_STATE") return /finalized|database is not open/.test(error.message);
+  if (code !== "ERR_SQLITE_ERROR" || errcode === INCONSISTENT_TABLE) return false;
+  return LOCAL_RESULTS.has(errcode & 0xff) && !/statements in progress/.test(error.message);
+}
 
 /** Whether an error may be local to this server: a failed system call or disk, or exhaustion. */
 export function isLocal(error: unknown): boolean {
   try {
     let cause: unknown = error;
     for (let depth = 0; depth < 10 && cause instanceof Error; depth++, cause = cause.cause) {
-      if ("syscall" in cause) return true;
-      const { code, errcode = 0 } = cause as { code?: string; errcode?: number };
-      if (code === "ERR_SQLITE_ERROR" && LOCAL_RESULTS.has(errcode & 0xff)) return true;
+      if ("syscall" in cause || isLocalToSqlite(cause)) return true;
       if (cause instanceof RangeError && EXHAUSTED.test(messageOf(cause))) return true;
     }
   } catch {

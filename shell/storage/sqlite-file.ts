@@ -2,6 +2,7 @@
  * The database of `sqliteMachine`. Each command is a transaction that also stores its index. It is
  * not fsynced: the log has the commands until `sync`.
  */
+
 import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
@@ -13,6 +14,7 @@ import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { isLocal } from "../replica/shared-failure.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
+import { SqliteGuard } from "./sqlite-guard.ts";
 
 const FORMAT = 1;
 const TABLES = `
@@ -21,19 +23,14 @@ const TABLES = `
   CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
 const PAGES_A_STEP = 1024;
 const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
-/** These give each server another value. */
-const UNSTEADY = [
-  "random",
-  "randomblob",
-  "current_date",
-  "current_time",
-  "current_timestamp",
-  "total_changes",
-];
+const SQLITE_FULL = 13;
 
 interface Connections {
   readonly writer: DatabaseSync;
-  readonly reader: DatabaseSync;
+  readonly guard: SqliteGuard;
+  reader: DatabaseSync;
+  /** The last command, if the reader is not yet known to see it. */
+  unseen: LogIndex | null;
   readonly statements: Map<string, StatementSync>;
 }
 
@@ -48,6 +45,9 @@ export class SqliteFile {
   readonly #pending = new Set<Promise<unknown>>();
 
   constructor(path: string, schema: string) {
+    if (!("setAuthorizer" in DatabaseSync.prototype)) {
+      throw new TypeError(`sqliteMachine needs Node 24.10 or later, not ${process.version}`);
+    }
     this.#path = resolve(path);
     this.#schema = schema;
   }
@@ -56,8 +56,18 @@ export class SqliteFile {
     return this.#opened.writer;
   }
 
+  /** An unfinished statement keeps a connection at its moment. Such a one is closed. */
   get reader(): DatabaseSync {
-    return this.#opened.reader;
+    const opened = this.#opened;
+    const { reader, unseen } = opened;
+    const sees = (): boolean =>
+      reader.prepare("SELECT applied FROM quorate_machine").get()?.["applied"] === unseen;
+    if (!reader.isOpen || (unseen !== null && !sees())) {
+      if (reader.isOpen) reader.close();
+      opened.reader = new DatabaseSync(this.#path, { readOnly: true });
+    }
+    opened.unseen = null;
+    return opened.reader;
   }
 
   /** A statement of the writer, which is compiled once. */
@@ -80,7 +90,8 @@ export class SqliteFile {
       this.#connect();
       const { writer } = this;
       if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) {
-        writer.exec(`BEGIN IMMEDIATE; ${TABLES} ${this.#schema}\n;`);
+        writer.exec(`BEGIN IMMEDIATE; ${TABLES}`);
+        this.#opened.guard.run(() => writer.exec(this.#schema));
         writer.prepare("INSERT INTO quorate_machine VALUES (?, ?, 0)").run(FORMAT, owner);
         writer.exec("COMMIT");
       }
@@ -94,20 +105,38 @@ export class SqliteFile {
   /** Runs `work` and stores `index`, both or neither. If it throws, only the index is stored. */
   transaction<A>(index: LogIndex, work: () => A): A {
     const store = this.prepared("UPDATE quorate_machine SET applied = ?");
+    this.#opened.unseen = index;
     this.prepared("BEGIN IMMEDIATE").run();
     try {
+      // Also before it, so that `changes()` does not tell what this connection did last.
       store.run(index);
-      const result = work();
-      if (!this.writer.isTransaction) throw new Error("the command has ended its transaction");
+      const result = this.#opened.guard.run(work);
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
       this.prepared("COMMIT").run();
       return result;
-    } catch (error) {
+    } catch (thrown) {
       if (this.writer.isTransaction) this.prepared("ROLLBACK").run();
+      const isOwn = isFull(thrown) && this.#isFullWithoutDisk(work);
+      const error = isOwn ? new Error("a table has used up its AUTOINCREMENT keys") : thrown;
       // After a fault of this server the command is tried again. Any other stays failed.
       if (!isLocal(error)) store.run(index);
       throw error;
+    }
+  }
+
+  /** SQLite has one error for a full disk and a full table. A trial that writes no file tells. */
+  #isFullWithoutDisk(work: () => unknown): boolean {
+    const { writer, guard } = this.#opened;
+    writer.exec("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE");
+    try {
+      guard.run(work);
+      return false;
+    } catch (error) {
+      return isFull(error);
+    } finally {
+      if (writer.isTransaction) writer.exec("ROLLBACK");
+      writer.exec("PRAGMA cache_spill = ON; PRAGMA temp_store = DEFAULT");
     }
   }
 
@@ -182,13 +211,9 @@ export class SqliteFile {
     try {
       writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
       writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
-      for (const name of UNSTEADY) {
-        writer.function(name, { varargs: true }, () => {
-          throw new Error(`${name} differs between servers: put the value into the command`);
-        });
-      }
+      const guard = new SqliteGuard(writer);
       const reader = new DatabaseSync(this.#path, { readOnly: true });
-      this.#connections = { writer, reader, statements: new Map() };
+      this.#connections = { writer, guard, reader, unseen: null, statements: new Map() };
     } catch (error) {
       writer.close();
       throw error;
@@ -233,6 +258,10 @@ export class SqliteFile {
   #temporary(): string {
     return join(dirname(this.#path), `.${basename(this.#path)}.tmp-${randomUUID()}`);
   }
+}
+
+function isFull(error: unknown): boolean {
+  return isLocal(error) && (error as { errcode?: number }).errcode === SQLITE_FULL;
 }
 
 function positionOf(database: DatabaseSync, path: string): OpenedMachine {

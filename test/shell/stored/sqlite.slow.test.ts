@@ -157,7 +157,7 @@ describe("a command", () => {
   it.each([
     [`${insert(2)}; ${insert(1)}`, "UNIQUE"],
     [insert("random()"), "differs between servers"],
-    [`${insert(2)}; ROLLBACK`, "ended its transaction"],
+    [`${insert(2)}; COMMIT`, "must not begin or end a transaction"],
     [`${insert(2)}; DELETE FROM quorate_machine`, "changed quorate_machine"],
   ])("that fails changes nothing, and stays failed: %s", async (command, why) => {
     const h = await hosts(sql);
@@ -178,8 +178,11 @@ describe("a command", () => {
     const full = sqliteMachine({
       ...own,
       apply: (db, ...rest) => {
-        db.exec("PRAGMA max_page_count = 20");
-        return own.apply(db, ...rest);
+        // Only a command that writes pages before its commit meets the disk.
+        if (db.prepare("PRAGMA cache_spill").get()?.["cache_spill"] === 0)
+          return own.apply(db, ...rest);
+        const sqlite = { code: "ERR_SQLITE_ERROR", errcode: 13 };
+        throw Object.assign(new Error("database or disk is full"), sqlite);
       },
     });
     const n1 = await h.start("n1", {}, full);

@@ -1,0 +1,110 @@
+/**
+ * Keeps a command of `sqliteMachine` inside its transaction, and away from what belongs to one
+ * connection. Otherwise replicas could differ, or a failed command could leave changes behind.
+ */
+import { constants, type DatabaseSync, type StatementSync } from "node:sqlite";
+
+/** These give each server another value. */
+const UNSTEADY = [
+  "random",
+  "randomblob",
+  "current_date",
+  "current_time",
+  "current_timestamp",
+  "total_changes",
+];
+/** So do these, without an argument. */
+const NOW = ["date", "time", "datetime", "julianday", "unixepoch"];
+/** With an argument, these only read, or set what is in the file or ends with the transaction. */
+const STEADY_PRAGMAS =
+  /^(user_version|application_id|defer_foreign_keys|(table|index|foreign_key)_\w+|\w+_check)$/i;
+
+/** Why no command may do what SQLite asks about; null if it may. */
+function refusalOf(
+  action: number,
+  [name, value, schema]: readonly (string | null)[],
+): string | null {
+  if (action === constants.SQLITE_TRANSACTION) return "begin or end a transaction";
+  if (action === constants.SQLITE_ATTACH) return "attach a database";
+  if (action === constants.SQLITE_INSERT && schema === "temp") return "make anything temporary";
+  if (action !== constants.SQLITE_PRAGMA) return null;
+  const isSteady = value === null ? !/^optimize$/i.test(`${name}`) : STEADY_PRAGMAS.test(`${name}`);
+  return isSteady ? null : `use PRAGMA ${name}`;
+}
+
+export class SqliteGuard {
+  readonly #database: DatabaseSync;
+  /** Whether a command runs. */
+  #isActive = false;
+  #refusal: string | null = null;
+  /** One that is left unfinished would hold up the commit, until it is collected as garbage. */
+  #iterators: Iterator<unknown>[] = [];
+
+  constructor(database: DatabaseSync) {
+    this.#database = database;
+    for (const name of [...UNSTEADY, ...NOW]) {
+      database.function(name, { varargs: UNSTEADY.includes(name) }, () => {
+        throw new Error(`${name} differs between servers: put the value into the command`);
+      });
+    }
+    database.setAuthorizer((action, ...about) => {
+      const refusal = this.#isActive ? refusalOf(action, about) : null;
+      this.#refusal ??= refusal;
+      return refusal === null ? constants.SQLITE_OK : constants.SQLITE_DENY;
+    });
+    this.#guardStatements();
+  }
+
+  /** Runs a command in the transaction that the caller has begun. */
+  run<A>(work: () => A): A {
+    [this.#isActive, this.#refusal] = [true, null];
+    try {
+      const result = work();
+      this.#assertInTransaction();
+      return result;
+    } catch (error) {
+      const isRefused = this.#refusal !== null && /not authorized/.test(`${Object(error).message}`);
+      throw isRefused ? new Error(`a command must not ${this.#refusal}`) : error;
+    } finally {
+      this.#isActive = false;
+      for (const it of this.#iterators.splice(0)) it.return?.();
+    }
+  }
+
+  /** A conflict clause or a trigger can roll it back. What follows would then commit by itself. */
+  #assertInTransaction(): void {
+    if (!this.#isActive || this.#database.isTransaction) return;
+    throw new Error("the command has ended its transaction");
+  }
+
+  #guardStatements(): void {
+    const database = this.#database;
+    const guarded = (target: object, names: readonly string[]): PropertyDescriptorMap =>
+      Object.fromEntries(names.map((name) => [name, { value: this.#guarded(target, name) }]));
+    const statements = Object.getPrototypeOf(database.prepare("SELECT 1")) as object;
+    const own: object = Object.create(
+      statements,
+      guarded(statements, ["run", "get", "all", "iterate"]),
+    );
+    const shared = Object.getPrototypeOf(database) as DatabaseSync;
+    Object.defineProperties(database, guarded(shared, ["exec", "applyChangeset"]));
+    database.prepare = (...given): StatementSync =>
+      Object.setPrototypeOf(shared.prepare.apply(database, given), own);
+    database.createTagStore = (): never => {
+      throw new TypeError("a command must not use a tag store: use `prepare`");
+    };
+  }
+
+  #guarded(prototype: object, name: string): (...given: unknown[]) => unknown {
+    const before = (): void => this.#assertInTransaction();
+    const after = (result: unknown): void => {
+      if (name === "iterate" && this.#isActive) this.#iterators.push(result as Iterator<unknown>);
+    };
+    return function (this: unknown, ...given) {
+      before();
+      const result: unknown = Reflect.apply(Reflect.get(prototype, name), this, given);
+      after(result);
+      return result;
+    };
+  }
+}

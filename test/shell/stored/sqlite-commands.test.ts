@@ -1,0 +1,100 @@
+/** What SQL in a command may do, and that no command stops a server or half happens. */
+import { join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
+import { expect, it, onTestFinished } from "vitest";
+import { sqliteMachine } from "../../../shell/index.ts";
+import { isLocal } from "../../../shell/replica/shared-failure.ts";
+import { newFolder } from "../storage/directories.ts";
+
+type Work = string | ((db: DatabaseSync) => unknown);
+
+async function opened() {
+  let [work, index]: [Work, number] = ["", 0];
+  const machine = sqliteMachine({
+    file: join(newFolder(), "db"),
+    schema: "CREATE TABLE t (n INTEGER PRIMARY KEY AUTOINCREMENT, x UNIQUE)",
+    apply: (db) => (typeof work === "string" ? db.exec(work) : work(db)),
+  });
+  await machine.open("n1");
+  onTestFinished(() => machine.close?.());
+  const view = () => machine.view?.() as DatabaseSync;
+  const apply = (given: Work) => {
+    work = given;
+    return machine.apply("", ++index, 0);
+  };
+  const values = () => view().prepare("SELECT x FROM t").all().flatMap(Object.values);
+  const failureOf = (given: Work) => {
+    try {
+      apply(given);
+    } catch (error) {
+      return error as Error;
+    }
+    throw new Error("it has not failed");
+  };
+  return { machine, view, apply, values, failureOf };
+}
+const insert = (x: number) => `INSERT INTO t (x) VALUES (${x})`;
+const fts = "CREATE VIRTUAL TABLE f USING fts5(x, content=t, content_rowid=n)";
+
+it.each<Work>([
+  "SAVEPOINT a; DELETE FROM t; ROLLBACK TO a; RELEASE a",
+  "ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME TO t; ALTER TABLE t ADD y CHECK (y > 0)",
+  "PRAGMA user_version = 3; PRAGMA defer_foreign_keys = ON; PRAGMA table_info(t); ANALYZE",
+  `${fts}; INSERT INTO f (f) VALUES ('rebuild'); SELECT * FROM f('1')`,
+  "CREATE VIRTUAL TABLE r USING rtree(id, a, b); INSERT INTO r VALUES (1, 2, 3)",
+  "SELECT date('2020-01-01', '+1 day'), unixepoch('2020-01-01') FROM pragma_table_info('t')",
+  (db) => db.prepare("UPDATE t SET x = 1 RETURNING x").iterate().next(),
+  (db) => db.prepare("SELECT x FROM t").iterate().next(),
+])("%s is allowed, and leaves nothing open", async (work) => {
+  const { apply, values } = await opened();
+  for (const it of [insert(1), work, insert(2), "CREATE TABLE z (x); DROP TABLE z"]) apply(it);
+  expect(values()).toEqual([1, 2]);
+});
+
+const catching = (db: DatabaseSync) => {
+  const statement = db.prepare("INSERT OR ROLLBACK INTO t (x) VALUES (?)");
+  for (const x of [5, 1, 6]) {
+    try {
+      statement.run(x);
+    } catch {}
+  }
+};
+
+it.each<[Work, string]>([
+  [`${insert(5)}; COMMIT; BEGIN`, "must not begin or end a transaction"],
+  [catching, "ended its transaction"],
+  [`${insert(5)}; ATTACH '/no/such' AS o`, "must not attach"],
+  ["CREATE TEMP TABLE t (x)", "temporary"],
+  ["CREATE TABLE temp.t (x)", "temporary"],
+  ["PRAGMA query_only = 1", "must not use PRAGMA query_only"],
+  ["PRAGMA max_page_count = 1", "must not use PRAGMA max_page_count"],
+  ["INSERT INTO t (x) VALUES (unixepoch())", "differs between servers"],
+  [`INSERT INTO t VALUES (9223372036854775807, 4); ${insert(5)}`, "AUTOINCREMENT"],
+  [`${fts}; DELETE FROM f WHERE rowid = 1`, "malformed"],
+])("%s fails on every server, and changes nothing", async (work, why) => {
+  const { apply, values, failureOf } = await opened();
+  apply(insert(1));
+  const error = failureOf(work);
+  expect([error.message, isLocal(error)]).toEqual([expect.stringContaining(why), false]);
+  apply(insert(2));
+  expect(values()).toEqual([1, 2]);
+});
+
+it.each<(db: DatabaseSync) => unknown>([
+  (db) => db.prepare("SELECT x FROM t").iterate().next(),
+  (db) => db.exec("BEGIN; SELECT x FROM t"),
+  (db) => db.close(),
+])("a reader that is left as in %s makes no later read stale", async (misuse) => {
+  const { apply, values, view } = await opened();
+  apply(`${insert(1)}; ${insert(2)}`);
+  misuse(view());
+  apply(insert(3));
+  expect(values()).toEqual([1, 2, 3]);
+});
+
+it("a statement that is kept across an install is a fault of this server alone", async () => {
+  const { machine, apply, failureOf } = await opened();
+  const kept = apply((db) => db.prepare(insert(1))) as { run: () => unknown };
+  await machine.install(machine.capture());
+  expect(isLocal(failureOf(() => kept.run()))).toBe(true);
+});
