@@ -5,9 +5,11 @@
 
 import { join } from "node:path";
 import { type Entry, type LogIndex, noConfiguration, type Snapshot } from "../../kernel/index.ts";
+import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { collected, sourceOfBytes } from "../../shell/interfaces/snapshot-source.ts";
 import { emptyLedger } from "../../shell/replica/ledger.ts";
-import { StoredReplica } from "../../shell/replica/stored-replica.ts";
+import { isLocal } from "../../shell/replica/shared-failure.ts";
+import { type OpenedImage, StoredReplica } from "../../shell/replica/stored-replica.ts";
 import { makeDirectory } from "../../shell/storage/files.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
 import { textOf } from "../../state-machine/text-of.ts";
@@ -43,6 +45,8 @@ interface Server<M> {
   /** The snapshot at which its log begins. It is durable. */
   base: { readonly index: LogIndex; readonly bytes: Uint8Array } | null;
 }
+
+const FAILURE = "a failure";
 
 const snapshotAt = (lastIndex: LogIndex): Snapshot => ({
   lastIndex,
@@ -85,12 +89,7 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
     try {
       const model = await this.#started("model", null, "Replicas Agree");
       this.#right.push({ outcome: "", state: this.#stateOf(model.machine) });
-      for (const entry of this.#log) {
-        this.#right.push({
-          outcome: this.#outcomeOf(model, entry),
-          state: this.#stateOf(model.machine),
-        });
-      }
+      for (const entry of this.#log) this.#learn(model, entry);
       const servers = [
         await this.#started("n1", null, "Replicas Agree"),
         await this.#started("n2", null, "Replicas Agree"),
@@ -109,8 +108,23 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
           );
       }
     } finally {
-      for (const machine of this.#open) await machine.close?.();
+      for (const machine of this.#open) await close(machine);
     }
+  }
+
+  /** Records what the model makes of `entry`. */
+  #learn(model: Server<M>, entry: Entry): void {
+    const before = this.#right[entry.index - 1]?.state ?? "";
+    const [outcome, state] = [this.#outcomeOf(model, entry), this.#stateOf(model.machine)];
+    this.#right.push({ outcome, state });
+    if (outcome !== FAILURE || state === before || entry.payload.kind !== "command") return;
+    const [after, earlier] = diffExcerpts(state, before);
+    const what = `entry ${entry.index}, ${quoted(entry.payload.command)}, throws`;
+    const hint = "Only the index may change: leave it out of `stateOf`";
+    throw new Broken(
+      "Commands Are Atomic",
+      `${what}, but changes the state\n  before: ${earlier}\n  after: ${after}\n${hint}`,
+    );
   }
 
   /** Opens the machine of `id`, and checks it both as it is found and once it has resumed. */
@@ -153,9 +167,13 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
     const { when, putBack } = await crashDuring(join(this.#folder, server.id), this.#random, work);
     this.#count(`crashes during ${what}`);
     this.lines.push(`${server.id} is killed during ${what}, ${when}`);
+    await this.#restart(server, rule, putBack);
+  }
+
+  async #restart(server: Server<M>, rule: StoredRule, meanwhile?: () => void): Promise<void> {
     this.#open.delete(server.machine);
-    await server.machine.close?.();
-    putBack();
+    await close(server.machine);
+    meanwhile?.();
     Object.assign(server, await this.#started(server.id, server.base, rule));
   }
 
@@ -185,8 +203,11 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
     try {
       const version = versionOf(server.machine);
       return textOf(server.replica.machine.apply(null, payload.command, index, version).response);
-    } catch {
-      return "a failure";
+    } catch (cause) {
+      if (!isLocal(cause)) return FAILURE;
+      // No verdict: the fault may be that of this computer's disk.
+      const what = `entry ${index}, ${quoted(payload.command)}, would stop every server`;
+      throw new Error(`${what} at which it throws this: ${messageOf(cause)}`, { cause });
     }
   }
 
@@ -229,19 +250,42 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
     to.base = base;
     this.#count("installs");
     this.lines.push(`${to.id} installs that image`);
+    try {
+      await this.#install(to, base);
+    } catch (error) {
+      // The crash is to blame only if the image is right on a machine that has had none.
+      const isBlamed = error instanceof Broken && error.rule === "Installs Are Atomic";
+      if (isBlamed) await this.#started("a new machine", base, "Captures Are Consistent");
+      throw error;
+    }
+  }
+
+  async #install(to: Server<M>, base: NonNullable<Server<M>["base"]>): Promise<void> {
+    const image = await to.replica.opened(chunksOf(base.bytes));
+    if (this.#random() < 0.2) return this.#breakOff(to, base.index, image);
     await this.#mayCrash(to, "Installs Are Atomic", "an install", async () => {
-      // In several chunks, however small it is.
-      const size = Math.ceil(base.bytes.length / 8);
-      const chunks = async function* (): AsyncGenerator<Uint8Array> {
-        for (let at = 0; at < base.bytes.length; at += size)
-          yield base.bytes.subarray(at, at + size);
-      };
-      await this.#guarded("Captures Are Consistent", `${to.id} cannot install it`, async () =>
-        to.replica.install(snapshotAt(base.index), await to.replica.opened(chunks())),
+      await this.#guarded("Captures Are Consistent", `${to.id} cannot install it`, () =>
+        to.replica.install(snapshotAt(base.index), image),
       );
       to.index = base.index;
       this.#compare(to, "Captures Are Consistent", "has installed the image of");
     });
+  }
+
+  /** A server that stops during an install makes its bytes throw. */
+  async #breakOff(server: Server<M>, index: LogIndex, image: OpenedImage): Promise<void> {
+    const bytes = await collected(image.rest);
+    const length = Math.floor(this.#random() * bytes.length);
+    const rest = async function* (): AsyncGenerator<Uint8Array> {
+      yield* chunksOf(bytes.subarray(0, length));
+      throw new Error("the server stops");
+    };
+    this.#count("errors of an install's bytes");
+    this.lines.push(
+      `${server.id} stops: \`bytes\` throws after ${length} of ${bytes.length} bytes`,
+    );
+    await server.replica.install(snapshotAt(index), { ...image, rest: rest() }).catch(() => {});
+    await this.#restart(server, "Installs Are Atomic");
   }
 
   #compare(
@@ -277,6 +321,19 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
       throw isOurs ? error : new Broken(rule, `${what}: ${(error as Error).message}`);
     }
   }
+}
+
+/** In several chunks, however few the bytes are. */
+async function* chunksOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  const size = Math.ceil(bytes.length / 8);
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
+}
+
+/** A server ignores an error of `close`, too. Here it would hide why `open` has failed. */
+async function close(machine: StoredMachine<unknown, unknown>): Promise<void> {
+  try {
+    await machine.close?.();
+  } catch {}
 }
 
 /** `machine` with another `open`. Its methods keep their own `this`. */

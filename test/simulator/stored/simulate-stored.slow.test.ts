@@ -44,6 +44,7 @@ const listIn = (mistake: string) => (folder: string) => {
       if (mistake === "written in place") writeFileSync(file, text);
       else replace(file, text);
       if (mistake === "index apart") replace(apart, String(index));
+      if (mistake === "a throw after a change" && command === "b") throw new Error("no");
       return list.length;
     },
     async *capture() {
@@ -59,6 +60,13 @@ const listIn = (mistake: string) => (folder: string) => {
         writeFileSync(file, "");
         for await (const chunk of bytes) appendFileSync(file, chunk);
         return;
+      }
+      if (mistake === "an error of the bytes ignored") {
+        const chunks: Uint8Array[] = [];
+        try {
+          for await (const chunk of bytes) chunks.push(chunk);
+        } catch {}
+        return replace(file, Buffer.concat(chunks).toString());
       }
       await pipeline(bytes, createWriteStream(next));
       await rename(next, file);
@@ -97,6 +105,8 @@ it.each([
   ["a late capture", /Captures Are Consistent/],
   ["a capture in two reads", /Captures Are Consistent/],
   ["an install in place", /Installs Are Atomic/],
+  ["an error of the bytes ignored", /Installs Are Atomic/],
+  ["a throw after a change", /Commands Are Atomic/],
   ["a clock", /Replicas Agree/],
 ])("finds %s under each seed", async (mistake, rule) => {
   for (const seed of [1, 2, 3]) {
@@ -116,6 +126,24 @@ it("gives the same report for the same seed, and leaves `node:fs` as it was", as
     /is killed during .*, in the middle of write \d+, `writeFileSync` of list/,
   );
   expect([await report(), writeFileSync]).toEqual([await report(), before]);
+});
+
+it("an error of `close` does not hide a violation", async () => {
+  const close = () => Promise.reject(new Error("it was never opened"));
+  const machineIn = (folder: string) => ({ ...listIn("written in place")(folder), close });
+  await expect(simulateStored(machineIn, { ...options, seed: 4 })).rejects.toThrow(
+    "Commands Are Atomic",
+  );
+});
+
+it("an error that would stop a server is not taken for a failed command", async () => {
+  const machineIn = (folder: string) => ({
+    ...listIn("none")(folder),
+    apply: () => readFileSync(join(folder, "absent")),
+  });
+  await expect(simulateStored(machineIn, { ...options, seed: 1 })).rejects.toThrow(
+    /would stop every server .* ENOENT/,
+  );
 });
 
 it("refuses what would test nothing", async () => {
