@@ -15,8 +15,8 @@ async function started(starting: Promise<Hosted>): Promise<Hosted> {
   return starting;
 }
 
-async function post({ api }: Hosted, path: string, body: unknown) {
-  const init = { method: "POST", headers: { "content-type": "application/json" } };
+async function post({ api }: Hosted, path: string, body: unknown, headers = {}) {
+  const init = { method: "POST", headers: { "content-type": "application/json", ...headers } };
   const text = typeof body === "string" ? body : JSON.stringify(body);
   const response = await fetch(`${api.url}${path}`, { ...init, body: text });
   return (await response.json()) as { code?: string; client?: number };
@@ -64,6 +64,13 @@ it("a batch that is sent twice takes effect once in each session", async () => {
   const commands = sessions.map(({ client }) => ({ ...count, idempotencyKey: `${client}.1` }));
   const first = await results(own, commands);
   expect(await results(own, [...commands, count])).toMatchObject([...first, { value: 3 }]);
+});
+
+it("a batch with the header Idempotency-Key is refused, and has no effect", async () => {
+  const own = await started(hostOwn());
+  const headers = { "idempotency-key": `${(await post(own, "/v1/sessions", {})).client}.1` };
+  expect((await post(own, "/v1/batch", { commands: [count] }, headers)).code).toBe("malformed");
+  expect(await results(own, [count])).toMatchObject([{ value: 1 }]);
 });
 
 it("a body that is no list of flat commands is refused whole", async () => {
