@@ -5,7 +5,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
-import { type Block, decodeBlock, encodeBlock, partsOf } from "./block.ts";
+import { decodeBlock, encodeBlock, MAX_BLOCK_ENTRIES } from "../interfaces/entry-block.ts";
 import { fail, REPLACE } from "./errors.ts";
 import type { Changed, LogChange, LogTable } from "./log-table.ts";
 import { chainStart, checksumOf, type Meta } from "./records.ts";
@@ -15,6 +15,30 @@ interface BlockRow {
   readonly last: LogIndex;
   readonly checksum: string;
   readonly body: Uint8Array;
+}
+
+interface Block {
+  /** The checksum of the block before. */
+  readonly previous: string;
+  readonly entries: readonly Entry[];
+}
+
+/** A block is read and deleted whole, so this bounds the latency. One entry may exceed it. */
+const MAX_CHARS = 1 << 20;
+
+/** The entries of a write, in as few blocks as the bounds allow. */
+function* partsOf(entries: readonly Entry[]): Generator<readonly Entry[]> {
+  let [from, chars] = [0, 0];
+  for (let at = 0; at < entries.length; at++) {
+    const { payload } = entries[at] as Entry;
+    const length = payload.kind === "command" ? payload.command.length : 0;
+    if (at > from && (at - from === MAX_BLOCK_ENTRIES || chars + length > MAX_CHARS)) {
+      yield entries.slice(from, at);
+      [from, chars] = [at, 0];
+    }
+    chars += length;
+  }
+  if (from < entries.length) yield entries.slice(from);
 }
 
 function prepare(database: DatabaseSync) {
@@ -61,7 +85,7 @@ export class BlockTable implements LogTable {
     const kept = this.#truncate(old, change);
     let [previous, pages] = [kept.previous, 1];
     for (const entries of partsOf(kept.entries.concat(change.entries))) {
-      const body = encodeBlock({ previous, entries });
+      const body = encodeBlock({ label: previous, entries });
       previous = checksumOf(body);
       this.#statements.insert.run((entries.at(-1) as Entry).index, previous, body);
       pages += body.length / 4096;
@@ -102,11 +126,11 @@ export class BlockTable implements LogTable {
   /** The block of `row`. Throws unless it is whole, and holds the entry at `index`. */
   #read({ last, checksum, body }: BlockRow, index: LogIndex): Block {
     if (checksumOf(body) !== checksum) this.#fail(index, "the block's checksum does not match");
-    const block = decodeBlock(body);
-    const first = (block.entries[0] as Entry).index;
+    const { label, entries } = decodeBlock(body) ?? this.#fail(index, "the block is malformed");
+    const first = (entries[0] as Entry).index;
     if (first > index) this.#fail(index, "the entry is missing");
-    if (first + block.entries.length - 1 !== last) this.#fail(index, "the block is out of place");
-    return block;
+    if (first + entries.length - 1 !== last) this.#fail(index, "the block is out of place");
+    return { previous: label as string, entries };
   }
 
   #fail(index: LogIndex, what: string): never {

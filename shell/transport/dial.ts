@@ -71,7 +71,8 @@ export function dial(
       const timing = electionTimeout === undefined ? {} : { electionTimeout };
       // A snapshot's transfer has time limits of its own.
       const pings = purpose === "snapshots" ? {} : { pingMs: pingIntervalMs(settings) };
-      const optional = { ...ownAddress, ...timing, ...known, ...pings };
+      const blocks = purpose === "messages" && { blocks: true };
+      const optional = { ...ownAddress, ...timing, ...known, ...pings, ...blocks };
       const hello: Hello = { cluster, from, to: peer, purpose, ...optional };
       const connected = settings.tls === null ? "connect" : "secureConnect";
       return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);

@@ -34,6 +34,8 @@ export const FRAME = {
   /** These two are used only if the hello has `pingMs`, and the welcome `pongs`. */
   ping: 13,
   pong: 14,
+  /** An AppendEntries as a block. It is used only if the hello and the welcome have `blocks`. */
+  block: 15,
 } as const;
 
 export class FrameError extends Error {

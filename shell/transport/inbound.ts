@@ -12,6 +12,7 @@ import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
+import { messageInBlock } from "./message-frame.ts";
 import { answerPings } from "./pings.ts";
 import {
   CredentialsSchema,
@@ -187,7 +188,7 @@ export class Inbound {
       refuse(socket, why, { ...(isFinal && { isFinal }), ...presented });
       return null;
     }
-    const { from, purpose, pingMs } = hello.success;
+    const { from, purpose, pingMs, blocks } = hello.success;
     this.unauthenticated.leave(socket);
     this.enter(this.authenticated, socket);
     const key = `${purpose} ${from}`;
@@ -199,7 +200,8 @@ export class Inbound {
       if (this.current.get(key) === socket) this.current.delete(key);
     });
     const greeting = peerCheck.answer(from, hello.success);
-    const answer = pingMs === undefined ? greeting : { ...greeting, pongs: true };
+    const accepted = { ...(pingMs !== undefined && { pongs: true }), ...(blocks && { blocks }) };
+    const answer = Object.keys(accepted).length === 0 ? greeting : { ...greeting, ...accepted };
     if (pingMs !== undefined) answerPings(socket, pingMs);
     socket.write(frame(FRAME.welcome, answer === null ? undefined : encode(answer)));
     this.settings.counts.add("accepts");
@@ -272,13 +274,14 @@ export function messagesTo(
         else receiver.reported?.(peer, report.success);
         return true;
       }
-      if (type !== FRAME.message) {
+      const isBlock = type === FRAME.block && hello.blocks === true;
+      if (type !== FRAME.message && !isBlock) {
         counts.add("refused_frame_type");
         socket.destroy();
         return false;
       }
       counts.add("messages_received");
-      const message = filter.admit(decode(body), peer);
+      const message = filter.admit(isBlock ? messageInBlock(body) : decode(body), peer);
       if (typeof message === "string") counts.add(`refused_${message}`);
       // A snapshot's bytes come before its message, on a connection of their own.
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");

@@ -5,13 +5,14 @@
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
-import type { ServerId } from "../../kernel/index.ts";
+import type { Message, ServerId } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { TransportError } from "../interfaces/services.ts";
 import { encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.ts";
+import { frameOf } from "./message-frame.ts";
 import { maxMessageBytesOf } from "./options.ts";
 import { endIfSilent } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
@@ -61,10 +62,11 @@ export class Outbound {
   }
 
   /** Sends a message at the end of this turn of the event loop, with all others; or drops it. */
-  send(body: Buffer): void {
+  send(message: Message): void {
     const { counts, limits } = this.settings;
     const { socket } = this;
     if (socket === null) return counts.add("dropped_not_connected");
+    const [type, body] = frameOf(message, this.welcome.blocks === true);
     if (body.length > limits.maxFrameBytes) return this.neverFits("too_large", body);
     if (body.length > maxMessageBytesOf(limits)) return this.neverFits("queue_full", body);
     const bytes = body.length + FRAME_OVERHEAD;
@@ -72,7 +74,7 @@ export class Outbound {
       return counts.add("dropped_queue_full");
     }
     if (this.pending.length === 0) setImmediate(() => this.flush());
-    this.pending.push(frameHead(FRAME.message, body.length), body);
+    this.pending.push(frameHead(type, body.length), body);
     this.pendingBytes += bytes;
   }
 

@@ -77,6 +77,8 @@ export const GreetingSchema = Schema.Struct({
   reports: Schema.optionalKey(Schema.Boolean),
   /** In a welcome, if the hello had `pingMs`: it answers pings. */
   pongs: Schema.optionalKey(Schema.Boolean),
+  /** In a hello: it can send entries as blocks. In the welcome to such a hello: it reads them. */
+  blocks: Schema.optionalKey(Schema.Boolean),
 });
 export type Greeting = typeof GreetingSchema.Type;
 

@@ -13,7 +13,6 @@ import { type Owner, type Receiver, Transport, TransportError } from "../interfa
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { TransportCertificates, validateReplacement } from "./certificates.ts";
 import { ClaimedAddresses } from "./claimed-addresses.ts";
-import { encode } from "./codec.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { MessageFilter } from "./message-filter.ts";
 import { maxMessageBytesOf, parseAddress, type TransportOptions } from "./options.ts";
@@ -165,13 +164,10 @@ class TcpTransport {
   };
 
   readonly send = (message: Message): void => {
-    const { counts } = this.settings;
     const [outbound] = this.outbound.get(message.to) ?? [];
     if (outbound === undefined) return this.lacksAddress(message.to);
     this.filter.sent(message.term);
-    // Encoding the message would be wasted work.
-    if (!outbound.isConnected) return counts.add("dropped_not_connected");
-    outbound.send(encode(message));
+    outbound.send(message);
   };
 
   /** A program may give the address a moment after it adds a member, so this warns late. */

@@ -1,0 +1,139 @@
+/**
+ * Consecutive entries as bytes, for the disk and the wire alike: a line of JSON, then the bodies of
+ * all entries with no escapes. The line is `[label, first index, term, size, term, size, ...]`. A
+ * size from 0 is the length of a command, -1 is a no-op, and -1 - n is a configuration of length n.
+ * Lengths count UTF-16 units.
+ */
+import { isAscii, isUtf8 } from "node:buffer";
+import type { Entry, Payload } from "../../kernel/index.ts";
+
+export interface EntryBlock {
+  /** Any value of JSON: the checksum of the block before on disk, and a message on the wire. */
+  readonly label: unknown;
+  /** At least one. */
+  readonly entries: readonly Entry[];
+}
+
+/** A block is read and deleted whole, so this bounds the latency. */
+export const MAX_BLOCK_ENTRIES = 1024;
+
+interface Encoded {
+  readonly entries: readonly Entry[];
+  /** The line after its label, without brackets. */
+  readonly numbers: string;
+  readonly bodies: Buffer;
+}
+
+/**
+ * A leader sends the same entries to each follower and then writes them, and a follower writes what
+ * it has just received. Entries never change, so the same objects have the same bytes.
+ */
+let latest: Encoded | null = null;
+
+/** Whether a block holds these entries exactly. UTF-8 has no lone surrogate. */
+export function fitsBlock(entries: readonly Entry[]): boolean {
+  const [first] = entries;
+  if (first === undefined || entries.length > MAX_BLOCK_ENTRIES) return false;
+  return entries.every(
+    ({ index, payload }, at) =>
+      index === first.index + at && (payload.kind !== "command" || payload.command.isWellFormed()),
+  );
+}
+
+/** Only for entries that fit a block. */
+export function encodeBlock({ label, entries }: EntryBlock): Buffer {
+  const isSame = (it: Entry, at: number): boolean => it === entries[at];
+  if (latest?.entries.length !== entries.length || !latest.entries.every(isSame)) {
+    latest = encodeEntries(entries);
+  }
+  const line = `[${JSON.stringify(label)},${latest.numbers}]\n`;
+  return Buffer.concat([Buffer.from(line), latest.bodies]);
+}
+
+function encodeEntries(entries: readonly Entry[]): Encoded {
+  const numbers: number[] = [(entries[0] as Entry).index];
+  let bodies = "";
+  for (const { term, payload } of entries) {
+    if (payload.kind === "command") {
+      numbers.push(term, payload.command.length);
+      bodies += payload.command;
+    } else {
+      const body = payload.kind === "no-op" ? "" : JSON.stringify(payload.configuration);
+      numbers.push(term, -1 - body.length);
+      bodies += body;
+    }
+  }
+  return { entries: [...entries], numbers: numbers.join(), bodies: Buffer.from(bodies) };
+}
+
+/** Null if `bytes` are no block. It does not validate the label, terms or configurations. */
+export function decodeBlock(bytes: Uint8Array): EntryBlock | null {
+  const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const start = all.indexOf(0x0a) + 1;
+  const line = isUtf8(all) ? parsed(all.toString("utf8", 0, start)) : undefined;
+  if (!Array.isArray(line) || line.length < 4 || line.length % 2 !== 0) return null;
+  if (line.length > 2 + 2 * MAX_BLOCK_ENTRIES) return null;
+  const numbers: number[] = line.slice(1);
+  if (!numbers.every(Number.isSafeInteger)) return null;
+  const bodies = all.subarray(start);
+  const entries = decodeEntries(numbers, new BodyReader(bodies));
+  if (entries === null) return null;
+  latest = { entries: [...entries], numbers: numbers.join(), bodies };
+  return { label: line[0], entries };
+}
+
+function decodeEntries(numbers: readonly number[], bodies: BodyReader): Entry[] | null {
+  const entries: Entry[] = [];
+  for (let at = 1; at < numbers.length; at += 2) {
+    const size = numbers[at + 1] as number;
+    const body = bodies.next(size < 0 ? -1 - size : size);
+    if (body === null) return null;
+    const index = (numbers[0] as number) + entries.length;
+    entries.push({ index, term: numbers[at] as number, payload: payloadOf(size, body) });
+  }
+  return bodies.isAtEnd ? entries : null;
+}
+
+function payloadOf(size: number, body: string): Payload {
+  if (size >= 0) return { kind: "command", command: body };
+  if (size === -1) return { kind: "no-op" };
+  return { kind: "configuration", configuration: parsed(body) as never };
+}
+
+function parsed(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Copies each body, because a slice would keep all of them in memory as long as it lives. */
+class BodyReader {
+  readonly #bytes: Buffer;
+  /** Null if each byte is one UTF-16 unit. */
+  readonly #text: string | null;
+  #byte = 0;
+  #unit = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+    this.#text = isAscii(bytes) ? null : bytes.toString();
+  }
+
+  get isAtEnd(): boolean {
+    return this.#byte === this.#bytes.length;
+  }
+
+  /** Null if fewer units are left, or if they end within a character. */
+  next(units: number): string | null {
+    const from = this.#byte;
+    const slice = this.#text?.slice(this.#unit, this.#unit + units);
+    if (slice?.isWellFormed() === false) return null;
+    this.#unit += units;
+    this.#byte += slice === undefined ? units : Buffer.byteLength(slice);
+    if (this.#byte > this.#bytes.length) return null;
+    const body = this.#bytes.toString(slice === undefined ? "latin1" : "utf8", from, this.#byte);
+    return body.length === units ? body : null;
+  }
+}

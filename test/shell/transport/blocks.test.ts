@@ -1,0 +1,137 @@
+/** Entries travel as blocks between peers that both know them, and as JSON otherwise. */
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import fc from "fast-check";
+import { afterEach, expect, it, onTestFinished } from "vitest";
+import type { Entry, Message, Payload } from "../../../kernel/index.ts";
+import { decodeBlock, encodeBlock } from "../../../shell/interfaces/entry-block.ts";
+import { encode } from "../../../shell/transport/codec.ts";
+import { FRAME, frame } from "../../../shell/transport/frames.ts";
+import { frameOf, messageInBlock } from "../../../shell/transport/message-frame.ts";
+import { closeAll, closed, heartbeat, hello, open, plain, raw, termsOf, until } from "./network.ts";
+
+afterEach(closeAll);
+
+const SEED = 20_141_119;
+const command = (text: string): Payload => ({ kind: "command", command: text });
+const configuration = { voters: ["n1", "né"], outgoingVoters: [], learners: [] };
+const PAYLOADS: readonly Payload[] = [
+  { kind: "no-op" },
+  command('grüß "🌍"\n'),
+  { kind: "configuration", configuration },
+  command(""),
+];
+const label = {
+  ...({ kind: "append-entries-request", from: "n1", to: "n2", term: 1 } as const),
+  ...{ prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 },
+};
+const entriesOf = (payloads: readonly Payload[]): Entry[] =>
+  payloads.map((payload, at) => ({ index: at + 1, term: 1, payload }));
+const append = (payloads = PAYLOADS): Message => ({ ...label, entries: entriesOf(payloads) });
+const HEARTBEAT = frame(FRAME.message, encode(heartbeat("n1", "n2", 9)));
+
+it("any commands come back from a block, which is smaller than their JSON", () => {
+  const text = fc.oneof(fc.string({ unit: "binary" }), fc.string({ unit: "binary-ascii" }));
+  const payload = fc.oneof(text.map(command), fc.constantFrom(...PAYLOADS));
+  const property = fc.property(fc.array(payload, { minLength: 1 }), (payloads) => {
+    const [type, body] = frameOf(append(payloads), true);
+    expect([type, messageInBlock(body)]).toEqual([FRAME.block, append(payloads)]);
+    expect(body.length).toBeLessThan(encode(append(payloads)).length);
+  });
+  fc.assert(property, { seed: SEED });
+});
+
+it.each<[string, Message]>([
+  ["no entry", append([])],
+  ["a lone surrogate", append([command("\ud83d"), command("\ude00")])],
+  ["1,025 entries", append(Array(1025).fill(command("")))],
+  ["a gap", { ...label, entries: entriesOf(PAYLOADS).toSpliced(1, 1) }],
+])("a message with %s stays JSON", (_, message) => {
+  expect(frameOf(message, true)).toEqual([FRAME.message, encode(message)]);
+});
+
+it("the bytes of the latest block are used again only for the very same entries", () => {
+  const bytes = encodeBlock({ label, entries: entriesOf(PAYLOADS) });
+  const { entries } = decodeBlock(bytes)!;
+  const other = { ...entries[1]!, payload: command("another") };
+  const variants = [entries, entries.with(1, other), entries.slice(0, 3), entries.slice(1)];
+  for (const variant of variants) {
+    decodeBlock(bytes);
+    const given = [...entries];
+    encodeBlock({ label, entries: given });
+    given.splice(0, given.length, ...variant);
+    const again = encodeBlock({ label: "disk", entries: given });
+    expect(decodeBlock(again)).toEqual({ label: "disk", entries: variant });
+  }
+});
+
+it("a block that is cut short or made longer is no block", () => {
+  for (const payloads of [PAYLOADS, [command("abc"), command("de")]]) {
+    const [, body] = frameOf(append(payloads), true);
+    for (let end = 0; end < body.length; end++) {
+      expect(decodeBlock(body.subarray(0, end))).toBeNull();
+    }
+    expect(decodeBlock(Buffer.concat([body, Buffer.from("x")]))).toBeNull();
+  }
+});
+
+it("one leader sends blocks to a peer of this release, and JSON to an earlier one", async () => {
+  let later = Buffer.alloc(0);
+  const earlier = createServer((socket) =>
+    socket.once("data", () => {
+      socket.on("data", (it: Buffer) => (later = Buffer.concat([later, it])));
+      socket.on("error", () => {}).write(frame(FRAME.welcome));
+    }),
+  );
+  onTestFinished(() => void earlier.close());
+  await once(earlier.listen(0, "127.0.0.1"), "listening");
+  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
+  const ports = { n2: b.port, n3: (earlier.address() as AddressInfo).port };
+  a.transport.setPeers(new Map(Object.entries(ports).map(([id, it]) => [id, `127.0.0.1:${it}`])));
+  await until(() => a.counters()["outbound"] === 2);
+  const message = append();
+  const json = frame(FRAME.message, encode({ ...message, to: "n3" }));
+  for (const to of ["n2", "n3"]) a.transport.send({ ...message, to });
+  await until(() => b.received.length > 0 && later.length >= json.length);
+  expect([b.received, later]).toEqual([[{ kind: "message", message }], json]);
+  expect(a.counters()["bytes_sent"]).toBe(json.length + frame(...frameOf(message, true)).length);
+});
+
+it("a dialler that did not offer blocks may send entries as JSON, but not as a block", async () => {
+  const node = await open(plain("n2"));
+  const { socket } = await raw(node);
+  const frames = [false, true].map((it) => frame(...frameOf(append(), it)));
+  socket.write(Buffer.concat([hello("n1", "n2"), ...frames, HEARTBEAT]));
+  await closed(socket);
+  expect(node.received).toEqual([{ kind: "message", message: append() }]);
+  expect(node.counters()["refused_frame_type"]).toBe(1);
+});
+
+const block = (line: readonly unknown[], bodies: string | Buffer = ""): Buffer =>
+  Buffer.concat([encode(line), Buffer.from("\n"), Buffer.from(bodies)]);
+
+it.each<[string, Buffer]>([
+  ["no line", encode([label, 1, 1, 0])],
+  ["a line that is no JSON", Buffer.from("[{]\n")],
+  ["no entry", block([label, 1])],
+  ["too many entries", block([label, 1, ...Array(1025).fill([1, 0]).flat()])],
+  ["a term without a size", block([label, 1, 1, 1, 1], "a")],
+  ["a size that is no integer", block([label, 1, 1, 0.5, 1, 0.5], "a")],
+  ["a size beyond its end", block([label, 1, 1, 2 ** 40], "a")],
+  ["a size beyond its last character", block([label, 1, 1, 2], "é")],
+  ["a size that splits a character", block([label, 1, 1, 1, 1, 1], "🌍")],
+  ["bytes that are no UTF-8", block([label, 1, 1, 1], Buffer.of(0xff))],
+  ["a configuration that is no JSON", block([label, 1, 1, -2], "{")],
+  ["a configuration that is none", block([label, 1, 1, -3], "{}")],
+  ["entries that do not follow prevLogIndex", block([label, 2, 1, -1])],
+  ["a negative term", block([label, 1, -1, -1])],
+  ["a label that is no message", block([null, 1, 1, -1])],
+  ["the label of another message", block([heartbeat("n1", "n2"), 1, 1, -1])],
+])("a block with %s is refused, and the connection goes on", async (_, body) => {
+  const node = await open(plain("n2"));
+  const { socket } = await raw(node);
+  const frames = [body, block([label, 1, 1, 1], "é")].map((it) => frame(FRAME.block, it));
+  socket.write(Buffer.concat([hello("n1", "n2", { blocks: true }), ...frames, HEARTBEAT]));
+  await until(() => termsOf(node).includes(9));
+  expect([termsOf(node), node.counters()["refused_malformed"]]).toEqual([[1, 9], 1]);
+});
