@@ -5,13 +5,12 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
 import { ROOT, texts } from "./tools/all-pages.ts";
-import { programOf } from "./tools/pages.ts";
+import { programsOf } from "./tools/pages.ts";
 
 const run = promisify(execFile);
-const programs = texts.flatMap(({ path, text }) => {
-  const program = programOf(text);
-  return program === null ? [] : [{ path, ...program }];
-});
+const programs = texts.flatMap(({ path, text }) =>
+  programsOf(text).map((program, at) => ({ path: `${path}-${at + 1}`, ...program })),
+);
 
 // Inside the package, so that `quorate/kernel` is what it is for users, from these sources.
 mkdirSync(join(ROOT, ".tmp"), { recursive: true });

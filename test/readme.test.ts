@@ -20,6 +20,19 @@ function read(path: string): string {
 const ledger = read("spec/README.md");
 const kernelFiles = readdirSync(join(root, "kernel")).filter((name) => name.endsWith(".ts"));
 
+describe("README.md", () => {
+  test("has at most five headlines, whose figures are those of their pages", () => {
+    const rows = rowsUnder(read("README.md"), "Result");
+    const numbersIn = (text: string): readonly string[] => text.match(/\b\d(?:[\d,.]*\d)?/g) ?? [];
+    expect(rows.length).toBeGreaterThan(0);
+    expect(rows.length).toBeLessThanOrEqual(5);
+    for (const [result = "", , link = ""] of rows) {
+      const page = read(/\(([^#)]+)/.exec(link)?.[1] ?? "");
+      expect(numbersIn(page)).toEqual(expect.arrayContaining([...numbersIn(result)]));
+    }
+  });
+});
+
 describe("docs/architecture.md", () => {
   test("says what each folder is for", () => {
     const named = rowsUnder(read("docs/architecture.md"), "Folder").flatMap(([names = ""]) =>
@@ -111,7 +124,7 @@ function outOfReachTable(): string {
     `Of ${bugs.length} bugs, ${count("safety")} harm safety, ${count("liveness")} harm liveness ` +
       `and ${count("design")} only break a rule of our design.`,
     `${bugs.filter(({ source }) => source !== undefined).length} name a source.`,
-    `All that harm safety are canaries, except for these ${missed.length}. Step rules catch them.\n`,
+    `${count("safety") - missed.length} that harm safety are canaries. Step rules catch the other ${missed.length}:\n`,
     "| Bug | Why no scope shows its harm |",
     "| --- | --- |",
     ...missed.map(({ name, outOfReach }) => `| \`${name}\` | ${outOfReach} |`),
@@ -189,7 +202,7 @@ describe("the ledger", () => {
   });
 
   test("explains every goal of Progress, on a page of its own", () => {
-    const named = rowsUnder(read("docs/progress.md"), "Goal").map(([name]) => name);
+    const named = rowsUnder(read("docs/liveness.md"), "Goal").map(([name]) => name);
     expect(named).toEqual(goals.map(({ name }) => name));
   });
 

@@ -25,8 +25,8 @@ const shown = (value: unknown) =>
 const rowsOf = (page: string, first: string) =>
   rowsUnder(read(`docs/${page}.md`).replaceAll("`", ""), first);
 
-test("kernel-config.md has every field, with its default and its minimum", () => {
-  const rows = rowsOf("kernel-config", "Field");
+test("kernel.md has every field, with its default and its minimum", () => {
+  const rows = rowsOf("kernel", "Field");
   const [declaration = ""] = /interface KernelConfig \{[^}]*/.exec(read("kernel/types.ts")) ?? [];
   expect(rows.map(([name]) => name)).toEqual(all(declaration, /readonly (\w+)/g));
   for (const [name = "", usual, minimum] of rows.slice(1)) {
@@ -59,7 +59,7 @@ test("http-api.md has every error code, with its status", () => {
   );
 });
 
-test("metrics.md has every metric", () => {
+test("http-api.md has every metric", () => {
   const metrics = read("service/api/metrics.ts");
   const counters = all(read("service/api/counter-help.ts"), /^ {2}(\w+): "/gm);
   const defined = [
@@ -68,18 +68,20 @@ test("metrics.md has every metric", () => {
     ...all(metrics, /^ {4}\["(\w+)", /gm).map((it) => `quorate_${it}`),
     ...counters.map((it) => `quorate_${it.replace(/_$/, "_REASON")}_total`),
   ];
-  const listed = rowsUnder(read("docs/metrics.md"), "Metric").flatMap(([names]) => codeIn(names));
+  const listed = rowsUnder(read("docs/http-api.md"), "Metric").flatMap(([names]) => codeIn(names));
   expect(listed.sort()).toEqual(defined.sort());
 });
 
-test("traces.md has every action and message kind, and its example replays", () => {
-  const page = read("docs/traces.md");
-  const trace = parseTrace(blocksOf(page)[0]?.text ?? "") as Trace;
+test("formats.md has every action and message kind, and its example replays", () => {
+  const page = read("docs/formats.md");
+  const trace = parseTrace(
+    blocksOf(page).find(({ text }) => text.startsWith("quorate trace"))?.text ?? "",
+  ) as Trace;
   expect(trace.actions).toHaveLength(4);
   expect(replay(trace).ok).toBe(true);
   // The error for an unknown action lists the known ones.
   const [error] = Object.values(parseAction(initialWorld(trace.bounds), "?"));
-  const verbs = rowsOf("traces", "Action").map(([syntax = ""]) => syntax.split(" ")[0]);
+  const verbs = rowsOf("formats", "Action").map(([syntax = ""]) => syntax.split(" ")[0]);
   expect(verbs.sort()).toEqual(String(error).split("known are ")[1]?.split(", ").sort());
   const kinds = all(read("kernel/messages.ts"), /kind: "([\w-]+?)(?:-request)?"/g);
   expect(codeIn(/The kinds are([^.]*)/.exec(page)?.[1])).toEqual(kinds);
@@ -94,9 +96,9 @@ test("formats.md has every frame type, and the protocol's version", () => {
   expect(row?.[1]).toBe(String(PROTOCOL_VERSION));
 });
 
-test("limits.md has the defaults of its options", () => {
+test("install.md has the defaults of its options", () => {
   const defaults: Record<string, unknown> = { ...keyValueLimits, ...apiLimits, ...defaultLimits };
-  const rows = rowsOf("limits", "Of");
+  const rows = rowsOf("install", "Of");
   expect(rows.length).toBeGreaterThan(5);
   expect(rows.map(([, value]) => value)).toEqual(rows.map(([, , it = ""]) => shown(defaults[it])));
 });

@@ -38,7 +38,7 @@ properties of Raft, for any number of servers, terms and entries. It needs the p
   Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test
   Unknown   a condition is neither proved nor refuted
-  Refused   the source has a construct outside the subset: see docs/source-proof.md`;
+  Refused   the source has a construct outside the subset: see prover/README.md`;
 
 export const command = Command.make("prove", parameters, (input) =>
   work(async (canColor) => (input.worker ? answerCases() : runProve({ ...input, canColor }))),

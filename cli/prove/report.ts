@@ -129,7 +129,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
     isOfKernel
       ? "A changed loop may need a hint in prover/raft/hints.ts."
       : "The contract may be too weak, or a module wrong.",
-    "To try harder: --steps N or --seed N. See docs/source-proof.md.",
+    "To try harder: --steps N or --seed N. See docs/proof.md.",
     "",
   ];
   const links = linksOf(proof).map(({ claim, cases, proved, conditions }) => {
@@ -140,7 +140,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   const counts = `${counted(results.length, "case")}, ${grouped(conditionsOf(results))} conditions`;
   return [
     ...(last?.refutation ? [...refutationLines(last.refutation, kernel.folder), ""] : []),
-    ...(last?.refusal ? ["docs/source-proof.md says what the prover reads.", ""] : []),
+    ...(last?.refusal ? ["prover/README.md says what the prover reads.", ""] : []),
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
     ...(links.length > 0 ? [...links, ""] : []),
     ...(hasTheorem(proof) ? [...theoremLines(), "", ...listed("Assumed of hosts", ASSUMED)] : []),

@@ -33,7 +33,7 @@ export const LINKS = {
       "No leases or liveness.",
     assumptions: [],
     hasBug: true,
-    page: "docs/source-proof.md",
+    page: "docs/proof.md",
   },
   proof: {
     title: "Proof of the core",
@@ -43,7 +43,7 @@ export const LINKS = {
       "No reads, leases or liveness.",
     assumptions: [],
     hasBug: false,
-    page: "docs/proof.md",
+    page: "docs/proof.md#the-invariant-of-the-core",
   },
   refinement: {
     title: "Refinement of the core",
@@ -80,7 +80,7 @@ export const LINKS = {
     limits: "Every state within the bounds of a scope. Conformance only where a claim names it.",
     assumptions: [MODEL, SYMMETRY, FINGERPRINTS],
     hasBug: true,
-    page: "docs/evidence.md#what-each-scope-reaches-and-catches",
+    page: "docs/model-checking.md#scopes",
   },
   canaries: {
     title: "Canaries",
@@ -105,7 +105,7 @@ export const LINKS = {
     limits: "Without conformance. It shares the model and the properties with the engine.",
     assumptions: [MODEL, SYMMETRY],
     hasBug: true,
-    page: "docs/verify.md#the-second-count",
+    page: "docs/evidence.md#the-second-count",
   },
   schedules: {
     title: "Random schedules",
@@ -123,7 +123,7 @@ export const LINKS = {
     limits: "Samples, without the model of a cluster. No property of several servers.",
     assumptions: [CONFORMANCE],
     hasBug: true,
-    page: "docs/property-tests.md#single-steps",
+    page: "docs/kernel.md#single-steps",
   },
 } as const satisfies Readonly<Record<string, Link>>;
 

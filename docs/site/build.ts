@@ -17,6 +17,7 @@ import {
   pageOf,
   pageOfSource,
   pageOfText,
+  redirectOf,
   referenceIndex,
   undocumented,
 } from "./pages.ts";
@@ -27,7 +28,7 @@ const ROOT = join(SITE, "../..");
 const PAGES = join(SITE, "pages");
 const TEXTS = [
   ...["*.md", "docs/*.md", "*/README.md"],
-  ...["spec/*/README.md", "model-checker/*/*/README.md"],
+  ...["spec/*/README.md", "model-checker/*/**/README.md"],
 ];
 
 function run(command: string, ...words: readonly string[]): void {
@@ -84,6 +85,14 @@ function writePages(): void {
   }
 }
 
+/** The addresses of pages that are now parts of others. */
+function writeRedirects(): void {
+  const moved: Record<string, string> = JSON.parse(readFileSync(join(SITE, "moved.json"), "utf8"));
+  for (const [from, to] of Object.entries(moved)) {
+    writeFileSync(join(SITE, "dist", from.replace(/md$/, "html")), redirectOf(from, to));
+  }
+}
+
 function build(page: string): void {
   rmSync(PAGES, { recursive: true, force: true });
   console.log("1. Install the generator");
@@ -95,6 +104,7 @@ function build(page: string): void {
   writePage("public/index.html", page);
   console.log("3. Build the site");
   run("node_modules/.bin/vitepress", "build");
+  writeRedirects();
   console.log("docs/site/dist is the site: copy it to any web host.");
 }
 

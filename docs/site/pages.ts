@@ -42,6 +42,16 @@ export function pageOfSource(path: string, text: string): string {
   return `${settings}\n# ${path}\n\n${fence}${language} source:line-numbers\n${text}${fence}\n`;
 }
 
+/** The HTML at the address of the text `from`, which leads to `to`. It keeps a given anchor. */
+export function redirectOf(from: string, to: string): string {
+  const [file = "", anchor] = to.split("#");
+  const page = posix.relative(posix.dirname(from), pageOf(file).replace(/md$/, "html"));
+  const hash = anchor === undefined ? "" : `#${anchor}`;
+  const go = `location.replace("${page}" + (location.hash || "${hash}"))`;
+  const link = `<a href="${page}${hash}">This page has moved.</a>`;
+  return `<!doctype html><title>Moved</title><link rel="icon" href="data:,"><script>${go}</script>${link}\n`;
+}
+
 /** A module of the package: what programs import, and the file that it is made from. */
 export interface Module {
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
  * The bisimulation quotient of the local transitions: one representative for each class of local
- * states, and no dead messages. See `docs/reductions.md`.
+ * states, and no dead messages. See `docs/model-checking.md`.
  */
 
 import { Int32List } from "../../tables/growable.ts";

@@ -1,6 +1,6 @@
 /**
  * The admission protocol, as pure functions: whom a server talks to, and when it participates.
- * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
+ * `test/shell/identity/model.ts` model-checks it. `docs/operating.md` explains it.
  *
  * Servers exchange facts, never verdicts. Each refuses the peers that contradict what it knows,
  * and excludes only itself. So an empty, foreign or stray server expels no running member.

@@ -7,7 +7,7 @@ import { previousRun } from "./previous-run.ts";
 import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
 
 /**
- * The journal of one run, in files of `options.directory`: see `docs/journal.md`. It is sealed when
+ * The journal of one run, in files of `options.directory`: see `docs/audit.md`. It is sealed when
  * the scope closes, which must be after the server has stopped. If it cannot be written, `flush`
  * throws, and the server stops. Fails if the directory cannot be used.
  */

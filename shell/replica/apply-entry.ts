@@ -1,6 +1,6 @@
 /**
  * What one entry does to a replica, as pure functions. `test/shell/replica/model.ts` model-checks
- * them, and `docs/divergence.md` explains the rules.
+ * them, and `docs/embedding.md` explains the rules.
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";

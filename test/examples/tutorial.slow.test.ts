@@ -1,4 +1,4 @@
-/** `docs/your-protocol.md` shows its example, and what the command says of it. */
+/** `docs/protocols.md` shows its example, and what the command says of it. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +8,7 @@ import { blocksOf } from "../tools/pages.ts";
 
 describe("the tutorial", () => {
   const root = fileURLToPath(new URL("../..", import.meta.url));
-  const file = join(root, "docs/your-protocol.md");
+  const file = join(root, "docs/protocols.md");
   const example = readFileSync(join(root, "examples/protocols/two-phase-commit.ts"), "utf8");
   const withoutTime = (text: string): string => text.replace(/in [\d.]+ s\b/, "in 0.1 s");
 

@@ -8,7 +8,7 @@ import { rowsUnder } from "../tools/pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
-const PAGE = "docs/source-proof.md";
+const PAGE = "docs/proof.md";
 
 it("the page has the theorem that the command prints", () => {
   const text = [

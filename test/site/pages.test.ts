@@ -55,12 +55,11 @@ describe("the navigation of the site", () => {
     expect(groups.map(({ text }) => text)).toEqual([
       "Start",
       "Review the verification",
-      "Test your own code",
-      "Build a service",
-      "Operate a cluster",
+      "Use",
+      "Operate",
       "Look up",
     ]);
-    expect(groups.at(-1)?.items[1]).toEqual({ text: "KernelConfig", link: "kernel-config.md" });
+    expect(groups.at(-1)?.items[1]).toEqual({ text: "Formats", link: "formats.md" });
   });
 
   it("has every module of the package once in the API reference", () => {

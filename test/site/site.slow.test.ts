@@ -113,6 +113,27 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
       .getByRole("option", { name: /When to use what/ })
       .first()
       .click();
-    await page.waitForURL(/when-to-use-what/);
+    await page.waitForURL(/examples\/.*when-to-use-what/);
+  });
+
+  it("leads from the address of a page that has moved to its section", async () => {
+    await (await visit("docs/security.html")).waitForURL(/docs\/operating.html#security$/);
+    await (await visit("docs/client.html#read-consistency")).waitForURL(
+      /api.html#read-consistency$/,
+    );
+  });
+
+  it("has no page of the manual that is wider than a phone or a desktop", async () => {
+    const page = await visit("overview.html");
+    const wide: string[] = [];
+    for (const name of globSync("docs/*.md", { cwd: ROOT })) {
+      await page.goto(origin + base + name.replace("README", "index").replace(/md$/, "html"));
+      for (const width of [390, 1366]) {
+        await page.setViewportSize({ width, height: 800 });
+        const used = Number(await page.evaluate("document.documentElement.scrollWidth"));
+        if (used > width) wide.push(`${name} at ${width}`);
+      }
+    }
+    expect(wide).toEqual([]);
   });
 });

@@ -1,5 +1,6 @@
 /**
- * The tables of `docs/evidence.md`, from the JSON of `quorate verify`. To renew them:
+ * The links of `docs/evidence.md` and the sections of `docs/scopes.md`, from
+ * the JSON of `quorate verify`. To renew them:
  * `node test/tools/evidence.ts quorate-report/report.json`.
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -14,6 +15,7 @@ import { features, meetingsOf } from "../../spec/features.ts";
 import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
 
 export const PAGE = new URL("../../docs/evidence.md", import.meta.url);
+export const SCOPES = new URL("../../docs/scopes.md", import.meta.url);
 
 const line = (cells: readonly (string | number)[]) => `| ${cells.join(" | ")} |`;
 const table = (head: readonly string[], rows: readonly string[]) =>
@@ -21,15 +23,16 @@ const table = (head: readonly string[], rows: readonly string[]) =>
 const between = (name: string) =>
   new RegExp(`(?<=<!-- ${name} -->\\n)[\\s\\S]*(?=<!-- end of ${name} -->)`);
 
-/** The rows of the matrix, by the names of their scopes. */
-export function publishedRows(page = readFileSync(PAGE, "utf8")) {
+/** The sections of the page of scopes, by their names. */
+export function publishedRows(page = readFileSync(SCOPES, "utf8")) {
   const [matrix = ""] = between("matrix").exec(page) ?? [];
-  return new Map([...matrix.matchAll(/^\| `([\w-]+)`.*$/gm)].map(([row, name]) => [name, row]));
+  const sections = matrix.split(/^(?=## )/m).slice(1);
+  return new Map(sections.map((it) => [/`(.*?)`/.exec(it)?.[1], it.trim()]));
 }
 
 /** How the kernel's settings in `bounds` differ from its defaults. */
 export function settingsOf({ preVote, checkQuorum, window, batch }: Bounds) {
-  const off = preVote ? "no CheckQuorum" : checkQuorum ? "no PreVote" : "basic";
+  const off = preVote ? "no CheckQuorum" : `no PreVote${checkQuorum ? "" : " or CheckQuorum"}`;
   const differences = [
     !(preVote && checkQuorum) && off,
     window !== shipped.window && `window ${window}`,
@@ -53,27 +56,41 @@ function condensed(witnesses: readonly string[]) {
 
 /** Null unless the report has the scope and its canaries, and both passed in today's bounds. */
 export function matrixRow({ parts }: Report, scope: Scope) {
-  const { name, bounds, prefix, isLong } = scope;
+  const { name } = scope;
   const isCurrent = (it: ReportedPart) => isDeepStrictEqual(it.bounds, scopeBounds(scope));
   const [search, canaries] = [`scope/${name}`, `canaries/${name}`].map((id) =>
     parts.find((it) => it.id === id && it.result === "passed" && isCurrent(it)),
   );
   if (search === undefined || canaries === undefined) return null;
-  const columns: readonly string[] = Object.values(COMMON_SITUATIONS);
   const reached = search.findings["Reached"] ?? [];
-  const caught = (canaries.findings["Caught"] ?? []).map((text) => {
-    const [bug, property = ""] = text.split(": ");
-    return `\`${bug}\` ${property.replace(/[^A-Z]/g, "")}`;
-  });
-  const sizes = [serverNames(bounds).length, bounds.terms, bounds.log, bounds.messages];
-  return line([
-    `\`${name}\`${isLong ? " (large)" : ""}`,
-    sizes.join("/") + (prefix ? ", prefix" : ""),
-    settingsOf(bounds),
-    ...columns.map((it) => (reached.includes(it) ? "✓" : "")),
-    condensed(reached.filter((it) => !columns.includes(it))).join("; "),
-    caught.join(", "),
-  ]);
+  const common: readonly string[] = Object.values(COMMON_SITUATIONS);
+  const witnesses = [
+    ...common.filter((it) => reached.includes(it)),
+    ...condensed(reached.filter((it) => !common.includes(it))),
+  ];
+  return sectionOf(scope, witnesses, canaries.findings["Caught"] ?? []);
+}
+
+/** Each of `caught` is `BUG: PROPERTY`. */
+export function sectionOf(scope: Scope, witnesses: readonly string[], caught: readonly string[]) {
+  const { name, bounds, prefix, isLong } = scope;
+  const settings = settingsOf(bounds);
+  const sizes = [
+    `${serverNames(bounds).length} servers, terms to ${bounds.terms}, logs to ${bounds.log}, ${bounds.messages} in flight`,
+    ...(settings === "shipped" ? [] : [settings]),
+    ...(prefix ? ["after a prefix"] : []),
+    ...(isLong ? ["large"] : []),
+  ];
+  const pairs = caught.map((it) => it.split(": "));
+  const broken = [...Map.groupBy(pairs, ([, property]) => property)].map(
+    ([property, bugs]) => `${bugs.map(([bug]) => `\`${bug}\``).join(", ")} by ${property}`,
+  );
+  return [
+    `## \`${name}\`\n`,
+    `- **Bounds:** ${sizes.join("; ")}`,
+    `- **Reaches:** ${witnesses.join("; ")}`,
+    `- **Catches:** ${broken.join("; ")}`,
+  ].join("\n");
 }
 
 function chainRows({ links, parts, leftOut }: Report) {
@@ -86,7 +103,7 @@ function chainRows({ links, parts, leftOut }: Report) {
   });
 }
 
-/** `page` with what `report` shows. A scope that it did not pass keeps its row. */
+/** `page` with what `report` shows. A scope that it did not pass keeps its section. */
 export function renewed(page: string, report: Report) {
   const hashes = hashesOf([...KERNEL, "spec/*.ts"], ROOT);
   const isOurs =
@@ -95,15 +112,14 @@ export function renewed(page: string, report: Report) {
   if (!isOurs || report.bug !== null) throw new Error("the report is about another kernel");
   const old = publishedRows(page);
   const rows = scopes.flatMap((it) => matrixRow(report, it) ?? old.get(it.name) ?? []);
-  const head = ["Scope", "Bounds", "Settings", ...Object.keys(COMMON_SITUATIONS)];
-  const chain = ["Link", "What is shown", "How far", "Parts, quick", "Parts, full"];
+  const chain = ["Link", "What is shown", "How far", "Quick", "Full"];
   return page
-    .replace(between("matrix"), () => table([...head, "Other witnesses", "Canaries caught"], rows))
+    .replace(between("matrix"), () => `\n${rows.join("\n\n")}\n\n`)
     .replace(between("chain"), () => table(chain, chainRows(report)));
 }
 
 export function publish(report: Report) {
-  writeFileSync(PAGE, renewed(readFileSync(PAGE, "utf8"), report));
+  for (const it of [PAGE, SCOPES]) writeFileSync(it, renewed(readFileSync(it, "utf8"), report));
 }
 
 if (import.meta.main) {

@@ -1,6 +1,6 @@
 /**
  * Parses the programs, links, commands and tables of a page. All `ts` blocks of a page are one
- * program, in order. The page shows its output in a comment after `console.log`, or in a `text`
+ * program, in order, until a block marked `ts new` begins the next. The page shows its output in a comment after `console.log`, or in a `text`
  * block after the program. A page with a block marked `ts no-run` is only type-checked.
  */
 
@@ -21,7 +21,11 @@ export interface Program {
   readonly output: string | null;
 }
 
-/** The program of a page, or null where there is none. */
+export function programsOf(page: string): readonly Program[] {
+  return page.split(/^(?=```ts new)/m).flatMap((part) => programOf(part) ?? []);
+}
+
+/** The program of a part of a page, or null where there is none. */
 export function programOf(page: string): Program | null {
   const blocks = blocksOf(page);
   const code = blocks.filter(({ info }) => /^ts\b/.test(info));

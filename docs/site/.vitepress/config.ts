@@ -17,6 +17,33 @@ const lineAddresses = {
   },
 };
 
+/** Enough of TLA+ to read it. Shiki has no grammar for it. */
+const tla = {
+  name: "tla",
+  scopeName: "source.tla",
+  repository: {
+    comment: {
+      name: "comment.block",
+      begin: "\\(\\*",
+      end: "\\*\\)",
+      patterns: [{ include: "#comment" }],
+    },
+  },
+  patterns: [
+    { include: "#comment" },
+    { name: "comment.line", match: "\\\\\\*.*$|-{4,}|={4,}" },
+    { name: "string.quoted", match: '"(?:\\\\.|[^"])*"' },
+    {
+      name: "keyword.control",
+      match:
+        "\\b(?:MODULE|EXTENDS|CONSTANTS?|VARIABLES?|ASSUME|THEOREM|INSTANCE|WITH|LOCAL|RECURSIVE|LET|IN|IF|THEN|ELSE|CASE|OTHER|CHOOSE|EXCEPT|UNCHANGED|ENABLED|SUBSET|UNION|DOMAIN|LAMBDA)\\b|\\b[WS]F_",
+    },
+    { name: "constant.language", match: "\\b(?:TRUE|FALSE|BOOLEAN|\\d+)\\b" },
+    { name: "entity.name.function", match: "\\b\\w+(?=(?:\\([^()]*\\))?\\s*==[^=])" },
+    { name: "keyword.operator", match: "/\\\\|\\\\/|\\\\[A-Za-z]+|==|<=>|=>|~>|\\|->|\\[\\]|<>" },
+  ],
+};
+
 export default {
   title: "quorate",
   description: "A formally specified Raft kernel in TypeScript, with the tools that check it",
@@ -26,7 +53,7 @@ export default {
   // The site works below any path, without being built again.
   base: "./",
   head: [["link", { rel: "icon", href: "data:," }]],
-  markdown: { codeTransformers: [lineAddresses] },
+  markdown: { codeTransformers: [lineAddresses], languages: [tla] },
   vite: { build: { chunkSizeWarningLimit: 10_000 } },
   themeConfig: {
     search: { provider: "local" },

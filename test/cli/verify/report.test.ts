@@ -9,7 +9,7 @@ import { reportPage } from "../../../cli/verify/html-report.ts";
 import { outcome } from "../../../cli/verify/part.ts";
 import { type Run, readShards, shardText } from "../../../cli/verify/shards.ts";
 import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { PAGE, publish, publishedRows, renewed } from "../../tools/evidence.ts";
+import { PAGE, publish, publishedRows, renewed, SCOPES } from "../../tools/evidence.ts";
 import { file, quorate } from "../run.ts";
 import { planWith, reportWith, runWith, subject } from "./reports.ts";
 
@@ -130,7 +130,7 @@ describe("--merge", () => {
 });
 
 describe("docs/evidence.md", () => {
-  const page = () => readFileSync(PAGE, "utf8");
+  const page = () => [PAGE, SCOPES].map((it) => readFileSync(it, "utf8")).join("");
 
   it("has the chain of a report, and keeps the rows of scopes that did not run", () => {
     const report = reportWith(planWith({ only: ["proof"] }));
@@ -145,7 +145,9 @@ describe("docs/evidence.md", () => {
       const report = reportWith(quick, { "scope/default": scope, "canaries/default": canaries });
       return publishedRows(renewed(page(), report)).get("default");
     };
-    expect(rowAfter(search)).toContain("|  |  |  | ✓ |  | x | `y` LM |");
+    expect(rowAfter(search)).toContain(
+      "** command overwritten; x\n- **Catches:** `y` by Log Matching",
+    );
     expect(rowAfter({ ...search, result: "failed" })).toBe(publishedRows().get("default"));
   });
 

@@ -51,7 +51,7 @@ const gapsIn = (name: Name): readonly Gap[] => gaps.get(name) ?? [];
 
 /** The cells of the table on the page, a row a class. */
 function pageRows(): readonly (readonly string[])[] {
-  const path = "../../../../docs/specification-and-kernel.md";
+  const path = "../../../../model-checker/raft/conformance/README.md";
   const lines = readFileSync(join(import.meta.dirname, path), "utf8").split("\n");
   const head = lines.findIndex((line) => line.startsWith("| Permitted, and never done |"));
   const end = lines.findIndex((line, i) => i > head && !line.startsWith("|"));

@@ -1,4 +1,4 @@
-/** The matrix of `docs/evidence.md`: each row comes from a report of real runs of two parts. */
+/** `docs/scopes.md`: each section comes from a report of real runs of two parts. */
 import { expect, test } from "vitest";
 import { type Outcome, outcome } from "../../../../cli/verify/part.ts";
 import { COMMON_SITUATIONS } from "../../../../cli/verify/scope-checks.ts";

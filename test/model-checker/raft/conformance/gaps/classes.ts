@@ -1,6 +1,6 @@
 /**
  * Why the kernel does not do all that the specification permits: gaps by class. The reason of
- * each is in `docs/specification-and-kernel.md`. A gap belongs to the first class that it fits.
+ * each is in `model-checker/raft/conformance/README.md`. A gap belongs to the first class that it fits.
  */
 import {
   type IgnoreReason,
