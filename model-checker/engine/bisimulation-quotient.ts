@@ -1,6 +1,6 @@
 /**
  * The bisimulation quotient of the local transitions: one representative for each class of local
- * states, and no dead messages. See `docs/model-checking.md`.
+ * states, and no dead messages. See `model-checker/engine/README.md`.
  */
 
 import { Int32List } from "../../tables/growable.ts";

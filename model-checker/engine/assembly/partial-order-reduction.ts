@@ -1,6 +1,6 @@
 /**
  * Partial-order reduction: of two interleavings of independent steps, only one is explored. Like
- * sleep sets, it prunes transitions and keeps every state. `docs/model-checking.md` has the argument.
+ * sleep sets, it prunes transitions and keeps every state. `../README.md` has the argument.
  */
 import { LOSS, NO_CHANGE, NONE } from "../layout.ts";
 import { capacity, isDuplicating, isFifo, mayRepeat } from "./host.ts";
