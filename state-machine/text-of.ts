@@ -5,6 +5,7 @@ export function textOf(value: unknown): string {
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join(",")}]`;
+  if (value instanceof Date) return `Date(${value.getTime()})`;
   if (value instanceof Map) return `Map(${[...value].map(textOf).join(",")})`;
   if (value instanceof Set) return `Set(${[...value].map(textOf).join(",")})`;
   const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));

@@ -78,9 +78,9 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
   if (typeof options.apply !== "function") throw new TypeError("apply: expected a function");
   const file = new SqliteFile(path, schema);
   const apply = (command: string, index: LogIndex, inForce: number): Json => {
-    const response = options.apply(file.writer, command, index, inForce);
+    const response = file.command((db) => options.apply(db, command, index, inForce));
     if (silenceIfPromise(response)) throw new TypeError("`apply` is async. Return at once");
-    return response as Json;
+    return (options.sessions ? withPlainRows(response) : response) as Json;
   };
   const sessions =
     options.sessions && storedSessions(sessionStoreOf(file), apply, options.sessions);
@@ -97,7 +97,7 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     afterRestore: (floor, index) =>
       file.transaction(index, () => {
         sessions?.afterRestore(floor, index);
-        afterRestore?.(file.writer, floor);
+        file.command((db) => afterRestore?.(db, floor));
       }),
     capture: () => file.capture(),
     install: (bytes) => file.install(bytes),
@@ -105,6 +105,14 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     view: () => file.reader,
     close: () => file.close(),
   };
+}
+
+/** A session keeps only plain JSON, and the rows of `node:sqlite` have no prototype. */
+function withPlainRows(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withPlainRows);
+  if (typeof value !== "object" || value === null) return value;
+  if (![null, Object.prototype].includes(Object.getPrototypeOf(value))) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, it]) => [name, withPlainRows(it)]));
 }
 
 function sessionStoreOf(file: SqliteFile): SessionStore {

@@ -64,6 +64,6 @@ export async function backupStoredDirectory(
     return { ...(await saveImage(file, cluster, scratch, replayed)), failedCommands };
   } finally {
     await data?.[Symbol.asyncDispose]();
-    await Promise.all([machine.close?.(), scratch.close?.()]);
+    await Promise.all([own.close(), copy.close()]);
   }
 }

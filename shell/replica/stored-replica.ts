@@ -32,6 +32,7 @@ export class StoredReplica<V, R> {
   readonly #own: StoredMachine<R, V>;
   /** The last entry that has changed the machine. It never sees Raft's own, which may follow. */
   #lastCommand: LogIndex = 0;
+  #isOpen = false;
   /** The machine for a `Replica`. Its state is the view. */
   readonly machine: StateMachine<V, R>;
 
@@ -170,8 +171,14 @@ export class StoredReplica<V, R> {
     return { ledger, image, preamble: head.subarray(0, start), rest: rest() };
   }
 
+  /** A machine that has refused to open may be another server's. */
+  async close(): Promise<void> {
+    if (this.#isOpen) await this.#own.close?.();
+  }
+
   async #open(owner: string): Promise<LogIndex> {
     const given: unknown = await this.#own.open(owner);
+    this.#isOpen = true;
     const found = typeof given === "object" ? given : { index: given, owner };
     const { index, owner: known = owner } = Object(found) as { index?: number; owner?: string };
     if (!Number.isSafeInteger(index) || (index as number) < 0) {

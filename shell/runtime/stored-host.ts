@@ -80,7 +80,7 @@ export class StoredHost<V, R> {
         };
       }),
     );
-    const close = Effect.ignore(attempt(async () => this.#own.close?.()));
+    const close = Effect.ignore(attempt(() => this.replica.close()));
     return Effect.andThen(
       Effect.addFinalizer(() => close),
       Effect.scoped(resumed),

@@ -10,11 +10,12 @@ import { basename, dirname, join, resolve } from "node:path";
 import { backup, DatabaseSync, type StatementSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
 import type { OpenedMachine } from "../../state-machine/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { isLocal } from "../replica/shared-failure.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
-import { SqliteGuard } from "./sqlite-guard.ts";
+import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
 
 const FORMAT = 1;
 const TABLES = `
@@ -52,8 +53,13 @@ export class SqliteFile {
     this.#schema = schema;
   }
 
-  get writer(): DatabaseSync {
-    return this.#opened.writer;
+  get #writer(): OwnConnection {
+    return this.#opened.guard.own;
+  }
+
+  /** Runs the program's own SQL, inside `transaction`. */
+  command<A>(work: (database: DatabaseSync) => A): A {
+    return this.#opened.guard.run(work);
   }
 
   /** An unfinished statement keeps a connection at its moment. Such a one is closed. */
@@ -72,34 +78,50 @@ export class SqliteFile {
 
   /** A statement of the writer, which is compiled once. */
   prepared(sql: string): StatementSync {
-    const { writer, statements } = this.#opened;
-    if (!statements.has(sql)) statements.set(sql, writer.prepare(sql));
+    const { statements } = this.#opened;
+    if (!statements.has(sql)) statements.set(sql, this.#writer.prepare(sql));
     return statements.get(sql) as StatementSync;
   }
 
   open(owner: string): OpenedMachine {
-    const [path, folder] = [this.#path, dirname(this.#path)];
+    const path = this.#path;
     if (this.#lock !== null) fail(path, "it is open already", "give each server its own");
-    return withErrorContext(path, () => {
-      makeDirectory(folder, 0o700);
-      this.#lock = new DatabaseSync(join(folder, `.${basename(path)}.lock`));
-      this.#lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
-      for (const name of readdirSync(folder)) {
-        if (name.startsWith(`.${basename(path)}.tmp-`)) rmSync(join(folder, name));
-      }
-      this.#connect();
-      const { writer } = this;
-      if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) {
-        writer.exec(`BEGIN IMMEDIATE; ${TABLES}`);
-        this.#opened.guard.run(() => writer.exec(this.#schema));
-        writer.prepare("INSERT INTO quorate_machine VALUES (?, ?, 0)").run(FORMAT, owner);
-        writer.exec("COMMIT");
-      }
-      this.#owner = owner;
-      // Before its first command it belongs to nobody.
-      if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
-      return positionOf(writer, path);
-    });
+    try {
+      return withErrorContext(path, () => this.#open(owner));
+    } catch (error) {
+      this.#release();
+      throw error;
+    }
+  }
+
+  #open(owner: string): OpenedMachine {
+    const [path, folder] = [this.#path, dirname(this.#path)];
+    makeDirectory(folder, 0o700);
+    this.#lock = new DatabaseSync(join(folder, `.${basename(path)}.lock`));
+    this.#lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+    for (const name of readdirSync(folder)) {
+      if (name.startsWith(`.${basename(path)}.tmp-`)) rmSync(join(folder, name));
+    }
+    this.#connect();
+    const writer = this.#writer;
+    if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) this.#create(owner);
+    this.#owner = owner;
+    // Before its first command it belongs to nobody.
+    if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
+    return positionOf(writer, path);
+  }
+
+  #create(owner: string): void {
+    const writer = this.#writer;
+    writer.exec(`BEGIN IMMEDIATE; ${TABLES}`);
+    try {
+      this.command((database) => database.exec(this.#schema));
+    } catch (error) {
+      if (isLocal(error)) throw error;
+      fail(this.#path, `its schema fails: ${messageOf(error)}`, "mend the option `schema`");
+    }
+    writer.prepare("INSERT INTO quorate_machine VALUES (?, ?, 0)").run(FORMAT, owner);
+    writer.exec("COMMIT");
   }
 
   /** Runs `work` and stores `index`, both or neither. If it throws, only the index is stored. */
@@ -110,13 +132,13 @@ export class SqliteFile {
     try {
       // Also before it, so that `changes()` does not tell what this connection did last.
       store.run(index);
-      const result = this.#opened.guard.run(work);
+      const result = work();
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
       this.prepared("COMMIT").run();
       return result;
     } catch (thrown) {
-      if (this.writer.isTransaction) this.prepared("ROLLBACK").run();
+      if (this.#writer.isTransaction) this.prepared("ROLLBACK").run();
       const isOwn = isFull(thrown) && this.#isFullWithoutDisk(work);
       const error = isOwn ? new Error("a table has used up its AUTOINCREMENT keys") : thrown;
       // After a fault of this server the command is tried again. Any other stays failed.
@@ -127,10 +149,10 @@ export class SqliteFile {
 
   /** SQLite has one error for a full disk and a full table. A trial that writes no file tells. */
   #isFullWithoutDisk(work: () => unknown): boolean {
-    const { writer, guard } = this.#opened;
+    const writer = this.#writer;
     writer.exec("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE");
     try {
-      guard.run(work);
+      work();
       return false;
     } catch (error) {
       return isFull(error);
@@ -197,6 +219,10 @@ export class SqliteFile {
 
   async close(): Promise<void> {
     while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
+    this.#release();
+  }
+
+  #release(): void {
     this.#disconnect();
     this.#lock?.close();
     this.#lock = null;
@@ -264,7 +290,7 @@ function isFull(error: unknown): boolean {
   return isLocal(error) && (error as { errcode?: number }).errcode === SQLITE_FULL;
 }
 
-function positionOf(database: DatabaseSync, path: string): OpenedMachine {
+function positionOf(database: OwnConnection, path: string): OpenedMachine {
   const has = "SELECT 1 FROM sqlite_schema WHERE name = 'quorate_machine'";
   const row =
     database.prepare(has).get() && database.prepare("SELECT * FROM quorate_machine").get();

@@ -32,7 +32,11 @@ function refusalOf(
   return isSteady ? null : `use PRAGMA ${name}`;
 }
 
+/** The machine's own way to a connection, which no guard is in. */
+export type OwnConnection = Pick<DatabaseSync, "exec" | "prepare" | "isTransaction">;
+
 export class SqliteGuard {
+  readonly own: OwnConnection;
   readonly #database: DatabaseSync;
   /** Whether a command runs. */
   #isActive = false;
@@ -42,6 +46,13 @@ export class SqliteGuard {
 
   constructor(database: DatabaseSync) {
     this.#database = database;
+    this.own = {
+      exec: database.exec.bind(database),
+      prepare: database.prepare.bind(database),
+      get isTransaction(): boolean {
+        return database.isTransaction;
+      },
+    };
     for (const name of [...UNSTEADY, ...NOW]) {
       database.function(name, { varargs: UNSTEADY.includes(name) }, () => {
         throw new Error(`${name} differs between servers: put the value into the command`);
@@ -56,10 +67,10 @@ export class SqliteGuard {
   }
 
   /** Runs a command in the transaction that the caller has begun. */
-  run<A>(work: () => A): A {
+  run<A>(work: (database: DatabaseSync) => A): A {
     [this.#isActive, this.#refusal] = [true, null];
     try {
-      const result = work();
+      const result = work(this.#database);
       this.#assertInTransaction();
       return result;
     } catch (error) {
@@ -73,8 +84,10 @@ export class SqliteGuard {
 
   /** A conflict clause or a trigger can roll it back. What follows would then commit by itself. */
   #assertInTransaction(): void {
-    if (!this.#isActive || this.#database.isTransaction) return;
-    throw new Error("the command has ended its transaction");
+    // First, because this throws if an install has closed it: that is no failure of the command.
+    const { isTransaction } = this.#database;
+    if (!this.#isActive) throw new Error("use `db` only during the call that gets it");
+    if (!isTransaction) throw new Error("the command has ended its transaction");
   }
 
   #guardStatements(): void {
@@ -98,7 +111,7 @@ export class SqliteGuard {
   #guarded(prototype: object, name: string): (...given: unknown[]) => unknown {
     const before = (): void => this.#assertInTransaction();
     const after = (result: unknown): void => {
-      if (name === "iterate" && this.#isActive) this.#iterators.push(result as Iterator<unknown>);
+      if (name === "iterate") this.#iterators.push(result as Iterator<unknown>);
     };
     return function (this: unknown, ...given) {
       before();

@@ -71,7 +71,7 @@ it.each<[Work, string]>([
   ["INSERT INTO t (x) VALUES (unixepoch())", "differs between servers"],
   [`INSERT INTO t VALUES (9223372036854775807, 4); ${insert(5)}`, "AUTOINCREMENT"],
   [`${fts}; DELETE FROM f WHERE rowid = 1`, "malformed"],
-])("%s fails on every server, and changes nothing", async (work, why) => {
+])("%#: fails on every server, and changes nothing", async (work, why) => {
   const { apply, values, failureOf } = await opened();
   apply(insert(1));
   const error = failureOf(work);
@@ -97,4 +97,38 @@ it("a statement that is kept across an install is a fault of this server alone",
   const kept = apply((db) => db.prepare(insert(1))) as { run: () => unknown };
   await machine.install(machine.capture());
   expect(isLocal(failureOf(() => kept.run()))).toBe(true);
+});
+
+it("an async `apply` writes nothing after it has failed", async () => {
+  const { values, failureOf } = await opened();
+  let late: Promise<unknown> | undefined;
+  const error = failureOf((db) => {
+    late = Promise.resolve().then(() => db.exec(insert(1)));
+    return late;
+  });
+  await expect(late).rejects.toThrow("only during the call");
+  expect([error.message, values()]).toEqual([expect.stringContaining("async"), []]);
+});
+
+it("a session answers with rows, also the second time", async () => {
+  const machine = sqliteMachine({
+    ...{ file: join(newFolder(), "db"), sessions: { maxSessions: 1 } },
+    apply: (db, sql) => db.prepare(sql).all() as { x: number }[],
+  });
+  await machine.open("n1");
+  machine.apply("open-session", 1, 0);
+  for (const index of [2, 3]) {
+    const answer = machine.apply("session 1 1 SELECT 7 AS x", index, 0);
+    expect(answer).toStrictEqual({ kind: "answered", response: [{ x: 7 }] });
+  }
+  await machine.close?.();
+});
+
+it("a schema that fails is named, and leaves the file free", async () => {
+  const withSchema = (schema: string) => sqliteMachine({ file, schema, apply: () => null });
+  const file = join(newFolder(), "db");
+  await expect(withSchema("BEGIN").open("n1")).rejects.toThrow("mend the option `schema`");
+  const machine = withSchema("CREATE TABLE t (x)");
+  expect(await machine.open("n1")).toMatchObject({ index: 0 });
+  await machine.close?.();
 });

@@ -76,6 +76,8 @@ describe("a restart", () => {
     cpSync(h.optionsOf("n1").dataDir, join(h.folder, "old"), { recursive: true });
     await (await h.found()).propose(insert(1));
     await expect(other.start("n1", {}, sql(h.fileOf("n1")))).rejects.toThrow("has it open");
+    await expect(other.start("n1", {}, h.machines["n1"])).rejects.toThrow("open already");
+    expect(rows(await h.all.n1.read())).toEqual([1]);
     await h.all.n1.crash();
     await expect(h.found({ dataDir: join(h.folder, "old") })).rejects.toThrow(
       /has applied entry 4, but the log of server "n1" of cluster "shop" .* ends at entry 1/,
