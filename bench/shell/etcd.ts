@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import { giveUp, start } from "./process.ts";
-import { ask, KEY_DIGITS, type System, VALUE } from "./system.ts";
+import { ask, type GrpcCall, KEY_DIGITS, type System, VALUE } from "./system.ts";
 
 const PORT = 18_411;
 const PEER_PORT = 19_411;
@@ -54,10 +54,21 @@ function keyField(key: number): Buffer {
   return bytesField(1, Buffer.from(String(key).padStart(KEY_DIGITS, "0"), "base64"));
 }
 
+const held = bytesField(2, Buffer.from(VALUE));
+
+/** A transaction without conditions, which puts the keys that a random key stands for. */
+export function txnCall(keysOf: (key: number) => readonly number[]): GrpcCall {
+  // The field `success` has a RequestOp, whose field `request_put` has a PutRequest.
+  const put = (key: number) => bytesField(2, bytesField(2, Buffer.concat([keyField(key), held])));
+  return {
+    path: "/etcdserverpb.KV/Txn",
+    request: (key) => Buffer.concat(keysOf(key).map(put)),
+  };
+}
+
 export function startEtcd(place: string): System {
   const members = SERVERS.map((at) => startMember(place, at));
   const value = Buffer.from(VALUE).toString("base64");
-  const held = bytesField(2, Buffer.from(VALUE));
   return {
     name: "etcd",
     urls: SERVERS.map(clientUrl),

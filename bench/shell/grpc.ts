@@ -11,7 +11,9 @@ const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 const TYPE = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, window: 8 } as const;
 const FLAG = { endStream: 1, ack: 1, endHeaders: 4 } as const;
 const HEAD = 9;
+/** Also the window of each stream, so no request may be larger. */
 const FIRST_WINDOW = 65_535;
+const MAX_FRAME = 16_384;
 /** A call that takes longer counts as an error, as with `wrk`. */
 const TIMEOUT_MS = 10_000;
 
@@ -94,10 +96,12 @@ class Connection {
       const stream = this.#nextStream;
       this.#nextStream += 2;
       this.#open.set(stream, { since, hasMessage: false });
-      this.#out.push(
-        frame(TYPE.headers, FLAG.endHeaders, stream, this.#headers[stream === 1 ? 0 : 1]),
-        frame(TYPE.data, FLAG.endStream, stream, message),
-      );
+      const headers = this.#headers[stream === 1 ? 0 : 1];
+      this.#out.push(frame(TYPE.headers, FLAG.endHeaders, stream, headers));
+      for (let at = 0; at < message.length; at += MAX_FRAME) {
+        const flags = at + MAX_FRAME < message.length ? 0 : FLAG.endStream;
+        this.#out.push(frame(TYPE.data, flags, stream, message.subarray(at, at + MAX_FRAME)));
+      }
     }
     if (since >= this.#tally.end && this.#open.size === 0) this.#socket.destroy();
     else if (this.#out.length > 0) this.#socket.write(Buffer.concat(this.#out));

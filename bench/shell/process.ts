@@ -48,6 +48,7 @@ export async function cleanUp(): Promise<void> {
   }
   for (const directory of directories) rmSync(directory, { recursive: true, force: true });
   directories.clear();
+  isEnding = false;
 }
 
 /** Ends the run because a cluster cannot go on: figures of what is left would mislead. */

@@ -5,8 +5,7 @@ import { fileURLToPath } from "node:url";
 import { giveUp, start } from "./process.ts";
 import { ask, type System, VALUE } from "./system.ts";
 
-const MAIN = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
-const PORT = 18_401;
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const STATUS = { method: "GET", path: "/v1/status", body: "" };
 
 interface Note {
@@ -16,11 +15,13 @@ interface Note {
   readonly text: string;
 }
 
-export function startQuorate(place: string): System {
+/** `root` is a built checkout. */
+export function startQuorate(place: string, root: string = ROOT, port = 18_401): System {
+  const main = join(root, "dist/cli/main.js");
   const pids: number[] = [];
   const waiting = new Map<number, (at: number) => void>();
-  const words = ["cluster", "--servers", "3", "--port", String(PORT), "--json"];
-  const child = start(process.execPath, [MAIN, ...words, "--data-dir", join(place, "quorate")], {
+  const words = ["cluster", "--servers", "3", "--port", String(port), "--json"];
+  const child = start(process.execPath, [main, ...words, "--data-dir", join(place, "quorate")], {
     // Ctrl-C is for this process, which asks the cluster to end.
     detached: true,
     stdio: ["ignore", "pipe", "inherit"],
@@ -33,7 +34,7 @@ export function startQuorate(place: string): System {
     pids[server] = pid;
     waiting.get(server)?.(performance.now());
   });
-  const urls = [0, 1, 2].map((at) => `http://127.0.0.1:${PORT + at}`);
+  const urls = [0, 1, 2].map((at) => `http://127.0.0.1:${port + at}`);
   return {
     name: "quorate",
     urls,

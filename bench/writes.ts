@@ -1,0 +1,242 @@
+/**
+ * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
+ * in an earlier commit, in hashicorp/raft and in etcd. They take turns, and the median round
+ * counts. It takes about six minutes.
+ *
+ *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
+ *   --only PART     embedded or service; both unless given
+ *   --rounds N      4 unless given
+ *   --seconds N     of one round; 2 unless given
+ *
+ * Needs Debian's wrk. The peers are left out without etcd-server, or without golang-go,
+ * golang-github-hashicorp-raft-dev and golang-github-hashicorp-raft-boltdb-dev.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { cpus, loadavg, tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { tableLines } from "../cli/common/table.ts";
+import { cloneAndBuild, REPOSITORY } from "../test/compatibility/clone.ts";
+import { median } from "./measure.ts";
+import { ready } from "./shell/crashes.ts";
+import { startEtcd } from "./shell/etcd.ts";
+import type { Point } from "./shell/load.ts";
+import { cleanUp, isInstalled, makeTempDirectory, processorMicros } from "./shell/process.ts";
+import { startQuorate } from "./shell/quorate.ts";
+import {
+  batchedPuts,
+  buildHashicorp,
+  type Contender,
+  clientPuts,
+  embedded,
+  singlePuts,
+} from "./writes/contenders.ts";
+
+const KEYS = 100_000;
+const IN_FLIGHT = [1, 64, 256];
+const BATCH_SIZES = [16, 64];
+
+/** The medians of a contender's rounds, and the errors of all. */
+interface Row extends Omit<Point, "done"> {
+  readonly name: string;
+  readonly inFlight: number;
+  /** Processor time of the three servers together, for one write. */
+  readonly cpuMicros: number;
+}
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: {
+    only: { type: "string" },
+    rounds: { type: "string", default: "4" },
+    seconds: { type: "string", default: "2" },
+  },
+});
+const [other = "", rounds, seconds] = [
+  positionals[0],
+  Number(values.rounds),
+  Number(values.seconds),
+];
+
+/** The name of the earlier tree in the tables. */
+const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
+
+async function sample(contender: Contender, inFlight: number): Promise<Row> {
+  const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
+  const before = used();
+  const { done, ...point } = await contender.load({ inFlight, seconds, keys: KEYS });
+  const cpuMicros = (used() - before) / done;
+  // A round without an answer has no latency, and must not pass for a fast one.
+  const stalled = done === 0 && { p50: Infinity, p99: Infinity };
+  return { ...point, ...stalled, name: contender.name, inFlight, cpuMicros };
+}
+
+function medianRow(samples: readonly Row[]): Row {
+  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number =>
+    median(samples.map((it) => it[field]));
+  return {
+    ...(samples[0] as Row),
+    ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
+    errors: samples.reduce((sum, { errors }) => sum + errors, 0),
+  };
+}
+
+const whole = (it: number): string => Math.round(it).toLocaleString("en-US");
+
+function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, errors }: Row): string[] {
+  const latencies = [p50, p99].map((it) => (it / 1000).toFixed(2));
+  return [name, `${inFlight}`, whole(perSecond), ...latencies, whole(cpuMicros), `${errors}`];
+}
+
+/** Measures and prints a table. Those of `cold` run JavaScript, whose compiler must warm up. */
+async function table(
+  title: string,
+  cold: readonly Contender[],
+  peers: readonly Contender[],
+  counts: readonly number[] = IN_FLIGHT,
+): Promise<readonly Row[]> {
+  for (const contender of cold) for (const it of counts.toReversed()) await sample(contender, it);
+  const rows: Row[] = [];
+  for (const inFlight of counts) {
+    const all = [...cold, ...peers].map((contender) => ({ contender, samples: [] as Row[] }));
+    for (let round = 0; round < rounds; round++) {
+      // Each follows both of its neighbours, whose work may linger.
+      const turns = round % 2 === 0 ? all : all.toReversed();
+      for (const { contender, samples } of turns) samples.push(await sample(contender, inFlight));
+    }
+    rows.push(...all.map(({ samples }) => medianRow(samples)));
+  }
+  const head = ["", "in flight", "writes/s", "p50 ms", "p99 ms", "CPU us", "errors"];
+  const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
+  console.log([title, ...lines].join("\n"));
+  return rows;
+}
+
+/** Our rows, and those to compare with. Each of ours is compared with their best. */
+interface Aim {
+  readonly what: string;
+  readonly ours: readonly Row[];
+  readonly theirs: readonly Row[];
+  /** The least ratio of throughput, by the writes in flight. */
+  readonly least?: Readonly<Record<number, number>>;
+}
+
+const named = (rows: readonly Row[], prefix: string): readonly Row[] =>
+  rows.filter(({ name }) => name.startsWith(prefix));
+
+function againstOther(what: string, rows: readonly Row[], least: Aim["least"] = {}): Aim {
+  const [ours, theirs] = [named(rows, "quorate"), named(rows, EARLIER)];
+  return { what: `${what}, to ${EARLIER}`, ours, theirs, least: { 1: 1, ...least } };
+}
+
+/** With one write in flight it compares median latencies, so that more is better there too. */
+function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
+  return ours.flatMap((row) => {
+    const { inFlight } = row;
+    const others = theirs.filter((it) => it.inFlight === inFlight);
+    if (others.length === 0) return [];
+    const speed = (it: Row): number => (inFlight === 1 ? 1 / it.p50 : it.perSecond);
+    const ratio = speed(row) / Math.max(...others.map(speed));
+    const aim = least?.[inFlight];
+    const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
+    const verdict = hasErrors ? "errors" : aim === undefined ? "" : ratio >= aim ? "met" : "missed";
+    // Rounded down, so that no miss looks like its aim.
+    const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
+    return [[what, `${inFlight}`, shown, aim?.toFixed(2) ?? "", verdict]];
+  });
+}
+
+async function measureEmbedded(root: string): Promise<readonly Aim[]> {
+  const place = makeTempDirectory();
+  const hashicorp = buildHashicorp(place);
+  const server = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
+  const rows = await table(
+    "embedded: proposals at the leader",
+    [
+      embedded("quorate", [...server, REPOSITORY], 18_431, place),
+      embedded(EARLIER, [...server, root], 18_441, place),
+    ],
+    hashicorp === null
+      ? []
+      : [embedded(`hashicorp/raft ${hashicorp.version}`, [hashicorp.program], 18_451, place)],
+  );
+  const [ours, theirs] = [named(rows, "quorate"), named(rows, "hashicorp")];
+  return [
+    againstOther("embedded", rows, { 64: 1.25, 256: 1.7 }),
+    { what: "embedded, to hashicorp/raft", ours, theirs },
+  ];
+}
+
+async function measureService(root: string): Promise<readonly Aim[]> {
+  const place = makeTempDirectory();
+  const earlierPlace = join(place, "earlier");
+  mkdirSync(earlierPlace);
+  const [today, earlier] = [startQuorate(place), startQuorate(earlierPlace, root, 18_421)];
+  const etcd = isInstalled("etcd") ? [startEtcd(place)] : [];
+  const version = etcd.length > 0 && `${execFileSync("etcd", ["--version"])}`.split("\n")[0];
+  console.log(version || "etcd is left out: it is not installed");
+  for (const system of [today, earlier, ...etcd]) {
+    for (const at of system.urls.keys()) await ready(system, at);
+  }
+  const etcdWith = etcd.flatMap((system) => [
+    { system, name: "etcd, 1 connection", connections: 1 },
+    { system, name: "etcd, 4 connections", connections: 4 },
+  ]);
+  const single = await table(
+    "service: a request for each put",
+    [singlePuts("quorate", today, place), singlePuts(EARLIER, earlier, place)],
+    etcdWith.map(({ name, system, connections }) => singlePuts(name, system, place, connections)),
+  );
+  const clients = [clientPuts("quorate", today, REPOSITORY), clientPuts(EARLIER, earlier, root)];
+  const client = await table("service: quorate/client, with sessions", clients, []);
+  const batched = await table(
+    "service: batched puts, for etcd as a Txn; latency of a batch",
+    BATCH_SIZES.map((size) => batchedPuts("quorate", today, size)),
+    etcd.flatMap((system) => BATCH_SIZES.map((size) => batchedPuts("etcd", system, size))),
+    [64, 256],
+  );
+  const theirs = named(single, "etcd");
+  const ofBatches = BATCH_SIZES.flatMap((size): Aim[] => {
+    const what = `batches of ${size}`;
+    const [ours, txn] = [named(batched, `quorate, ${what}`), named(batched, `etcd, ${what}`)];
+    return [
+      { what: `${what}, to etcd's single puts`, ours, theirs, least: { 64: 1.5, 256: 1.5 } },
+      { what: `${what}, to etcd's Txn`, ours, theirs: txn },
+    ];
+  });
+  return [
+    againstOther("single puts", single),
+    { what: "single puts, to etcd's", ours: named(single, "quorate"), theirs },
+    againstOther("the client", client, { 256: 2 }),
+    ...ofBatches,
+  ];
+}
+
+const PARTS = { embedded: measureEmbedded, service: measureService };
+const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
+const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
+if (positionals.length !== 1 || parts.length === 0 || !isCount(rounds) || !isCount(seconds)) {
+  const flags = "[--only embedded|service] [--rounds N] [--seconds N]";
+  console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
+  process.exit(2);
+}
+if (values.only !== "embedded" && !isInstalled("wrk")) {
+  console.error("wrk is not installed (Debian: wrk)");
+  process.exit(2);
+}
+const scratch = mkdtempSync(join(tmpdir(), "quorate-writes-"));
+process.once("exit", () => rmSync(scratch, { recursive: true, force: true }));
+for (const signal of ["SIGINT", "SIGTERM"] as const) {
+  process.once(signal, () => void cleanUp().then(() => process.exit(130)));
+}
+const machine = `${cpus().length} x ${cpus()[0]?.model}, load average ${loadavg()[0]?.toFixed(1)}`;
+console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds of ${seconds} s`);
+if (!existsSync(other)) cloneAndBuild(other, scratch, "ignore");
+const aims: Aim[] = [];
+for (const [, measure] of parts) {
+  aims.push(...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)));
+}
+console.log("ratios of writes a second; with 1 in flight, their median latency by ours");
+const ratios = [["", "in flight", "ratio", "aim", ""], ...aims.flatMap(ratioRows)];
+console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));
