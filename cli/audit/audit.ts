@@ -1,4 +1,3 @@
-/** `quorate audit DIR...`: trace validation of a cluster's journals. */
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
@@ -12,7 +11,7 @@ import {
   switchFlag,
   textFlag,
 } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding } from "../common/handler.ts";
 import { runAudit } from "./run-audit.ts";
 
 const parameters = {
@@ -45,10 +44,10 @@ lost, no message that nobody sent. Names the first step that violates one of the
 journals with --journal.`;
 
 export const command = Command.make("audit", parameters, ({ views, ...input }) =>
-  work(async (canColor) => {
-    if (views) return (await import("./run-view-audit.ts")).runViewAudit(input, canColor);
+  concluding(input, async (session) => {
+    if (views) return (await import("./run-view-audit.ts")).runViewAudit(input);
     assertFreshBuild();
-    return runAudit({ ...input, canColor });
+    return runAudit({ ...input, ...session });
   }),
 ).pipe(
   Command.withDescription(ABOUT),

@@ -1,4 +1,5 @@
 /** An audit's report: the verdict, the checks, the gaps, and the first violation. */
+
 import type {
   AuditCounts,
   AuditReport,
@@ -8,8 +9,8 @@ import type {
 } from "../../model-checker/raft/audit/report.ts";
 import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { paintVerdict } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { paintVerdict } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 

@@ -1,4 +1,4 @@
-/** Runs `quorate audit`, from the directories to the exit code. */
+/** Runs `quorate audit`, from the directories to the conclusion. */
 
 import { checkLinearizability } from "../../linearizability/index.ts";
 import { reconstructTrace } from "../../model-checker/raft/audit/reconstruct-trace.ts";
@@ -6,11 +6,10 @@ import type { AuditReport, AuditViolation } from "../../model-checker/raft/audit
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { MAX_BYTES } from "../../text/read.ts";
 import { exploreLine } from "../check/run-check.ts";
+import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { duration, grouped, rounded } from "../common/progress.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
-import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import { sentenceOf } from "../linearizability/report.ts";
 import { parseOperations } from "../linearizability/run-linearizability.ts";
 import { asUsageError } from "./audit-worker.ts";
@@ -25,7 +24,7 @@ import {
   type HistoryOutcome,
 } from "./report.ts";
 
-export interface AuditSettings extends OutputSettings {
+export interface AuditSettings extends Session {
   readonly directories: readonly string[];
   readonly history: string | undefined;
   readonly model: string | undefined;
@@ -40,28 +39,23 @@ export interface AuditSettings extends OutputSettings {
   readonly threads: number | undefined;
 }
 
-/**
- * Audits the journals and prints the report. Sets the exit code.
- * @throws UsageError for input that cannot be read.
- */
-export async function runAudit(settings: AuditSettings): Promise<void> {
-  const { html, quiet } = settings;
+/** @throws UsageError for input that cannot be read. */
+export async function runAudit(settings: AuditSettings): Promise<Conclusion> {
+  const { html, withProgress } = settings;
   const started = performance.now();
   const history = historyOutcome(settings);
-  const { report, signalCode } = await withProgress(quiet, async (progress) => {
-    const report = await auditWithProgress(settings, started, progress);
-    return { report, signalCode: progress.exitCode() };
-  });
+  const report = await withProgress((progress) => auditWithProgress(settings, started, progress));
   const run: AuditRun = { report, history, seconds: (performance.now() - started) / 1000 };
-  const code = exitCodeOf(run);
-  process.exitCode = code === EXIT.limit ? (signalCode ?? code) : code;
+  const exitCode = exitCodeOf(run);
   if (html !== undefined) writeUserFile(html, auditPage(run));
   const end = report.fault === null ? [] : ["", traceLine(settings, report.fault)];
-  printReport(settings, {
+  return {
+    exitCode,
+    isInterrupted: exitCode === EXIT.limit && settings.wasSignalled(),
     data: () => auditJson(run),
     verdict: auditSentence(run),
     lines: (paint) => [...auditLines(run, paint), ...end],
-  });
+  };
 }
 
 /** Saves the trace of a violation if `--trace` is given. Returns a hint for the user. */

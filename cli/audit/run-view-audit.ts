@@ -1,4 +1,5 @@
 /** `quorate audit --views FILE...`: the safety of another Raft system, by its recorded views. */
+
 import { resolve } from "node:path";
 import {
   auditViews,
@@ -8,9 +9,10 @@ import {
 import { counted } from "../../text/format.ts";
 import { MAX_BYTES } from "../../text/read.ts";
 import { asUsageError } from "../common/adapter-error.ts";
-import { EXIT, UsageError } from "../common/exit-codes.ts";
+import type { Conclusion } from "../common/conclusion.ts";
+import { UsageError } from "../common/exit-codes.ts";
 import { givenFlags } from "../common/flags.ts";
-import { paintVerdict, printReport } from "../common/report.ts";
+import { type Judgement, judge } from "../common/judge.ts";
 import { readUserFile } from "../common/user-files.ts";
 
 interface Input {
@@ -19,20 +21,22 @@ interface Input {
   readonly quiet: boolean;
 }
 
-function sentenceOf({ violation, views, servers, gaps, warnings }: ViewAudit): string {
-  if (violation !== null) {
-    return `Violated: ${violation.property}, at ${violation.place}: ${violation.explanation}`;
-  }
+function judgeViews({ violation, views, servers, gaps, warnings }: ViewAudit): Judgement {
   const warned = warnings.length === 0 ? "" : `, with ${counted(warnings.length, "warning")}`;
   const extent = `${counted(views, "view")} of ${counted(servers.length, "server")}`;
-  const holds = `no violation in ${extent}${warned}`;
-  return gaps.length === 0
-    ? `Passed: ${holds}`
-    : `Incomplete: ${holds}, but ${gaps.join(", and ")}`;
+  return judge({
+    violation:
+      violation &&
+      `Violated: ${violation.property}, at ${violation.place}: ${violation.explanation}`,
+    stop: null,
+    gaps,
+    holds: `no violation in ${extent}${warned}`,
+    pass: "Passed",
+  });
 }
 
-/** Prints the report, and sets the exit code. @throws UsageError for an invalid file. */
-export async function runViewAudit(input: Input, canColor: boolean): Promise<void> {
+/** @throws UsageError for an invalid file. */
+export async function runViewAudit(input: Input): Promise<Conclusion> {
   const { directories: files, json, quiet, ...others } = input;
   const stray = givenFlags(others);
   if (stray.length > 0) throw new UsageError(`${stray.join(", ")}: not supported with --views`);
@@ -43,28 +47,23 @@ export async function runViewAudit(input: Input, canColor: boolean): Promise<voi
     files.flatMap((file) => parseViews(readUserFile(file, "--views", MAX_BYTES.history), file)),
   );
   const audit = auditViews(views);
-  const code = audit.violation === null && audit.gaps.length === 0 ? EXIT.ok : EXIT.violated;
-  const verdict = sentenceOf(audit);
+  const judgement = judgeViews(audit);
   const shown = [
     `leaders of ${counted(audit.termsWithLeader, "term")}`,
     counted(audit.committedEntries, "committed entry", "committed entries"),
     counted(audit.appliedCommands, "applied command"),
   ];
   const unapplied = audit.appliedCommands === 0 ? "what was applied, " : "";
-  process.exitCode = code;
-  printReport(
-    { json, quiet, canColor },
-    {
-      data: () => audit,
-      verdict,
-      lines: (paint) => [
-        `${paintVerdict(verdict, code, paint)}.`,
-        `  properties  ${audit.properties.join(", ")}`,
-        `  shown       ${shown.join(", ")}`,
-        ...audit.warnings.map(({ warning, place }) => `  warning     ${place}: ${warning}`),
-        "",
-        `Not checked: Durability, reads, ${unapplied}and whatever happened between two views.`,
-      ],
-    },
-  );
+  return {
+    ...judgement,
+    data: () => audit,
+    lines: (paint) => [
+      `${judgement.painted(paint)}.`,
+      `  properties  ${audit.properties.join(", ")}`,
+      `  shown       ${shown.join(", ")}`,
+      ...audit.warnings.map(({ warning, place }) => `  warning     ${place}: ${warning}`),
+      "",
+      `Not checked: Durability, reads, ${unapplied}and whatever happened between two views.`,
+    ],
+  };
 }

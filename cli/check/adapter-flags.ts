@@ -1,7 +1,6 @@
 /** The flags that drive another Raft library through an adapter. */
 import type * as Command from "effect/cli/Command";
-import { UsageError } from "../common/exit-codes.ts";
-import { countFlag, givenFlags, limitFlag, switchFlag, textFlag } from "../common/flags.ts";
+import { countFlag, limitFlag, switchFlag, textFlag } from "../common/flags.ts";
 
 export const connectionFlags = {
   adapter: textFlag(
@@ -29,11 +28,3 @@ export const adapterFlags = {
 };
 
 export type AdapterFlags = Command.Command.Config.Infer<typeof adapterFlags>;
-
-/** @throws UsageError if a flag needs `--adapter`, which is not given. */
-export function usesAdapter(flags: AdapterFlags): flags is AdapterFlags & { adapter: string } {
-  if (flags.adapter !== undefined) return true;
-  const [stray] = givenFlags(flags);
-  if (stray === undefined) return false;
-  throw new UsageError(`${stray} needs --adapter COMMAND`);
-}

@@ -7,9 +7,9 @@ import type { AdapterResult } from "../../model-checker/raft/adapter/result.ts";
 import { VOTES_FOR_SUCCESSOR } from "../../model-checker/raft/adapter/situations.ts";
 import type { Greeting } from "../../model-checker/raft/adapter/wire.ts";
 import { counted, wrapped } from "../../text/format.ts";
-import { EXIT } from "../common/exit-codes.ts";
+import type { Conclusion } from "../common/conclusion.ts";
+import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, grouped, statesText } from "../common/progress.ts";
-import { paintVerdict, type Report, STOPPED } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
 import { boundsText, leftOutBy } from "./adapter-bounds-text.ts";
 import { exploreLine } from "./run-check.ts";
@@ -35,22 +35,17 @@ const STICKINESS =
   "time never ends: let it pass before each request for a vote.";
 const RESTS_ON_VIEWS = "quorate takes the adapter's views for true.";
 
-export function exitCodeOf({ verdict, unreached, gaps }: AdapterResult): number {
-  if (verdict === "limit") return EXIT.limit;
-  return verdict === "violated" || unreached.length + gaps.length > 0 ? EXIT.violated : EXIT.ok;
-}
-
-export function adapterReport(check: AdapterCheck, context: Context): Report {
+export function adapterConclusion(check: AdapterCheck, context: Context): Conclusion {
   const { greeting, result } = check;
   const { name: library } = greeting;
   const { counterexample, ...summary } = result;
-  const verdict = sentenceOf(result);
+  const judgement = judgeAdapter(result);
   const leftOut = leftOutBy(result, greeting);
   return {
+    ...judgement,
     data: () => ({ library, ...summary, leftOut, ...runData(counterexample) }),
-    verdict,
     lines: (paint) => [
-      `${paintVerdict(verdict, exitCodeOf(result), paint)}.`,
+      `${judgement.painted(paint)}.`,
       ...field("library", library.replaceAll(/\s+/g, " ")),
       ...field("bounds", boundsText(result, greeting)),
       ...(counterexample === null
@@ -94,22 +89,21 @@ export function counterexampleLines(run: LiveRun, verbose: boolean): readonly st
   ];
 }
 
-function sentenceOf(result: AdapterResult): string {
+function judgeAdapter(result: AdapterResult): Judgement {
   const { counterexample, stoppedBy, figures, gaps, unreached, warnings } = result;
-  if (counterexample !== null) return violatedText(counterexample);
   const warned = warnings.length === 0 ? "" : `, with ${counted(warnings.length, "warning")}`;
   const isRandom = "runs" in figures;
   const extent = isRandom ? counted(figures.runs, "random run") : statesText(figures.states);
-  if (stoppedBy !== null) return `${STOPPED[stoppedBy]}: no violation in ${extent}${warned}`;
+  const soFar = `no violation in ${extent}${warned}`;
   const symmetric = !isRandom && figures.assumesSymmetry ? " and the servers are symmetric" : "";
   const assumed = `if the digest is complete${symmetric}`;
-  const holds = isRandom
-    ? `no violation in ${extent}${warned}`
-    : `every property holds in all ${extent} within the bounds, ${assumed}${warned}`;
-  const never = unreached.length === 0 ? [] : [`this never happened: ${unreached.join(", ")}`];
-  const missing = [...gaps, ...never];
-  if (missing.length > 0) return `Incomplete: ${holds}, but ${missing.join("; and ")}`;
-  return `${isRandom ? "Passed" : "Verified"}: ${holds}`;
+  const inAll = `every property holds in all ${extent} within the bounds, ${assumed}${warned}`;
+  return judge({
+    violation: counterexample && violatedText(counterexample),
+    stop: stoppedBy && { by: stoppedBy, soFar },
+    gaps: [...gaps, ...unreachedGap(unreached)],
+    ...(isRandom ? { pass: "Passed", holds: soFar } : { holds: inAll }),
+  });
 }
 
 function field(label: string, text: string): readonly string[] {

@@ -62,13 +62,3 @@ async function assertNoStaleImport(file: string): Promise<void> {
   if (!imports.some((path) => resolve(path).startsWith(join(ROOT, "dist", sep)))) return;
   throw new UsageError(`${file} imports dist/, and ${stale} changed since: run "npm run build"`);
 }
-
-/** The lines that precede a report: they say whose code it is about. */
-export function kernelFileLines(given: KernelFile | undefined): readonly string[] {
-  return given === undefined ? [] : [`From ${given.file}: ${given.exports.join(", ")}.`, ""];
-}
-
-/** The same for `--json`. */
-export function kernelFileData(given: KernelFile | undefined): object {
-  return given === undefined ? {} : { kernel: { file: given.file, exports: given.exports } };
-}

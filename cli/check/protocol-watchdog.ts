@@ -1,7 +1,6 @@
-/** Runs the check of a protocol in a worker, with a watchdog for user code that never returns. */
+import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { progressLine } from "../common/progress.ts";
-import type { ProgressHandle } from "../common/with-progress.ts";
 import { Worker, WorkerExited } from "../common/workers.ts";
 import type { ProtocolOutcome, ProtocolProgress, ProtocolRequest } from "./protocol-worker.ts";
 import { boxesLine } from "./unbounded-report.ts";
@@ -13,7 +12,7 @@ const LOAD_HANG_SECONDS = 30;
 /** @throws UsageError if the protocol is invalid, or hangs at an interrupt or the time limit. */
 export async function checkWithWatchdog(
   request: Omit<ProtocolRequest, "running">,
-  { signal, show }: Pick<ProgressHandle, "signal" | "show">,
+  { signal, show }: ProgressHandle,
 ): Promise<ProtocolOutcome> {
   const running = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   const worker = Worker.thread<ProtocolRequest, ProtocolOutcome, ProtocolProgress>(
@@ -24,7 +23,7 @@ export async function checkWithWatchdog(
   const functions = new Map<number, string>();
   const onProgress = (it: ProtocolProgress): void => {
     if ("name" in it) functions.set(it.number, it.name);
-    else if (request.mode !== null) show(boxesLine(it.status));
+    else if (request.mode !== "bounded") show(boxesLine(it.status));
     else show(`${progressLine(it.status)}  ${it.status.hint ?? ""}`.trimEnd());
   };
   const refusal = (why: string): UsageError => new UsageError(`${request.file}: ${why}`);

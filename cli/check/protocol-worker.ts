@@ -17,10 +17,10 @@ import type {
   ProtocolStatus,
 } from "../../model-checker/protocol-check/options.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
+import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { answerRequests } from "../common/workers.ts";
 import { loadProtocol, locatedIn } from "./protocol-file.ts";
-import type { UnboundedMode } from "./unbounded-flags.ts";
 
 type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
 
@@ -29,8 +29,8 @@ export interface ProtocolRequest {
   /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: Omit<ProtocolOptions, "signal" | "onProgress" | "onCall">;
-  /** Null: the bounded search. */
-  readonly mode: UnboundedMode | null;
+  /** Which search to run, or the certificate to verify. */
+  readonly mode: "bounded" | "unbounded" | { readonly certificate: Certificate };
   /** In shared memory: the number of the running function or 0, a count of calls, a stop flag. */
   readonly running: Int32Array;
 }
@@ -80,9 +80,9 @@ async function check(
     onProgress: (status: CheckStatus) => send({ status: { hint: null, ...status } }),
   };
   const { reduce: _, exact: __, ...limits } = options;
-  const result = await (mode === null
+  const result = await (mode === "bounded"
     ? checkProtocol(protocol, bounds, { ...options, ...hooks })
-    : mode.kind === "search"
+    : mode === "unbounded"
       ? checkProtocolUnbounded(protocol, bounds, { ...limits, ...hooks })
       : verifyProtocolCertificate(protocol, bounds, mode.certificate, { ...limits, ...hooks }));
   const violation = "violation" in result ? result.violation : null;

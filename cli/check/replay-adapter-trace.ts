@@ -1,4 +1,5 @@
 /** `quorate replay` for the counterexample of an adapter. */
+
 import {
   DEFAULT_TIMEOUT_SECONDS,
   withAdapter,
@@ -6,16 +7,15 @@ import {
 import { parseAdapterTrace, replayExactly } from "../../model-checker/raft/adapter/trace-file.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { asUsageError } from "../common/adapter-error.ts";
+import type { Conclusion } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { paintVerdict, printReport } from "../common/report.ts";
+import { paintVerdict } from "../common/judge.ts";
 import type { AdapterFlags } from "./adapter-flags.ts";
 import { counterexampleLines, runData, violatedText } from "./adapter-report.ts";
 import { exploreLine } from "./run-check.ts";
 
 interface Input {
   readonly file: string;
-  readonly json: boolean;
-  readonly quiet: boolean;
   readonly verbose: boolean;
   readonly svg?: string | undefined;
   readonly adapter: Pick<AdapterFlags, "adapter" | "adapterTimeout">;
@@ -24,9 +24,8 @@ interface Input {
 /** Without `--adapter`, the properties are evaluated on the recorded replies. */
 export async function replayAdapterTrace(
   text: string,
-  { file, json, quiet, verbose, svg, adapter: flags }: Input,
-  canColor: boolean,
-): Promise<void> {
+  { file, verbose, svg, adapter: flags }: Input,
+): Promise<Conclusion> {
   const { adapter: command, adapterTimeout = DEFAULT_TIMEOUT_SECONDS } = flags;
   if (!isAdapterTrace(text)) throw new UsageError(`${file} is not a trace of check --adapter`);
   if (svg !== undefined) throw new UsageError("--svg: not supported for an adapter's trace");
@@ -38,19 +37,15 @@ export async function replayAdapterTrace(
     });
   });
   const isLive = command !== undefined;
-  const code = EXIT.violated;
   const source = isLive ? `on ${library}` : `as recorded from ${library} (to run it: --adapter)`;
   const verdict = `${violatedText(run)}, ${source}`;
-  process.exitCode = code;
-  printReport(
-    { json, quiet, canColor },
-    {
-      data: () => ({ replayed: true, library, isLive, ...runData(run) }),
-      verdict,
-      lines: (paint) => [
-        `${paintVerdict(verdict, code, paint)}.`,
-        ...["", ...counterexampleLines(run, verbose), "", exploreLine(file)],
-      ],
-    },
-  );
+  return {
+    exitCode: EXIT.violated,
+    data: () => ({ replayed: true, library, isLive, ...runData(run) }),
+    verdict,
+    lines: (paint) => [
+      `${paintVerdict(verdict, EXIT.violated, paint)}.`,
+      ...["", ...counterexampleLines(run, verbose), "", exploreLine(file)],
+    ],
+  };
 }

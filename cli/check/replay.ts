@@ -23,9 +23,10 @@ import {
 } from "../../model-checker/raft/trace/trace.ts";
 import { counted } from "../../text/format.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { outputFlags, positional, switchFlag, textFlag } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
 import { type Paint, paint, printLines, screen } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
@@ -41,8 +42,6 @@ const OTHER_KERNEL =
 interface Input {
   readonly file: string;
   readonly kernel?: string | undefined;
-  readonly json: boolean;
-  readonly quiet: boolean;
   readonly verbose: boolean;
   readonly svg?: string | undefined;
   readonly adapter: Command.Command.Config.Infer<typeof connectionFlags>;
@@ -68,11 +67,11 @@ function traceWith(actions: readonly TraceAction[]): Trace {
 }
 
 /** The outcome as data: `fault` where the trace does not replay exactly. */
-function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
+function dataOf(trace: Trace, outcome: Replayed | NotReplayed): object {
   const error = outcome.ok
     ? null
     : { line: outcome.line, why: outcome.why, possible: outcome.possible };
-  const data = {
+  return {
     replayed: outcome.ok,
     property: trace.property,
     bug: trace.bug ?? null,
@@ -86,7 +85,6 @@ function jsonOf(trace: Trace, outcome: Replayed | NotReplayed): string {
     notCovered: notCovered(trace, outcome.steps),
     fault: error,
   };
-  return jsonText(data);
 }
 
 function sentenceOf(
@@ -113,12 +111,12 @@ function mismatchText(file: string, trace: Trace, { line, why, possible }: NotRe
   return `${file}:${line}: does not replay: ${why}${choices}${hint}`;
 }
 
-async function run(input: Input, canColor: boolean): Promise<void> {
-  const { file, json, quiet, verbose, svg, adapter } = input;
+async function run(input: Input, { json, canColor }: Session): Promise<Conclusion> {
+  const { file, verbose, svg, adapter } = input;
   const text = readUserFile(file);
   if (isAdapterTrace(text) || Object.values(adapter).some((it) => it !== undefined)) {
     if (input.kernel !== undefined) throw new UsageError("--kernel does not go with an adapter");
-    return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input, canColor);
+    return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input);
   }
   assertFreshBuild();
   const trace = readTrace(file, text);
@@ -128,22 +126,26 @@ async function run(input: Input, canColor: boolean): Promise<void> {
     own?.kernel ?? (await kernelFor(trace.bug, trace.properties)),
     await conformanceOf(trace),
   );
-  if (json) printLines([jsonOf(trace, outcome)]);
-  else for (const it of notCovered(trace, outcome.steps)) process.stderr.write(`${it}\n`);
-  if (!outcome.ok) throw new UsageError(mismatchText(file, trace, outcome));
+  if (!json) for (const it of notCovered(trace, outcome.steps)) process.stderr.write(`${it}\n`);
+  if (!outcome.ok) {
+    if (json) printLines([jsonText(dataOf(trace, outcome))]);
+    throw new UsageError(mismatchText(file, trace, outcome));
+  }
   if (svg !== undefined)
     writeUserFile(svg, pictureOf(outcome.steps, outcome.violation, outcome.explanation));
-  process.exitCode = outcome.violation === null ? EXIT.ok : EXIT.violated;
-  if (json) return;
   const verdict = sentenceOf(outcome, trace, paint(canColor));
-  if (quiet) return printLines([verdict]);
   const bounds = boundsPhrases(trace.bounds).map((phrase) => `  ${phrase}`);
-  printLines([
-    ...(verbose ? [`${verdict}, within these bounds:`, ...bounds] : [`${verdict}.`]),
-    "",
-    ...counterexampleLines(outcome, screen(canColor), verbose),
-    ...(own === null ? ["", exploreLine(file)] : []),
-  ]);
+  return {
+    exitCode: outcome.violation === null ? EXIT.ok : EXIT.violated,
+    data: () => dataOf(trace, outcome),
+    verdict,
+    lines: () => [
+      ...(verbose ? [`${verdict}, within these bounds:`, ...bounds] : [`${verdict}.`]),
+      "",
+      ...counterexampleLines(outcome, screen(canColor), verbose),
+      ...(own === null ? ["", exploreLine(file)] : []),
+    ],
+  };
 }
 
 /** A trace that does not replay exactly is a `UsageError`. */
@@ -157,7 +159,7 @@ export const command = Command.make(
     verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),
     adapter: connectionFlags,
   },
-  (input) => work((canColor) => run(input, canColor)),
+  (input) => concluding(input, (session) => run(input, session)),
 ).pipe(
   Command.withDescription("Replay a saved trace, and draw it as a sequence chart"),
   Command.withExamples([{ command: "quorate replay violation.trace" }]),

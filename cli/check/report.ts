@@ -1,7 +1,7 @@
 /** The report of a check: the verdict in one sentence, its bounds, then details. */
 
 import { BEYOND_A_THROW } from "../../model-checker/raft/check/property-results.ts";
-import type { CheckResult, CheckStopReason } from "../../model-checker/raft/check/result.ts";
+import type { CheckResult } from "../../model-checker/raft/check/result.ts";
 import { isExercisable } from "../../model-checker/raft/conformance/contract.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
@@ -10,49 +10,29 @@ import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
 import { FAIR_PROGRESS } from "../../spec/index.ts";
 import { counted, wrapped } from "../../text/format.ts";
-import { EXIT } from "../common/exit-codes.ts";
+import { type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped, memory, rounded, statesText } from "../common/progress.ts";
-import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 
-/** As `STOPPED`, with the limits that only `quorate check` has. */
-export const CHECK_STOPPED: Readonly<Record<CheckStopReason, string>> = {
-  ...STOPPED,
-  recovery:
-    "Stopped at the limit of states of recovery (--max-states: 40 million, with --fair 5 million)",
-  memory: `${STOPPED.memory} (--max-memory)`,
-};
-
-export function exitCodeOf(result: CheckResult): number {
-  if (result.verdict === "violated") return EXIT.violated;
-  if (result.verdict === "limit") return EXIT.limit;
-  return result.unreached.length > 0 ? EXIT.violated : EXIT.ok;
-}
-
-/** The verdict in one sentence, without its bounds. `hasBug`: the kernel was given one. */
-export function verdictSentence(result: CheckResult, hasBug = false): string {
-  const { verdict, distinct, stoppedBy, trace } = result;
+/** `hasBug`: the kernel was given one. */
+export function judgeCheck(result: CheckResult, hasBug = false): Judgement {
+  const { verdict, distinct, stoppedBy, trace, unreached } = result;
   const every = result.selection === "end-to-end" ? "every end-to-end property" : "every property";
-  if (verdict === "violated") {
-    const violated = result.properties.find((property) => property.result === "violated");
-    const length = counted(trace?.schedule.length ?? 0, "action");
-    return `Violated: ${trace?.property ?? violated?.name}, by ${length}`;
-  }
-  if (verdict === "limit") {
-    const why = CHECK_STOPPED[stoppedBy ?? "interrupted"];
-    return `${why}: ${every} holds in the ${statesText(distinct)} visited so far`;
-  }
-  const holds = `${every} holds in all ${grouped(distinct)} reachable states`;
-  if (result.unreached.includes(BEYOND_A_THROW)) {
-    return `Incomplete: ${holds}, but the kernel throws in some (--properties all shows a run)`;
-  }
-  const missing = result.unreached.length;
-  if (missing > 0) {
-    const things = counted(missing, "thing that must happen", "things that must happen");
-    return `Incomplete: ${holds}, but ${things} never did`;
-  }
-  return hasBug ? `Not caught: ${holds}, in spite of the bug` : `Verified: ${holds}`;
+  const violated =
+    trace?.property ?? result.properties.find((it) => it.result === "violated")?.name;
+  const length = counted(trace?.schedule.length ?? 0, "action");
+  const soFar = `${every} holds in the ${statesText(distinct)} visited so far`;
+  const gap = unreached.includes(BEYOND_A_THROW)
+    ? "the kernel throws in some (--properties all shows a run)"
+    : `${counted(unreached.length, "thing that must happen", "things that must happen")} never did`;
+  return judge({
+    violation: verdict === "violated" ? `Violated: ${violated}, by ${length}` : null,
+    stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
+    gaps: unreached.length === 0 ? [] : [gap],
+    hasBug,
+    holds: `${every} holds in all ${grouped(distinct)} reachable states`,
+  });
 }
 
 export interface ReportStyle {
@@ -66,10 +46,8 @@ export interface ReportStyle {
 
 /** The verdict with its bounds. */
 export function reportLines(result: CheckResult, style: ReportStyle): readonly string[] {
-  const sentence = verdictSentence(result, style.hasBug);
-  const code = style.hasBug && exitCodeOf(result) === EXIT.ok ? EXIT.limit : exitCodeOf(result);
   return [
-    `${paintVerdict(sentence, code, style.paint)}, within these bounds:`,
+    `${judgeCheck(result, style.hasBug).painted(style.paint)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
     ...(result.verdict === "violated" ? [] : omissionLines(result.bounds, style.screen)),

@@ -1,14 +1,16 @@
 /** `quorate check --all`: checks scopes in parallel, with one table and one exit code. */
 
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import { counted } from "../../text/format.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { colourOf } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { colourOf, type OutputSettings, printReport } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { withProgress } from "../common/with-progress.ts";
-import { exitCodeOf } from "./report.ts";
+import { Worker } from "../common/workers.ts";
+import { judgeCheck } from "./report.ts";
 import type { Checker } from "./run-check.ts";
 
 /** One scope to check. */
@@ -17,7 +19,7 @@ export interface Task {
   readonly options: CheckOptions;
 }
 
-export interface AllSettings extends OutputSettings {
+export interface AllSettings extends Session {
   readonly tasks: readonly Task[];
   /** How many to check at the same time. */
   readonly concurrency: number;
@@ -31,15 +33,30 @@ interface Outcome {
 /** From the best to the worst. */
 const SEVERITY: readonly number[] = [EXIT.ok, EXIT.limit, EXIT.violated];
 
-/**
- * Checks `tasks` and prints one table, in their order. Sets the exit code: the worst of all. A
- * signal ends the checks in progress, and what was done until then is printed.
- */
-export async function runAllScopes(check: Checker, settings: AllSettings): Promise<void> {
-  const { tasks, concurrency, quiet } = settings;
+const exitCodeOf = (result: CheckResult): number => judgeCheck(result).exitCode;
+
+/** Each running check has a thread. */
+export function runAllInWorkers(settings: AllSettings): Promise<Conclusion> {
+  const all: Worker<CheckOptions, CheckResult, CheckStatus>[] = [];
+  const idle: typeof all = [];
+  const checkInWorker: Checker = async ({ signal, onProgress, ...options }) => {
+    const worker = idle.pop() ?? Worker.thread("check-worker", import.meta.url);
+    if (!all.includes(worker)) all.push(worker);
+    const result = await worker.call(options, { signal, onProgress });
+    idle.push(worker);
+    return result;
+  };
+  return runAllScopes(checkInWorker, settings).finally(() => {
+    for (const worker of all) void worker.end();
+  });
+}
+
+/** The exit code is the worst of all. After a signal, the table has what was done until then. */
+export async function runAllScopes(check: Checker, settings: AllSettings): Promise<Conclusion> {
+  const { tasks, concurrency } = settings;
   const started = performance.now();
   const results = new Map<Task, CheckResult>();
-  const signalCode = await withProgress(quiet, async ({ signal, exitCode, show }) => {
+  await settings.withProgress(async ({ signal, show }) => {
     const waiting = [...tasks];
     const running = new Map<string, string>();
     const checkNext = async (): Promise<void> => {
@@ -55,21 +72,21 @@ export async function runAllScopes(check: Checker, settings: AllSettings): Promi
       return checkNext();
     };
     await Promise.all(Array.from({ length: concurrency }, checkNext));
-    return exitCode();
   });
   const outcomes = tasks.flatMap((task): Outcome[] => {
     const result = results.get(task);
     return result === undefined ? [] : [{ scope: task.scope, result }];
   });
   const worst = Math.max(...outcomes.map(({ result }) => SEVERITY.indexOf(exitCodeOf(result))));
-  process.exitCode = signalCode ?? SEVERITY[worst] ?? EXIT.ok;
   const left = tasks.filter((task) => !results.has(task)).map(({ scope }) => scope);
   const summary = summaryOf(outcomes, left, (performance.now() - started) / 1000);
-  printReport(settings, {
+  return {
+    exitCode: SEVERITY[worst] ?? EXIT.ok,
+    isInterrupted: settings.wasSignalled(),
     data: () => ({ scopes: outcomes.map(({ scope, result }) => ({ scope, ...result })) }),
     verdict: summary,
     lines: (paint) => humanLines(outcomes, summary, paint),
-  });
+  };
 }
 
 /** The verdict on a scope in a word or two. */

@@ -1,4 +1,3 @@
-/** `quorate check --canaries`: every canary of a scope must violate an end-to-end property. */
 import {
   type Canary,
   judgeCanary,
@@ -6,36 +5,27 @@ import {
 } from "../../model-checker/raft/bugs/canary.ts";
 import { scopeNamed } from "../../model-checker/raft/model/scopes.ts";
 import { counted } from "../../text/format.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { jsonText } from "../common/json.ts";
 import { tableLines } from "../common/table.ts";
-import { printLines } from "../common/terminal.ts";
-import { withProgress } from "../common/with-progress.ts";
-import type { AllSettings } from "./run-all-scopes.ts";
+import type { Task } from "./run-all-scopes.ts";
 
 type Row = Canary & { readonly scope: string; readonly bug: string };
 
 const EXIT_CODES = { passed: EXIT.ok, failed: EXIT.violated, inconclusive: EXIT.limit };
 
-/** Runs the canaries of all tasks, prints a table, and sets the exit code. */
-export async function runCanaries({
-  tasks,
-  json,
-  quiet,
-}: Pick<AllSettings, "tasks" | "json" | "quiet">): Promise<void> {
+export async function runCanaries(tasks: readonly Task[], session: Session): Promise<Conclusion> {
   const canaries = tasks.flatMap((task) =>
     (scopeNamed(task.scope)?.canaries ?? []).map((bug) => ({ ...task, bug })),
   );
   const results: Row[] = [];
-  const signalCode = await withProgress(quiet, async ({ signal, exitCode, show }) => {
+  await session.withProgress(async ({ signal, show }) => {
     for (const { scope, bug, options } of canaries) {
       if (signal.aborted) break;
       show(`${results.length}/${canaries.length}  ${scope}: ${bug}`);
       results.push({ scope, bug, ...(await judgeCanary({ ...options, signal }, bug)) });
     }
-    return exitCode();
   });
-  process.exitCode = signalCode ?? EXIT_CODES[verdictOfCanaries(results)];
   const caught = results.filter(({ status }) => status === "caught").length;
   const unfit = results.filter((it) => it.status === "unfit");
   const names = [...new Set(unfit.map(({ bug }) => bug))].join(", ");
@@ -43,8 +33,13 @@ export async function runCanaries({
   const summary = unfit.length === 0 ? tally : `${tally}; no longer fit the sources: ${names}`;
   const rows = [["scope", "canary", "violates"], ...results.map(cellsOf)];
   const reasons = [...new Set(unfit.map(({ why }) => why))].flatMap((why) => [why, ""]);
-  if (json) printLines([jsonText({ canaries: results.map(dataOf) })]);
-  else printLines(quiet ? [summary] : [...tableLines(rows, { words: 3 }), "", ...reasons, summary]);
+  return {
+    exitCode: EXIT_CODES[verdictOfCanaries(results)],
+    isInterrupted: session.wasSignalled(),
+    data: () => ({ canaries: results.map(dataOf) }),
+    verdict: summary,
+    lines: () => [...tableLines(rows, { words: 3 }), "", ...reasons, summary],
+  };
 }
 
 function dataOf(row: Row): object {

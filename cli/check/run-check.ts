@@ -1,4 +1,4 @@
-/** Runs one check of Raft: progress, the checkpoint, the trace file, the report, the exit code. */
+/** Runs one check of Raft: progress, the checkpoint, the trace file and the report. */
 
 import { linkTo } from "../../explorer/model/link.ts";
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
@@ -15,18 +15,16 @@ import {
   type Trace,
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { progressLine } from "../common/progress.ts";
-import { type OutputSettings, printReport, type Report } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
 import { paint, screen } from "../common/terminal.ts";
-import { assertWritable, writeUserFile } from "../common/user-files.ts";
-import { withProgress } from "../common/with-progress.ts";
+import { writeUserFile } from "../common/user-files.ts";
 import type { CheckpointFile } from "./checkpoint-file.ts";
-import { type KernelFile, kernelFileData, kernelFileLines } from "./kernel-file.ts";
-import { detailLines, exitCodeOf, reportLines, verdictSentence } from "./report.ts";
-import { bugLines } from "./seeded-bugs.ts";
+import type { KernelFile } from "./kernel-file.ts";
+import { detailLines, judgeCheck, reportLines } from "./report.ts";
 
-export interface Settings extends OutputSettings {
+export interface Settings extends Session {
   readonly options: CheckOptions;
   /** The seeded bug that the kernel in `options` has, or null. */
   readonly bug: Bug | null;
@@ -42,39 +40,42 @@ export interface Settings extends OutputSettings {
 /** `check`, or a stand-in such as a worker. */
 export type Checker = (options: CheckOptions) => Promise<CheckResult>;
 
-/** Runs `check` and prints the report. Sets the exit code. */
-export async function runCheck(check: Checker, settings: Settings): Promise<void> {
-  printReport(settings, await checkReport(check, settings));
-}
-
 /**
- * Runs `check` with progress, and sets the exit code.
  * @throws UsageError if the trace or the picture cannot be written.
  * @throws Error if a counterexample does not replay: engine and reference model disagree.
  */
-export async function checkReport(check: Checker, settings: Settings): Promise<Report> {
-  const { quiet, traceFile, svgFile, checkpointFile } = settings;
-  for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
-  const { result, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
+export async function runCheck(check: Checker, settings: Settings): Promise<Conclusion> {
+  const { checkpointFile } = settings;
+  const result = await settings.withProgress(({ signal, show }) => {
     show("starting");
     const onProgress: CheckOptions["onProgress"] = (progress) => show(progressLine(progress));
     if (checkpointFile !== null) checkpointFile.onWrite = () => show("writing the checkpoint");
     const checkpoint = checkpointFile === null ? {} : { checkpoint: checkpointFile };
-    const result = await check({ ...settings.options, ...checkpoint, signal, onProgress });
-    return { result, signalCode: result.stoppedBy === "interrupted" ? exitCode() : null };
+    return check({ ...settings.options, ...checkpoint, signal, onProgress });
   });
-  process.exitCode = signalCode ?? exitCodeOf(result);
   const hint = checkpointFile?.finish(result) ?? null;
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const shown = { ...result, trace: shrunk?.trace ?? null };
   return {
-    data: () => ({
-      bug: settings.bug?.name ?? null,
-      ...kernelFileData(settings.kernelFile),
-      ...shown,
-    }),
-    verdict: verdictSentence(shown, settings.bug !== null),
+    ...judgeCheck(shown, settings.bug !== null),
+    data: () => ({ ...subjectData(settings), ...shown }),
     lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
+  };
+}
+
+/** The lines that precede a report: they say whose code it is about. */
+export function subjectLines({ bug, kernelFile: own }: Settings): readonly string[] {
+  if (own !== undefined) return [`From ${own.file}: ${own.exports.join(", ")}.`, ""];
+  if (bug === null) return [];
+  const known = bug.source === undefined ? "" : ` Known from ${bug.source}.`;
+  return [`The kernel has the bug ${bug.name}: ${bug.about}.${known}`, ""];
+}
+
+/** The same for `--json`. */
+export function subjectData({ bug, kernelFile: own }: Settings): object {
+  return {
+    bug: bug?.name ?? null,
+    ...(own && { kernel: { file: own.file, exports: own.exports } }),
   };
 }
 
@@ -128,8 +129,7 @@ function humanLines(
   const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: screen(canColor) };
   const details = ["", ...detailLines(result, style)];
   return [
-    ...(bug === null ? [] : bugLines(bug)),
-    ...kernelFileLines(settings.kernelFile),
+    ...subjectLines(settings),
     ...reportLines(result, style),
     ...(shrunk === null ? details : counterexampleReport(shrunk, details, settings)),
   ];

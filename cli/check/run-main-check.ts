@@ -1,4 +1,3 @@
-/** `quorate check` without arguments: both searches of the scope `default`, and the verifier. */
 import { availableParallelism } from "node:os";
 import { check } from "../../model-checker/raft/check/check.ts";
 import { checkUnboundedWith } from "../../model-checker/raft/check/check-unbounded.ts";
@@ -8,13 +7,12 @@ import {
   verifyCertificateWith,
 } from "../../model-checker/raft/check/verify-cluster-certificate.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
+import type { Conclusion } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { onInterruption } from "../common/interrupt.ts";
-import { printReport } from "../common/report.ts";
 import { optimizeForShortRun } from "../common/short-run.ts";
 import { OverlappingSearches } from "./overlapping-searches.ts";
-import { type Checker, checkReport, type Settings } from "./run-check.ts";
-import { type UnboundedChecker, unboundedReport, verifierReport } from "./run-unbounded.ts";
+import { type Checker, runCheck, type Settings } from "./run-check.ts";
+import { runUnbounded, runVerifier, type UnboundedChecker } from "./run-unbounded.ts";
 
 interface Checks {
   readonly check: Checker;
@@ -23,12 +21,12 @@ interface Checks {
 }
 
 /** With a second core, the searches run at the same time. */
-export async function runMainCheck(settings: Settings): Promise<void> {
+export async function runMainCheck(settings: Settings): Promise<Conclusion> {
   optimizeForShortRun();
   const passed: PassedCalls = new Map();
   const checkUnbounded = checkUnboundedWith.bind(null, passed);
   const overlapping = availableParallelism() > 1 ? new OverlappingSearches(checkUnbounded) : null;
-  await runStages(settings, {
+  return runStages(settings, {
     check: overlapping?.check ?? check,
     checkUnbounded: overlapping?.checkUnbounded ?? checkUnbounded,
     verifyCertificate: verifyCertificateWith.bind(null, passed),
@@ -40,45 +38,32 @@ export async function runMainCheck(settings: Settings): Promise<void> {
  * if both searches verify and the certificate is accepted. JSON has the fields of the first search,
  * the second as `unbounded`, and the verifier's as `certificate`.
  */
-export async function runStages(settings: Settings, checks: Checks): Promise<void> {
-  const bounded = await stage(() => checkReport(checks.check, settings));
-  if (!goesOn()) return printReport(settings, bounded);
-  const unbounded = await stage(() => unboundedReport(null, settings, checks.checkUnbounded));
+export async function runStages(settings: Settings, checks: Checks): Promise<Conclusion> {
+  // A signal that comes too late to stop a search must still prevent what follows.
+  const goesOn = ({ exitCode }: Conclusion) => exitCode === EXIT.ok && !settings.wasSignalled();
+  const stoppedAt = (it: Conclusion) =>
+    it.exitCode === EXIT.ok ? { ...it, isInterrupted: true } : it;
+  const bounded = await runCheck(checks.check, settings);
+  if (!goesOn(bounded)) return stoppedAt(bounded);
+  const unbounded = await runUnbounded(null, settings, checks.checkUnbounded);
   // The certificate is the evidence for safety. The search has compared its steps with Raft.tla.
   const options = { ...settings.options, symmetry: unbounded.symmetry, conform: false };
   const certificate = unbounded.certificate as Certificate;
-  const verifier = goesOn()
-    ? await verifierReport(certificate, { ...settings, options }, checks.verifyCertificate)
+  const verifier = goesOn(unbounded)
+    ? await runVerifier(certificate, { ...settings, options }, checks.verifyCertificate)
     : null;
-  const isVerified = Number(process.exitCode) === EXIT.ok;
-  printReport(settings, {
+  return {
+    ...(verifier?.exitCode === EXIT.ok ? bounded : (verifier ?? stoppedAt(unbounded))),
     data: () => ({
       ...(bounded.data() as object),
       unbounded: unbounded.data(),
       ...(verifier && { certificate: verifier.data() }),
     }),
-    verdict: (isVerified ? bounded : (verifier ?? unbounded)).verdict,
     lines: (paint) => [
       ...bounded.lines(paint),
       "",
       ...unbounded.lines(paint),
       ...(verifier === null ? [] : ["", `${verifier.verdict}.`, verifier.figures]),
     ],
-  });
-}
-
-/** A signal that comes too late to stop `work` must still prevent what follows. */
-async function stage<T>(work: () => Promise<T>): Promise<T> {
-  const interruption = onInterruption();
-  const result = await work().finally(interruption.dispose);
-  if (process.exitCode === EXIT.ok) process.exitCode = interruption.exitCode() ?? EXIT.ok;
-  return result;
-}
-
-/** Whether all is well so far. Then the exit code is unset: a part of the work is no success. */
-function goesOn(): boolean {
-  if (process.exitCode !== EXIT.ok) return false;
-  // A closed pipe ends this process with the code that is set then.
-  process.exitCode = undefined;
-  return true;
+  };
 }

@@ -1,92 +1,131 @@
-/** Runs the check of a user's protocol, from its file to the exit code. */
+/** The checks of a user's protocol: bounded, unbounded, and of a certificate. */
 
 import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { losesMessages } from "../../model-checker/protocol/reference-model.ts";
 import type { ProtocolResult } from "../../model-checker/protocol-check/check-protocol.ts";
+import type { UnboundedProtocolResult } from "../../model-checker/protocol-check/index.ts";
+import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
+import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";
-import { EXIT } from "../common/exit-codes.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
+import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, statesText } from "../common/progress.ts";
-import { type OutputSettings, paintVerdict, printReport } from "../common/report.ts";
-import { withProgress } from "../common/with-progress.ts";
+import { saveCertificate } from "./certificate-file.ts";
 import { checkWithWatchdog } from "./protocol-watchdog.ts";
 import type { ProtocolOutcome, ProtocolRequest } from "./protocol-worker.ts";
-import { CHECK_STOPPED } from "./report.ts";
-import type { UnboundedMode } from "./unbounded-flags.ts";
+import {
+  certificateFigures,
+  judgeCertificate,
+  judgeUnbounded,
+  unboundedFigures,
+} from "./unbounded-report.ts";
 
 type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
+type UnboundedResult = UnboundedProtocolResult<unknown, unknown, unknown, unknown>;
 
-export interface ProtocolSettings extends OutputSettings {
+export interface ProtocolSettings extends Session {
   readonly file: string;
   /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: ProtocolRequest["options"];
 }
 
+/** Checks the `protocol` that a file exports within its `bounds`. */
+export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conclusion> {
+  const outcome = await inWorker<AnyResult>(settings, "bounded");
+  const { result, hasSymmetry } = outcome;
+  const { verdict, stoppedBy, distinct, violation, notes } = result;
+  const soFar = `every property holds in the ${statesText(distinct)} visited so far`;
+  const judgement = judge({
+    violation: violatedText(violation),
+    stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
+    gaps: [...result.gaps, ...unreachedGap(result.unreached)],
+    holds: "every property holds in every reachable state",
+  });
+  return conclusionOf(judgement, outcome, [
+    ...(notes.length === 0 ? [] : [...notes.map((note) => `${note}.`), ""]),
+    figuresOf(result, hasSymmetry && settings.options.symmetry !== false),
+  ]);
+}
+
+export async function runUnboundedProtocol(
+  certificateFile: string | null,
+  settings: ProtocolSettings,
+): Promise<Conclusion> {
+  const outcome = await inWorker<UnboundedResult>(settings, "unbounded");
+  const { certificate, ...result } = outcome.result;
+  const judgement = judgeUnbounded(outcome.result, {
+    violation: violatedText(result.violation),
+    hasCrashes: outcome.bounds.crashes !== 0,
+    gaps: result.gaps,
+    properties: "every safety property",
+  });
+  return conclusionOf(judgement, { ...outcome, result }, [
+    ...result.notes.map((note) => `${note}.`),
+    unboundedFigures(outcome.result),
+    ...saveCertificate(certificateFile, certificate),
+  ]);
+}
+
+export async function runProtocolVerifier(
+  certificate: Certificate,
+  settings: ProtocolSettings,
+): Promise<Conclusion> {
+  const outcome = await inWorker<CertificateResult>(settings, { certificate });
+  const judgement = judgeCertificate(outcome.result, outcome.bounds.crashes !== 0);
+  return conclusionOf(judgement, outcome, [certificateFigures(outcome.result)]);
+}
+
+type Outcome<Result> = Omit<ProtocolOutcome, "result"> & {
+  readonly file: string;
+  readonly result: Result;
+};
+
 /**
- * Checks the `protocol` that a file exports within its `bounds`, and prints the report. Sets
- * the exit code.
- * @throws UsageError if the file cannot be loaded, exports none, or its protocol is invalid.
+ * `mode` decides the check, and so the type of the result.
+ * @throws UsageError if the file cannot be loaded, exports no protocol, or an invalid one.
  */
-export async function runProtocolCheck(settings: ProtocolSettings): Promise<void> {
-  const { file, options } = settings;
-  const { bounds, result, counterexample, hasSymmetry, signalCode } = await inWorker<AnyResult>(
-    settings,
-    null,
-  );
-  process.exitCode = signalCode ?? exitCodeOf(result);
-  const verdict = sentenceOf(result);
-  printReport(settings, {
+async function inWorker<Result extends ProtocolOutcome["result"]>(
+  { file, bounds: given, options, withProgress }: ProtocolSettings,
+  mode: ProtocolRequest["mode"],
+): Promise<Outcome<Result>> {
+  const request = { file, bounds: given, options, mode };
+  const outcome = await withProgress((progress) => checkWithWatchdog(request, progress));
+  const bounds = mode === "bounded" ? outcome.bounds : lifted(outcome.bounds);
+  return { ...outcome, file, bounds, result: outcome.result as Result };
+}
+
+/** The bounds within which the unbounded check decides. */
+function lifted(bounds: ProtocolBounds): ProtocolBounds {
+  const { inputs = {}, byzantine = [] } = normalizeBounds(bounds);
+  const crashes = (bounds.crashes ?? 0) > 0 ? Number.POSITIVE_INFINITY : 0;
+  return { network: "unordered-duplicating", crashes, inputs, byzantine };
+}
+
+function conclusionOf(
+  judgement: Judgement,
+  { file, bounds, result, counterexample }: Outcome<object>,
+  details: readonly string[],
+): Conclusion {
+  return {
+    ...judgement,
     data: () => ({ file, bounds, ...result }),
-    verdict,
     lines: (paint) => [
-      `${paintVerdict(verdict, exitCodeOf(result), paint)}, within these bounds:`,
+      `${judgement.painted(paint)}, within these bounds:`,
       `  ${boundsText(normalizeBounds(bounds))}`,
       ...(counterexample.length === 0 ? [] : ["", ...counterexample.map((line) => `  ${line}`)]),
-      ...(result.notes.length === 0 ? [] : ["", ...result.notes.map((note) => `${note}.`)]),
       "",
-      figuresOf(result, hasSymmetry && options.symmetry !== false),
+      ...details,
     ],
-  });
+  };
 }
 
-/** Runs a check with a progress line. `mode` decides which, and so the type of the result. */
-export function inWorker<Result extends ProtocolOutcome["result"]>(
-  { file, bounds, options, quiet }: ProtocolSettings,
-  mode: UnboundedMode | null,
-): Promise<
-  Omit<ProtocolOutcome, "result"> & { readonly result: Result; readonly signalCode: number | null }
-> {
-  return withProgress(quiet, async ({ signal, exitCode, show }) => {
-    const outcome = await checkWithWatchdog({ file, bounds, options, mode }, { signal, show });
-    const signalCode = outcome.result.stoppedBy === "interrupted" ? exitCode() : null;
-    return { ...outcome, result: outcome.result as Result, signalCode };
-  });
-}
-
-function exitCodeOf({ verdict, unreached, gaps }: AnyResult): number {
-  if (verdict === "limit") return EXIT.limit;
-  return verdict === "violated" || unreached.length + gaps.length > 0 ? EXIT.violated : EXIT.ok;
-}
-
-/** The verdict in one sentence, without its bounds. */
-function sentenceOf(result: AnyResult): string {
-  const { verdict, stoppedBy, distinct, unreached, gaps, violation } = result;
-  if (violation?.again !== undefined) return `Violated: ${violation.property}, which may never be`;
-  if (violation !== null) {
-    return `Violated: ${violation.property}, by ${counted(violation.steps.length, "step")}`;
-  }
-  if (verdict === "limit") {
-    const why =
-      stoppedBy === "unbounded" ? "Incomplete" : CHECK_STOPPED[stoppedBy ?? "interrupted"];
-    return `${why}: every property holds in the ${statesText(distinct)} visited so far`;
-  }
-  const holds = "every property holds in every reachable state";
-  const never = unreached.length === 0 ? [] : [`this never happened: ${unreached.join(", ")}`];
-  const missing = [...gaps, ...never];
-  return missing.length === 0
-    ? `Verified: ${holds}`
-    : `Incomplete: ${holds}, but ${missing.join("; and ")}`;
+function violatedText(violation: AnyResult["violation"]): string | null {
+  if (violation === null) return null;
+  const { property, steps, again } = violation;
+  const how = again === undefined ? `by ${counted(steps.length, "step")}` : "which may never be";
+  return `Violated: ${property}, ${how}`;
 }
 
 function figuresOf(
@@ -109,7 +148,7 @@ function networkText(bounds: ProtocolBounds): string {
     : `messages arrive in any order, ${mayLose ? "once or never" : "and none is lost"}`;
 }
 
-export function boundsText(bounds: ProtocolBounds): string {
+function boundsText(bounds: ProtocolBounds): string {
   const { messages, duplications, crashes = 0, inputs = {}, byzantine = [] } = bounds;
   return [
     networkText(bounds),

@@ -1,4 +1,5 @@
-/** Runs the unbounded check of Raft, or the verifier of its certificate. Sets the exit code. */
+/** Runs the unbounded check of Raft, or the verifier of its certificate. */
+
 import {
   checkUnbounded,
   type UnboundedResult,
@@ -9,81 +10,64 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { selectedProperties } from "../../model-checker/raft/model/property-selection.ts";
 import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
-import type { StopReason } from "../../model-checker/search/verdict.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { counted, wrapped } from "../../text/format.ts";
-import { paintVerdict, printReport, type Report } from "../common/report.ts";
+import type { Conclusion } from "../common/conclusion.ts";
+import type { Judgement } from "../common/judge.ts";
 import { type Paint, screen } from "../common/terminal.ts";
-import { assertWritable } from "../common/user-files.ts";
-import { withProgress } from "../common/with-progress.ts";
-import { kernelFileData, kernelFileLines } from "./kernel-file.ts";
+import { saveCertificate } from "./certificate-file.ts";
 import { omissionLines, reductionLines } from "./report.ts";
-import { counterexampleReport, type Settings, shrinkAndSave } from "./run-check.ts";
-import { bugLines } from "./seeded-bugs.ts";
-import { saveCertificate, type UnboundedMode } from "./unbounded-flags.ts";
+import {
+  counterexampleReport,
+  type Settings,
+  shrinkAndSave,
+  subjectData,
+  subjectLines,
+} from "./run-check.ts";
 import {
   boxesLine,
   certificateFigures,
-  certificateVerdict,
+  judgeCertificate,
+  judgeUnbounded,
   unboundedFigures,
-  unboundedVerdict,
-  type Verdict,
 } from "./unbounded-report.ts";
-
-export async function runUnbounded(mode: UnboundedMode, given: Settings): Promise<void> {
-  // A scope may ask for progress too, which only the bounded search decides.
-  const settings = { ...given, options: { ...given.options, progress: false, fair: false } };
-  const report =
-    mode.kind === "verify"
-      ? verifierReport(mode.certificate, settings)
-      : unboundedReport(mode.certificateFile, settings);
-  printReport(settings, await report);
-}
 
 /** `checkUnbounded`, or a stand-in. */
 export type UnboundedChecker = (options: CheckOptions) => Promise<UnboundedResult>;
 
-/** A report of the search, with what a verifier needs. */
-export interface SearchReport extends Report {
+/** With what a verifier needs. */
+interface SearchConclusion extends Conclusion {
   readonly certificate: Certificate | null;
   readonly symmetry: boolean;
 }
 
-/** Runs the search with progress, and sets the exit code. */
-export async function unboundedReport(
+export async function runUnbounded(
   certificateFile: string | null,
   settings: Settings,
   search: UnboundedChecker = checkUnbounded,
-): Promise<SearchReport> {
-  const { traceFile, svgFile, bug } = settings;
-  for (const file of [traceFile, svgFile]) if (file !== null) assertWritable(file);
-  const { result, signalCode } = await interruptible(search, settings);
+): Promise<SearchConclusion> {
+  const result = await withBoxes(search, settings);
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const trace = shrunk?.trace ?? null;
-  const verdict = unboundedVerdict(result, {
-    violation: trace && `${trace.property}, by ${counted(trace.schedule.length, "action")}`,
+  const judgement = judgeUnbounded(result, {
+    violation:
+      trace && `Violated: ${trace.property}, by ${counted(trace.schedule.length, "action")}`,
     hasCrashes: result.bounds.crashes > 0,
     gaps: [],
     properties: result.selection === "all" ? "every safety property" : "every end-to-end property",
-    hasBug: bug !== null,
+    hasBug: settings.bug !== null,
   });
-  process.exitCode = signalCode ?? verdict.exitCode;
   const { certificate, ...data } = result;
   const saved = saveCertificate(certificateFile, certificate);
   return {
+    ...judgement,
     certificate,
     symmetry: result.symmetry,
-    data: () => ({
-      bug: bug?.name ?? null,
-      ...kernelFileData(settings.kernelFile),
-      ...data,
-      trace,
-    }),
-    verdict: verdict.sentence,
+    data: () => ({ ...subjectData(settings), ...data, trace }),
     lines(paint) {
       const bounds = trace?.bounds ?? result.bounds;
       const head = [
-        ...headLines(verdict, bounds, settings, paint),
+        ...headLines(judgement, bounds, settings, paint),
         ...(trace === null ? omissionLines(bounds, screen(settings.canColor)) : []),
         ...reductionLines(result),
       ];
@@ -94,30 +78,23 @@ export async function unboundedReport(
   };
 }
 
-/** Runs the verifier with progress, and sets the exit code. `figures` is its shortest report. */
-export async function verifierReport(
+/** `figures` is the verifier's shortest report. */
+export async function runVerifier(
   certificate: Certificate,
   settings: Settings,
   verifier = verifyCertificate,
-): Promise<Report & { readonly figures: string }> {
-  const verify = (options: CheckOptions) => verifier(options, certificate);
-  const { result, signalCode } = await interruptible(verify, settings);
+): Promise<Conclusion & { readonly figures: string }> {
+  const result = await withBoxes((options) => verifier(options, certificate), settings);
   const bounds = lifted(settings.options.bounds);
-  const verdict = certificateVerdict(result, bounds.crashes > 0);
-  process.exitCode = signalCode ?? verdict.exitCode;
+  const judgement = judgeCertificate(result, bounds.crashes > 0);
   const { properties: selection = "all", conform } = settings.options;
   const about = { bounds, selection, conformance: Boolean(conform) };
   return {
+    ...judgement,
     figures: certificateFigures(result),
-    data: () => ({
-      bug: settings.bug?.name ?? null,
-      ...kernelFileData(settings.kernelFile),
-      ...result,
-      ...about,
-    }),
-    verdict: verdict.sentence,
+    data: () => ({ ...subjectData(settings), ...result, ...about }),
     lines: (paint) => [
-      ...headLines(verdict, bounds, settings, paint),
+      ...headLines(judgement, bounds, settings, paint),
       "",
       ...(result.verdict === "accepted" ? [checkedLine(about)] : []),
       certificateFigures(result),
@@ -125,29 +102,31 @@ export async function verifierReport(
   };
 }
 
-function interruptible<Result extends { readonly stoppedBy: StopReason | null }>(
+function withBoxes<Result>(
   work: (options: CheckOptions) => Promise<Result>,
-  { options, quiet }: Settings,
-): Promise<{ readonly result: Result; readonly signalCode: number | null }> {
-  return withProgress(quiet, async ({ signal, exitCode, show }) => {
+  { options, withProgress }: Settings,
+): Promise<Result> {
+  // A scope may ask for progress too, which only the bounded search decides.
+  const ofSafety = { ...options, progress: false, fair: false };
+  return withProgress(({ signal, show }) => {
     show("starting");
-    const result = await work({ ...options, signal, onProgress: (it) => show(boxesLine(it)) });
-    return { result, signalCode: result.stoppedBy === "interrupted" ? exitCode() : null };
+    return work({ ...ofSafety, signal, onProgress: (it) => show(boxesLine(it)) });
   });
 }
 
 function headLines(
-  { sentence, exitCode }: Verdict,
+  { painted }: Judgement,
   bounds: Bounds,
-  { bug, options, kernelFile }: Settings,
+  settings: Settings,
   paint: Paint,
 ): readonly string[] {
   return [
-    ...(bug === null ? [] : bugLines(bug)),
-    ...kernelFileLines(kernelFile),
-    `${paintVerdict(sentence, exitCode, paint)}, within these bounds:`,
+    ...subjectLines(settings),
+    `${painted(paint)}, within these bounds:`,
     ...boundsPhrases(bounds).map((phrase) => `  ${phrase}`),
-    ...(options.from === undefined ? [] : ["  after a prefix, which uses up none of these"]),
+    ...(settings.options.from === undefined
+      ? []
+      : ["  after a prefix, which uses up none of these"]),
   ];
 }
 

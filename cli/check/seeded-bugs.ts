@@ -1,14 +1,14 @@
 /** Seeded bugs on the command line: their list, and the kernel that has one of them. */
+
 import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
 import { bugGroups, bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { kernelSources, kernelWith, switchableKernel } from "../../model-checker/raft/bugs/load.ts";
 import { UnfitBugError } from "../../model-checker/raft/bugs/patch.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import type { PropertySelection } from "../../model-checker/raft/model/property-selection.ts";
+import { type Conclusion, listing } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { jsonText } from "../common/json.ts";
 import { tableLines } from "../common/table.ts";
-import { printLines } from "../common/terminal.ts";
 
 /** @throws UsageError that suggests similar names. */
 export function bugGiven(name: string): Bug {
@@ -37,16 +37,13 @@ export async function kernelFor(
   }
 }
 
-/** Prints every bug in a line, or all as JSON. */
-export function printBugs(isJson: boolean): void {
-  if (isJson) {
-    const data = bugGroups.flatMap(({ title, bugs }) =>
-      bugs.map(({ name, about, breaks, harms, source = null }) => {
-        return { name, group: title, about, breaks, harms, source };
-      }),
-    );
-    return printLines([jsonText(data)]);
-  }
+/** Every bug in a line. */
+export function bugList(): Conclusion {
+  const data = bugGroups.flatMap(({ title, bugs }) =>
+    bugs.map(({ name, about, breaks, harms, source = null }) => {
+      return { name, group: title, about, breaks, harms, source };
+    }),
+  );
   const width = Math.max(...bugGroups.flatMap(({ bugs }) => bugs.map(({ name }) => name.length)));
   const lines = bugGroups.flatMap(({ title, bugs }) => {
     const rows = bugs.map(({ name, about, breaks }) => {
@@ -54,11 +51,5 @@ export function printBugs(isJson: boolean): void {
     });
     return [title, ...tableLines(rows, { words: 2, widths: [width], isIndented: true }), ""];
   });
-  printLines([...lines, "To see one break the kernel: npx quorate check --bug NAME"]);
-}
-
-/** The lines about a bug that precede the report. */
-export function bugLines({ name, about, source }: Bug): readonly string[] {
-  const known = source === undefined ? "" : ` Known from ${source}.`;
-  return [`The kernel has the bug ${name}: ${about}.${known}`, ""];
+  return listing(data, [...lines, "To see one break the kernel: npx quorate check --bug NAME"]);
 }

@@ -2,25 +2,13 @@
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { UnboundedOutcome } from "../../model-checker/unbounded/decide.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
-import { EXIT } from "../common/exit-codes.ts";
+import { type Findings, type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped, memory } from "../common/progress.ts";
-import { CHECK_STOPPED } from "./report.ts";
-
-/** A verdict in one sentence, without its bounds. */
-export interface Verdict {
-  readonly sentence: string;
-  readonly exitCode: number;
-}
 
 /** What the verdict of one kind of subject adds to the outcome. */
-interface Details {
-  /** The violated property with the length of its counterexample, such as `P, by 3 steps`. */
-  readonly violation: string | null;
+interface Details extends Pick<Findings, "violation" | "gaps" | "hasBug"> {
   readonly hasCrashes: boolean;
-  /** Why the check says less than it seems to. */
-  readonly gaps: readonly string[];
-  readonly properties?: string;
-  readonly hasBug?: boolean;
+  readonly properties: string;
 }
 
 function anyNumberOf(hasCrashes: boolean): string {
@@ -28,43 +16,30 @@ function anyNumberOf(hasCrashes: boolean): string {
   return `any number of messages, ${faults}`;
 }
 
-export function unboundedVerdict(outcome: UnboundedOutcome, details: Details): Verdict {
+export function judgeUnbounded(outcome: UnboundedOutcome, details: Details): Judgement {
   const { verdict, stoppedBy, alarm, unreached } = outcome;
-  const { violation, gaps, properties = "every property", hasBug = false } = details;
-  if (verdict === "violated")
-    return { sentence: `Violated: ${violation}`, exitCode: EXIT.violated };
   const unconfirmed = `the abstraction violates ${alarm}, but no concrete run was found`;
-  if (verdict === "inconclusive") {
-    return { sentence: `Inconclusive: ${unconfirmed}`, exitCode: EXIT.limit };
-  }
-  if (verdict === "limit") {
-    const what = alarm === null ? "nothing is decided" : unconfirmed;
-    return {
-      sentence: `${CHECK_STOPPED[stoppedBy ?? "interrupted"]}: ${what}`,
-      exitCode: EXIT.limit,
-    };
-  }
-  const holds = `${properties} holds for ${anyNumberOf(details.hasCrashes)}`;
+  const by = verdict === "inconclusive" ? verdict : (stoppedBy ?? "interrupted");
+  const soFar = alarm === null ? "nothing is decided" : unconfirmed;
   const never = unreached.length === 0 ? [] : [`no run was found for: ${unreached.join(", ")}`];
-  const missing = [...gaps, ...never];
-  if (missing.length > 0) {
-    const sentence = `Incomplete: ${holds}, but ${missing.join("; and ")}`;
-    return { sentence, exitCode: EXIT.violated };
-  }
-  const sentence = hasBug ? `Not caught: ${holds}, in spite of the bug` : `Verified: ${holds}`;
-  return { sentence, exitCode: EXIT.ok };
+  return judge({
+    ...details,
+    stop: verdict === "inconclusive" || verdict === "limit" ? { by, soFar } : null,
+    gaps: [...details.gaps, ...never],
+    holds: `${details.properties} holds for ${anyNumberOf(details.hasCrashes)}`,
+  });
 }
 
-export function certificateVerdict(result: CertificateResult, hasCrashes: boolean): Verdict {
-  if (result.verdict === "rejected") {
-    return { sentence: `Rejected: ${result.reason}`, exitCode: EXIT.violated };
-  }
-  if (result.verdict === "limit") {
-    const why = CHECK_STOPPED[result.stoppedBy ?? "interrupted"];
-    return { sentence: `${why}: the certificate is not checked to its end`, exitCode: EXIT.limit };
-  }
-  const proves = `is inductive and implies safety for ${anyNumberOf(hasCrashes)}`;
-  return { sentence: `Accepted: the certificate ${proves}`, exitCode: EXIT.ok };
+export function judgeCertificate(result: CertificateResult, hasCrashes: boolean): Judgement {
+  const { verdict, reason, stoppedBy } = result;
+  const soFar = "the certificate is not checked to its end";
+  return judge({
+    violation: verdict === "rejected" ? `Rejected: ${reason}` : null,
+    stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
+    gaps: [],
+    holds: `the certificate is inductive and implies safety for ${anyNumberOf(hasCrashes)}`,
+    pass: "Accepted",
+  });
 }
 
 export function unboundedFigures(outcome: UnboundedOutcome): string {

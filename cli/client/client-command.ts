@@ -93,7 +93,7 @@ async function runWithClient(
   canColor: boolean,
   name: string,
   run: (context: ClientContext) => Promise<Output>,
-): Promise<void> {
+): Promise<number> {
   const options = optionsOf(input);
   const clients: PromiseClient[] = [];
   const make = (more: Partial<ClientOptions>): PromiseClient => {
@@ -106,21 +106,23 @@ async function runWithClient(
     }
   };
   const emphasise = paint(canColor);
-  try {
+  const ask = async (): Promise<Output> => {
     const { endpoints } = options;
     const clientOf = (url: string): PromiseClient => make({ endpoints: [url], retry: false });
-    const context = { client: make({}), endpoints, clientOf, emphasise };
-    const { text, json, code, note } = await run(context);
+    return run({ client: make({}), endpoints, clientOf, emphasise });
+  };
+  // Before anything is printed: a closed pipe must find the command done.
+  const close = () => Promise.all(clients.map((client) => client.close()));
+  try {
+    const { text, json, code, note } = await ask().finally(close);
     if (input.json) process.stdout.write(`${JSON.stringify(json, null, 2)}\n`);
     else if (text !== "" && process.stdout.isTTY) printLines([text]);
     else if (text !== "") process.stdout.write(`${text}\n`);
     if (note !== undefined && !input.json)
       process.stderr.write(`quorate ${name}: ${printableMessage(note)}\n`);
-    process.exitCode = code ?? EXIT.ok;
+    return code ?? EXIT.ok;
   } catch (error) {
-    process.exitCode = reportFailure(error, name, input);
-  } finally {
-    await Promise.all(clients.map((client) => client.close()));
+    return reportFailure(error, name, input);
   }
 }
 

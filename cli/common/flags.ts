@@ -55,8 +55,7 @@ function invalid(option: string, value: string, expected: string): CliError.Inva
 function boundFlag(name: keyof Bounds): Flag.Flag<Option.Option<Bounds[keyof Bounds]>> {
   const label = boundLabel(name);
   if (typeof defaultBounds[name] === "boolean") {
-    const about = `${ABOUT[name]} (off: --no-${label})`;
-    return Flag.Boolean(label).pipe(Flag.withDescription(about), Flag.optional);
+    return toggleFlag(label, `${ABOUT[name]} (off: --no-${label})`);
   }
   const isList = Array.isArray(defaultBounds[name]);
   const isChoice = typeof defaultBounds[name] === "string";
@@ -77,16 +76,13 @@ export const boundFlags = Object.fromEntries(
   boundNames.map((name) => [name, boundFlag(name)]),
 ) as Readonly<Record<keyof Bounds, Flag.Flag<Option.Option<Bounds[keyof Bounds]>>>>;
 
-/** The bounds of a scope with those that were given by flags. */
-export function withFlags(
-  bounds: Bounds,
+/** The bounds that were given by flags. */
+export function givenBounds(
   flags: Readonly<Record<keyof Bounds, Option.Option<Bounds[keyof Bounds]>>>,
-): Bounds {
-  const given = boundNames.flatMap((name) => {
-    const flag = flags[name];
-    return Option.isSome(flag) ? [[name, flag.value] as const] : [];
-  });
-  return { ...bounds, ...Object.fromEntries(given) };
+): Partial<Bounds> {
+  return Object.fromEntries(
+    boundNames.flatMap((name) => Option.toArray(flags[name]).map((value) => [name, value])),
+  );
 }
 
 /** An optional flag with a value. */
@@ -159,14 +155,21 @@ export function switchFlag(name: string, about: string): Flag.Flag<boolean> {
   );
 }
 
+/** A flag without a value that `--no-NAME` turns off. */
+export function toggleFlag(name: string, about: string): Flag.Flag<Option.Option<boolean>> {
+  return Flag.Boolean(name).pipe(Flag.withDescription(about), Flag.optional);
+}
+
 /** The flag of a parameter: `--max-states` for `maxStates`. */
 export function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
+export function isGiven(value: unknown): boolean {
+  return Option.isOption(value) ? Option.isSome(value) : value !== undefined && value !== false;
+}
+
 /** The flags of those `values` that were given. */
 export function givenFlags(values: object): readonly string[] {
-  const isGiven = (value: unknown): boolean =>
-    Option.isOption(value) ? Option.isSome(value) : value !== undefined && value !== false;
   return Object.entries(values).flatMap(([name, value]) => (isGiven(value) ? [flagOf(name)] : []));
 }

@@ -1,24 +1,33 @@
 /** Adapts an async function to the handler of a subcommand. */
 import { TerminalCapabilities } from "effect/cli/TerminalCapabilities";
 import * as Effect from "effect/Effect";
+import { type Concluding, conclude, type OutputSettings } from "./conclusion.ts";
+import { EXIT } from "./exit-codes.ts";
+
+type Handler = Effect.Effect<void, unknown>;
 
 let running = 0;
 
 /** Whether a handler has begun and not ended. */
 export const isWorking = (): boolean => running > 0;
 
-/** `run` as an effect that fails if it rejects. */
-export function work(run: (canColor: boolean) => Promise<void>): Effect.Effect<void, unknown> {
+/** `run` as an effect that fails if it rejects. It returns its exit code, unless that is 0. */
+export function work(run: (canColor: boolean) => Promise<number> | Promise<void>): Handler {
   return Effect.gen(function* () {
     const { canColor } = yield* TerminalCapabilities;
     const counted = async (): Promise<void> => {
       running += 1;
       try {
-        await run(canColor);
+        process.exitCode = (await run(canColor)) ?? EXIT.ok;
       } finally {
         running -= 1;
       }
     };
     yield* Effect.tryPromise({ try: counted, catch: (error) => error });
   });
+}
+
+/** The handler of a command that returns its conclusion. */
+export function concluding(flags: Omit<OutputSettings, "canColor">, run: Concluding): Handler {
+  return work((canColor) => conclude({ ...flags, canColor }, run));
 }

@@ -1,9 +1,8 @@
-/** `quorate linearizability FILE --model NAME`: decides whether a history is linearizable. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { historyFormats, namedModels } from "../../linearizability/index.ts";
 import { limitFlag, outputFlags, positional, switchFlag } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding } from "../common/handler.ts";
 import { runLinearizability } from "./run-linearizability.ts";
 
 const parameters = {
@@ -43,7 +42,7 @@ porcupine: EDN, also of Jepsen and Knossos: maps with the fields of json as keyw
   {:process 0, :type :ok, :f :get, :key "x", :value "1"}`;
 
 export const command = Command.make("linearizability", parameters, (input) =>
-  work((canColor) => runLinearizability({ ...input, canColor })),
+  concluding(input, (session) => runLinearizability({ ...input, ...session })),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

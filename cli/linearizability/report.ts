@@ -11,8 +11,8 @@ import type {
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { paintVerdict, STOPPED } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 

@@ -1,4 +1,4 @@
-/** Runs `quorate linearizability`, from the history's file to the exit code. */
+/** Runs `quorate linearizability`, from the history's file to the conclusion. */
 
 import {
   type HistoryFormat,
@@ -10,21 +10,19 @@ import {
   parseHistory,
 } from "../../linearizability/index.ts";
 import { MAX_BYTES, readStream, readText } from "../../text/read.ts";
+import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { duration, grouped, rounded } from "../common/progress.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
 import { screen } from "../common/terminal.ts";
-import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import {
   EXIT_CODES,
   jsonOf,
   type LinearizabilityRun,
   linearizabilityLines,
-  type Outcome,
   sentenceOf,
 } from "./report.ts";
 
-export interface LinearizabilitySettings extends OutputSettings {
+export interface LinearizabilitySettings extends Session {
   /** A path, or - for standard input. */
   readonly file: string;
   readonly model: string;
@@ -37,25 +35,22 @@ export interface LinearizabilitySettings extends OutputSettings {
 /** Milliseconds between two yields to the event loop, which lets signal handlers run. */
 const PAUSE = 100;
 
-/**
- * Checks a history and prints the report. Sets the exit code.
- * @throws UsageError if the file cannot be read or parsed.
- */
-export async function runLinearizability(settings: LinearizabilitySettings): Promise<void> {
-  const { file, quiet, canColor } = settings;
+/** @throws UsageError if the file cannot be read or parsed. */
+export async function runLinearizability(settings: LinearizabilitySettings): Promise<Conclusion> {
+  const { file, canColor } = settings;
   const name = file === "-" ? "standard input" : file;
   const { named, operations } = parseOperations(await contentOf(file), name, settings);
-  const { outcome, seconds, signalCode } = await withProgress(quiet, (progress) =>
+  const timed = await settings.withProgress((progress) =>
     checkInSlices(named.model, operations, settings.maxSeconds ?? Infinity, progress),
   );
-  process.exitCode = signalCode ?? EXIT_CODES[outcome.verdict];
-  const isInterrupted = signalCode !== null;
-  const run: LinearizabilityRun = { named, operations, outcome, seconds, isInterrupted };
-  printReport(settings, {
+  const run: LinearizabilityRun = { named, operations, ...timed };
+  return {
+    exitCode: EXIT_CODES[run.outcome.verdict],
+    isInterrupted: run.isInterrupted,
     data: () => jsonOf(run),
     verdict: sentenceOf(run),
     lines: (paint) => linearizabilityLines(run, { paint, screen: screen(canColor) }),
-  });
+  };
 }
 
 /** @throws UsageError for an unknown model, or with the line of an error in the file `name`. */
@@ -82,18 +77,12 @@ async function contentOf(file: string): Promise<string> {
   }
 }
 
-interface Timed {
-  readonly outcome: Outcome;
-  readonly seconds: number;
-  readonly signalCode: number | null;
-}
-
 async function checkInSlices(
   model: LinearizabilityRun["named"]["model"],
   operations: LinearizabilityRun["operations"],
   maxSeconds: number,
-  { signal, exitCode, show }: ProgressHandle,
-): Promise<Timed> {
+  { signal, show }: ProgressHandle,
+): Promise<Pick<LinearizabilityRun, "outcome" | "seconds" | "isInterrupted">> {
   const started = performance.now();
   const elapsed = (): number => (performance.now() - started) / 1000;
   const shouldStop = (): boolean => signal.aborted || elapsed() >= maxSeconds;
@@ -106,11 +95,7 @@ async function checkInSlices(
     paused = performance.now();
   }
   const isInterrupted = slice.value.verdict === "unknown" && signal.aborted;
-  return {
-    outcome: slice.value,
-    seconds: elapsed(),
-    signalCode: isInterrupted ? exitCode() : null,
-  };
+  return { outcome: slice.value, seconds: elapsed(), isInterrupted };
 }
 
 type Progress = Extract<

@@ -1,8 +1,7 @@
-/** `quorate prove`: proves that every cluster of this kernel is safe. */
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { countFlag, limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding, work } from "../common/handler.ts";
 import { grouped } from "../common/progress.ts";
 import { runProve, STEPS } from "./run-prove.ts";
 import { answerCases } from "./worker.ts";
@@ -41,7 +40,9 @@ properties of Raft, for any number of servers, terms and entries. It needs the p
   Refused   the source has a construct outside the subset: see prover/README.md`;
 
 export const command = Command.make("prove", parameters, (input) =>
-  work(async (canColor) => (input.worker ? answerCases() : runProve({ ...input, canColor }))),
+  input.worker
+    ? work(async () => answerCases())
+    : concluding(input, (session) => runProve({ ...input, ...session })),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

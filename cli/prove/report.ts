@@ -1,10 +1,11 @@
 /** The outcome of `quorate prove`, as data and in words. */
+
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { paintVerdict, STOPPED } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { paintVerdict, STOPPED } from "../common/report.ts";
 import type { Paint } from "../common/terminal.ts";
 import { refutationLines, testOf } from "./refutation.ts";
 import { ASSUMED, THEOREM, TRUSTED, theoremLines } from "./theorem.ts";

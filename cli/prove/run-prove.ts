@@ -1,4 +1,3 @@
-/** Runs `quorate prove`, from the files to the exit code. */
 import { existsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -9,12 +8,10 @@ import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
 import { makeDirectory } from "../../shell/storage/files.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
+import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
-import { printLines } from "../common/terminal.ts";
-import { withProgress } from "../common/with-progress.ts";
 import {
   EXIT_CODES,
   type Proof,
@@ -30,7 +27,7 @@ export const STEPS = 8_000_000;
 
 const MODULE_FILES = "tla/Raft{Core,Hosts,Reads}.*";
 
-export interface ProveSettings extends OutputSettings {
+export interface ProveSettings extends Session {
   readonly kernel: string | undefined;
   readonly bug: string | undefined;
   /** A case is selected if its title has one of these. None: all. */
@@ -88,7 +85,7 @@ function writeScript(folder: string, title: string, script: string): void {
   forSmt(() => writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script));
 }
 
-export async function runProve(settings: ProveSettings): Promise<void> {
+export async function runProve(settings: ProveSettings): Promise<Conclusion> {
   const {
     smt,
     steps = STEPS,
@@ -97,54 +94,51 @@ export async function runProve(settings: ProveSettings): Promise<void> {
     workers = Math.min(8, availableParallelism()),
   } = settings;
   const titles = titlesOf(settings.cases);
-  if (settings.list) return printLines(settings.json ? [JSON.stringify(titles, null, 2)] : titles);
+  if (settings.list) return listing(titles, titles);
   assertFreshBuild();
   const sources = sourcesFor(settings);
   if (smt !== undefined) forSmt(() => makeDirectory(smt));
   const [folder, modules] = [join(ROOT, "tla"), hashOf(MODULE_FILES, ROOT)];
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
-  const proof = await withProgress(
-    settings.quiet,
-    async ({ signal, exitCode, show }): Promise<Proof> => {
-      const timeout =
-        maxSeconds === undefined
-          ? []
-          : [AbortSignal.timeout(Math.min(Math.ceil(1000 * maxSeconds), 2 ** 31 - 1))];
-      const stop = AbortSignal.any([signal, ...timeout]);
-      let done = 0;
-      const results = await runCases({
-        titles,
-        request: { sources: [...sources], folder, steps, seed, wantsScript: smt !== undefined },
-        workers,
-        signal: stop,
-        onResult({ title, script }) {
-          if (smt !== undefined && script !== "") writeScript(smt, title, script);
-          show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);
-        },
-      });
-      process.exitCode = exitCode() ?? undefined;
-      return {
-        kernel: {
-          folder: settings.kernel ?? null,
-          bug: settings.bug ?? null,
-          hash: hashOfKernel(sources),
-        },
-        results,
-        selected: titles.length,
-        all: CHAIN.length,
-        stoppedBy: signal.aborted ? "interrupted" : stop.aborted ? "seconds" : null,
-        steps,
-        seed,
-        seconds: seconds(),
-      };
-    },
-  );
+  const proof = await settings.withProgress(async ({ signal, show }): Promise<Proof> => {
+    const timeout =
+      maxSeconds === undefined
+        ? []
+        : [AbortSignal.timeout(Math.min(Math.ceil(1000 * maxSeconds), 2 ** 31 - 1))];
+    const stop = AbortSignal.any([signal, ...timeout]);
+    let done = 0;
+    const results = await runCases({
+      titles,
+      request: { sources: [...sources], folder, steps, seed, wantsScript: smt !== undefined },
+      workers,
+      signal: stop,
+      onResult({ title, script }) {
+        if (smt !== undefined && script !== "") writeScript(smt, title, script);
+        show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);
+      },
+    });
+    return {
+      kernel: {
+        folder: settings.kernel ?? null,
+        bug: settings.bug ?? null,
+        hash: hashOfKernel(sources),
+      },
+      results,
+      selected: titles.length,
+      all: CHAIN.length,
+      stoppedBy: signal.aborted ? "interrupted" : stop.aborted ? "seconds" : null,
+      steps,
+      seed,
+      seconds: seconds(),
+    };
+  });
   if (hashOf(MODULE_FILES, ROOT) !== modules) throw new UsageError("tla/ changed during the proof");
-  process.exitCode ??= EXIT_CODES[verdictOf(proof)];
-  printReport(settings, {
+  return {
+    exitCode: EXIT_CODES[verdictOf(proof)],
+    isInterrupted: settings.wasSignalled(),
     data: () => proofData(proof),
     verdict: proofSentence(proof),
     lines: (paint) => proofLines(proof, paint),
-  });
+  };
 }

@@ -40,7 +40,7 @@ function makeDataDirectory(given: string): string {
   return directory;
 }
 
-async function run(input: Input): Promise<void> {
+async function run(input: Input): Promise<number> {
   const servers = input.servers ?? LOCAL_SERVERS;
   const port = input.port ?? LOCAL_PORT;
   if (!Number.isInteger(servers) || servers > MAX_SERVERS) {
@@ -67,8 +67,7 @@ async function run(input: Input): Promise<void> {
     const stopped = new Promise<void>((done) => {
       interruption.signal.addEventListener("abort", () => done());
     });
-    const isGood = await cluster.run(stopped);
-    if (!isGood) process.exitCode = EXIT.failed;
+    return (await cluster.run(stopped)) ? EXIT.ok : EXIT.failed;
   } finally {
     interruption.dispose();
     if (given === undefined) rmSync(directory, { recursive: true, force: true });

@@ -36,7 +36,7 @@ export const command = Command.make("inspect", parameters, ({ directory, json })
   work(async () => {
     const inspection = await inspectStorage(directory).catch(asUsageError);
     printLines(json ? [jsonText(inspection)] : linesOf(inspection));
-    if (inspection.faults.length > 0) process.exitCode = EXIT.violated;
+    return inspection.faults.length > 0 ? EXIT.violated : EXIT.ok;
   }),
 ).pipe(
   Command.withDescription(

@@ -1,4 +1,4 @@
-/** Runs a server as a process: it prints events, handles signals, and sets the exit code. */
+/** Runs a server as a process: it prints events and handles signals. */
 import { isIPv6 } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -13,10 +13,10 @@ import type { ServeSettings } from "./serve-settings.ts";
 import { onHangUp } from "./sighup.ts";
 
 /**
- * Runs a server until a signal comes, its parent process ends, or it fails. The exit code tells a
- * failure from the rest.
+ * Runs a server until a signal comes, its parent process ends, or it fails. Returns the exit code,
+ * which tells a failure from the rest.
  */
-export async function runServer(settings: ServeSettings, logger: Logger): Promise<void> {
+export async function runServer(settings: ServeSettings, logger: Logger): Promise<number> {
   const { options } = settings;
   const log = logFunctionOf(options.id, logger);
   const interruption = onInterruption();
@@ -38,11 +38,9 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
     await Effect.runPromise(Scope.close(scope, Exit.void));
     const reason = reasonOf(started);
     log("error", "failed", `cannot serve: ${reason}`, { reason });
+    done(interruption, hangUp);
     // While a machine starts, its addresses may not be there yet. A port may be busy for a moment.
-    process.exitCode = /EADDRNOTAVAIL|EAI_AGAIN|EADDRINUSE/.test(reason)
-      ? EXIT.violated
-      : EXIT.failed;
-    return done(interruption, hangUp);
+    return /EADDRNOTAVAIL|EAI_AGAIN|EADDRINUSE/.test(reason) ? EXIT.violated : EXIT.failed;
   }
   service = started.value;
   const { api, failed } = service;
@@ -64,8 +62,8 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   } else log("error", "failed", `has stopped: ${end.message}`, { reason: end.message });
   await Effect.runPromise(Scope.close(scope, Exit.void));
   if (typeof end === "string") log("info", "stopped", "has stopped");
-  else process.exitCode = EXIT.failed;
   done(interruption, hangUp);
+  return typeof end === "string" ? EXIT.ok : EXIT.failed;
 }
 
 /** Reads certificates and tokens again. If one cannot be used, all old ones stay. */

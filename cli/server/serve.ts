@@ -16,7 +16,7 @@ const parameters = {
 export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
   work(async () => {
     const read = readServe(flagValues(settings), process.env, config ?? null);
-    await runServer(read, json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat));
+    return runServer(read, json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat));
   }),
 ).pipe(
   Command.withDescription(

@@ -1,17 +1,14 @@
-/** Runs `quorate simulate`, from the seed to the exit code. */
 import { availableParallelism } from "node:os";
 import type { Counts } from "../../simulator/index.ts";
+import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { jsonText } from "../common/json.ts";
 import { duration, grouped } from "../common/progress.ts";
-import type { OutputSettings } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
-import { paint, printLines } from "../common/terminal.ts";
-import { withProgress } from "../common/with-progress.ts";
+import { paint } from "../common/terminal.ts";
 import { type Found, simulateInParallel } from "./parallel-simulation.ts";
 import { type Block, RUNS_IN_BLOCK } from "./simulate-block.ts";
 
-export interface SimulateSettings extends OutputSettings {
+export interface SimulateSettings extends Session {
   readonly minutes: number;
   readonly seed: number;
   readonly bug: string | null;
@@ -23,14 +20,14 @@ interface Total {
   readonly counts: Record<string, number>;
 }
 
-/** Runs blocks for `minutes`, and prints the report. Sets the exit code. */
-export async function runSimulation(settings: SimulateSettings): Promise<void> {
-  const { minutes, seed, bug, quiet } = settings;
+/** Runs blocks for `minutes`. */
+export async function runSimulation(settings: SimulateSettings): Promise<Conclusion> {
+  const { minutes, seed, bug } = settings;
   const started = performance.now();
   const elapsed = (): number => (performance.now() - started) / 1000;
   const total: Total = { runs: 0, milliseconds: 0, counts: {} };
-  const { found, signalCode } = await withProgress(quiet, async ({ signal, exitCode, show }) => {
-    const found = await simulateInParallel({
+  const found = await settings.withProgress(({ signal, show }) =>
+    simulateInParallel({
       // Two at least, for each block is run in two processes.
       workers: Math.max(2, availableParallelism()),
       seed,
@@ -40,13 +37,14 @@ export async function runSimulation(settings: SimulateSettings): Promise<void> {
         add(total, block);
         show(`${summaryOf(total)}, in ${duration(elapsed())}`);
       },
-    });
-    return { found, signalCode: exitCode() };
-  });
-  process.exitCode = found === null ? (signalCode ?? EXIT.ok) : EXIT.violated;
+    }),
+  );
   const seconds = elapsed();
-  if (settings.json) printLines([jsonText({ seed, bug, seconds, ...total, found })]);
-  else printLines(reportOf(settings, total, found, seconds));
+  return {
+    ...listing({ seed, bug, seconds, ...total, found }, reportOf(settings, total, found, seconds)),
+    exitCode: found === null ? EXIT.ok : EXIT.violated,
+    isInterrupted: found === null && settings.wasSignalled(),
+  };
 }
 
 function add(total: Total, { counts, milliseconds }: Block): void {

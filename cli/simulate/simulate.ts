@@ -1,12 +1,13 @@
 /** `quorate simulate`: deterministic simulation of clusters, with fault injection. */
+
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { assertFreshBuild } from "../common/build-record.ts";
+import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding } from "../common/handler.ts";
 import { HOSTS } from "../common/package-files.ts";
-import { printLines } from "../common/terminal.ts";
 import { answerRequests } from "../common/workers.ts";
 import { runSimulation } from "./run-simulation.ts";
 import { bugsOf, runBlock } from "./simulate-block.ts";
@@ -31,22 +32,22 @@ and the key-value machine are real. Disks, clocks and the network are simulated.
 All processors are used, and each run is made twice, in two processes: both must be the same. To
 simulate a state machine of your own, import quorate/simulator.`;
 
-async function run(input: Input, canColor: boolean): Promise<void> {
-  const { minutes = 1, bug = null, replay, json, quiet } = input;
+async function run(input: Input, session: Session): Promise<Conclusion | null> {
+  const { minutes = 1, bug = null, replay } = input;
   const seed = input.seed ?? Math.floor(Math.random() * 1e9);
   if (!Number.isSafeInteger(seed)) throw new UsageError(`--seed: ${seed} is not a whole number`);
   if (!input.worker) assertFreshBuild(HOSTS);
   const bugs = await bugsOf(bug).catch((error: Error) => {
     throw new UsageError(`--bug: ${error.message}`);
   });
-  if (input.worker) return answerRequests(async (first: number) => runBlock(first, bugs));
-  if (replay === undefined) {
-    return runSimulation({ minutes, seed, bug, json, quiet, canColor });
+  if (input.worker) {
+    answerRequests(async (first: number) => runBlock(first, bugs));
+    return null;
   }
+  if (replay === undefined) return runSimulation({ minutes, seed, bug, ...session });
   const { failure } = replayed(replay, bugs);
-  process.exitCode = failure === null ? EXIT.ok : EXIT.violated;
-  if (json) printLines([JSON.stringify({ failure }, null, 2)]);
-  else printLines([failure?.story ?? "This run finds nothing."]);
+  const exitCode = failure === null ? EXIT.ok : EXIT.violated;
+  return { ...listing({ failure }, [failure?.story ?? "This run finds nothing."]), exitCode };
 }
 
 /** Throws UsageError if `token` is none. */
@@ -63,7 +64,7 @@ function replayed(
 }
 
 export const command = Command.make("simulate", parameters, (input) =>
-  work((canColor) => run(input, canColor)),
+  concluding(input, (session) => run(input, session)),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

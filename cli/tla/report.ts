@@ -1,4 +1,5 @@
 /** The report of a TLA+ check, as text and as JSON. Traces have TLC's layout. */
+
 import { basename } from "node:path";
 import { expectedCollisions } from "../../tables/visited.ts";
 import { counted } from "../../text/format.ts";
@@ -11,9 +12,8 @@ import type { TlaLoop } from "../../tla-checker/exploration/temporal-check.ts";
 import type { TraceStep } from "../../tla-checker/exploration/trail.ts";
 import type { Span } from "../../tla-checker/syntax/tree.ts";
 import { RecordValue, show, type Value } from "../../tla-checker/values/index.ts";
-import { EXIT } from "../common/exit-codes.ts";
+import { type Findings, type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped, memory, rounded } from "../common/progress.ts";
-import { paintVerdict, STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 import { formatValue } from "./format-value.ts";
@@ -30,29 +30,28 @@ export interface TlaRun<Result = TlaResult> {
 
 type AnyRun = TlaRun<TlaResult | SimulationResult>;
 
-export const EXIT_CODES: Readonly<Record<AnyRun["result"]["verdict"], number>> = {
-  simulated: EXIT.ok,
-  exhausted: EXIT.ok,
-  violated: EXIT.violated,
-  limit: EXIT.limit,
-  error: EXIT.usage,
-};
-
-/** The verdict in one sentence. */
-export function sentenceOf({ model, result, isHidden }: TlaRun): string {
-  const { verdict, distinct, stoppedBy, violation } = result;
+export function judgeSearch({ model, result, isHidden }: TlaRun): Judgement {
+  const { distinct, violation } = result;
   const hidden = isHidden ? `, which is hidden by ${model.reductions?.join(" or ")}` : "";
-  if (violation !== null) return violationSentence(violation) + hidden;
-  const gaps = gapsOf(model, result);
-  if (gaps.length > 0) return `Incomplete: no violation was found, but ${gaps.join("; and ")}`;
-  if (verdict === "exhausted") return verifiedSentence(model, result);
-  const why = STOPPED[stoppedBy ?? "interrupted"];
   const open = temporalNames(model);
   const rest = open.length === 0 ? "" : `. Not decided: ${open.join(", ")}`;
-  return `${why}: no violation in the ${grouped(distinct)} states visited so far${rest}`;
+  const gaps = gapsOf(model, result);
+  return judge({
+    violation: violation && violationSentence(violation) + hidden,
+    stop: stopOf(result, `no violation in the ${grouped(distinct)} states visited so far${rest}`),
+    gaps,
+    ...(gaps.length > 0 ? { holds: "no violation was found" } : passOf(model, result)),
+  });
 }
 
-function verifiedSentence({ leftOut }: TlaModel, { distinct, cutOff }: TlaResult): string {
+export function stopOf({ stoppedBy }: AnyRun["result"], soFar: string): Findings["stop"] {
+  return stoppedBy && { by: stoppedBy === "memory" ? "heap" : stoppedBy, soFar };
+}
+
+function passOf(
+  { leftOut }: TlaModel,
+  { distinct, cutOff }: TlaResult,
+): Pick<Findings, "pass" | "holds"> {
   const { initial = 0, states = 0 } = cutOff ?? {};
   const cuts = [
     ...(states > 0 ? [`steps from ${grouped(states)} of them`] : []),
@@ -61,10 +60,12 @@ function verifiedSentence({ leftOut }: TlaModel, { distinct, cutOff }: TlaResult
   const within = cuts === "" ? "" : " within the constraints";
   const cut = cuts === "" ? "" : `. The constraints cut off ${cuts}: what follows is not checked`;
   const all = `all ${grouped(distinct)} reachable states${cut}`;
-  if (leftOut.length === 0) return `Verified${within}: everything asked for holds in ${all}`;
+  if (leftOut.length === 0) {
+    return { pass: `Verified${within}`, holds: `everything asked for holds in ${all}` };
+  }
   const notChecked = leftOut.map(leftOutText).join("; ");
-  const verified = `Verified except liveness${within && `,${within}`}`;
-  return `${verified}: the rest holds in ${all}. Not checked: ${notChecked}`;
+  const pass = `Verified except liveness${within && `,${within}`}`;
+  return { pass, holds: `the rest holds in ${all}. Not checked: ${notChecked}` };
 }
 
 /** The properties that only a search to the end confirms. */
@@ -201,29 +202,28 @@ function traceData(violation: TlaViolation, model: TlaModel): readonly object[] 
 /** The whole outcome in lines. */
 export function tlaLines(run: TlaRun, paint: Paint, verbose: boolean): readonly string[] {
   const figures = [...figureLines(run.result), ...premiseLines(run)];
-  const parts = { sentence: sentenceOf(run), figures, actions: actionLines(run) };
+  const parts = { judgement: judgeSearch(run), figures, actions: actionLines(run) };
   return reportLines(run, parts, paint, verbose);
 }
 
 /** The parts in which the reports of a search and of a simulation differ. */
 interface ReportParts {
-  readonly sentence: string;
+  readonly judgement: Judgement;
   readonly figures: readonly string[];
   readonly actions: readonly string[];
 }
 
 export function reportLines(
   run: AnyRun,
-  { sentence, figures, actions }: ReportParts,
+  { judgement, figures, actions }: ReportParts,
   paint: Paint,
   verbose: boolean,
 ): readonly string[] {
   const { file, config, model, result } = run;
-  const code = sentence.startsWith("Incomplete:") ? EXIT.violated : EXIT_CODES[result.verdict];
   const { violation } = result;
   const requirements = [...requirementLines(run, verbose), ...witnessLines(run)];
   return [
-    paintVerdict(sentence, code, paint),
+    judgement.painted(paint),
     `  module ${model.module} (${file}), configuration ${config}`,
     ...(violation?.error ? ["", ...errorLines(violation.error)] : []),
     "",

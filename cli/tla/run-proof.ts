@@ -1,5 +1,3 @@
-/** Runs `quorate tla prove`, from the files to the exit code. */
-
 import { existsSync, writeFileSync } from "node:fs";
 import { SolverMissing } from "../../lib/z3.ts";
 import { configFileOf, readConfig } from "../../tla-checker/load.ts";
@@ -7,9 +5,8 @@ import { crossCheck } from "../../tla-checker/proof/cross-check.ts";
 import { hintsFileOf, readProof } from "../../tla-checker/proof/module-proof.ts";
 import { proofVerdict, prove, STEPS } from "../../tla-checker/proof/prove.ts";
 import { openSolver, type SolverName } from "../../tla-checker/proof/solver.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
-import { withProgress } from "../common/with-progress.ts";
 import {
   EXIT_CODES,
   type ProofRun,
@@ -20,7 +17,7 @@ import {
 } from "./proof-report.ts";
 import { moduleFile, usageErrorOf } from "./run-tla-check.ts";
 
-export interface ProofSettings extends OutputSettings {
+export interface ProofSettings extends Session {
   readonly module: string;
   readonly invariants: readonly string[];
   readonly init: string | undefined;
@@ -37,12 +34,9 @@ export interface ProofSettings extends OutputSettings {
   readonly verbose: boolean;
 }
 
-/**
- * Proves an invariant and prints the report. Sets the exit code.
- * @throws UsageError for a module that is wrong or outside the subset, and a missing solver.
- */
-export async function runProof(settings: ProofSettings): Promise<void> {
-  const { quiet, verbose, maxSeconds = Number.POSITIVE_INFINITY } = settings;
+/** @throws UsageError for a module that is wrong or outside the subset, and a missing solver. */
+export async function runProof(settings: ProofSettings): Promise<Conclusion> {
+  const { verbose, maxSeconds = Number.POSITIVE_INFINITY } = settings;
   const file = moduleFile(settings.module);
   const hintsFile = hintsFileOf(file);
   try {
@@ -59,28 +53,25 @@ export async function runProof(settings: ProofSettings): Promise<void> {
       isBehaviourGiven,
       readConfig: () => readConfig(config),
     };
-    const { proof, checked, signalCode } = await withProgress(
-      quiet,
-      async ({ signal, exitCode, show }) => {
-        const limits = { signal, maxSeconds, breakOnSigint: true };
-        const open = () => openSolver(settings.solver);
-        const proof = await prove(linked, statement, open, {
-          hints,
-          steps: settings.steps ?? STEPS,
-          ...limits,
-          onOutcome: ({ action, goal }, done, all) =>
-            show(`${done} of ${all} conditions  ${action}: ${goal}`),
-        });
-        const checked =
-          proofVerdict(proof) === "proved" && existsSync(config)
-            ? {
-                config,
-                ...(await crossCheck(instance, { ...limits, maxSeconds: maxSeconds - spent() })),
-              }
-            : null;
-        return { proof, checked, signalCode: signal.aborted ? exitCode() : null };
-      },
-    );
+    const { proof, checked } = await settings.withProgress(async ({ signal, show }) => {
+      const limits = { signal, maxSeconds, breakOnSigint: true };
+      const open = () => openSolver(settings.solver);
+      const proof = await prove(linked, statement, open, {
+        hints,
+        steps: settings.steps ?? STEPS,
+        ...limits,
+        onOutcome: ({ action, goal }, done, all) =>
+          show(`${done} of ${all} conditions  ${action}: ${goal}`),
+      });
+      const checked =
+        proofVerdict(proof) === "proved" && existsSync(config)
+          ? {
+              config,
+              ...(await crossCheck(instance, { ...limits, maxSeconds: maxSeconds - spent() })),
+            }
+          : null;
+      return { proof, checked };
+    });
     const run: ProofRun = {
       file,
       module: modules.root,
@@ -90,12 +81,13 @@ export async function runProof(settings: ProofSettings): Promise<void> {
       seconds: spent(),
     };
     if (settings.saveHints) writeFileSync(hintsFile, `${JSON.stringify(proof.hints, null, 2)}\n`);
-    process.exitCode = signalCode ?? EXIT_CODES[verdictOf(run)];
-    printReport(settings, {
+    return {
+      exitCode: EXIT_CODES[verdictOf(run)],
+      isInterrupted: settings.wasSignalled(),
       data: () => proofData(run),
       verdict: proofSentence(run),
       lines: (paint) => proofLines(run, paint, verbose),
-    });
+    };
   } catch (error) {
     if (error instanceof SolverMissing) throw new UsageError(error.message);
     throw usageErrorOf(error) ?? error;

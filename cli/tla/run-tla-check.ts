@@ -1,4 +1,4 @@
-/** Runs `quorate tla check`, from the files to the exit code. */
+/** Runs `quorate tla check`, from the files to the conclusion. */
 
 import { existsSync, statSync } from "node:fs";
 import { printable } from "../../text/printable.ts";
@@ -7,7 +7,7 @@ import {
   explore,
   type TlaResult,
 } from "../../tla-checker/exploration/explore.ts";
-import { gapsOf, withReductionsTested } from "../../tla-checker/exploration/premises.ts";
+import { withReductionsTested } from "../../tla-checker/exploration/premises.ts";
 import {
   type SimulateOptions,
   type SimulationResult,
@@ -18,22 +18,21 @@ import { setPrintSink } from "../../tla-checker/standard/index.ts";
 import { loadParser } from "../../tla-checker/syntax/parser.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { EvaluationError } from "../../tla-checker/values/index.ts";
+import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { progressLine } from "../common/progress.ts";
-import { type OutputSettings, printReport, type Report } from "../common/report.ts";
 import { quoted } from "../common/shell-quote.ts";
-import { type ProgressHandle, withProgress } from "../common/with-progress.ts";
 import { loadWithin } from "./load-model.ts";
 import { errorLines } from "./module-error.ts";
-import { EXIT_CODES, jsonOf, sentenceOf, type TlaRun, tlaLines } from "./report.ts";
+import { jsonOf, judgeSearch, type TlaRun, tlaLines } from "./report.ts";
 import {
+  judgeSimulation,
   simulationJson,
   simulationLines,
   simulationProgressLine,
-  simulationSentence,
 } from "./simulation-report.ts";
 
-export interface TlaSettings extends OutputSettings {
+export interface TlaSettings extends Session {
   readonly module: string;
   /** The configuration file, or null for the one that has the module's name. */
   readonly config: string | null;
@@ -48,16 +47,12 @@ export interface TlaSettings extends OutputSettings {
 
 type Loaded = Omit<TlaRun, "result">;
 
-interface Outcome extends Report {
+interface Outcome extends Conclusion {
   readonly result: TlaResult | SimulationResult;
-  readonly isIncomplete?: boolean;
 }
 
-/**
- * Checks a module and prints the report. Sets the exit code.
- * @throws UsageError for files that cannot be read or are wrong, and for an evaluation error.
- */
-export async function runTlaCheck(settings: TlaSettings): Promise<void> {
+/** @throws UsageError for files that cannot be read or are wrong, and for an evaluation error. */
+export async function runTlaCheck(settings: TlaSettings): Promise<Conclusion> {
   const { json, quiet } = settings;
   const module = moduleFile(settings.module);
   const config = settings.config ?? configFileOf(module);
@@ -72,19 +67,13 @@ export async function runTlaCheck(settings: TlaSettings): Promise<void> {
     const loaded = await loadWithin(settings.limits, module, config, settings);
     const model = settings.noDeadlock ? { ...loaded, checksDeadlock: false } : loaded;
     const check = settings.simulation === null ? runSearch : runSimulation;
-    const { result, isIncomplete, signalCode, ...report } = await withProgress(
-      quiet,
-      async (progress) => {
-        const report = await check({ file: module, config, model }, settings, progress);
-        const isInterrupted = report.result.stoppedBy === "interrupted";
-        return { ...report, signalCode: isInterrupted ? progress.exitCode() : null };
-      },
+    const { result, ...conclusion } = await settings.withProgress((progress) =>
+      check({ file: module, config, model }, settings, progress),
     );
-    const error = result.violation?.error ?? null;
+    if (result.verdict !== "error") return conclusion;
     // Without a trace to show, it is like any other error in the module.
-    if (!json && result.verdict === "error" && result.violation?.trace.length === 0) throw error;
-    process.exitCode = signalCode ?? (isIncomplete ? EXIT.violated : EXIT_CODES[result.verdict]);
-    printReport(settings, report);
+    if (!json && result.violation?.trace.length === 0) throw result.violation.error;
+    return { ...conclusion, exitCode: EXIT.usage };
   } catch (error) {
     throw usageErrorOf(error) ?? error;
   }
@@ -107,9 +96,8 @@ async function runSearch(
   const run = { ...loaded, result, isHidden };
   return {
     result,
-    isIncomplete: gapsOf(loaded.model, result).length > 0,
+    ...judgeSearch(run),
     data: () => jsonOf(run),
-    verdict: sentenceOf(run),
     lines: (paint) => tlaLines(run, paint, verbose),
   };
 }
@@ -140,8 +128,8 @@ async function runSimulation(
   const run = { ...loaded, result, reproduce };
   return {
     result,
+    ...judgeSimulation(run),
     data: () => simulationJson(run),
-    verdict: simulationSentence(run),
     lines: (paint) => simulationLines(run, paint, verbose),
   };
 }

@@ -1,14 +1,15 @@
 /** The outcome of random walks through a TLA+ module, in words and as data. */
+
 import { counted } from "../../text/format.ts";
 import type {
   SimulationProgress,
   SimulationResult,
 } from "../../tla-checker/exploration/simulate.ts";
+import { type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { STOPPED } from "../common/report.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { findingsOf, reportLines, type TlaRun, violationSentence } from "./report.ts";
+import { findingsOf, reportLines, stopOf, type TlaRun, violationSentence } from "./report.ts";
 
 /** A finished simulation. */
 export interface SimulationRun extends TlaRun<SimulationResult> {
@@ -20,14 +21,19 @@ export function simulationProgressLine({ walks, steps, seconds }: SimulationProg
   return `${counted(walks, "walk")}  ${grouped(steps)} steps  ${duration(seconds)}`;
 }
 
-/** The verdict in one sentence, with the seed. */
-export function simulationSentence({ model, result }: SimulationRun): string {
-  const { violation, stoppedBy, walks, repeat } = result;
-  if (violation !== null) return `${violationSentence(violation)} (seed ${repeat.seed})`;
-  const head = stoppedBy === null ? "Simulated" : STOPPED[stoppedBy];
+/** The verdict names the seed. */
+export function judgeSimulation({ model, result }: SimulationRun): Judgement {
+  const { violation, walks, repeat } = result;
   const found = `no violation in ${counted(walks, "random walk")} (seed ${repeat.seed})`;
   const rest = model.leftOut.length > 0 ? "Liveness and other behaviours" : "Other behaviours";
-  return `${head}: ${found}. ${rest} were not checked`;
+  const holds = `${found}. ${rest} were not checked`;
+  return judge({
+    violation: violation && `${violationSentence(violation)} (seed ${repeat.seed})`,
+    stop: stopOf(result, holds),
+    gaps: [],
+    holds,
+    pass: "Simulated",
+  });
 }
 
 /** What `--json` prints. */
@@ -51,7 +57,7 @@ export function simulationLines(
     ...witnesses.map((it) => [`witness ${it.name}`, `in ${counted(it.walks, "walk")}`]),
   ];
   const parts = {
-    sentence: simulationSentence(run),
+    judgement: judgeSimulation(run),
     figures: tableLines(rows, { words: 2, isIndented: true }),
     actions: actions.map((it) => `<${it.name}>: ${it.steps}`),
   };

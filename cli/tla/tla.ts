@@ -1,4 +1,5 @@
 /** `quorate tla`: model-checks a TLA+ module, or proves its inductive invariant. */
+
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import {
@@ -6,6 +7,7 @@ import {
   DEFAULT_WALKS,
   validateSimulateOptions,
 } from "../../tla-checker/exploration/simulate.ts";
+import type { Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
   definedOnly,
@@ -15,7 +17,7 @@ import {
   switchFlag,
   textFlag,
 } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
+import { concluding } from "../common/handler.ts";
 import { runProof } from "./run-proof.ts";
 import { runTlaCheck, type TlaSettings } from "./run-tla-check.ts";
 
@@ -63,14 +65,14 @@ function simulationFor(input: Input): TlaSettings["simulation"] {
   return options;
 }
 
-function settingsFor(input: Input, canColor: boolean): TlaSettings {
+function settingsFor(input: Input, session: Session): TlaSettings {
   const { config = null, maxStates, maxSeconds, ...rest } = input;
   const limits = definedOnly({ maxStates, maxSeconds });
-  return { ...rest, config, limits, simulation: simulationFor(input), canColor };
+  return { ...rest, config, limits, simulation: simulationFor(input), ...session };
 }
 
 const check = Command.make("check", parameters, (input) =>
-  work((canColor) => runTlaCheck(settingsFor(input, canColor))),
+  concluding(input, (session) => runTlaCheck(settingsFor(input, session))),
 ).pipe(
   Command.withDescription(
     "Model-check a TLA+ module, with a configuration in TLC's format. " +
@@ -122,7 +124,7 @@ const proveParameters = {
 };
 
 const prove = Command.make("prove", proveParameters, ({ steps, ...input }) =>
-  work((canColor) => runProof({ ...input, steps: steps ?? null, canColor })),
+  concluding(input, (session) => runProof({ ...input, ...session, steps: steps ?? null })),
 ).pipe(
   Command.withDescription(
     "Prove an inductive invariant of a TLA+ module with an SMT solver, for any values of its " +

@@ -1,13 +1,11 @@
-/** Runs a plan, a shard of it, or a merge: progress, the files, the report and the exit code. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir, totalmem } from "node:os";
 import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { makeDirectory } from "../../shell/storage/files.ts";
+import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { onInterruption } from "../common/interrupt.ts";
 import { duration } from "../common/progress.ts";
-import { type OutputSettings, printReport } from "../common/report.ts";
 import { canRewrite, rewrite } from "../common/terminal.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { reportPage } from "./html-report.ts";
@@ -27,7 +25,7 @@ const REPORT_FILES = ["report.json", "report.html"];
 /** The memory that the largest part of a plan needs. */
 const BYTES_PER_JOB = { quick: 2 * 2 ** 30, full: 6 * 2 ** 30 };
 
-export interface Settings extends OutputSettings {
+export interface Settings extends Session {
   readonly out: string | undefined;
   readonly jobs: number | undefined;
   readonly maxSeconds: number | undefined;
@@ -70,13 +68,12 @@ function progressOf(total: number, quiet: boolean): Pick<RunOptions, "onStart" |
   };
 }
 
-/** Runs the parts of `shard`. `signalCode` is the exit code of a signal that cut them short. */
 async function runOf(
   plan: Plan,
   shard: Shard,
   folder: string,
-  { jobs, maxSeconds, quiet }: Settings,
-): Promise<{ readonly run: Run; readonly subject: Subject; readonly signalCode: number | null }> {
+  { jobs, maxSeconds, quiet, withProgress }: Settings,
+): Promise<{ readonly run: Run; readonly subject: Subject }> {
   const subject = currentSubject();
   const kernel = plan.kernel === undefined ? undefined : await ownKernelOf(plan.kernel);
   // A bug that no longer fits is refused here, and not by every part.
@@ -89,18 +86,19 @@ async function runOf(
       ? 120 + 5 * costOf(part)
       : Number.POSITIVE_INFINITY;
   const started = new Date();
-  const { signal, exitCode, dispose } = onInterruption();
   // A closed pipe ends this process at once. That must leave no part running.
   const exited = new AbortController();
   process.once("exit", () => exited.abort());
-  if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
-  const finished = await runParts(parts, {
-    jobs: jobs ?? Math.max(1, fit),
-    folder,
-    maxSecondsOf: (part) => maxSeconds ?? usualLimit(part),
-    signal: AbortSignal.any([signal, exited.signal]),
-    ...progressOf(parts.length, quiet),
-  }).finally(dispose);
+  const finished = await withProgress(({ signal }) => {
+    if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
+    return runParts(parts, {
+      jobs: jobs ?? Math.max(1, fit),
+      folder,
+      maxSecondsOf: (part) => maxSeconds ?? usualLimit(part),
+      signal: AbortSignal.any([signal, exited.signal]),
+      ...progressOf(parts.length, quiet),
+    });
+  });
   await assertUnchanged(subject, kernel);
   const run: Run = {
     format: SHARD_FORMAT,
@@ -116,7 +114,7 @@ async function runOf(
     environment: currentEnvironment(),
     parts: finished,
   };
-  return { run, subject, signalCode: exitCode() };
+  return { run, subject };
 }
 
 async function assertUnchanged({ hashes }: Subject, kernel: OwnKernel | undefined): Promise<void> {
@@ -126,50 +124,46 @@ async function assertUnchanged({ hashes }: Subject, kernel: OwnKernel | undefine
   if (!isSame) throw new UsageError("the files changed while they were checked: run it again");
 }
 
-function publish(report: Report, files: readonly string[], settings: Settings): void {
+function publish(report: Report, files: readonly string[]): Conclusion {
   const [json, page] = files;
   if (json !== undefined) writeUserFile(json, `${JSON.stringify(report, null, 2)}\n`);
   if (page !== undefined) writeUserFile(page, reportPage(report));
   const saved = page === undefined ? "To save a report, add --out DIR." : `Saved ${page}, ${json}`;
-  process.exitCode = EXIT_CODES[report.verdict];
-  printReport(settings, {
+  return {
+    exitCode: EXIT_CODES[report.verdict],
     data: () => report,
     verdict: report.summary,
     lines: (paint) => [...reportLines(report, paint), saved],
-  });
+  };
 }
 
 /** A selection saves nothing unless asked to: it would replace the report that it repeats. */
-export async function runPlan(plan: Plan, settings: Settings): Promise<void> {
+export async function runPlan(plan: Plan, settings: Settings): Promise<Conclusion> {
   const out = settings.out ?? (plan.only.length === 0 ? DEFAULT_FOLDER : null);
   const files = out === null ? [] : prepared(out, REPORT_FILES);
   const folder = out ?? mkdtempSync(join(tmpdir(), "quorate-verify-"));
   try {
-    const { run, subject, signalCode } = await runOf(
-      plan,
-      { index: 1, count: 1 },
-      folder,
-      settings,
-    );
-    publish(reportOf(plan, subject, [run]), files, settings);
-    if (signalCode !== null) process.exitCode = signalCode;
+    const { run, subject } = await runOf(plan, { index: 1, count: 1 }, folder, settings);
+    const conclusion = publish(reportOf(plan, subject, [run]), files);
+    return { ...conclusion, isInterrupted: settings.wasSignalled() };
   } finally {
     if (out === null) rmSync(folder, { recursive: true, force: true });
   }
 }
 
-export async function runShard(plan: Plan, shard: Shard, settings: Settings): Promise<void> {
+export async function runShard(plan: Plan, shard: Shard, settings: Settings): Promise<Conclusion> {
   const { index, count } = shard;
   const { out = DEFAULT_FOLDER } = settings;
   const [file] = prepared(out, [`shard-${index}-of-${count}.json`]) as [string];
-  const { run, signalCode } = await runOf(plan, shard, out, settings);
+  const { run } = await runOf(plan, shard, out, settings);
   const text = shardText(run);
   writeUserFile(file, text);
   const problems = run.parts.filter(({ result }) => result !== "passed");
   const code = worstOf(problems) === "failed" ? EXIT.violated : EXIT.limit;
-  process.exitCode = signalCode ?? (problems.length === 0 ? EXIT.ok : code);
   const verdict = `Shard ${index}/${count}: ${tallyOf(run.parts) || "no parts"}`;
-  printReport(settings, {
+  return {
+    exitCode: problems.length === 0 ? EXIT.ok : code,
+    isInterrupted: settings.wasSignalled(),
     data: () => JSON.parse(text),
     verdict,
     lines: () => [
@@ -177,10 +171,13 @@ export async function runShard(plan: Plan, shard: Shard, settings: Settings): Pr
       ...problems.map((part) => `  ${partLine(part)}`),
       `Saved ${file}. Only --merge of all shards gives a verdict.`,
     ],
-  });
+  };
 }
 
-export function runMerge(shardFiles: readonly [string, ...string[]], settings: Settings): void {
+export function runMerge(
+  shardFiles: readonly [string, ...string[]],
+  settings: Settings,
+): Conclusion {
   const { out = DEFAULT_FOLDER } = settings;
   const reports = REPORT_FILES.map((name) => resolve(out, name));
   const report = shardFiles.find((file) => reports.includes(resolve(file)));
@@ -188,5 +185,5 @@ export function runMerge(shardFiles: readonly [string, ...string[]], settings: S
   const files = prepared(out, REPORT_FILES);
   const subject = currentSubject();
   const { plan, runs } = readShards(shardFiles, subject);
-  publish(reportOf(plan, subject, runs), files, settings);
+  return publish(reportOf(plan, subject, runs), files);
 }

@@ -1,4 +1,5 @@
 /** `quorate verify`: runs the chain of evidence, and writes a report. */
+
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
@@ -6,6 +7,7 @@ import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import { kernelFlag } from "../check/kernel-file.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
+import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
   countFlag,
@@ -16,9 +18,7 @@ import {
   switchFlag,
   textFlag,
 } from "../common/flags.ts";
-import { work } from "../common/handler.ts";
-import { jsonText } from "../common/json.ts";
-import { printLines } from "../common/terminal.ts";
+import { concluding } from "../common/handler.ts";
 import { outcome } from "./part.ts";
 import { allParts, partsOfShard, planOf, type Shard } from "./plan.ts";
 import { DEFAULT_FOLDER, runMerge, runPlan, runShard } from "./run-verify.ts";
@@ -55,7 +55,7 @@ function shardOf(text: string): Shard {
   throw new UsageError(`--shard must be I/N with 1 <= I <= N <= ${MAX_SHARDS}, not "${text}"`);
 }
 
-function merge(given: Given, canColor: boolean): void {
+function merge(given: Given, session: Session): Conclusion {
   const names = ["full", "bug", "kernel", "only", "list", "shard", "jobs", "maxSeconds"] as const;
   const others = names.filter((name) => [given[name]].flat().some(Boolean)).map(flagOf);
   if (others.length > 0) {
@@ -63,10 +63,10 @@ function merge(given: Given, canColor: boolean): void {
   }
   const [first, ...rest] = given.files;
   if (first === undefined) throw new UsageError("--merge needs the files of all shards");
-  runMerge([first, ...rest], { ...given, canColor });
+  return runMerge([first, ...rest], { ...given, ...session });
 }
 
-async function compute(id: string, variant: Variant): Promise<void> {
+async function compute(id: string, variant: Variant): Promise<null> {
   assertFreshBuild();
   const work = allParts(variant).find((part) => part.id === id)?.compute;
   if (work === undefined) throw new UsageError(`cannot compute the part ${id}`);
@@ -75,10 +75,11 @@ async function compute(id: string, variant: Variant): Promise<void> {
     return outcome("failed", `The kernel breaks its contract: ${error.message}.`);
   });
   process.stdout.write(JSON.stringify(result));
+  return null;
 }
 
-async function run(given: Given, canColor: boolean): Promise<void> {
-  if (given.merge) return merge(given, canColor);
+async function run(given: Given, session: Session): Promise<Conclusion | null> {
+  if (given.merge) return merge(given, session);
   if (given.files.length > 0) {
     throw new UsageError(`only --merge takes files, such as "${given.files[0]}"`);
   }
@@ -92,9 +93,9 @@ async function run(given: Given, canColor: boolean): Promise<void> {
   const shard = given.shard === undefined ? null : shardOf(given.shard);
   if (given.list) {
     const ids = (shard === null ? plan.selected : partsOfShard(plan, shard)).map(({ id }) => id);
-    return printLines(given.json ? [jsonText(ids)] : ids);
+    return listing(ids, ids);
   }
-  const settings = { ...given, canColor };
+  const settings = { ...given, ...session };
   return shard === null ? runPlan(plan, settings) : runShard(plan, shard, settings);
 }
 
@@ -106,7 +107,7 @@ steps. The proofs need the package z3-solver, and the random parts need fast-che
 It is Verified only if every part of the plan passed.`;
 
 export const command = Command.make("verify", parameters, (input) =>
-  work((canColor) => run(input, canColor)),
+  concluding(input, (session) => run(input, session)),
 ).pipe(
   Command.withDescription(ABOUT),
   Command.withExamples([

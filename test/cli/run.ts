@@ -1,4 +1,5 @@
 /** Runs the command, and gives what it printed and its exit code. */
+
 import { spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,6 +7,7 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
+import { type Concluding, conclude, type OutputSettings } from "../../cli/common/conclusion.ts";
 import { main } from "../../cli/run.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
@@ -37,12 +39,27 @@ export async function quorate(
   how: RunOptions = {},
 ): Promise<CommandResult> {
   if (Object.keys(how).length > 0) return quorateProcess(args, how);
-  const run = last.then(() => quorateHere(args));
+  const run = last.then(() => captured(() => main(args).then(() => Number(process.exitCode ?? 0))));
   last = run.catch(() => {});
   return run;
 }
 
-async function quorateHere(args: readonly string[]): Promise<CommandResult> {
+/** What `quorate ARGS --json` prints, with its exit code. */
+export async function quorateJson(args: readonly string[]) {
+  const { code, stdout, stderr } = await quorate([...args, "--json"]);
+  if (stdout === "") throw new Error(stderr);
+  return { code, ...JSON.parse(stdout) };
+}
+
+/** A part of a command, as if it were the whole. */
+export function concluded(
+  run: Concluding,
+  output: Partial<OutputSettings> = {},
+): Promise<CommandResult> {
+  return captured(() => conclude({ json: false, quiet: false, canColor: false, ...output }, run));
+}
+
+async function captured(run: () => Promise<number>): Promise<CommandResult> {
   const { stdout, stderr } = process;
   const [printed, errors] = [new Printed(), new Printed()];
   const show = (out: Writable, errors: Writable): void => {
@@ -51,9 +68,8 @@ async function quorateHere(args: readonly string[]): Promise<CommandResult> {
   };
   show(printed, errors);
   try {
-    await main(args);
-    const stderr = withoutProgress(errors.text);
-    return { code: Number(process.exitCode ?? 0), stdout: printed.text, stderr };
+    const code = await run();
+    return { code, stdout: printed.text, stderr: withoutProgress(errors.text) };
   } finally {
     process.exitCode = undefined;
     show(stdout, stderr);
@@ -116,4 +132,12 @@ export function file(name: string, text?: string): string {
   const path = join(folder, name);
   if (text !== undefined) writeFileSync(path, text);
   return path;
+}
+
+/** A report for a snapshot: without times, amounts of memory, and the places of this machine. */
+export function steady(report: string): string {
+  return report
+    .replaceAll(folder, "FOLDER")
+    .replaceAll(/\d+\.\d s|\d+ min \d+ s/g, "TIME")
+    .replaceAll(/\d+ MiB|[\d.]+ GiB/g, "MEMORY");
 }

@@ -96,11 +96,6 @@ describe("quorate check --adapter", () => {
 
   it.each([
     [["--adapter", "exit 1"], "adapter error, so there is no verdict on the library: it exited"],
-    [["--random"], "--random needs --adapter COMMAND"],
-    [["--adapter", PLAIN, "--seed", "1"], "--seed: only with --random"],
-    [["--adapter", PLAIN, "--random", "--terms", "3"], "--terms: only for the exhaustive check"],
-    [["--adapter", PLAIN, "--transfers", "1", "--fair"], "--transfers, --fair: not supported"],
-    [["smoke", "--adapter", PLAIN], "a scope or a file: not supported"],
     [["--adapter", PLAIN, "--reads", "1"], '--reads needs an adapter that supports "read"'],
     [["--adapter", PLAIN], 'needs an adapter that supports "digest"'],
   ])("refuses %j", async (words, message) => {

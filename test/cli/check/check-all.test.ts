@@ -1,10 +1,10 @@
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { runAllScopes, type Task } from "../../../cli/check/run-all-scopes.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { scopes } from "../../../model-checker/raft/model/scopes.ts";
-import { quorate } from "../run.ts";
+import { concluded, steady } from "../run.ts";
 
 const everyday = scopes.filter(({ isLong }) => isLong !== true).map(({ name }) => name);
 
@@ -13,77 +13,57 @@ describe("check --all", () => {
     expect(everyday).toContain("progress");
     expect(everyday).not.toContain("deep");
   });
-
-  it.each([
-    [["smoke"], "smoke"],
-    [["--servers", "5", "--trace", "x.trace"], "--servers, --trace"],
-    [["--from", "x.trace"], "--from"],
-    [["--verbose"], "--verbose"],
-  ])("refuses %j, which means one scope", async (words, named) => {
-    const { code, stderr } = await quorate(["check", "--all", ...words]);
-    expect(stderr).toContain(`--all checks the scopes as they are, without ${named}\n`);
-    expect(code).toBe(2);
-  });
 });
 
 const bounds = { ...defaultBounds, terms: 1, log: 1, proposals: 0, messages: 1 };
 
-/** A checker that answers what each task's `maxSeconds` says, and what it prints. */
-async function runAll(
-  answers: readonly Partial<CheckResult>[],
-  how: { readonly json?: boolean; readonly quiet?: boolean } = {},
-): Promise<string> {
+/** With a checker that answers what each task's `maxSeconds` says. */
+async function runAll(answers: readonly Partial<CheckResult>[], output = {}) {
   const model = await check({ bounds });
-  const output: string[] = [];
-  vi.spyOn(process.stdout, "write").mockImplementation((text) => {
-    output.push(String(text));
-    return true;
-  });
   const tasks: readonly Task[] = answers.map((_, i) => {
     return { scope: `scope-${i + 1}`, options: { bounds, maxSeconds: i } };
   });
   const checker = async ({ maxSeconds = 0 }): Promise<CheckResult> => {
-    return { ...model, unreached: [], ...answers[maxSeconds] };
+    return {
+      ...model,
+      seconds: 1,
+      distinct: 10,
+      generated: 20,
+      depth: 3,
+      properties: [],
+      unreached: [],
+      ...answers[maxSeconds],
+    };
   };
-  const settings = { tasks, concurrency: 2, json: false, quiet: false, canColor: false, ...how };
-  try {
-    await runAllScopes(checker, settings);
-  } finally {
-    vi.restoreAllMocks();
-  }
-  return output.join("");
+  return concluded(
+    (session) => runAllScopes(checker, { ...session, tasks, concurrency: 2 }),
+    output,
+  );
 }
 
 describe("the verdict on all", () => {
-  afterEach(() => {
-    process.exitCode = undefined;
-  });
-
   const violated: Partial<CheckResult> = {
     verdict: "violated",
     trace: { bounds, property: "Election Safety", schedule: [] },
   };
 
-  it.each<readonly [string, readonly Partial<CheckResult>[], number, string]>([
-    ["all is well", [{}, {}], 0, "2 of 2 scopes verified"],
-    ["one is cut short", [{}, { verdict: "limit", stoppedBy: "seconds" }], 3, "limit of seconds"],
-    ["one misses something", [{ unreached: ["x"] }, {}], 1, "incomplete: 1 not reached"],
-    [
-      "one is violated",
-      [violated, { verdict: "limit", stoppedBy: "memory" }],
-      1,
-      "violated: Election Safety",
-    ],
-  ])("where %s", async (_, answers, code, words) => {
-    expect(await runAll(answers)).toContain(words);
-    expect(process.exitCode).toBe(code);
+  const stopped: Partial<CheckResult> = { verdict: "limit", stoppedBy: "seconds" };
+  const incomplete = { unreached: ["x"] };
+
+  it.each<[string, Partial<CheckResult>[], number]>([
+    ["all is well", [{}, {}], 0],
+    ["one is cut short", [{}, stopped], 3],
+    ["one misses something", [incomplete, {}], 1],
+    ["one is violated", [violated, stopped], 1],
+  ])("is the worst where %s", async (_, answers, expected) => {
+    const { code, stdout } = await runAll(answers, { json: true });
+    expect(JSON.parse(stdout).scopes).toMatchObject(answers.map(({ verdict = "exhausted" }) => ({ verdict })));
+    expect(code).toBe(expected);
   });
 
-  it("reports how to see a violation, and is one line with --quiet", async () => {
-    expect(await runAll([violated])).toMatch(
-      /\nTo see the counterexample: npx quorate check scope-1\n$/,
-    );
-    const quiet = await runAll([violated, {}], { quiet: true });
-    expect(quiet).toMatch(/^1 of 2 scopes [^\n]*; scope-1: violated: Election Safety\n$/);
+  it("is a table, and one line with --quiet", async () => {
+    const answers = [{}, violated, stopped, incomplete];
+    expect(steady((await runAll(answers)).stdout)).toMatchSnapshot();
+    expect(steady((await runAll(answers, { quiet: true })).stdout)).toMatchSnapshot();
   });
 });

@@ -52,7 +52,6 @@ test.each([
 });
 
 test.each([
-  ["--canaries --bug vote-twice", "--canaries does not go with --bug"],
   ["--properties end-to-end --conform", "turn conform off"],
   ["--properties some", "end-to-end"],
   ["reads-learners --terms 1", "the prefix of scope reads-learners fails at line"],

@@ -1,41 +1,38 @@
 /** `quorate check` without arguments, with both searches in tiny bounds. */
+
 import { once } from "node:events";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { OverlappingSearches } from "../../../cli/check/overlapping-searches.ts";
 import { runStages } from "../../../cli/check/run-main-check.ts";
 import type { UnboundedChecker } from "../../../cli/check/run-unbounded.ts";
+import type { Session } from "../../../cli/common/conclusion.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../model-checker/raft/check/check-unbounded.ts";
 import { verifyCertificate } from "../../../model-checker/raft/check/verify-cluster-certificate.ts";
 import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
-import { moduleOf, quorateProcess } from "../run.ts";
+import { concluded, moduleOf, quorateProcess } from "../run.ts";
 
 const bounds = { ...basic, servers: 1, terms: 1, log: 2 };
 const options = { bounds, from: { bounds: null, actions: [] }, conform: false, threads: 1 };
 const [first, second] = [await check(options), await checkUnbounded(options)];
 const NO_FILES = { traceFile: null, svgFile: null, checkpointFile: null };
-const settings = { options, bug: null, json: false, quiet: true, verbose: false, canColor: false };
+const settings = { options, bug: null, verbose: false, ...NO_FILES };
 
-/** `codes`: the exit code during each search. Without one, a closed pipe gives 141. */
+/** A Ctrl-C comes during the search with the number `interrupted`. */
 async function runWith(one: object, two: object, interrupted: number) {
-  const codes: unknown[] = [];
+  let searches = 0;
   const ending = (result: object) => async () => {
-    if (codes.push(process.exitCode) === interrupted) process.emit("SIGINT", "SIGINT");
+    if (++searches === interrupted) process.emit("SIGINT", "SIGINT");
     return result as never;
   };
-  const searches = {
+  const checks = {
     check: ending({ ...first, ...one }),
     checkUnbounded: ending({ ...second, ...two }),
     verifyCertificate,
   };
-  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  try {
-    await runStages({ ...settings, ...NO_FILES }, searches);
-    return { code: process.exitCode, codes, word: /\w+/.exec(`${write.mock.calls[0]?.[0]}`)?.[0] };
-  } finally {
-    write.mockRestore();
-    process.exitCode = undefined;
-  }
+  const run = (session: Session) => runStages({ ...settings, ...session }, checks);
+  const { code, stdout } = await concluded(run, { quiet: true });
+  return { code, searches, word: /\w+/.exec(stdout)?.[0] };
 }
 
 it.each([
@@ -46,11 +43,7 @@ it.each([
   [{ certificate: { ...second.certificate, boxes: [] } }, 1, "Rejected"],
   [{ verdict: "limit", stoppedBy: "interrupted" }, 130, "Interrupted"],
 ])("gives the verdict of a second search that ends with %j", async (result, code, word) => {
-  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({
-    code,
-    word,
-    codes: [undefined, undefined],
-  });
+  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({ code, word, searches: 2 });
 });
 
 it.each([
@@ -58,10 +51,7 @@ it.each([
   ["Ctrl-C", { verdict: "limit", stoppedBy: "interrupted" }, 130],
   ["a Ctrl-C that the first search did not see", {}, 130],
 ])("begins no second search after %s", async (_, result, code) => {
-  expect(await runWith(result, {}, code === 130 ? 1 : 0)).toMatchObject({
-    code,
-    codes: [undefined],
-  });
+  expect(await runWith(result, {}, code === 130 ? 1 : 0)).toMatchObject({ code, searches: 1 });
 });
 
 it("overlapping searches give the results of both, and stop the second on request", async () => {

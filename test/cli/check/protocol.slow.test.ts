@@ -91,7 +91,6 @@ describe("quorate check FILE.ts", () => {
       /\.mjs:2: .*it changes what it is given/,
     ],
     [counter(1).replace("n < 1", "loop()"), ["--max-seconds", "1"], /: step of a does not end/],
-    [counter(1), ["--servers", "3", "--conform"], /--servers, --conform: only for Raft/],
   ])("refuses %s with %j", async (text, flags, message) => {
     const path = file(`wrong-${Math.random()}.mjs`, text);
     const { code, stderr } = await quorate(["check", path, ...flags]);

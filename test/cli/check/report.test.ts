@@ -1,10 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  detailLines,
-  exitCodeOf,
-  reportLines,
-  verdictSentence,
-} from "../../../cli/check/report.ts";
+import { detailLines, judgeCheck, reportLines } from "../../../cli/check/report.ts";
 import { duration, grouped, memory, progressLine, rounded } from "../../../cli/common/progress.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
@@ -81,12 +76,11 @@ describe("the verdict", () => {
     [stopped("memory"), 3, `Stopped at the limit of memory (--max-memory): ${some}`],
     [stopped("interrupted"), 3, `Interrupted: ${some}`],
   ])("of a result is a sentence and an exit code (%#)", (result, code, sentence) => {
-    expect(verdictSentence(result)).toContain(sentence);
-    expect(exitCodeOf(result)).toBe(code);
+    expect(judgeCheck(result)).toMatchObject({ verdict: sentence, exitCode: code });
   });
 
   it("is no pass if the kernel has a bug", () => {
-    expect(verdictSentence(exhausted, true)).toBe(`Not caught: ${all}, in spite of the bug`);
+    expect(judgeCheck(exhausted, true).verdict).toBe(`Not caught: ${all}, in spite of the bug`);
   });
 });
 

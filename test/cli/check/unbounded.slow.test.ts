@@ -2,8 +2,6 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { unboundedVerdict } from "../../../cli/check/unbounded-report.ts";
-import type { UnboundedOutcome } from "../../../model-checker/index.ts";
 import { quorate } from "../run.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-unbounded-"));
@@ -40,19 +38,6 @@ describe("check --unbounded", () => {
     expect([code, stdout.trim().split(": ")[1]]).toEqual([3, "nothing is decided"]);
   });
 
-  it("exits with 3 after an alarm without a run", () => {
-    const outcome = {
-      verdict: "inconclusive",
-      alarm: "P",
-      unreached: [],
-    } as never as UnboundedOutcome;
-    const verdict = unboundedVerdict(outcome, { violation: null, hasCrashes: true, gaps: [] });
-    expect(verdict).toEqual({
-      sentence: expect.stringMatching(/^Inconclusive: .* violates P/),
-      exitCode: 3,
-    });
-  });
-
   it("checks a protocol of one's own, and its certificate", async () => {
     const protocol = join(import.meta.dirname, "../../../examples/protocols/two-phase-commit.ts");
     const found = await quorate(["check", protocol, "--unbounded", "--certificate", at("p.json")]);
@@ -70,15 +55,8 @@ describe("check --unbounded", () => {
     });
   });
 
-  it.each([
-    [["--unbounded", "--messages", "3", "--exact"], "does not go with --exact, --messages"],
-    [["--unbounded", "--all"], "does not go with --all"],
-    [["--unbounded", "--progress"], "does not go with --progress"],
-    [["--certificate", "a.json"], "--certificate saves what --unbounded finds"],
-    [["--verify-certificate", import.meta.filename], "is no certificate"],
-  ])("refuses %j", async (flags, message) => {
-    const { code, stderr } = await quorate(["check", ...flags]);
-    expect(stderr).toContain(message);
-    expect(code).toBe(2);
+  it("refuses a file that is no certificate", async () => {
+    const { code, stderr } = await quorate(["check", "--verify-certificate", import.meta.filename]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("is no certificate")]);
   });
 });

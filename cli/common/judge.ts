@@ -1,0 +1,70 @@
+/** The verdict on a search, whatever was searched and however. */
+import { EXIT } from "./exit-codes.ts";
+import type { Paint } from "./terminal.ts";
+
+/** How the verdict of an unfinished search begins. */
+export const STOPPED = {
+  states: "Stopped at the limit of states (--max-states)",
+  recovery:
+    "Stopped at the limit of states of recovery (--max-states: 40 million, with --fair 5 million)",
+  seconds: "Stopped at the limit of time (--max-seconds)",
+  memory: "Stopped at the limit of memory (--max-memory)",
+  /** Of a command without `--max-memory`. */
+  heap: "Stopped at the limit of memory",
+  interrupted: "Interrupted",
+  unbounded: "Incomplete",
+  inconclusive: "Inconclusive",
+} as const;
+
+/** What a search found. The first field that applies decides. */
+export interface Findings {
+  /** The whole verdict if something is violated, such as `Violated: P, by 3 steps`. */
+  readonly violation: string | null;
+  /** Why the search did not finish, and what is known even so. */
+  readonly stop: { readonly by: keyof typeof STOPPED; readonly soFar: string } | null;
+  /** Why `holds` says less than it seems to. */
+  readonly gaps: readonly string[];
+  /** Whether the subject has a seeded bug, which the search should have found. */
+  readonly hasBug?: boolean;
+  readonly holds: string;
+  /** How a pass is called, if not `Verified`. */
+  readonly pass?: string;
+}
+
+export interface Judgement {
+  /** One sentence, without the bounds. */
+  readonly verdict: string;
+  readonly exitCode: number;
+  readonly isInterrupted: boolean;
+  readonly painted: (paint: Paint) => string;
+}
+
+export function judge(findings: Findings): Judgement {
+  const { violation, stop, gaps, hasBug, holds, pass = "Verified" } = findings;
+  const of = (verdict: string, exitCode: number, looksLike = exitCode): Judgement => ({
+    verdict,
+    exitCode,
+    isInterrupted: stop?.by === "interrupted",
+    painted: (paint) => paintVerdict(verdict, looksLike, paint),
+  });
+  if (violation !== null) return of(violation, EXIT.violated);
+  if (stop !== null) return of(`${STOPPED[stop.by]}: ${stop.soFar}`, EXIT.limit);
+  if (gaps.length > 0) return of(`Incomplete: ${holds}, but ${gaps.join("; and ")}`, EXIT.violated);
+  if (hasBug) return of(`Not caught: ${holds}, in spite of the bug`, EXIT.ok, EXIT.limit);
+  return of(`${pass}: ${holds}`, EXIT.ok);
+}
+
+/** The gap that unreached witnesses leave, if there are any. */
+export function unreachedGap(witnesses: readonly string[]): readonly string[] {
+  return witnesses.length === 0 ? [] : [`this never happened: ${witnesses.join(", ")}`];
+}
+
+export function colourOf(exitCode: number): Parameters<Paint>[1] {
+  return exitCode === EXIT.ok ? "green" : exitCode === EXIT.limit ? "yellow" : "red";
+}
+
+/** Paints a verdict up to its first colon, in the colour of its exit code. */
+export function paintVerdict(sentence: string, exitCode: number, paint: Paint): string {
+  const colon = sentence.indexOf(":");
+  return paint(sentence.slice(0, colon), colourOf(exitCode)) + sentence.slice(colon);
+}
