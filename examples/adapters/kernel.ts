@@ -97,6 +97,8 @@ class Server {
 
   take(event: Event): Outputs {
     this.#outputs = { sent: [], reads: [], restarted: false };
+    // The shorter timer fires first. Else a server that may not campaign would refuse for ever.
+    if (event.kind === "timeout") this.perform(this.step({ kind: "minimum-election-timeout" }));
     if (event.kind !== "crash") this.perform(this.step(this.translate(event)));
     else if (event.at === "now") this.crash();
     else this.crashPoint = event.at;

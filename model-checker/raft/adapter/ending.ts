@@ -3,6 +3,7 @@
  *
  * - Nothing is lost or reordered, and messages are faster than timers.
  * - Election timers fire one at a time, in turn, and only at servers that hear no leader.
+ * - After its own `timeout` a server no longer sticks to a leader, even if it may not campaign.
  * - Whatever the library retries, it retries on `heartbeat`, within `HEARTBEATS` of them.
  */
 import type { Action, Input } from "./actions.ts";
@@ -16,6 +17,7 @@ import type { View } from "./wire.ts";
 const HEARTBEATS = 100;
 /** A leader may back off by one entry a heartbeat, and then send one entry a heartbeat. */
 const HEARTBEATS_PER_ENTRY = 4;
+/** To elect a leader, counted anew whenever servers that heard none have timed out. */
 const TURNS_PER_SERVER = 10;
 /** Timeouts in one turn. Each may gain only one term on the others. */
 const MAX_TRIES = 50;
@@ -23,7 +25,10 @@ const MAX_TRIES = 50;
 const MAX_HOPS = 10;
 /** Ends an ending that floods the network. For each heartbeat and each server. */
 const MAX_STEPS = 20;
-/** A server times out after so many heartbeats without a leader. Each timeout doubles it. */
+/**
+ * Servers time out after so many heartbeats without a leader. Each time it doubles, so that a
+ * removed server cannot keep every leader from getting all its heartbeats.
+ */
 const FIRST_SILENCE = 3;
 /** A leader may refuse a command, or append it late. */
 const PROPOSE_EVERY = 5;
@@ -74,7 +79,7 @@ class Ending {
     while (this.turns <= TURNS_PER_SERVER * names.length) {
       const leader = leaderOf(cluster.views);
       if (leader === null) {
-        yield* this.timeOut(names);
+        yield* this.timeOut(names[this.turns++ % names.length] as string);
         continue;
       }
       if (this.view(leader).term !== term) [term, beats] = [this.view(leader).term, 0];
@@ -82,8 +87,9 @@ class Ending {
       yield* this.beat(leader, beats++);
       const deaf = names.filter((name) => (this.unheard.get(name) ?? 0) >= this.silence);
       if (deaf.length === 0 || laggardsOf(cluster, leader).length === 0) continue;
-      this.silence = Math.min(2 * this.silence, this.heartbeats >> 1);
-      yield* this.timeOut(deaf);
+      [this.silence, this.turns] = [2 * this.silence, 0];
+      this.unheard.clear();
+      for (const name of deaf) if (leaderOf(cluster.views) === leader) yield* this.timeOut(name);
     }
   }
 
@@ -117,11 +123,10 @@ class Ending {
   }
 
   /**
-   * The next of `due` in turn. It times out until it has campaigned in a term that was new to all.
+   * `name` times out until it has campaigned in a term that was new to all.
    * Else one fixed order could split the votes for ever, which random timers do not.
    */
-  private *timeOut(due: readonly string[]): Script {
-    const name = due[this.turns++ % due.length] as string;
+  private *timeOut(name: string): Script {
     for (let tries = 0; tries < MAX_TRIES && this.view(name).role !== "leader"; tries++) {
       const { term } = this.view(name);
       const isHighest = this.names.every((it) => this.view(it).term <= term);

@@ -34,6 +34,21 @@ function sluggish(): Adapter {
   };
 }
 
+/** A leader refuses commands until it has had so many heartbeats in its term. */
+function slowToStart(heartbeats: number): Adapter {
+  const beats = new Map<string, number>();
+  const { greeting, ask } = kernelAdapter();
+  return {
+    greeting,
+    ask(request) {
+      const { server, events } = request;
+      const [count, kind] = [beats.get(server) ?? 0, events[0]?.kind];
+      beats.set(server, kind === "timeout" ? 0 : count + Number(kind === "heartbeat"));
+      return ask(kind === "propose" && count < heartbeats ? { ...request, events: [] } : request);
+    },
+  };
+}
+
 /** A timeout also begins an exchange that never ends. */
 function chatty(): Adapter {
   const { greeting, ask } = kernelAdapter();
@@ -53,6 +68,22 @@ function chatty(): Adapter {
 const isOfKind = (event: WireEvent, kind: string): boolean =>
   event.kind === "message" && event.message.kind === kind;
 
+const configure = (...voters: string[]): Input => ({ kind: "configure", voters, learners: [] });
+
+/** Three servers and one that joins. After `give`, only the messages within `group` arrive. */
+function scripted(adapter: Adapter, given: Partial<AdapterBounds> = {}) {
+  const bounds = boundsFor(adapter.greeting, { joining: 1, changes: ["n4"], ...given }, true);
+  const cluster = new LiveCluster(adapter, setupOf(bounds, adapter.greeting, false));
+  const give = (name: string, input: Input, group: string): void => {
+    cluster.take({ kind: "input", name, input });
+    for (let [it] = cluster.packets; it !== undefined; [it] = cluster.packets) {
+      const isOpen = group.includes(it.from) && group.includes(it.to);
+      cluster.take({ kind: isOpen ? "deliver" : "lose", ...it });
+    }
+  };
+  return { cluster, give };
+}
+
 describe("the ending accuses no healthy library", () => {
   it.each<[string, () => Adapter | Promise<Adapter>, Partial<AdapterBounds>]>([
     ["with drawn clusters", kernelAdapter, {}],
@@ -70,24 +101,36 @@ describe("the ending accuses no healthy library", () => {
   });
 
   it("whose only possible leader misses the terms of a rival", () => {
-    const adapter = kernelAdapter();
-    const bounds = boundsFor(adapter.greeting, { joining: 1, changes: ["n4", "n2,n3"] }, true);
-    const cluster = new LiveCluster(adapter, setupOf(bounds, adapter.greeting, false));
-    const give = (name: string, input: Input, group: string): void => {
-      cluster.take({ kind: "input", name, input });
-      for (let [it] = cluster.packets; it !== undefined; [it] = cluster.packets) {
-        const isOpen = group.includes(it.from) && group.includes(it.to);
-        cluster.take({ kind: isOpen ? "deliver" : "lose", ...it });
-      }
-    };
+    const { cluster, give } = scripted(kernelAdapter());
     give("n1", { kind: "timeout" }, "n1 n2");
-    give("n1", { kind: "configure", voters: ["n4"], learners: [] }, "n1 n2 n4");
-    give("n4", { kind: "configure", voters: ["n2", "n3"], learners: [] }, "");
+    give("n1", configure("n4"), "n1 n2 n4");
+    give("n4", configure("n2", "n3"), "");
     give("n4", { kind: "crash", at: "now" }, "");
     // n4 needs the vote of n3, which knows nothing of n4, and times out just before it.
     expect(cluster.views.get("n4")).toMatchObject({ role: "follower", log: { length: 5 } });
     endRun(cluster);
     expect(cluster.violation).toBe(null);
+  });
+
+  it("that needs the pre-vote of a server which heard a leader, and may not campaign", () => {
+    const { cluster, give } = scripted(kernelAdapter(), { preVote: true });
+    give("n1", { kind: "timeout" }, "n1 n2 n3");
+    give("n1", { kind: "configure", voters: ["n1", "n2", "n3"], learners: ["n4"] }, "n1 n2 n3 n4");
+    give("n1", configure("n4"), "n1 n2 n3");
+    give("n1", { kind: "crash", at: "now" }, "");
+    // Each quorum includes n4, which takes itself for a learner.
+    expect(cluster.views.get("n4")).toMatchObject({ role: "follower", log: { length: 2 } });
+    endRun(cluster);
+    expect(cluster.violation).toBe(null);
+  });
+
+  it("whose leaders start slowly, while a removed server deposes each leader", () => {
+    const { cluster, give } = scripted(slowToStart(90));
+    give("n1", { kind: "timeout" }, "n1 n2 n3");
+    give("n1", configure("n1", "n2"), "n1 n2");
+    endRun(cluster);
+    expect(cluster.violation).toBe(null);
+    expect(cluster.views.get("n1")?.term).toBeGreaterThan(5);
   });
 
   it("and is left out without heartbeats, on which a library retries", async () => {
