@@ -29,7 +29,8 @@ const WIDTH = 100;
 const SHOWN_OF_ENDING = 30;
 const TIMING =
   `${PROGRESS} assumes that messages are faster than timers, that a server which hears its ` +
-  'leader does not time out, and that "heartbeat" fires every timer on which the library retries.';
+  'leader does not time out, that "timeout" ends its leader stickiness, and that "heartbeat" ' +
+  "fires every timer on which the library retries.";
 const STICKINESS =
   "Does a follower refuse votes for a time after its leader's message? On a stopped clock that " +
   "time never ends: let it pass before each request for a vote.";

@@ -13,6 +13,7 @@ import {
   parseAdapterTrace,
   replayExactly,
 } from "../../../../model-checker/raft/adapter/trace-file.ts";
+import { lastIndexOf } from "../../../../model-checker/raft/adapter/views.ts";
 import type { Adapter, Outcome, WireEvent } from "../../../../model-checker/raft/adapter/wire.ts";
 import { adapterWithBug, changed, ignoring, kernelAdapter, sample, sticky } from "./in-process.ts";
 
@@ -61,6 +62,22 @@ function chatty(): Adapter {
       if (!isPing && event?.kind !== "timeout") return outcome;
       const ping = { to: isPing ? event.from : "n1", message: { kind: "ping" } };
       return { ...outcome, sent: [...outcome.sent, ping] };
+    },
+  };
+}
+
+/** A follower refuses a snapshot that ends within the uncommitted part of its log. */
+function keepingLongLogs(): Adapter {
+  const { greeting, ask } = kernelAdapter();
+  return {
+    greeting,
+    ask(request) {
+      const [event] = request.events;
+      if (event?.kind !== "message" || !("snapshot" in event.message)) return ask(request);
+      const { lastIndex } = event.message.snapshot as { lastIndex: number };
+      const idle = ask({ ...request, events: [] }) as Outcome;
+      const isWithin = idle.view.commit < lastIndex && lastIndex <= lastIndexOf(idle.view);
+      return isWithin ? idle : ask(request);
     },
   };
 }
@@ -169,6 +186,11 @@ describe("a cluster that does not recover violates Progress", () => {
       explanation: expect.stringMatching(explanation),
     });
     expect(counterexample?.endingAt).toBeLessThan(30);
+  });
+
+  it("if only a follower with a long, stale log refuses snapshots", async () => {
+    const { counterexample } = await sample(keepingLongLogs(), FIXED, { shrinks: false });
+    expect(counterexample?.violation?.explanation).toMatch(/repeat: .*install-snapshot-request/);
   });
 
   it("and its trace replays, but only whole", async () => {
