@@ -135,13 +135,14 @@ function adviceFor(
   ];
 }
 
-function figuresText({ figures, seconds, counterexample }: AdapterResult): string {
+function figuresText({ figures, seconds, counterexample, gaps }: AdapterResult): string {
   const time = duration(seconds);
   if ("runs" in figures) {
     const { runs, steps, seed } = figures;
     const extent = `${grouped(steps)} steps in ${counted(runs, "run")}`;
     const made = `Took ${extent} of seed ${seed}, in ${time}.`;
-    return counterexample === null ? `${made} Random runs are a sample, and prove nothing.` : made;
+    if (counterexample === null) return `${made} Random runs are a sample, and prove nothing.`;
+    return [made, ...gaps.map((gap) => `But ${gap}.`)].join(" ");
   }
   const { states, depth, localStates, validationWalks, symmetry } = figures;
   const visited =

@@ -12,7 +12,7 @@ import { assertReproducible } from "./replay.ts";
 import { type AdapterResult, checkedProperties, coverageOf, type Sample } from "./result.ts";
 import { type RandomRun, shortestFailure } from "./shrinking.ts";
 import { tryAdapter } from "./trial-run.ts";
-import type { Adapter } from "./wire.ts";
+import { type Adapter, AdapterEnded } from "./wire.ts";
 
 export interface RandomOptions extends Limits {
   readonly runs: number;
@@ -87,7 +87,8 @@ export async function checkRandomly(
   const stoppedBy = "stoppedBy" in outcome ? outcome.stoppedBy : null;
   const isLate = (): boolean => run.seconds > (options.maxSeconds ?? Number.POSITIVE_INFINITY);
   const again = (steps: number): RandomRun => runOf(Math.min(steps, options.steps));
-  const shown = failed && shrinks ? shortestFailure(adapter, failed, again, isLate) : failed;
+  const { shown = failed, gaps = [] } =
+    failed && shrinks ? unlessEnded(() => shortestFailure(adapter, failed, again, isLate)) : {};
   return {
     verdict: failed !== null ? "violated" : stoppedBy === null ? "sampled" : "limit",
     stoppedBy,
@@ -96,8 +97,18 @@ export async function checkRandomly(
     drawn: failed === null ? drawnBoundsOf(greeting, given) : [],
     properties: checkedProperties(samples, hasEnding),
     ...coverageOf(samples, (name) => situations.has(name)),
-    gaps: [],
+    gaps,
     seconds: run.seconds,
     figures,
   };
+}
+
+/** A faulty library may crash or hang in a shorter run. The repeated violation stays. */
+function unlessEnded(shrink: () => RandomRun): { shown?: RandomRun; gaps?: readonly string[] } {
+  try {
+    return { shown: shrink() };
+  } catch (error) {
+    if (!(error instanceof AdapterEnded)) throw error;
+    return { gaps: ["the run is not shrunk, because the adapter exited or hung in another"] };
+  }
 }

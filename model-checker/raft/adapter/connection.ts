@@ -6,6 +6,7 @@ import { encode } from "../../search/canonical.ts";
 import type { RelayData, Relayed } from "./adapter-thread.ts";
 import {
   type Adapter,
+  AdapterEnded,
   AdapterError,
   decoderOf,
   excerpt,
@@ -70,9 +71,9 @@ class Connection implements Adapter {
     try {
       return this.replyTo(request);
     } catch (error) {
-      const isOurs = error instanceof AdapterError;
-      this.failure = isOurs ? new AdapterError(`${error.message}\nThe request: ${line}`) : error;
-      throw this.failure;
+      if (error instanceof AdapterError) error.message += `\nThe request: ${line}`;
+      this.failure = error;
+      throw error;
     }
   }
 
@@ -99,9 +100,9 @@ class Connection implements Adapter {
       const count = Atomics.load(counter, 0);
       const relayed = receiveMessageOnPort(port)?.message as Relayed | undefined;
       if (typeof relayed === "string") return relayed;
-      if (relayed !== undefined) throw new AdapterError(`it ${relayed.ended} before ${awaited}`);
+      if (relayed !== undefined) throw new AdapterEnded(`it ${relayed.ended} before ${awaited}`);
       if (Atomics.wait(counter, 0, count, this.timeoutSeconds * 1000) !== "timed-out") continue;
-      throw new AdapterError(
+      throw new AdapterEnded(
         `${awaited} did not come within ${this.timeoutSeconds} s (--adapter-timeout). ` +
           "Does it end each line, and flush its output?",
       );

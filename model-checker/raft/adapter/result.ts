@@ -36,7 +36,7 @@ export interface AdapterResult extends Coverage {
   readonly drawn: readonly DrawnBound[];
   /** The properties that the check could find violated. */
   readonly properties: readonly string[];
-  /** Why the verdict is vacuous, apart from `unreached`. */
+  /** Why the verdict is vacuous, apart from `unreached`, or why a counterexample is not shrunk. */
   readonly gaps: readonly string[];
   readonly seconds: number;
   readonly figures:

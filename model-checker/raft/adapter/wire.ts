@@ -9,6 +9,9 @@ export class AdapterError extends Error {
   override readonly name = "AdapterError";
 }
 
+/** The adapter's process has exited, or hangs. A bug of the library may be the cause. */
+export class AdapterEnded extends AdapterError {}
+
 export const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0));
 const Names = Schema.Array(Schema.String);
 

@@ -2,7 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { AdapterBounds } from "../../../../model-checker/raft/adapter/bounds.ts";
 import { DEFAULT_RUNS } from "../../../../model-checker/raft/adapter/check-randomly.ts";
 import { COMMITS_OLD_TERM } from "../../../../model-checker/raft/adapter/situations.ts";
-import { type Adapter, AdapterError } from "../../../../model-checker/raft/adapter/wire.ts";
+import {
+  type Adapter,
+  AdapterEnded,
+  AdapterError,
+} from "../../../../model-checker/raft/adapter/wire.ts";
 import { adapterWithBug, changed, errorOf, exhaust, kernelAdapter, sample } from "./in-process.ts";
 
 type Given = Partial<AdapterBounds>;
@@ -89,6 +93,24 @@ describe("random schedules through an adapter", () => {
     const given = { network: "fifo", servers: 5, changes: [], crashes: 0, snapshots: 0 } as const;
     const options = { runs: 500, hasEnding: false, shrinks: false };
     expect((await sample(adapter, given, options)).verdict).toBe("violated");
+  });
+
+  it("keep a violation if the adapter ends during shrinking, and only then", async () => {
+    const { greeting, ask } = await adapterWithBug("vote-twice");
+    let [requests, last, error] = [0, Number.POSITIVE_INFINITY, new AdapterEnded("it exited")];
+    const adapter: Adapter = {
+      greeting,
+      ask(request) {
+        if (++requests > last) throw error;
+        return ask(request);
+      },
+    };
+    const { counterexample } = await sample(adapter, {}, { shrinks: false });
+    [requests, last] = [0, requests];
+    const gaps = [expect.stringContaining("not shrunk")];
+    expect(await sample(adapter)).toMatchObject({ verdict: "violated", counterexample, gaps });
+    [requests, error] = [0, new AdapterError("it is not deterministic")];
+    expect(await errorOf(sample(adapter))).toBe("it is not deterministic");
   });
 
   it("show the run of a warning if warnings count as violations", async () => {

@@ -74,7 +74,7 @@ function keepingLongLogs(): Adapter {
     ask(request) {
       const [event] = request.events;
       if (event?.kind !== "message" || !("snapshot" in event.message)) return ask(request);
-      const { lastIndex } = event.message.snapshot as { lastIndex: number };
+      const { lastIndex } = event.message["snapshot"] as { lastIndex: number };
       const idle = ask({ ...request, events: [] }) as Outcome;
       const isWithin = idle.view.commit < lastIndex && lastIndex <= lastIndexOf(idle.view);
       return isWithin ? idle : ask(request);
