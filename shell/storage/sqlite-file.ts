@@ -236,6 +236,8 @@ export class SqliteFile {
     const writer = new DatabaseSync(this.#path);
     try {
       writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+      // A checkpoint blocks the thread until its pages are on the disk, so it gets only 1 MB.
+      writer.exec("PRAGMA wal_autocheckpoint = 250");
       writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
       const guard = new SqliteGuard(writer);
       const reader = new DatabaseSync(this.#path, { readOnly: true });

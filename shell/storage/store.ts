@@ -66,8 +66,11 @@ export interface StorageOptions {
 
 /** The maximum number of compacted entries that one write deletes. It bounds the latency. */
 const MAX_DELETED = 1024;
-/** Pages of 4 KiB in SQLite's write-ahead log, as estimated, at which a checkpoint is due. */
-const CHECKPOINT_PAGES = 1000;
+/**
+ * Pages of 4 KiB in SQLite's write-ahead log, as estimated, at which a checkpoint is due. It blocks
+ * the thread: if its fsync were ours and failed, SQLite would still delete that log.
+ */
+const CHECKPOINT_PAGES = 400;
 /** Milliseconds between two steps that give back the space of compacted entries. */
 const RECLAIM_PAUSE = 10;
 
