@@ -62,6 +62,11 @@ export class HostRun {
     this.#servers = ids.map((id) => new HostServer(id, this.#context));
   }
 
+  /** When the first election timer fired. */
+  get firstTimeout(): number {
+    return Math.min(...this.#servers.map((it) => it.firstTimeout));
+  }
+
   *run(): Stepped<Run> {
     const { events } = this.#context;
     const { orders: operations, faults } = this.#plan;

@@ -36,6 +36,8 @@ export class HostServer {
   leadsTerm = 0;
   /** There was no fault, and the server has a leader: its election timer must not fire. */
   isSteady = false;
+  /** When its kernel first got an election timeout. */
+  firstTimeout = Number.POSITIVE_INFINITY;
   #life: Life | null = null;
   /** The state that the kernel returned last. */
   #state: State | null = null;
@@ -165,6 +167,9 @@ export class HostServer {
       report("Read Names Are Unique", `${id} names a second read ${event.read}`);
     }
     if (event.kind === "read") reads.asked(event.read);
+    if (event.kind === "election-timeout") {
+      this.firstTimeout = Math.min(this.firstTimeout, events.now);
+    }
     // A leader's election timer is for CheckQuorum.
     if (this.isSteady && event.kind === "election-timeout" && this.leadsTerm === 0) {
       const age = timers.age("election", events.now);

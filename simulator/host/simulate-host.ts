@@ -11,6 +11,7 @@ import type { Start } from "./context.ts";
 import type { AsyncHostEnvironment, HostUnderTest, StartAsyncHost } from "./environment.ts";
 import { Jobs, type Stepped } from "./jobs.ts";
 import { HostRun } from "./run.ts";
+import { stretched } from "./stretch.ts";
 
 const FAULTS: readonly FaultKind[] = [
   "crash",
@@ -24,6 +25,8 @@ const OPTIONS = { seed: true, runs: true, servers: true, length: true, faults: t
 const REPEAT = "simulateHost(start, OPTIONS)";
 /** Keeps the runs of one seed apart from those of the next. */
 const SEED_STRIDE = 0x9e3779b1;
+/** In milliseconds: when there is a leader, and when the answer to that read is overdue. */
+const LONE_READ = { at: 1000, ends: 7000 };
 
 export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   /** The same seed gives the same runs. Default: another one each time. */
@@ -104,9 +107,16 @@ function plansOf(options: SimulateHostOptions, seed: number, runs: number): Task
     // One more run has no faults: they would hide timers that fire too early.
     for (let at = 0; at <= runs; at++) {
       const faults = at < runs ? settings.faults : [];
-      yield drawPlan({ ...settings, faults }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
+      const plan = drawPlan({ ...settings, faults }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
+      yield at < runs ? plan : afterLoneRead(plan);
     }
   };
+}
+
+/** A read of a log that ends with a no-op. No command follows in time to wake the read up. */
+function afterLoneRead(plan: Plan): Plan {
+  const later = plan.orders.map((it) => ({ ...it, at: LONE_READ.ends + it.at }));
+  return { ...plan, orders: [{ at: LONE_READ.at, client: 0, command: null }, ...later] };
 }
 
 /** The result of runs without jobs. To await it runs them again, with jobs. */
@@ -131,8 +141,13 @@ function* simulation(task: Task): Stepped<HostSimulation> {
 /** Runs the plans, up to the first that fails. */
 function* search({ start, jobs, seed, runs, plans }: Task): Stepped<HostSimulation | Failure> {
   const counts: Counts = {};
-  for (const plan of plans()) {
-    const run = yield* new HostRun(start, jobs, plan).run();
+  // Unknown in the first run, so a replayed plan stays as it is.
+  let firstTimeout = Number.POSITIVE_INFINITY;
+  for (const drawn of plans()) {
+    const plan = stretched(drawn, firstTimeout);
+    const cluster = new HostRun(start, jobs, plan);
+    const run = yield* cluster.run();
+    firstTimeout = Math.min(firstTimeout, cluster.firstTimeout);
     if (run.finding !== null) return { finding: run.finding, run, plan };
     for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n;
   }

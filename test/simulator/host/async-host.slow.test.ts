@@ -29,6 +29,7 @@ const deferring =
 it.each([
   ["plain", 3],
   ["slow-start", 1],
+  ["slow-timers", 3],
   ["slow-start yields", 3],
   ["blocking-writes leader-reads", 3],
   ["batched-reads impatient", 5],
@@ -97,6 +98,19 @@ it.each<[string, HostRule, string]>([
   );
   expect(error.rule).toBe(rule);
   expect(error.message).toContain(words);
+});
+
+it("a read that only the next command would wake up is not answered", async () => {
+  const error = await failureOf("skips-no-ops", { runs: 1 });
+  expect(error.rule).toBe("Released Reads Are Answered");
+});
+
+it("faults depose the leader of a host with slow timers, and the token replays that", async () => {
+  const first = await failureOf("slow-timers local-reads");
+  expect(first.rule).toBe("Reads Are Linearizable");
+  expect(first.message).toContain("leads term 2");
+  const again = await failureOf("slow-timers local-reads", { replay: first.replay });
+  expect(first.message).toContain(again.report);
 });
 
 it("the failure of an async host is shrunk, and its token replays it", async () => {

@@ -64,6 +64,7 @@ export class AsyncHost implements HostUnderTest {
 
   async read(answer: (commands: List) => void): Promise<void> {
     if (this.#is("leader-reads") && this.#state.role.kind !== "leader") throw new Error("follower");
+    if (this.#is("local-reads") && this.#state.role.kind === "leader") return answer(this.#list);
     if (!this.#is("batched-reads")) return answer(await this.#read());
     this.#batch ??= this.#sleep(20).then(() => {
       this.#batch = null;
@@ -112,9 +113,10 @@ export class AsyncHost implements HostUnderTest {
     if (this.#is(`no-${timer}-timer`)) return;
     const election = this.#is("short-timeout") ? 3 : 150 + 150 * this.#env.random();
     const time = { election, "minimum-election": 150, heartbeat: 50, lease: 100 }[timer];
+    const factor = this.#is("slow-timers") ? 20 : 1;
     this.#timers.get(timer)?.();
     const fire = () => this.#handle({ kind: `${timer}-timeout` });
-    this.#timers.set(timer, this.#env.after(time, fire));
+    this.#timers.set(timer, this.#env.after(factor * time, fire));
   }
 
   async #perform(effect: kernel.Effect): Promise<void> {
@@ -161,7 +163,7 @@ export class AsyncHost implements HostUnderTest {
 
   #apply(entries: readonly kernel.Entry[]): void {
     for (const { index, payload } of entries) {
-      this.#applied = index;
+      if (payload.kind === "command" || !this.#is("skips-no-ops")) this.#applied = index;
       if (payload.kind !== "command") continue;
       if (this.#is("throws-in-a-job")) throw new Error("no such command");
       this.#list.push(payload.command);
