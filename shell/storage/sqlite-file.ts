@@ -12,7 +12,7 @@ import type { LogIndex } from "../../kernel/index.ts";
 import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { CHUNK } from "../interfaces/snapshot-chunks.ts";
-import { isLocal } from "../replica/shared-failure.ts";
+import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
@@ -130,8 +130,7 @@ export class SqliteFile {
     this.#opened.unseen = index;
     this.prepared("BEGIN IMMEDIATE").run();
     try {
-      // Also before it, so that `changes()` does not tell what this connection did last.
-      store.run(index);
+      this.#resetCounters();
       const result = work();
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
@@ -147,11 +146,21 @@ export class SqliteFile {
     }
   }
 
+  /**
+   * Sets `last_insert_rowid()` to 0 and `changes()` to 1. Otherwise they would tell what this
+   * connection did last, and a server that has restarted has another connection.
+   */
+  #resetCounters(): void {
+    this.prepared("INSERT INTO quorate_machine (rowid) VALUES (0)").run();
+    this.prepared("DELETE FROM quorate_machine WHERE rowid = 0").run();
+  }
+
   /** SQLite has one error for a full disk and a full table. A trial that writes no file tells. */
   #isFullWithoutDisk(work: () => unknown): boolean {
     const writer = this.#writer;
     writer.exec("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE");
     try {
+      this.#resetCounters();
       work();
       return false;
     } catch (error) {
@@ -289,7 +298,7 @@ export class SqliteFile {
 }
 
 function isFull(error: unknown): boolean {
-  return isLocal(error) && (error as { errcode?: number }).errcode === SQLITE_FULL;
+  return (localCauseOf(error) as { errcode?: number } | null)?.errcode === SQLITE_FULL;
 }
 
 function positionOf(database: OwnConnection, path: string): OpenedMachine {

@@ -2,7 +2,7 @@
  * Keeps a command of `sqliteMachine` inside its transaction, and away from what belongs to one
  * connection. Otherwise replicas could differ, or a failed command could leave changes behind.
  */
-import { constants, type DatabaseSync, type StatementSync } from "node:sqlite";
+import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 
 /** These give each server another value. */
 const UNSTEADY = [
@@ -18,6 +18,9 @@ const NOW = ["date", "time", "datetime", "julianday", "unixepoch"];
 /** With an argument, these only read, or set what is in the file or ends with the transaction. */
 const STEADY_PRAGMAS =
   /^(user_version|application_id|defer_foreign_keys|(table|index|foreign_key)_\w+|\w+_check)$/i;
+/** Even without an argument, these depend on the server. */
+const UNSTEADY_PRAGMAS = /^(optimize|schema_version|database_list)$/i;
+const SQLITE_CORRUPT = 11;
 
 /** Why no command may do what SQLite asks about; null if it may. */
 function refusalOf(
@@ -28,8 +31,21 @@ function refusalOf(
   if (action === constants.SQLITE_ATTACH) return "attach a database";
   if (action === constants.SQLITE_INSERT && schema === "temp") return "make anything temporary";
   if (action !== constants.SQLITE_PRAGMA) return null;
-  const isSteady = value === null ? !/^optimize$/i.test(`${name}`) : STEADY_PRAGMAS.test(`${name}`);
+  const isSteady =
+    value === null ? !UNSTEADY_PRAGMAS.test(`${name}`) : STEADY_PRAGMAS.test(`${name}`);
   return isSteady ? null : `use PRAGMA ${name}`;
+}
+
+/** SQLite has one error for a damaged file and a damaged changeset. An empty database tells. */
+function assertWellFormed(changeset: Uint8Array): void {
+  using empty = new DatabaseSync(":memory:");
+  try {
+    empty.applyChangeset(changeset);
+  } catch (error) {
+    throw Object(error).errcode === SQLITE_CORRUPT
+      ? new Error("the changeset is malformed")
+      : error;
+  }
 }
 
 /** The machine's own way to a connection, which no guard is in. */
@@ -109,12 +125,15 @@ export class SqliteGuard {
   }
 
   #guarded(prototype: object, name: string): (...given: unknown[]) => unknown {
-    const before = (): void => this.#assertInTransaction();
+    const before = ([first]: readonly unknown[]): void => {
+      this.#assertInTransaction();
+      if (name === "applyChangeset") assertWellFormed(first as Uint8Array);
+    };
     const after = (result: unknown): void => {
       if (name === "iterate") this.#iterators.push(result as Iterator<unknown>);
     };
     return function (this: unknown, ...given) {
-      before();
+      before(given);
       const result: unknown = Reflect.apply(Reflect.get(prototype, name), this, given);
       after(result);
       return result;

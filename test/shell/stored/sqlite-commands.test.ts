@@ -60,7 +60,25 @@ const catching = (db: DatabaseSync) => {
   }
 };
 
+const wrapping = (db: DatabaseSync) => {
+  try {
+    db.exec(`INSERT INTO t VALUES (9223372036854775807, 4); ${insert(5)}`);
+  } catch (cause) {
+    throw new Error("the query failed", { cause });
+  }
+};
+
+const redefining = (db: DatabaseSync) => {
+  db.function("f", () => 1);
+  for (const _ of db.prepare("SELECT x FROM t").iterate()) db.function("f", () => 1);
+};
+
 it.each<[Work, string]>([
+  [wrapping, "AUTOINCREMENT"],
+  [redefining, "active statements"],
+  [(db) => db.applyChangeset(Uint8Array.of(1, 2, 3)), "changeset is malformed"],
+  ["PRAGMA schema_version", "must not use PRAGMA schema_version"],
+  ["SELECT file FROM pragma_database_list", "must not use PRAGMA database_list"],
   [`${insert(5)}; COMMIT; BEGIN`, "must not begin or end a transaction"],
   [catching, "ended its transaction"],
   [`${insert(5)}; ATTACH '/no/such' AS o`, "must not attach"],
@@ -90,6 +108,35 @@ it.each<(db: DatabaseSync) => unknown>([
   misuse(view());
   apply(insert(3));
   expect(values()).toEqual([1, 2, 3]);
+});
+
+it("the last rowid of an upsert is the same with and without a restart", async () => {
+  const { machine, apply } = await opened();
+  const upsert = (db: DatabaseSync) =>
+    db.prepare(`${insert(1)} ON CONFLICT DO UPDATE SET x = 1`).run().lastInsertRowid;
+  expect([apply(upsert), apply(upsert)]).toEqual([1, 0]);
+  await machine.close?.();
+  await machine.open("n1");
+  expect(apply(upsert)).toBe(0);
+});
+
+it("a changeset is applied, and one that is cut off anywhere stops no server", async () => {
+  const { apply, values, failureOf } = await opened();
+  const changeset = apply((db) => {
+    using session = db.createSession({ table: "t" });
+    db.exec("INSERT INTO t (x) VALUES ('tea')");
+    return session.changeset();
+  }) as Uint8Array;
+  apply("DELETE FROM t");
+  for (let length = 1; length < changeset.length; length++) {
+    const error = failureOf((db) => {
+      db.applyChangeset(changeset.subarray(0, length));
+      throw new Error("it is rolled back");
+    });
+    expect(isLocal(error), `${length} bytes`).toBe(false);
+  }
+  apply((db) => db.applyChangeset(changeset));
+  expect(values()).toEqual(["tea"]);
 });
 
 it("a statement that is kept across an install is a fault of this server alone", async () => {
