@@ -83,6 +83,12 @@ function whyImpossible(view: View, first: View): string | null {
   if (log.slice(first.log.length).some((entry) => entry.term > term)) {
     return "an entry of a term beyond its own, in a run without a fault";
   }
+  if (applied.length > 0 && log.length > 0 && log.every(({ command }) => command === null)) {
+    return (
+      `the applied command "${applied[0]}", but no command in its log, in a run without a fault. ` +
+      "A command is the string of a proposal, and null only in the library's own entries"
+    );
+  }
   const committed = log.slice(0, commit).filter(({ command }) => command !== null);
   if (first.log.length <= first.commit || applied.length <= committed.length) return null;
   return `applied commands beyond its commit index, and a log when it starts. ${COUNT_FROM_ONE}`;

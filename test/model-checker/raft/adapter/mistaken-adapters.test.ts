@@ -23,6 +23,7 @@ describe("a view that no Raft shows is an adapter error", () => {
       'the command "" in its log',
       ({ log }) => ({ log: log.map((it) => ({ ...it, command: it.command ?? "" })) }),
     ],
+    ["no command in its log", ({ log }) => ({ log: log.map((it) => ({ ...it, command: null })) })],
     [
       "an entry of a term beyond its own",
       ({ log }) => ({ log: log.map((it, i) => ({ ...it, term: i + 1 })) }),
