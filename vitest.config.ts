@@ -49,6 +49,8 @@ export function configFor(words: readonly string[]): ViteUserConfig {
   return {
     test: {
       watch: false,
+      // Snapshots are renewed like every other generated text.
+      update: Boolean(process.env["QUORATE_REWRITE"]),
       allowOnly: false,
       // One a core: by default one core is left idle.
       maxWorkers: "100%",

@@ -7,6 +7,7 @@ import type {
   JournalPosition,
   ServerReport,
 } from "../../model-checker/raft/audit/report.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict } from "../common/judge.ts";
@@ -54,7 +55,7 @@ export function auditSentence(run: AuditRun): string {
     case "violated": {
       if (violation === null) return `Violated: ${history?.sentence}`;
       const at = violation.place === null ? "" : ` at ${placeText(violation.place)}`;
-      return `Violated: ${violation.rule}${at}, ${whose}`;
+      return `Violated: ${titleOf(violation.rule)}${at}, ${whose}`;
     }
     case "incomplete":
       return `Incomplete: no violation, but steps of an older kernel were not replayed, ${whose}`;
@@ -118,7 +119,7 @@ export function violationLines({ rule, what, place, event }: AuditViolation): re
     ...(place === null
       ? []
       : [`${placeText(place)} (${at}${step === null ? "" : `, step ${step}`})`]),
-    ...`${rule}: ${what}`.split("\n"),
+    ...`${titleOf(rule)}: ${what}`.split("\n"),
     ...(event === null
       ? []
       : [`event ${event.length > 400 ? `${event.slice(0, 400)}...` : event}`]),

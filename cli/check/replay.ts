@@ -7,6 +7,7 @@ import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import {
   type NotReplayed,
   notCovered,
@@ -95,12 +96,12 @@ function sentenceOf(
   const nothing = properties === "end-to-end" ? "no end-to-end property" : "nothing";
   const count = counted(steps.length, "action");
   if (violation === null && claim !== undefined) {
-    const found = `An audit found then: ${claim.rule}: ${claim.what}`;
+    const found = `An audit found then: ${titleOf(claim.rule)}: ${claim.what}`;
     return `${paint("Replayed", "green")}: ${count}. The kernel does nothing wrong. ${found}`;
   }
   if (violation === null)
     return `${paint("Replayed", "green")}: ${count}, and ${nothing} is violated`;
-  return `${paint("Violated", "red")}: ${violation}, by ${count}`;
+  return `${paint("Violated", "red")}: ${titleOf(violation)}, by ${count}`;
 }
 
 function mismatchText(file: string, trace: Trace, { line, why, possible }: NotReplayed): string {

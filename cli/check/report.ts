@@ -7,6 +7,7 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
+import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
 import { FAIR_PROGRESS } from "../../spec/index.ts";
 import { counted, wrapped } from "../../text/format.ts";
@@ -25,9 +26,9 @@ export function judgeCheck(result: CheckResult, hasBug = false): Judgement {
   const soFar = `${every} holds in the ${statesText(distinct)} visited so far`;
   const gap = unreached.includes(BEYOND_A_THROW)
     ? "the kernel throws in some (--properties all shows a run)"
-    : `${counted(unreached.length, "thing that must happen", "things that must happen")} never did`;
+    : `${counted(unreached.length, "witness is", "witnesses are")} unreached`;
   return judge({
-    violation: verdict === "violated" ? `Violated: ${violated}, by ${length}` : null,
+    violation: verdict === "violated" ? `Violated: ${titleOf(violated ?? "")}, by ${length}` : null,
     stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
     gaps: unreached.length === 0 ? [] : [gap],
     hasBug,
@@ -81,12 +82,12 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
     .sort(([, a], [, b]) => b - a)
     .map(([bound, states]) => `${bound} ${percent(states / distinct)}`);
   const lists = {
-    "Never happened": unreached.filter((name) => name !== BEYOND_A_THROW),
+    Unreached: unreached.filter((name) => name !== BEYOND_A_THROW),
     Reached: witnesses.filter((name) => !unreached.includes(name)),
     "States in which a bound cut a step off": cuts,
   };
   const lines = Object.entries(lists).flatMap(([label, items]) =>
-    items.length === 0 ? [] : wrapped(`${label}: ${items.join(", ")}`, 0, screen.width, 2),
+    items.length === 0 ? [] : wrapped(`${label}: ${titlesOf(items)}`, 0, screen.width, 2),
   );
   return ["", ...lines, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
 }
@@ -178,7 +179,7 @@ function alwaysLines(result: CheckResult, style: ReportStyle): readonly string[]
   const summary =
     violated.length === 0
       ? `all ${all.length} hold${soFar}`
-      : `${violated.length} of ${all.length} violated: ${violated.map((p) => p.name).join(", ")}`;
+      : `${violated.length} of ${all.length} violated: ${titlesOf(violated.map((p) => p.name))}`;
   return [`  always: ${summary}`, ...all.flatMap((property) => propertyLines(property, style))];
 }
 
@@ -189,10 +190,15 @@ function sometimesLines(result: CheckResult, style: ReportStyle): readonly strin
   return [`  sometimes: ${reached.length} of ${all.length} reached`, ...listed];
 }
 
+/** For `--verbose`: with the name that traces and JSON have. */
+export function titleAndName(name: string): string {
+  return titleOf(name) === name ? name : `${titleOf(name)} ("${name}")`;
+}
+
 function propertyLines({ name, result }: PropertyResult, style: ReportStyle): readonly string[] {
   const { paint, screen } = style;
   const padded = result.padEnd(9);
   const colour = result === "violated" ? "red" : result === "unreached" ? "yellow" : null;
-  const line = `    ${colour === null ? padded : paint(padded, colour)}  ${name}`;
+  const line = `    ${colour === null ? padded : paint(padded, colour)}  ${titleAndName(name)}`;
   return [line, ...wrapped(ruleOf(name), 15, screen.width)];
 }

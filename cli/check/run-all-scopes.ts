@@ -1,6 +1,7 @@
 /** `quorate check --all`: checks scopes in parallel, with one table and one exit code. */
 
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
@@ -92,12 +93,12 @@ export async function runAllScopes(check: Checker, settings: AllSettings): Promi
 /** The verdict on a scope in a word or two. */
 function verdictOf(result: CheckResult): string {
   const { verdict, stoppedBy, trace } = result;
-  if (verdict === "violated") return `violated: ${trace?.property ?? "a property"}`;
+  if (verdict === "violated") return `violated: ${titleOf(trace?.property ?? "a property")}`;
   if (verdict === "limit") {
     return stoppedBy === "interrupted" ? "interrupted" : `limit of ${stoppedBy}`;
   }
   const missing = result.unreached.length;
-  return missing === 0 ? "verified" : `incomplete: ${missing} not reached`;
+  return missing === 0 ? "verified" : `incomplete: ${missing} unreached`;
 }
 
 function cellsOf({ scope, result }: Outcome): readonly string[] {

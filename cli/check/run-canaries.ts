@@ -4,6 +4,7 @@ import {
   verdictOfCanaries,
 } from "../../model-checker/raft/bugs/canary.ts";
 import { scopeNamed } from "../../model-checker/raft/model/scopes.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
@@ -59,6 +60,6 @@ function findingOf(canary: Canary): string {
     return stoppedBy === null ? "nothing: NOT CAUGHT" : `not known: stopped (${stoppedBy})`;
   }
   return canary.status === "caught"
-    ? trace.property
-    : `${trace.property} in the prefix: NOT CAUGHT`;
+    ? titleOf(trace.property)
+    : `${titleOf(trace.property)} in the prefix: NOT CAUGHT`;
 }

@@ -124,8 +124,8 @@ function conclusionOf(
 function violatedText(violation: AnyResult["violation"]): string | null {
   if (violation === null) return null;
   const { property, steps, again } = violation;
-  const how = again === undefined ? `by ${counted(steps.length, "step")}` : "which may never be";
-  return `Violated: ${property}, ${how}`;
+  const kind = again === undefined ? "" : " (liveness)";
+  return `Violated: ${property}${kind}, by ${counted(steps.length, "step")}`;
 }
 
 function figuresOf(
@@ -136,16 +136,16 @@ function figuresOf(
   const states = `${statesText(distinct)}, to depth ${depth}`;
   const visited = `Visited ${states}, in ${duration(seconds)}.`;
   if (violation !== null || how.length === 0) return visited;
-  return `${visited} To leave out none: ${how.join(" ")}`;
+  return `${visited} For an unreduced search: ${how.join(" ")}`;
 }
 
 function networkText(bounds: ProtocolBounds): string {
-  if (bounds.network === "unordered-duplicating")
-    return "messages arrive in any order, again and again, or never";
-  const mayLose = losesMessages(bounds);
-  return bounds.network === "fifo"
-    ? `messages arrive in the order of sending${mayLose ? ", or never" : ""}`
-    : `messages arrive in any order, ${mayLose ? "once or never" : "and none is lost"}`;
+  if (bounds.network === "unordered-duplicating") {
+    return "unordered network, messages may be duplicated or lost";
+  }
+  const order = bounds.network === "fifo" ? "FIFO" : "unordered";
+  const loss = losesMessages(bounds) ? "messages may be lost" : "no message is lost";
+  return `${order} network, ${loss}`;
 }
 
 function boundsText(bounds: ProtocolBounds): string {

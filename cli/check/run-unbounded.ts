@@ -10,13 +10,14 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { selectedProperties } from "../../model-checker/raft/model/property-selection.ts";
 import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
+import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { counted, wrapped } from "../../text/format.ts";
 import type { Conclusion } from "../common/conclusion.ts";
 import type { Judgement } from "../common/judge.ts";
 import { type Paint, screen } from "../common/terminal.ts";
 import { saveCertificate } from "./certificate-file.ts";
-import { omissionLines, reductionLines } from "./report.ts";
+import { omissionLines, reductionLines, titleAndName } from "./report.ts";
 import {
   counterexampleReport,
   type Settings,
@@ -49,14 +50,23 @@ export async function runUnbounded(
   const result = await withBoxes(search, settings);
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
   const trace = shrunk?.trace ?? null;
-  const judgement = judgeUnbounded(result, {
-    violation:
-      trace && `Violated: ${trace.property}, by ${counted(trace.schedule.length, "action")}`,
-    hasCrashes: result.bounds.crashes > 0,
-    gaps: [],
-    properties: result.selection === "all" ? "every safety property" : "every end-to-end property",
-    hasBug: settings.bug !== null,
-  });
+  const titled = {
+    alarm: result.alarm && titleOf(result.alarm),
+    unreached: result.unreached.map(titleOf),
+  };
+  const judgement = judgeUnbounded(
+    { ...result, ...titled },
+    {
+      violation:
+        trace &&
+        `Violated: ${titleOf(trace.property)}, by ${counted(trace.schedule.length, "action")}`,
+      hasCrashes: result.bounds.crashes > 0,
+      gaps: [],
+      properties:
+        result.selection === "all" ? "every safety property" : "every end-to-end property",
+      hasBug: settings.bug !== null,
+    },
+  );
   const { certificate, ...data } = result;
   const saved = saveCertificate(certificateFile, certificate);
   return {
@@ -142,10 +152,10 @@ function coverageLines(
   }
   if (result.verdict !== "verified") return [];
   const reached = result.witnesses.filter((name) => !result.unreached.includes(name));
-  const line = `Reached by concrete runs: ${reached.join(", ")}`;
+  const line = `Reached by concrete runs: ${titlesOf(reached)}`;
   const lines = reached.length === 0 ? [] : wrapped(line, 0, screen(canColor).width, 2);
   const properties = verbose ? selectedProperties(result.selection) : [];
-  const rules = new Set(properties.map(({ name, rule }) => `${name}: ${rule}`));
+  const rules = new Set(properties.map(({ name, rule }) => `${titleAndName(name)}: ${rule}`));
   const listed = [...rules].flatMap((it) => wrapped(it, 2, screen(canColor).width, 4));
   return ["", ...lines, checkedLine(result), ...listed];
 }

@@ -1,4 +1,5 @@
 /** `quorate scopes`: the named scopes, with what each is for and its bounds. */
+
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
@@ -9,6 +10,7 @@ import {
 } from "../../model-checker/raft/bugs/scopes-of-file.ts";
 import { type Scope, scopes } from "../../model-checker/raft/model/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { wrapped } from "../../text/format.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { switchFlag } from "../common/flags.ts";
@@ -20,10 +22,11 @@ function scopesLines(): readonly string[] {
   return scopes.flatMap(({ name, about, bounds, isLong, prefix, witnesses, canaries }) => [
     `${name}${isLong ? " (large)" : ""}: ${about}`,
     ...boundsPhrases(bounds).map((phrase) => `  ${phrase}`),
-    ...Object.entries({ prefix, witnesses, canaries }).flatMap(([label, items]) =>
-      items === undefined
-        ? []
-        : wrapped(`${label}: ${items.join("; ")}`, 2, screen(false).width, 2),
+    ...Object.entries({ prefix, witnesses: witnesses?.map(titleOf), canaries }).flatMap(
+      ([label, items]) =>
+        items === undefined
+          ? []
+          : wrapped(`${label}: ${items.join("; ")}`, 2, screen(false).width, 2),
     ),
   ]);
 }

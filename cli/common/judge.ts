@@ -1,4 +1,5 @@
 /** The verdict on a search, whatever was searched and however. */
+import { counted } from "../../text/format.ts";
 import { EXIT } from "./exit-codes.ts";
 import type { Paint } from "./terminal.ts";
 
@@ -56,7 +57,8 @@ export function judge(findings: Findings): Judgement {
 
 /** The gap that unreached witnesses leave, if there are any. */
 export function unreachedGap(witnesses: readonly string[]): readonly string[] {
-  return witnesses.length === 0 ? [] : [`this never happened: ${witnesses.join(", ")}`];
+  const count = counted(witnesses.length, "witness is", "witnesses are");
+  return witnesses.length === 0 ? [] : [`${count} unreached: ${witnesses.join(", ")}`];
 }
 
 export function colourOf(exitCode: number): Parameters<Paint>[1] {

@@ -1,5 +1,8 @@
 /** The part that takes random schedules of clusters too large to search. */
+
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { counted } from "../../text/format.ts";
+import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
 import { bugOf, kernelOf, type Variant } from "./variant.ts";
@@ -36,11 +39,14 @@ async function sample(voters: number, runs: number, variant: Variant): Promise<O
   if (violation !== null) {
     const length = counted(violation.trace.actions.length, "action");
     const output = violation.traceText(bugOf(variant)?.name);
-    return outcome("failed", `Violated: ${violation.property}, by ${length}.`, { figures, output });
+    return outcome("failed", `Violated: ${titleOf(violation.property)}, by ${length}.`, {
+      figures,
+      output,
+    });
   }
   const more = { findings: { Reached: reached }, figures };
   const clean = `No violation in ${counted(found.runs, "run")} of ${grouped(steps)} steps in all`;
   const missed = WITNESSES.filter((name) => !reached.includes(name));
   if (missed.length === 0) return outcome("passed", `${clean}.`, more);
-  return outcome("failed", `${clean}, but this never happened: ${missed.join(", ")}.`, more);
+  return outcome("failed", `${clean}, but ${unreachedGap(missed.map(titleOf))}.`, more);
 }

@@ -1,4 +1,5 @@
 /** The work of the parts of the explicit-state search, each on one thread. */
+
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { exactCount } from "../../model-checker/protocol/exact-count.ts";
 import {
@@ -17,11 +18,13 @@ import {
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { initialWorld } from "../../model-checker/raft/model/world.ts";
 import { startAfter } from "../../model-checker/raft/trace/prefix.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { shrink } from "../../model-checker/raft/trace/shrink.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { counted } from "../../text/format.ts";
 import { conformanceOf } from "../check/run-check.ts";
+import { unreachedGap } from "../common/judge.ts";
 import { grouped, statesText } from "../common/progress.ts";
 import { type Outcome, outcome } from "./part.ts";
 import { bugOf, kernelOf, type Variant } from "./variant.ts";
@@ -74,7 +77,7 @@ export async function checkScope(scope: Scope, variant: Variant): Promise<Outcom
     figures: { states: distinct, expectedCollisions: result.expectedCollisions },
   };
   if (missed.length === 0) return outcome("passed", `${holds}${steps ?? ""}.`, more);
-  return outcome("failed", `${holds}, but this never happened: ${missed.join(", ")}.`, more);
+  return outcome("failed", `${holds}, but ${unreachedGap(missed.map(titleOf))}.`, more);
 }
 
 /** The outcome of a search that met a limit or a violation. The counterexample must replay. */
@@ -93,7 +96,7 @@ async function unfinished(
   const length = counted(short.schedule.length, "action");
   const bug = bugOf(variant);
   const why = replayed.explanation?.sentence ?? "";
-  return outcome("failed", `Violated: ${short.property}, by ${length}. ${why}`.trim(), {
+  return outcome("failed", `Violated: ${titleOf(short.property)}, by ${length}. ${why}`.trim(), {
     output: formatTrace(traceOf(bug === null ? short : { ...short, bug: bug.name })),
   });
 }

@@ -1,6 +1,9 @@
 /** The parts that draw inputs from the whole contract, without the model of a cluster. */
+
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { staleArrivals } from "../../spec/stale-messages.ts";
 import { counted } from "../../text/format.ts";
+import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
 import { kernelOf, type Variant } from "./variant.ts";
@@ -43,7 +46,7 @@ async function sampleSteps(runs: number, variant: Variant): Promise<Outcome> {
   const { violation, steps, conforming, servers, entries, reached } = found;
   const figures = { runs: found.runs, steps, conforming, servers, entries };
   if (violation !== null) {
-    const summary = `Violated: ${violation.property}, by one step.`;
+    const summary = `Violated: ${titleOf(violation.property)}, by one step.`;
     return outcome("failed", summary, { figures, output: violation.message });
   }
   const missed = [
@@ -54,7 +57,7 @@ async function sampleSteps(runs: number, variant: Variant): Promise<Outcome> {
   const more = { findings: { Reached: reached }, figures };
   const clean = `No violation in ${grouped(steps)} steps, ${grouped(conforming)} with conformance`;
   if (missed.length === 0) return outcome("passed", `${clean}.`, more);
-  return outcome("failed", `${clean}, but this never happened: ${missed.join(", ")}.`, more);
+  return outcome("failed", `${clean}, but ${unreachedGap(missed.map(titleOf))}.`, more);
 }
 
 export function sessionsPart(runs: number, variant: Variant): Part {

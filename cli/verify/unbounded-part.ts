@@ -1,9 +1,11 @@
 /** The part that finds an inductive invariant in one process, and verifies it in another. */
+
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { UnboundedResult } from "../../model-checker/raft/check/check-unbounded.ts";
 import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
+import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";
 import { sha256 } from "../common/package-files.ts";
@@ -66,9 +68,10 @@ export function unboundedPart(scope: Scope, variant: Variant, conforms: boolean)
 
 function problemOf({ trace, alarm, stoppedBy, unreached }: UnboundedResult): string {
   if (trace !== null) {
-    return `Violated: ${trace.property}, by ${counted(trace.schedule.length, "action")}.`;
+    return `Violated: ${titleOf(trace.property)}, by ${counted(trace.schedule.length, "action")}.`;
   }
-  if (alarm !== null) return `The abstraction violates ${alarm}, but no concrete run was found.`;
+  if (alarm !== null)
+    return `The abstraction violates ${titleOf(alarm)}, but no concrete run was found.`;
   if (stoppedBy !== null) return `Met a limit (${stoppedBy}): nothing is decided.`;
-  return `No violation, but no run was found for: ${unreached.join(", ")}.`;
+  return `No violation, but no run was found for: ${titlesOf(unreached)}.`;
 }

@@ -33,7 +33,7 @@ export function searchProtocol(
     const result = await checkProtocol(protocol, bounds, limits);
     const { violation, distinct, verdict, unreached, gaps } = result;
     if (violation === null) {
-      const caveats = [...gaps, ...unreached.map((name) => `this never happened: ${name}`)];
+      const caveats = [...gaps, ...unreached.map((name) => `unreached witness: ${name}`)];
       return { kind: "none", distinct, isAll: verdict === "exhausted", caveats };
     }
     const actions = violation.steps.map(({ action }) => action);

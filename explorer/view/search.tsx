@@ -1,5 +1,6 @@
 /** The search panel: bounds, progress and result. */
 
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { SearchBounds } from "../model/search.ts";
 import {
   report,
@@ -89,7 +90,7 @@ function sentenceOf(status: SearchStatus, limits: string): string {
         : `no violation in ${grouped(status.distinct)} states. There are more than fit.`;
     case "found":
       return status.cycleLength === undefined
-        ? `${status.lines.length} more steps violate “${status.property}”.`
+        ? `${status.lines.length} more steps violate “${titleOf(status.property)}”.`
         : `a livelock: the last ${status.cycleLength} steps can repeat for ever.`;
     case "stopped":
       return "stopped. Nothing was found so far.";

@@ -1,9 +1,11 @@
 /** The sidebar: the story, the current step, violations, the bug and the properties. */
+
 import { signal } from "@preact/signals";
 import type { Change, Patch } from "../../model-checker/raft/bugs/bug.ts";
 import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
 import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { actionSentence } from "../../model-checker/raft/trace/render/vocabulary.ts";
 import { always, PROGRESS } from "../../spec/index.ts";
 import { type Excerpt, excerpts, patches } from "../content.ts";
@@ -279,7 +281,7 @@ function ViolationAlert() {
     <section class="violation" role="alert">
       {isIntro.value && <p class="lead">{INTRO.result}</p>}
       {isDone && <p class="lead">{challenge.value?.done}</p>}
-      <h2>Violated: {name}</h2>
+      <h2>Violated: {titleOf(name)}</h2>
       <p>{why.sentence}</p>
       <Details lines={why.details} />
       <p class="rule">{rule}</p>
@@ -336,7 +338,7 @@ function Properties() {
       <ul>
         {first.map(({ name, rule }) => (
           <li key={name} class={isBroken(name) ? "is-broken" : ""} title={rule}>
-            {name}
+            {titleOf(name)}
             <small>{violations.value.get(name)?.why.sentence}</small>
           </li>
         ))}
@@ -346,7 +348,7 @@ function Properties() {
         <ul>
           {others.map(({ name, rule }) => (
             <li key={name}>
-              {name} <small>{rule}</small>
+              {titleOf(name)} <small>{rule}</small>
             </li>
           ))}
         </ul>

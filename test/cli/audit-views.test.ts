@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { BLANK } from "../../model-checker/raft/adapter/views.ts";
 import type { View } from "../../model-checker/raft/adapter/wire.ts";
 import { kernelAdapter, sample } from "../model-checker/raft/adapter/in-process.ts";
-import { file, quorate } from "./run.ts";
+import { file, quorate, quorateJson, reportOf } from "./run.ts";
 
 const HEADER = { format: "quorate-views", version: 1 };
 const [a, b] = [
@@ -60,18 +60,15 @@ describe("quorate audit --views", () => {
   ])("finds a violation of %s in either order of the files", async (property, views, text) => {
     const files = [fileOf("n1", [first]), fileOf("n2", views)];
     for (const order of [files, files.toReversed()]) {
-      const { code, stdout } = await quorate(["audit", "--views", ...order]);
-      expect(stdout).toContain(`Violated: ${property}, at`);
-      expect(stdout).toContain(text);
-      expect(code).toBe(1);
+      const { code, violation } = await quorateJson(["audit", "--views", ...order]);
+      expect([code, violation.property]).toEqual([1, property]);
+      expect(`${violation.place}: ${violation.explanation}`).toContain(text);
     }
   });
 
   it("warns of a term that decreases", async () => {
     const files = [fileOf("n1", [first]), fileOf("n2", [{ term: 2, log: [a] }, { term: 1 }])];
-    const { code, stdout } = await quorate(["audit", "--views", ...files]);
-    expect(stdout).toContain("n2.jsonl:3: a term decreases");
-    expect(code).toBe(0);
+    expect(await reportOf(["audit", "--views", ...files])).toMatchSnapshot();
   });
 
   it.each([
@@ -100,9 +97,7 @@ describe("quorate audit --views", () => {
   });
 
   it("does not pass views that show nothing", async () => {
-    const { code, stdout } = await quorate(["audit", "--views", fileOf("n1", [{}])]);
-    expect(stdout).toMatch(/^Incomplete: .*fewer than two servers.*none shows a leader/);
-    expect(code).toBe(1);
+    expect(await reportOf(["audit", "--views", fileOf("n1", [{}]), "--quiet"])).toMatchSnapshot();
   });
 
   it.each([

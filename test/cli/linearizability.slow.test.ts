@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, moduleOf, quorate } from "./run.ts";
+import { file, moduleOf, quorate, reportOf } from "./run.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
 
@@ -39,33 +39,13 @@ const endless = lines(
 const keyValue = ["--model", "key-value"];
 
 describe("linearizability", () => {
-  it("holds: exit code 0", async () => {
-    const path = file("good.jsonl", good);
-    const { code, stdout, stderr } = await quorate(["linearizability", path, ...keyValue]);
-    expect(stderr).toBe("");
-    expect(stdout).toMatch(/^Linearizable: 3 operations on 2 objects, model key-value\n/);
-    expect(stdout).toContain("3 operations, 0 of them without a known outcome");
-    expect(code).toBe(0);
-  });
-
-  it("is violated: exit code 1, with the operations that contradict one another", async () => {
-    const path = file("bad.jsonl", bad);
-    const { code, stdout, stderr } = await quorate(["linearizability", path, ...keyValue]);
-    expect(stderr).toBe("");
-    expect(stdout).toMatch(/^Violated: key "x" at line 7: 2 operations contradict one another/);
-    expect(stdout).toContain(
-      [
-        "     process  lines  operation",
-        '     0        3-4    put "1"    ├─┤',
-        '  ✗  1        6-7    get -> ""      ├─┤',
-        "",
-        "  The other operation until line 7: ",
-      ].join("\n"),
-    );
-    expect(stdout.replaceAll("\n ", "")).toContain(
-      'An order of 1 operation explains every response before line 7; it ends in the state "1".',
-    );
-    expect(code).toBe(1);
+  it.each([
+    ["a linearizable history", good, []],
+    ["it with --quiet", good, ["--quiet"]],
+    ["the operations that contradict one another", bad, []],
+  ])("reports %s", async (_, history, flags) => {
+    const args = ["linearizability", file("history.jsonl", history), ...keyValue, ...flags];
+    expect(await reportOf(args)).toMatchSnapshot();
   });
 
   it("keeps to ASCII where the locale does", async () => {
@@ -73,14 +53,6 @@ describe("linearizability", () => {
     const { stdout } = await quorate(args, { env: { LC_ALL: "C" } });
     expect(stdout).toContain("|-|");
     expect(stdout).toMatch(/^[\n -~]*$/);
-  });
-
-  it("prints the verdict only with --quiet", async () => {
-    const args = ["linearizability", "--quiet", file("quiet.jsonl", good), ...keyValue];
-    expect(await quorate(args)).toMatchObject({
-      code: 0,
-      stdout: "Linearizable: 3 operations on 2 objects, model key-value\n",
-    });
   });
 
   it("prints one JSON object with --json", async () => {
@@ -111,11 +83,7 @@ describe("linearizability", () => {
   it("stops at --max-seconds: exit code 3", async () => {
     const path = file("endless.jsonl", endless);
     const args = ["linearizability", path, "--model", "queue", "--max-seconds", "0.2"];
-    const { code, stdout } = await quorate(args);
-    expect(stdout).toMatch(
-      /^Stopped at the limit of time \(--max-seconds\): no violation found, 1 of 1/,
-    );
-    expect(code).toBe(3);
+    expect(await reportOf([...args, "--quiet"])).toMatchSnapshot();
   });
 
   it("is interrupted: exit code 130, with what was found so far", async () => {

@@ -10,7 +10,8 @@ import { onTestFinished } from "vitest";
 import { type Concluding, conclude, type OutputSettings } from "../../cli/common/conclusion.ts";
 import { main } from "../../cli/run.ts";
 
-const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
+const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const MAIN = join(ROOT, "cli/main.ts");
 
 /** The output and the exit code of a command. */
 export interface CommandResult {
@@ -120,10 +121,19 @@ export async function quorateProcess(
   });
 }
 
+/** For the one snapshot of a kind of report. Other tests assert on exit codes and JSON. */
+export async function reportOf(args: readonly string[], run = quorate): Promise<string> {
+  const { code, stdout, stderr } = await run(args);
+  return steady(`${stdout}${stderr}exit code ${code}`);
+}
+
 /** A module to preload, from its text. */
 export function moduleOf(text: string): string {
   return `data:text/javascript,${encodeURIComponent(text)}`;
 }
+
+/** To preload: standard error as a terminal, so that progress is shown. */
+export const TERMINAL = moduleOf("process.stderr.isTTY = true");
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-"));
 
@@ -138,6 +148,8 @@ export function file(name: string, text?: string): string {
 export function steady(report: string): string {
   return report
     .replaceAll(folder, "FOLDER")
+    .replaceAll(ROOT, "")
+    .replaceAll(/\S+ distinct states a second/g, "RATE")
     .replaceAll(/\d+\.\d s|\d+ min \d+ s/g, "TIME")
     .replaceAll(/\d+ MiB|[\d.]+ GiB/g, "MEMORY");
 }

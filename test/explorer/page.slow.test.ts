@@ -143,7 +143,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   });
 
   it.each([
-    ["count-votes-twice", "A Majority Of Each Half Elects"],
+    ["count-votes-twice", "An Election Needs A Joint Quorum"],
     ["campaign-keeps-leader-contact", "Kernel Invariants"],
   ])("shows what the bug %s breaks", async (bug, property) => {
     const page = await visit("#3");

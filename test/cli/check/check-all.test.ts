@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runAllScopes, type Task } from "../../../cli/check/run-all-scopes.ts";
+import type { Session } from "../../../cli/common/conclusion.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
@@ -57,8 +58,23 @@ describe("the verdict on all", () => {
     ["one is violated", [violated, stopped], 1],
   ])("is the worst where %s", async (_, answers, expected) => {
     const { code, stdout } = await runAll(answers, { json: true });
-    expect(JSON.parse(stdout).scopes).toMatchObject(answers.map(({ verdict = "exhausted" }) => ({ verdict })));
+    expect(JSON.parse(stdout).scopes).toMatchObject(
+      answers.map(({ verdict = "exhausted" }) => ({ verdict })),
+    );
     expect(code).toBe(expected);
+  });
+
+  it("names the scopes that a signal left unchecked", async () => {
+    const tasks = ["first", "second"].map((scope) => ({ scope, options: { bounds } }));
+    const interrupted = async (): Promise<CheckResult> => {
+      process.emit("SIGTERM", "SIGTERM");
+      return { ...(await check({ bounds })), verdict: "limit", stoppedBy: "interrupted" };
+    };
+    const run = (session: Session) =>
+      runAllScopes(interrupted, { ...session, tasks, concurrency: 1 });
+    const { code, stdout } = await concluded(run, { quiet: true });
+    expect(steady(stdout)).toMatchSnapshot();
+    expect(code).toBe(143);
   });
 
   it("is a table, and one line with --quiet", async () => {

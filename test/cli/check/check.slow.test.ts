@@ -2,44 +2,18 @@ import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { onInterruption } from "../../../cli/common/interrupt.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
+import { titleOf } from "../../../model-checker/raft/trace/render/titles.ts";
 import { parseTrace } from "../../../model-checker/raft/trace/trace.ts";
-import { file, moduleOf, quorate } from "../run.ts";
+import { file, quorate, quorateJson, reportOf, TERMINAL } from "../run.ts";
 
 /** Bounds that are exhausted at once, and too small for most that is demanded. */
-const TINY = [
-  "check",
-  "smoke",
-  "--terms",
-  "1",
-  "--log",
-  "1",
-  "--messages",
-  "2",
-  "--no-loss",
-  "--window",
-  "1",
-  "--batch",
-  "2",
-];
+const TINY = "check smoke --terms 1 --log 1 --messages 2 --no-loss --window 1 --batch 2".split(" ");
 /** Bounds that no test waits for. */
 const HUGE = ["check", "--terms", "9", "--log", "9", "--messages", "20"];
-/** Standard error as a terminal, so that progress is shown. */
-const TERMINAL = moduleOf("process.stderr.isTTY = true");
 
 describe("a check that ends", () => {
-  it("says first what holds, within which bounds, and what never happened", async () => {
-    const { code, stdout, stderr } = await quorate(TINY);
-    expect(stderr).toBe("");
-    const [verdict, ...lines] = stdout.split("\n");
-    expect(verdict).toMatch(
-      /^Incomplete: every property holds in all \d+ reachable states, but \d+/,
-    );
-    expect(stdout).toContain("\nNever happened: leader elected, ");
-    expect(lines[0]).toBe("  3 servers, 1 term, logs of 1 entry, no proposals");
-    expect(lines.at(-2)).toMatch(
-      /^Checked \d+ properties and every step against tla\/Raft\.tla, in .*--verbose$/,
-    );
-    expect(code).toBe(1);
+  it("says first what holds, within which bounds, and what is unreached", async () => {
+    expect(await reportOf(TINY)).toMatchSnapshot();
   });
 
   it("prints one JSON object with --json, and nothing else", async () => {
@@ -95,22 +69,12 @@ describe("a check that ends", () => {
   });
 
   it("prints the verdict only with --quiet", async () => {
-    const { stdout } = await quorate([...TINY, "--quiet"]);
-    expect(stdout).toMatch(/^Incomplete: [^\n]*\n$/);
-  });
-
-  it("explains every property with --verbose", async () => {
-    const { stdout } = await quorate([...TINY, "--verbose"]);
-    expect(stdout).toContain("At most one leader can be elected in a given term");
-    expect(stdout).toContain("A candidate wins an election");
+    expect(await reportOf([...TINY, "--quiet"])).toMatchSnapshot();
   });
 
   it("exits 3 at a limit", async () => {
-    const { code, stdout } = await quorate([...HUGE, "--max-states", "100"]);
-    expect(stdout).toMatch(
-      /^Stopped at the limit of states \(--max-states\): every property holds in the [\d,]+ states visited so far/,
-    );
-    expect(code).toBe(3);
+    const result = await quorateJson([...HUGE, "--max-states", "100"]);
+    expect(result).toMatchObject({ code: 3, verdict: "limit", stoppedBy: "states" });
   });
 
   it("paints the verdict only where colours are asked for", async () => {
@@ -128,13 +92,14 @@ describe("a check that is interrupted", () => {
     ["SIGINT", 130],
     ["SIGTERM", 143],
   ] as const)("says at %s what was covered and exits %i", async (signal, expected) => {
-    const { code, stdout, stderr } = await quorate(HUGE, { preload: TERMINAL, signal });
+    const { code, stdout, stderr } = await quorate([...HUGE, "--json"], {
+      preload: TERMINAL,
+      signal,
+    });
     const [before, first, ...rest] = stderr.split("\r\u001b[2K");
     expect([before, first]).toEqual(["", "starting"]);
     expect(rest.at(-1)).toBe("");
-    expect(stdout).toMatch(
-      /^Interrupted: every property holds in the [\d,]+ states visited so far/,
-    );
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "limit", stoppedBy: "interrupted" });
     expect(code).toBe(expected);
   });
 });
@@ -160,23 +125,24 @@ describe("onInterruption", () => {
 describe("a check of a kernel with a bug", () => {
   it("prints the counterexample and saves the trace, and replay shows the same violation", async () => {
     const trace = file("violation.trace");
-    const { code, stdout } = await quorate(["check", "--bug", "vote-twice", "--trace", trace]);
-    expect(code).toBe(1);
-    expect(stdout).toMatch(/^The kernel has the bug vote-twice: a server votes twice in a term\./);
-    expect(stdout).toMatch(/\nViolated: One Vote Per Term, by \d+ actions/);
-    expect(stdout).toContain("^ violates One Vote Per Term");
-    expect(stdout).toMatch(/\nreproduce: npx quorate replay \S+violation\.trace\n/);
+    expect(await reportOf(["check", "--bug", "vote-twice", "--trace", trace])).toMatchSnapshot();
     const text = readFileSync(trace, "utf8");
     expect(parseTrace(text)).toMatchObject({ property: "One Vote Per Term", bug: "vote-twice" });
 
-    const again = await quorate(["replay", trace]);
-    expect(again).toMatchObject({ code: 1, stderr: "" });
-    expect(again.stdout).toContain("Violated: One Vote Per Term, by");
+    const again = await quorateJson(["replay", trace]);
+    expect(again).toMatchObject({ code: 1, replayed: true, violation: "One Vote Per Term" });
 
     const repaired = file("repaired.trace", text.replace("bug vote-twice\n", ""));
-    const { code: refused, stderr } = await quorate(["replay", repaired]);
-    expect(refused).toBe(2);
-    expect(stderr).toMatch(/repaired\.trace:\d+: does not replay: /);
+    expect(await quorateJson(["replay", repaired])).toMatchObject({ code: 2, replayed: false });
+  });
+
+  it("prints the title of a property, and stores its name", async () => {
+    const [trace, name] = [file("titled.trace"), "A Majority Of Each Half Elects"];
+    const words = ["check", "--bug", "count-votes-twice", "--trace", trace];
+    expect(await quorateJson(words)).toMatchObject({ code: 1, trace: { property: name } });
+    expect(parseTrace(readFileSync(trace, "utf8"))).toMatchObject({ property: name });
+    const { stdout } = await quorate(["replay", trace]);
+    expect([stdout.includes(name), stdout.includes(titleOf(name))]).toEqual([false, true]);
   });
 
   it("prints it as JSON, within bounds of one's own", async () => {
@@ -206,10 +172,7 @@ describe("a check of a kernel with a bug", () => {
 
 describe("a check for progress", () => {
   it("says in how many states it was checked", async () => {
-    const { stdout } = await quorate([...TINY, "--progress", "--verbose"]);
-    expect(stdout).toMatch(/ {2}progress {13}checked in \d+ states, \d+ with nothing in flight; /);
-    const { stdout: json } = await quorate([...TINY, "--progress", "--json"]);
-    expect(JSON.parse(json).progress).toEqual({
+    expect((await quorateJson([...TINY, "--progress"])).progress).toEqual({
       demanded: expect.any(Number),
       atRest: expect.any(Number),
       visited: expect.any(Number),
@@ -220,14 +183,8 @@ describe("a check for progress", () => {
     const trace = file("stuck.trace");
     // The bug breaks an invariant too, but not before anything happens.
     const bug = ["--bug", "pre-vote-granted-in-old-term", "--progress"];
-    const { code, stdout } = await quorate([...TINY, ...bug, "--trace", trace]);
-    expect(code).toBe(1);
-    expect(stdout).toContain("\nViolated: Progress, by 0 actions");
-    expect(stdout).toContain("From every reachable state, if faults stop");
-    expect(stdout).toContain('Out of reach is "Leader Followed"');
-    const again = await quorate(["replay", trace]);
-    expect(again).toMatchObject({ code: 1, stderr: "" });
-    expect(again.stdout).toContain("From every reachable state, if faults stop");
+    expect(await reportOf([...TINY, ...bug, "--trace", trace])).toMatchSnapshot();
+    expect(await quorateJson(["replay", trace])).toMatchObject({ code: 1, violation: "Progress" });
   });
 });
 
@@ -243,10 +200,6 @@ describe("a check after a prefix", () => {
       prefix: 2,
       bounds: { terms: 1, log: 1, messages: 2 },
     });
-    const human = await quorate([...TINY, "--from", path]);
-    expect(human.stdout).toContain(
-      "  after a schedule of 2 actions, which uses up none of these\n",
-    );
   });
 
   it("starts with a trace, within its bounds", async () => {

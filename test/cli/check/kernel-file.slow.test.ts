@@ -1,17 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
-import { quorate } from "../run.ts";
+import { describe, expect, it } from "vitest";
+import { file, quorate } from "../run.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-kernel-"));
-afterAll(() => rmSync(folder, { recursive: true }));
 const KERNEL = new URL("../../../kernel/index.ts", import.meta.url).href;
 
 function moduleOf(name: string, text: string): string {
-  const file = join(folder, `${name}.mjs`);
-  writeFileSync(file, `import * as real from "${KERNEL}";\n${text}\n`);
-  return file;
+  return file(`${name}.mjs`, `import * as real from "${KERNEL}";\n${text}\n`);
 }
 
 const same = moduleOf("same", "export default { step: real.step };");
@@ -23,7 +16,7 @@ const tiny = ["--terms", "1", "--proposals", "0", "--crashes", "0", "--log", "1"
 
 describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
   it("finds a bug, whose trace replays with that kernel only", async () => {
-    const trace = join(folder, "a.trace");
+    const trace = file("a.trace");
     const found = await quorate([
       "check",
       ...tiny,
@@ -52,9 +45,9 @@ it.each([
   [[moduleOf("number", "export const step = 1;")], "step is no function"],
   [[moduleOf("broken", "export const = ;")], "does not load"],
   [[moduleOf("two", "export const step = real.step; export default real;")], "two kernels"],
-  [[join(folder, "absent.ts")], "absent.ts"],
+  [[file("absent.ts")], "absent.ts"],
   [[same, "--bug", "vote-twice"], "does not go with"],
-  [[same, "--checkpoint", join(folder, "c")], "does not go with"],
+  [[same, "--checkpoint", file("c")], "does not go with"],
   [[same, "--canaries"], "--kernel"],
   [[same, "--all"], "--kernel"],
 ])("check --kernel refuses %j", async (words, message) => {

@@ -1,7 +1,7 @@
 /** `quorate check FILE.ts`: invalid files, and the JSON output. */
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, quorate } from "../run.ts";
+import { file, quorate, quorateJson, reportOf } from "../run.ts";
 
 const example = (name: string): string =>
   fileURLToPath(new URL(`../../../examples/protocols/${name}.ts`, import.meta.url));
@@ -14,23 +14,16 @@ const counter = (adds: number, more = ""): string =>
   ${loop}`;
 
 describe("quorate check FILE.ts", () => {
-  it("ends with 1 where a property is violated, and shows how", async () => {
-    const { code, stdout } = await quorate(["check", file("counter.mjs", counter(4))]);
-    expect(stdout).toContain("Violated: is small, by 3 steps, within these bounds:\n");
-    expect(stdout).toContain("\n  3. a: add  -> 3\n");
-    expect(code).toBe(1);
-  });
+  const never = 'sometimes: { "is 9": { over: "process", holds: (n) => n === 9 } }';
 
-  it("ends with 1 where something never happens that must", async () => {
-    const never = 'sometimes: { "is 9": { over: "process", holds: (n) => n === 9 } }';
-    const { code, stdout } = await quorate([
-      "check",
-      file("never.mjs", counter(2, never)),
-      "--quiet",
-    ]);
-    const holds = "every property holds in every reachable state";
-    expect(stdout).toBe(`Incomplete: ${holds}, but this never happened: is 9\n`);
-    expect(code).toBe(1);
+  it.each([
+    ["a violation", counter(4)],
+    ["an unreached witness", counter(2, never)],
+    ["a pass with set semantics", `${counter(2)} export const bounds = { mergeEqual: true };`],
+    ["the line in which a step throws", counter(1).replace(": null)", ": nothing)")],
+  ])("reports %s", async (kind, text) => {
+    const path = file(`${kind.replaceAll(" ", "-")}.mjs`, text);
+    expect(await reportOf(["check", path])).toMatchSnapshot();
   });
 
   it("prints its bounds and figures as JSON", async () => {
@@ -44,30 +37,14 @@ describe("quorate check FILE.ts", () => {
     expect(code).toBe(0);
   });
 
-  it("names set semantics with the bounds, and only where they ask for it", async () => {
-    const merging = `${counter(2)} export const bounds = { mergeEqual: true };`;
-    const words = "equal messages in flight count as one";
-    expect((await quorate(["check", file("set.mjs", merging)])).stdout).toContain(words);
-    expect((await quorate(["check", file("bag.mjs", counter(2))])).stdout).not.toContain(words);
-  });
-
   it("ends with 3 at a limit", async () => {
-    const { code, stdout } = await quorate(["check", PBFT, "--max-states", "10", "--quiet"]);
-    expect(stdout).toMatch(/^Stopped at the limit of states \(--max-states\): /);
-    expect(code).toBe(3);
-  });
-
-  it("names the line in which a step throws", async () => {
-    const text = counter(1).replace(": null)", ": nothing)");
-    const { stdout } = await quorate(["check", file("throws.mjs", text)]);
-    expect(stdout).toContain("throws.mjs:2: nothing is not defined\n");
+    const result = await quorateJson(["check", PBFT, "--max-states", "10"]);
+    expect(result).toMatchObject({ code: 3, stoppedBy: "states" });
   });
 
   it("shows the counterexample of a step that returns undefined", async () => {
-    const text = counter(4).replace(": null)", ": undefined)");
-    const { code, stdout } = await quorate(["check", file("undefined.mjs", text), "--quiet"]);
-    expect(stdout).toMatch(/^Violated: /);
-    expect(code).toBe(1);
+    const path = file("undefined.mjs", counter(4).replace(": null)", ": undefined)"));
+    expect(await quorateJson(["check", path])).toMatchObject({ code: 1, verdict: "violated" });
   });
 
   it.each([

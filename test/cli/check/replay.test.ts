@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
-import { file, quorate } from "../run.ts";
+import { file, quorate, quorateJson, reportOf } from "../run.ts";
 
 /** A trace by hand: lines 1 to 3, then `actions` from line 4 on. */
 function trace(name: string, actions: readonly string[], property = "none"): string {
@@ -14,19 +14,8 @@ function trace(name: string, actions: readonly string[], property = "none"): str
 const PRE_VOTE = ["timeout n1", "deliver n1 n2 pre-vote#1"];
 
 describe("replay", () => {
-  it("shows what happens in a trace that violates nothing, and exits 0", async () => {
-    const { code, stdout, stderr } = await quorate(["replay", trace("good.trace", PRE_VOTE)]);
-    expect(stderr).toBe("");
-    expect(stdout).toMatch(/^Replayed: 2 actions, and nothing is violated\.\n/);
-    expect(stdout).toContain("1  ●        │        │   timeout: n1 asks for pre-votes in term 1\n");
-    expect(code).toBe(0);
-  });
-
-  it("lists all that changes with --verbose, after the bounds", async () => {
-    const path = trace("verbose.trace", PRE_VOTE);
-    const { stdout } = await quorate(["replay", path, "--verbose"]);
-    expect(stdout).toMatch(/violated, within these bounds:\n {2}3 servers, /);
-    expect(stdout).toContain("        n1: follower -> pre-candidate, votes n1\n");
+  it.each([[[]], [["--verbose"]], [["--quiet"]]])("shows what happens, with %j", async (flags) => {
+    expect(await reportOf(["replay", trace("good.trace", PRE_VOTE), ...flags])).toMatchSnapshot();
   });
 
   it("draws a picture with --svg, or says why it cannot", async () => {
@@ -43,14 +32,6 @@ describe("replay", () => {
     const { stdout } = await quorate(["replay", path], { env: { LC_ALL: "C" } });
     expect(stdout).toContain(":------->|");
     expect(stdout).toMatch(/^[\n -~]*$/);
-  });
-
-  it("prints one line with --quiet", async () => {
-    const { code, stdout } = await quorate(["replay", "--quiet", trace("q.trace", PRE_VOTE)]);
-    expect({ code, stdout }).toEqual({
-      code: 0,
-      stdout: "Replayed: 2 actions, and nothing is violated\n",
-    });
   });
 
   it("prints one JSON object with --json", async () => {
@@ -93,8 +74,7 @@ describe("replay", () => {
 
   it("takes actions alone, as check --from does", async () => {
     const path = file("bare", "timeout n1\ndeliver n1 n2 request-vote#1\n");
-    const { stdout } = await quorate(["replay", "--quiet", path]);
-    expect(stdout).toBe("Replayed: 2 actions, and nothing is violated\n");
+    expect(await quorateJson(["replay", path])).toMatchObject({ code: 0, steps: { length: 2 } });
   });
 
   it("says that it runs the real kernel where a trace may be of another", async () => {

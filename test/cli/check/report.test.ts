@@ -69,7 +69,7 @@ describe("the verdict", () => {
 
   it.each([
     [exhausted, 0, `Verified: ${all}`],
-    [unreached, 1, `Incomplete: ${all}, but 1 thing that must happen never did`],
+    [unreached, 1, `Incomplete: ${all}, but 1 witness is unreached`],
     [violated, 1, "Violated: Log Matching, by 1 action"],
     [stopped("states"), 3, `Stopped at the limit of states (--max-states): ${some}`],
     [stopped("seconds"), 3, `Stopped at the limit of time (--max-seconds): ${some}`],
@@ -117,12 +117,16 @@ describe("the report", () => {
   });
 
   it("has every figure and every property with its rule if asked", () => {
-    const text = detailLines(unreached, verbose).join("\n");
-    expect(text).toContain("  distinct states      51,234,567 (with symmetry reduction)\n");
-    expect(text).toContain("  always: all 2 hold\n");
-    expect(text).toContain("  sometimes: 1 of 2 reached\n");
-    expect(text).toContain("    holds      Election Safety\n               At most one leader");
-    expect(text).toContain("    unreached  vote split\n");
+    const titled = { name: "A Full Log Is Told", kind: "always", result: "holds" } as const;
+    const progress = { demanded: 40_168, atRest: 658, visited: 128_170 };
+    const result = {
+      ...unreached,
+      properties: [...unreached.properties, titled],
+      progress,
+      prefix: 3,
+    };
+    const lines = [...reportLines(result, verbose), "", ...detailLines(result, verbose)];
+    expect(lines.join("\n")).toMatchSnapshot();
   });
 
   it("names what is violated, and says how far the check went", () => {
@@ -130,17 +134,6 @@ describe("the report", () => {
     const limited: CheckResult = { ...exhausted, verdict: "limit", stoppedBy: "seconds" };
     expect(detailLines(limited, verbose)).toContain(
       "  always: all 2 hold as far as the check went",
-    );
-  });
-
-  it("says in how many states progress was checked, and after which prefix", () => {
-    const progress = { demanded: 40_168, atRest: 658, visited: 128_170 };
-    expect(detailLines({ ...exhausted, progress }, verbose).join("\n")).toContain(
-      "progress             checked in 51,234,567 states, 40,168 with nothing in flight; " +
-        "658 are quiescent, for the others 127,512 were visited",
-    );
-    expect(reportLines({ ...exhausted, prefix: 3 }, style)).toContain(
-      "  after a schedule of 3 actions, which uses up none of these",
     );
   });
 

@@ -1,6 +1,6 @@
 /** `quorate tla check` with random walks and with witnesses. */
 import { describe, expect, it } from "vitest";
-import { file, moduleOf, quorate } from "../run.ts";
+import { file, quorate, reportOf, TERMINAL } from "../run.ts";
 
 const MODULE = file(
   "Dice.tla",
@@ -24,12 +24,7 @@ function check(asked: string, ...flags: readonly string[]): readonly string[] {
 
 describe("quorate tla check --simulate", () => {
   it("names its seed and its witnesses, and never says Verified", async () => {
-    const { code, stdout } = await quorate(check("_POSSIBLE High", "--simulate", "--seed", "0"));
-    expect(stdout).toMatch(/^Simulated: no violation in 100 random walks \(seed 0\)\. Other /);
-    expect(stdout).toMatch(/witness High +in 100 walks/);
-    expect(stdout).toMatch(/\nreproduce: .* --simulate --seed 0 --walks 100 --depth 100\n$/);
-    expect(stdout).not.toMatch(/verified/i);
-    expect(code).toBe(0);
+    expect(await reportOf(check("_POSSIBLE High", "--simulate", "--seed", "0"))).toMatchSnapshot();
   });
 
   it("prints a command that repeats only the failing walk", async () => {
@@ -47,8 +42,7 @@ describe("quorate tla check --simulate", () => {
     const endless = check("_POSSIBLE Beyond", "--simulate", "--depth", "1e9");
     const timed = await quorate([...endless, "--max-seconds", "0.1"]);
     expect(timed.stdout).toMatch(/^Stopped at the limit of time .*\(seed \d+\)/);
-    const preload = moduleOf("process.stderr.isTTY = true");
-    const interrupted = await quorate(endless, { preload, signal: "SIGINT" });
+    const interrupted = await quorate(endless, { preload: TERMINAL, signal: "SIGINT" });
     expect(interrupted.stdout).toMatch(/^Interrupted: no violation in /);
     expect([timed.code, interrupted.code]).toEqual([3, 130]);
   });

@@ -1,11 +1,9 @@
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, moduleOf, quorate } from "../run.ts";
+import { file, quorate, quorateJson, quorateProcess, reportOf, TERMINAL } from "../run.ts";
 
 const MODELS = fileURLToPath(new URL("../../tla-checker/modules", import.meta.url));
-/** Standard error as a terminal, so that progress is shown. */
-const TERMINAL = moduleOf("process.stderr.isTTY = true");
 
 /** A module of the corners, with its own configuration or another. */
 function corner(module: string, config = module): readonly string[] {
@@ -29,35 +27,13 @@ function endless(): string {
 }
 
 describe("quorate tla check, where everything holds", () => {
-  it("says what was exhausted, of what, and TLC's figures", async () => {
-    const { code, stdout, stderr } = await quorate(corner("Messages"));
-    expect(stderr).toBe("");
-    const [verdict, of, ...lines] = stdout.split("\n");
-    expect(verdict).toBe("Verified: everything asked for holds in all 277 reachable states");
-    expect(of).toMatch(/^ {2}module Messages \(.*Messages\.tla\), configuration .*Messages\.cfg$/);
-    expect(lines).toContain("  distinct states      277");
-    expect(lines).toContain("  generated            809, to depth 10");
-    expect(lines).toContain("  invariants: all 2 hold");
-    expect(lines).toContain("  properties: all 2 hold");
-    expect(code).toBe(0);
+  it.each([[[]], [["--quiet"]]])("gives TLC's figures, with %j", async (flags) => {
+    expect(await reportOf([...corner("Messages"), ...flags])).toMatchSnapshot();
   });
 
   it("takes the configuration of the same name where none is given", async () => {
-    const { code, stdout } = await quorate(["tla", "check", join(MODELS, "Counter.tla")]);
-    expect(stdout).toContain("Counter.cfg");
-    expect(code).toBe(0);
-  });
-
-  it("counts the actions as TLC's coverage does, with --verbose", async () => {
-    const { stdout } = await quorate([...corner("Messages"), "--verbose"]);
-    expect(stdout).toContain("\n    holds      OneLeaderInv\n");
-    expect(stdout).toMatch(/\n<Timeout line \d+, col 1 .* of module Messages>: \d+:\d+\n/);
-  });
-
-  it("prints one line with --quiet", async () => {
-    const { stdout, stderr } = await quorate([...corner("Messages"), "--quiet"]);
-    expect(stdout).toBe("Verified: everything asked for holds in all 277 reachable states\n");
-    expect(stderr).toBe("");
+    const result = await quorateJson(["tla", "check", join(MODELS, "Counter.tla")]);
+    expect(result).toMatchObject({ code: 0, config: join(MODELS, "Counter.cfg") });
   });
 
   it("prints one JSON object with --json, its names those of check", async () => {
@@ -106,16 +82,10 @@ describe("quorate tla check, where everything holds", () => {
 });
 
 describe("quorate tla check, where something is violated", () => {
-  it("prints the trace in TLC's layout and exits 1", async () => {
-    const { code, stdout } = await quorate(corner("Messages", "Messages-debug"));
-    expect(code).toBe(1);
-    const [verdict] = stdout.split("\n");
-    expect(verdict).toBe("Violated: invariant DebugOneLeaderInv, by 9 states");
-    expect(stdout).toContain("\nState 1: <Initial predicate>\n/\\ role = (s1 :> ");
-    expect(stdout).toMatch(
-      /\n\nState 2: <Timeout\(s1\) line 27, col 5 to line 31, col 55 of module Messages>\n\/\\ /,
-    );
-    expect(stdout).toContain("\nState 9: <");
+  it("prints the trace in TLC's layout, and its coverage with --verbose", async () => {
+    // A process of its own: strings are ordered by when they were first seen.
+    const words = [...corner("Messages", "Messages-debug"), "--verbose"];
+    expect(await reportOf(words, quorateProcess)).toMatchSnapshot();
   });
 
   it("gives the trace as data with --json", async () => {
@@ -130,42 +100,32 @@ describe("quorate tla check, where something is violated", () => {
   });
 
   it.each([
-    ["a deadlock", corner("Deadlock"), "Violated: deadlock, by 4 states"],
-    ["a property", corner("Subscripts", "Subscripts-falls"), "Violated: property FallsProp, by 2"],
-    ["an assumption", corner("Assumptions", "Assumptions-false"), "Violated: assumption Small"],
-  ])("tells %s", async (_what, args, sentence) => {
-    const { code, stdout } = await quorate(args);
-    expect(stdout).toContain(sentence);
-    expect(code).toBe(1);
+    ["a deadlock", corner("Deadlock")],
+    ["a property", corner("Subscripts", "Subscripts-falls")],
+    ["an assumption", corner("Assumptions", "Assumptions-false")],
+  ])("tells %s", async (_what, args) => {
+    expect(await reportOf([...args, "--quiet"])).toMatchSnapshot();
   });
 
   it("prints the behaviour that leads to a failed Assert, and exits 1", async () => {
     const units =
       "VARIABLE x\nInit == x = 0\nT == INSTANCE TLC\nNext == x' = x + 1 /\\ T!Assert(x < 2, 7)";
     const module = written("Asserting", units, "INIT Init NEXT Next");
-    const { code, stdout } = await quorate(["tla", "check", module]);
-    expect(stdout).toMatch(/^Violated: an Assert, by 3 states\n/);
-    expect(stdout).toMatch(/Asserting\.tla:6:23: The first argument of Assert .*:\n7\n/);
-    expect(stdout).toContain("\nState 3: <");
-    expect(code).toBe(1);
+    expect(await reportOf(["tla", "check", module])).toMatchSnapshot();
   });
 
   it("prints the behaviour that leads to an expression without a value, and exits 2", async () => {
     const units = "VARIABLE x\nInit == x = 0\nNext == x' = x + <<1, 1>>[x + 1]";
     const module = written("Outside", units, "INIT Init NEXT Next");
-    const { code, stdout } = await quorate(["tla", "check", module]);
-    expect(stdout).toMatch(/^Error: an expression has no value, after 3 states\n/);
-    expect(stdout).toMatch(/Outside\.tla:5:18: Attempted to access index 3/);
-    expect(code).toBe(2);
+    expect(await reportOf(["tla", "check", module])).toMatchSnapshot();
     const data = JSON.parse((await quorate(["tla", "check", module, "--json"])).stdout);
     expect(data.violation).toMatchObject({ kind: "error", at: expect.stringMatching(/^line 5, /) });
     expect(data.trace).toHaveLength(3);
   });
 
   it("lets behaviours end with --no-deadlock", async () => {
-    const { code, stdout } = await quorate([...corner("Deadlock"), "--no-deadlock"]);
-    expect(stdout).toMatch(/^Verified/);
-    expect(code).toBe(0);
+    const result = await quorateJson([...corner("Deadlock"), "--no-deadlock"]);
+    expect(result).toMatchObject({ code: 0, verdict: "exhausted" });
   });
 
   it("shows what the ALIAS of the configuration makes of a state", async () => {
@@ -190,10 +150,7 @@ describe("quorate tla check, on liveness", () => {
 
   it("prints a lasso in TLC's layout", async () => {
     const module = wheel("Lasso", "SPECIFICATION Fair PROPERTY Rests");
-    const { code, stdout } = await quorate(["tla", "check", module]);
-    expect(stdout).toMatch(/^Violated: property Rests, by 3 states with a cycle of 2 steps\n/);
-    expect(stdout).toMatch(/\nx = 2\n\nBack to state 2: <Next line 4, .* of module Lasso>\n$/);
-    expect(code).toBe(1);
+    expect(await reportOf(["tla", "check", module])).toMatchSnapshot();
     const { loop } = JSON.parse((await quorate(["tla", "check", module, "--json"])).stdout);
     expect(loop).toMatchObject({ backTo: 2, action: "Next", isUpToView: false });
   });
@@ -212,8 +169,7 @@ describe("quorate tla check, on liveness", () => {
 
   it("says why a behaviour may stutter", async () => {
     const module = wheel("Stutter", "SPECIFICATION Lazy PROPERTY Leaves");
-    const { stdout } = await quorate(["tla", "check", module]);
-    expect(stdout).toMatch(/\nState 2: Stuttering\n\nThe specification has no fairness/);
+    expect(await reportOf(["tla", "check", module])).toMatchSnapshot();
   });
 
   it("calls a property vacuous if no behaviour is fair", async () => {
@@ -231,9 +187,7 @@ describe("quorate tla check, on liveness", () => {
 
   it("says what a constraint cut off", async () => {
     const module = wheel("Cut", "SPECIFICATION Fair PROPERTY Leaves");
-    const { code, stdout } = await quorate(["tla", "check", module, "--quiet"]);
-    expect(stdout).toMatch(/^Verified within the constraints: .* cut off steps from 1 of them/);
-    expect(code).toBe(0);
+    expect(await reportOf(["tla", "check", module, "--quiet"])).toMatchSnapshot();
   });
 });
 
@@ -241,23 +195,15 @@ describe("quorate tla check --without-liveness", () => {
   it("says in the verdict which properties were not checked", async () => {
     const units = "VARIABLE x\nInit == x = 0\nNext == x' = 1 - x\nP == <>(x = 2)\nQ == [](x < 2)";
     const module = written("Future", units, "INIT Init NEXT Next PROPERTIES P Q");
-    const { code, stdout } = await quorate([
-      ...["tla", "check", module, "--without-liveness", "--quiet"],
-    ]);
-    expect(stdout).toBe(
-      "Verified except liveness: the rest holds in all 2 reachable states. Not checked: P (<>)\n",
-    );
-    expect(code).toBe(0);
+    const words = ["tla", "check", module, "--without-liveness", "--quiet"];
+    expect(await reportOf(words)).toMatchSnapshot();
   });
 });
 
 describe("quorate tla check, cut short", () => {
   it("exits 3 at a limit", async () => {
-    const { code, stdout } = await quorate(["tla", "check", endless(), "--max-states", "100"]);
-    expect(stdout).toMatch(
-      /^Stopped at the limit of states \(--max-states\): no violation in the 100 /,
-    );
-    expect(code).toBe(3);
+    const words = ["tla", "check", endless(), "--max-states", "100", "--quiet"];
+    expect(await reportOf(words)).toMatchSnapshot();
     const timed = await quorate(["tla", "check", endless(), "--max-seconds", "0.1", "--json"]);
     expect(JSON.parse(timed.stdout)).toMatchObject({ verdict: "limit", stoppedBy: "seconds" });
     expect(timed.code).toBe(3);

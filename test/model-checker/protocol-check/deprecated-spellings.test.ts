@@ -82,7 +82,7 @@ it("the command prints the same for both, and its JSON has the bounds as they we
     network: "unordered-duplicating",
     byzantine: ["c"],
   });
-  expect(printed).toMatch(/again and again.*Byzantine: c.*Visited 3 states.*--no-symmetry/s);
+  expect(printed).toMatch(/duplicated or lost.*Byzantine: c.*Visited 3 states.*--no-symmetry/s);
   expect(await check(...old)).toBe(printed);
   expect(JSON.parse(await check(...old, "--json")).bounds).toEqual(old[1]);
 });

@@ -151,10 +151,7 @@ describe("a cluster whose pre-votes block votes", () => {
     if (!replayed.ok) throw new Error(replayed.why);
     const lines = counterexampleLines(replayed, { width: 80, unicode: true });
     const parts = lines.filter((line) => /^Then this happens/.test(line));
-    expect(parts).toEqual([
-      "Then this happens once:",
-      "Then this happens again and again, for ever:",
-    ]);
+    expect(parts).toEqual(["Then this happens once:", "Then this cycle repeats for ever:"]);
     expect(lines.filter((line) => line.includes("n2 ignores it: leader contact"))).not.toEqual([]);
     expect(replay(trace)).toMatchObject({ ok: false });
   });

@@ -1,4 +1,5 @@
 /** A counterexample as text: the violation, its explanation and the sequence chart. */
+
 import {
   always,
   FAIR_PROGRESS,
@@ -14,6 +15,7 @@ import type { PlayedStep } from "../lasso.ts";
 import type { Replayed, ReplayStep } from "../replay.ts";
 import { chartOf } from "./chart.ts";
 import { chartLegend, type Screen, sequenceChart } from "./sequence.ts";
+import { titleOf } from "./titles.ts";
 
 /** The statement of a property, in a sentence. */
 export function ruleOf(name: string): string {
@@ -43,7 +45,7 @@ export function counterexampleLines(
             .slice(0, lasso === null ? undefined : 1)
             .flatMap((line) => wrapped(line, 2, screen.width, 4)),
           "",
-          ...wrapped(`${violation}: ${ruleOf(violation)}`, 2, screen.width),
+          ...wrapped(`${titleOf(violation)}: ${ruleOf(violation)}`, 2, screen.width),
           "",
         ];
   const legend = chartLegend(screen).map((line) => `  ${line}`);
@@ -55,7 +57,7 @@ export function counterexampleLines(
       ...part("Until faults stop:", steps),
       ...part("Then this happens once:", lasso.stem),
       ...(lasso.cycle.length === 0 ? ["Then nothing more happens."] : []),
-      ...part("Then this happens again and again, for ever:", lasso.cycle),
+      ...part("Then this cycle repeats for ever:", lasso.cycle),
       ...legend,
     ];
   }

@@ -2,10 +2,12 @@
  * A sequence chart as text: a lifeline for each server, thick while it leads, an arrow for each
  * message, and a summary beside each step. The final logs follow.
  */
+
 import type { Term } from "../../../../kernel/index.ts";
 import { wrapped } from "../../../../text/format.ts";
 import type { ServerStatus } from "../server-status.ts";
 import type { Chart, Flight, Row } from "./chart.ts";
+import { titleOf } from "./titles.ts";
 import { entryText } from "./vocabulary.ts";
 
 /** The style of a piece of text: the colour of a term, highlighted, or dimmed. */
@@ -106,7 +108,7 @@ export function sequenceChart(
   const heading = headingOf(layout, chart);
   const rows = chart.rows.flatMap((row) => rowLines(layout, row, chart.servers[row.at ?? -1]));
   const last = chart.rows.at(-1)?.statuses ?? chart.start;
-  const end = [{ text: `^ violates ${violation}`, tone: "mark" }] as const;
+  const end = [{ text: `^ violates ${titleOf(violation ?? "")}`, tone: "mark" }] as const;
   return [
     heading,
     ...rows,

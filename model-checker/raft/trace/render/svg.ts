@@ -2,6 +2,7 @@
  * A sequence chart as SVG: a column for each server, and time runs down. Colour shows the term,
  * thickness the role. The picture follows the reader's light or dark theme.
  */
+
 import type { Entry } from "../../../../kernel/index.ts";
 import { wrapped } from "../../../../text/format.ts";
 import type { Explanation } from "../explain.ts";
@@ -9,6 +10,7 @@ import type { PlayedStep } from "../lasso.ts";
 import type { ServerLog, ServerStatus } from "../server-status.ts";
 import { type Chart, chartOf, type Flight, type Row } from "./chart.ts";
 import { STYLE, toneOf } from "./svg-style.ts";
+import { titleOf } from "./titles.ts";
 
 /** The violation and its explanation, shown above the chart. */
 export interface Headline {
@@ -43,7 +45,7 @@ export function pictureOf(
   violation: string | null,
   explanation: Explanation | null,
 ): string {
-  const title = violation === null ? "Every property holds" : `${violation} is violated`;
+  const title = violation === null ? "Every property holds" : `${titleOf(violation)} is violated`;
   return svgOf(chartOf(steps, explanation?.steps), { title, explanation });
 }
 
