@@ -1,10 +1,12 @@
 /** The programs of the pages compile, and print what the pages show. */
+
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ROOT, texts } from "./tools/all-pages.ts";
+import { IN_PACKAGE, suiteFolder } from "./tools/folders.ts";
 import { programsOf } from "./tools/pages.ts";
 
 const run = promisify(execFile);
@@ -13,9 +15,7 @@ const programs = texts.flatMap(({ path, text }) =>
 );
 
 // Inside the package, so that `quorate/kernel` is what it is for users, from these sources.
-mkdirSync(join(ROOT, ".tmp"), { recursive: true });
-const folder = mkdtempSync(join(ROOT, ".tmp/pages-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder(IN_PACKAGE);
 const fileOf = (path: string): string => join(folder, `${path.replaceAll("/", "-")}.ts`);
 for (const { path, source } of programs) writeFileSync(fileOf(path), source);
 

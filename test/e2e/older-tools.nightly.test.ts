@@ -1,24 +1,17 @@
 /** The built packages beside older releases of TypeScript and Effect, installed from npm. */
+
 import { execFileSync, spawnSync } from "node:child_process";
-import {
-  cpSync,
-  globSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { modulesOf } from "../../docs/site/pages.ts";
 import { serverLayer, startServer } from "../../shell/index.ts";
+import { suiteFolder } from "../tools/folders.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MANIFEST = readFileSync(join(ROOT, "package.json"), "utf8");
-const folder = mkdtempSync(join(tmpdir(), "quorate-older-"));
+const folder = suiteFolder();
 const [copy, tools, project] = ["sources", "tools", "project"].map((it) => join(folder, it)) as [
   string,
   string,
@@ -49,7 +42,6 @@ beforeAll(() => {
     '{ "type": "module", "dependencies": { "quorate": "*" } }',
   );
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** What that compiler says of a program that imports `entries`, down into their own types. */
 function errorsOf(compiler: string, entries: readonly string[], types: readonly string[]): string {

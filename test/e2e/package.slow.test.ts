@@ -1,20 +1,19 @@
 /** Builds and packs the package, and installs it into an empty project. */
+
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { BUILT_KERNEL, hashesOf, KERNEL } from "../../cli/common/package-files.ts";
+import { suiteFolder } from "../tools/folders.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -24,7 +23,7 @@ const DEPENDENCIES = Object.keys(
 );
 const LEFT_OUT = ["node_modules", "dist", ".git", "coverage"];
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
+const folder = suiteFolder();
 const copy = join(folder, "sources");
 const project = join(folder, "project");
 const installed = join(project, "node_modules/quorate");
@@ -83,8 +82,6 @@ beforeAll(() => {
     .filter(([, to]) => typeof to === "object")
     .map(([name]) => name.replace(".", "quorate"));
 });
-
-afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("the package", () => {
   it("installs effect but no solver, and is a few megabytes", () => {

@@ -1,9 +1,11 @@
 /** `docs/protocols.md` shows its example, and what the command says of it. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { quorate } from "../cli/run.ts";
+import { IN_PACKAGE, newFolder } from "../tools/folders.ts";
 import { blocksOf } from "../tools/pages.ts";
 
 describe("the tutorial", () => {
@@ -17,9 +19,7 @@ describe("the tutorial", () => {
     const blocks = blocksOf(page);
     let program = blocks.find(({ info }) => info === "ts")?.text ?? "";
     let renewed = page;
-    mkdirSync(join(root, ".tmp"), { recursive: true });
-    const folder = mkdtempSync(join(root, ".tmp/tutorial-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newFolder(IN_PACKAGE);
     for (const [i, { info, text }] of blocks.entries()) {
       if (info === "diff")
         program = program.replace("  always:", `${text.replace(/^\+/gm, "")}  always:`);

@@ -1,9 +1,9 @@
 /** Protocols other than Raft in the explorer: their steps, addresses, and modules of the user. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { ServedModules } from "../../cli/check/served-modules.ts";
 import {
   addressOf,
@@ -13,6 +13,7 @@ import {
   replayed,
 } from "../../explorer/protocols/run.ts";
 import { type ProtocolReport, searchProtocol } from "../../explorer/protocols/search.ts";
+import { suiteFolder } from "../tools/folders.ts";
 
 async function lastReport(name: string): Promise<ProtocolReport> {
   const reports: ProtocolReport[] = [];
@@ -51,8 +52,7 @@ describe("a protocol in the explorer", () => {
 });
 
 describe("modules that a page gets from the command", () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-modules-"));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = suiteFolder();
   const write = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
     return join(folder, name);

@@ -1,12 +1,13 @@
 /** A random mutant of the kernel that harms safety in the main scope is not proved. */
+
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
 import { allMutations, diffOf, withMutation } from "../mutants/mutations.ts";
+import { newFolder } from "../tools/folders.ts";
 import { sampled } from "../tools/seed.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
@@ -31,8 +32,7 @@ const verdicts: string[] = [];
 
 /** The folder of a kernel with these sources, and what the main scope says of it. */
 function checked(texts: ReadonlyMap<string, string>) {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-mutant-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newFolder();
   const kernel = join(folder, "kernel");
   mkdirSync(kernel);
   writeFileSync(join(folder, "package.json"), '{"type":"module"}');

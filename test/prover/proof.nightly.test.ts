@@ -1,11 +1,12 @@
 /** The proof is steady, and a second solver refutes none of its conditions. */
+
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { quorateProcess } from "../cli/run.ts";
+import { newFolder } from "../tools/folders.ts";
 
 const HOUR = { timeout: 3_600_000 };
 
@@ -18,8 +19,7 @@ it.skipIf(spawnSync("cvc5", ["--version"]).error)(
   "cvc5 finds no model of a condition",
   HOUR,
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-smt-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = newFolder();
     expect((await quorateProcess(["prove", "--smt", folder])).code).toBe(0);
     const answers = readdirSync(folder).flatMap((file) => {
       const args = ["--incremental", "--rlimit-per=100000", join(folder, file)];

@@ -1,18 +1,19 @@
 /** The other verdicts of `quorate prove`, and its flags. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import * as realKernel from "../../kernel/index.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import { judgeCall } from "../../spec/index.ts";
 import { quorate, quorateProcess } from "../cli/run.ts";
+import { newFolder } from "../tools/folders.ts";
 
 /** A copy of the kernel with one edit. */
 function edited(file: string, find: string, replace: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-prove-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = newFolder();
   cpSync(fileURLToPath(new URL("../../kernel", import.meta.url)), folder, { recursive: true });
   const text = readFileSync(join(folder, file), "utf8");
   expect(text).toContain(find);

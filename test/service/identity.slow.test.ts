@@ -1,7 +1,7 @@
 /** Ordinary mistakes with disks, members and backups, on real servers. */
+
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
 import { restoreServiceBackup } from "../../service/backup.ts";
@@ -10,16 +10,13 @@ import type { Address } from "../../service/machines/cluster.ts";
 import type { ServiceOptions } from "../../service/service.ts";
 import { inspectStorage } from "../../shell/index.ts";
 import { quorate } from "../cli/run.ts";
+import { until } from "../tools/until.ts";
 import { cleanUp, freeAddress, newFolder, onCleanUp, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
 
 const THREE = ["n1", "n2", "n3"];
 const logger = { info() {}, warn() {}, error() {} };
-
-async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await sleep(10);
-}
 
 /** Four places, on which servers are started and stopped by name. */
 async function hosts() {

@@ -1,4 +1,5 @@
 /** Servers that come back without their data, and servers that were removed. */
+
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import * as Context from "effect/Context";
@@ -10,13 +11,10 @@ import { afterEach, expect, test } from "vitest";
 import type { Message } from "../../kernel/index.ts";
 import type { Service } from "../../service/service.ts";
 import { LocalNetwork, sqliteStorage, startServer, Transport } from "../../shell/index.ts";
+import { until } from "../tools/until.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
-
-async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 5));
-}
 
 const unavailableReasonOf = async ({ server }: Service): Promise<string | undefined> =>
   (await Effect.runPromise(server.status)).trouble;

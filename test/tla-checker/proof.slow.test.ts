@@ -2,19 +2,19 @@
  * The proof of Raft's core notices bugs, and its formulas are true of runs. The proof itself runs
  * as a part of `quorate prove`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { explore, type TlaResult } from "../../tla-checker/exploration/explore.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { openSolver } from "../../tla-checker/proof/solver.ts";
+import { suiteFolder } from "../tools/folders.ts";
 import { sampled } from "../tools/seed.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
 import { type Run, refutedAction, weakened, weakenings } from "./core-weakenings.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-core-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = suiteFolder();
 
 it("the package z3-solver names the hypotheses that a refutation needs", async () => {
   const declared = "(declare-const a Bool)(declare-const b Bool)";

@@ -1,17 +1,17 @@
 /** `quorate certs`: certificates that servers and clients accept. */
+
 import { X509Certificate } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { validateIdentity, validatePem } from "../../../shell/transport/certificates.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { quorate } from "../run.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-certs-"));
+  folder = newFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const N1 = "n1=10.0.0.1:9101@https://10.0.0.1:8101";
 const N2 = "n2=h:9101@https://db.example:8101";

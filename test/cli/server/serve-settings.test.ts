@@ -1,15 +1,15 @@
 /** The settings of `quorate serve` from flags, environment and file, and their error messages. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
 import { makeAuthority } from "../../shell/transport/certificates.ts";
+import { suiteFolder } from "../../tools/folders.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-settings-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 
 const MEMBERS = "n1=127.0.0.1:9101@http://127.0.0.1:8101,n2=10.0.0.2:9101@https://b.example:443";
 const FLAGS = { id: "n1", "data-dir": "d", members: MEMBERS, insecure: true };

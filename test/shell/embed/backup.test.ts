@@ -1,4 +1,5 @@
 /** Backups of embedded servers, and what `quorate backup --data-dir` does with their directories. */
+
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -15,7 +16,8 @@ import {
   withSessions,
 } from "../../../state-machine/index.ts";
 import { quorate } from "../../cli/run.ts";
-import { FAST, newFolder } from "../storage/directories.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { FAST } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
 /** A server alone that has taken `commands`. */

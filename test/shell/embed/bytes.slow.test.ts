@@ -1,4 +1,5 @@
 /** Servers whose commands are bytes, and objects that a server cannot take. */
+
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import {
@@ -13,8 +14,8 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import type { BytesMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-import { newFolder } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
 const meter: BytesMachine<number, Uint8Array> = {

@@ -1,7 +1,6 @@
 /** Servers embedded by promises, and as services of an Effect program. */
 
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
@@ -32,6 +31,8 @@ import {
 } from "../../../shell/index.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { SnapshotError, type StateMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { until } from "../../tools/until.ts";
 
 /** Holds the commands in order. */
 const list: StateMachine<readonly string[], number> = {
@@ -52,12 +53,6 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
 
-function directory(): string {
-  const path = mkdtempSync(join(tmpdir(), "quorate-embed-"));
-  closing.push(() => rmSync(path, { recursive: true }));
-  return path;
-}
-
 function single(
   storage = memoryStorage(alone),
   network = new LocalNetwork(),
@@ -72,11 +67,6 @@ async function clusterOf(ids: readonly string[]) {
   closing.push(() => cluster.stop());
   await cluster.startAll();
   return cluster;
-}
-
-/** Looks again until `isTrue`: a test that waits in vain runs out of its time. */
-async function until(isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
@@ -149,7 +139,7 @@ describe("startServer", () => {
     const holder = await single(memoryStorage(alone), network);
     closing.push(holder.stop);
     const storage = sqliteStorage({
-      directory: directory(),
+      directory: newFolder(),
       cluster: "test",
       server: "n1",
       founding: alone,
@@ -163,7 +153,7 @@ describe("startServer", () => {
 
   test("runs on a disk, by a layer that is closed with the server", async () => {
     const storage = sqliteStorage({
-      directory: directory(),
+      directory: newFolder(),
       cluster: "test",
       server: "n1",
       founding: alone,
@@ -273,7 +263,7 @@ describe("startServer", () => {
         }
       },
     };
-    const place = join(directory(), "n1");
+    const place = join(newFolder(), "n1");
     const storage = { directory: place, cluster: "c", server: "n1", founding: alone };
     const server = await startServer({
       ...{ id: "n1", peers: new Map(), stateMachine },

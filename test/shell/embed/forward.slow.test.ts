@@ -1,4 +1,5 @@
 /** Proposals at a follower, with the option `forwardProposals`. */
+
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
@@ -21,8 +22,8 @@ import { askLeader } from "../../../shell/transport/forwarder.ts";
 import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { stub } from "../../service/api/host.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-import { newFolder } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
 const RESPONSES: Readonly<Record<string, unknown>> = {

@@ -1,8 +1,9 @@
 /** Embedded servers over TCP: their addresses and limits, and a leader that stops. */
+
 import { expect, it } from "vitest";
 import { startServer } from "../../../shell/index.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-import { newFolder } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
 const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;

@@ -1,11 +1,13 @@
 /** What can never reach a peer is refused, or logged with its reason. Servers on loopback. */
+
 import { expect, it } from "vitest";
 import type { KernelConfig } from "../../../kernel/index.ts";
 import { memoryStorage, startServer, tcpTransport } from "../../../shell/index.ts";
 import type { TransportLimits } from "../../../shell/transport/options.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { freePort } from "../../compatibility/checkout.ts";
-import { plain, until } from "../transport/network.ts";
+import { until } from "../../tools/until.ts";
+import { plain } from "../transport/network.ts";
 import { owned } from "./servers.ts";
 
 const FRAME = 1 << 17;

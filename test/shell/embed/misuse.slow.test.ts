@@ -1,8 +1,6 @@
 /** Programs that pass the wrong thing, machines that throw, and disks that hang. */
+
 import { constants } from "node:buffer";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
@@ -21,7 +19,9 @@ import {
   tcpTransport,
 } from "../../../shell/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { until } from "../../tools/until.ts";
 
 const get = (): never => {
   throw new Error("no message");
@@ -71,16 +71,6 @@ const closing: (() => unknown)[] = [];
 afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
-
-function directory(): string {
-  const path = mkdtempSync(join(tmpdir(), "quorate-misuse-"));
-  closing.push(() => rmSync(path, { recursive: true }));
-  return path;
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  while (!isTrue()) await new Promise((resolve) => setTimeout(resolve, 2));
-}
 
 const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
   promise.then(
@@ -253,7 +243,7 @@ test("large commands are compacted by their size, and not by their number", asyn
 describe("names", () => {
   test("of a storage and a transport must be those of the server", async () => {
     const storage = (server: string) =>
-      sqliteStorage({ directory: directory(), cluster: "a", server, founding: alone });
+      sqliteStorage({ directory: newFolder(), cluster: "a", server, founding: alone });
     const base = { id: "n1", peers: new Map(), stateMachine: counter };
     const local = new LocalNetwork().transport("n1");
     expect(
@@ -290,7 +280,7 @@ describe("names", () => {
       id: "n1",
       cluster: "counters",
       members,
-      dataDir: directory(),
+      dataDir: newFolder(),
       machine: {
         command,
         initial: 0,
@@ -350,7 +340,7 @@ test("a leader whose writes hang lets another lead, and participates when they e
 });
 
 test("a server whose leader contradicts committed entries keeps them, and says so", async () => {
-  const place = directory();
+  const place = newFolder();
   let receiver: Receiver | null = null;
   const sent: Message[] = [];
   const transport = Layer.succeed(Transport, {

@@ -1,4 +1,5 @@
 /** Subscriptions to applied entries. */
+
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
@@ -16,7 +17,7 @@ import {
   StorageError,
   startServer,
 } from "../../../shell/index.ts";
-import { newFolder } from "../storage/directories.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { owned, readyCluster, sum } from "./servers.ts";
 
 const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };

@@ -1,8 +1,9 @@
 /** Options of `startServer` that have no effect get a warning. */
+
 import { once } from "node:events";
 import { expect, it } from "vitest";
 import { LocalNetwork, type LogFields, memoryStorage, startServer } from "../../../shell/index.ts";
-import { newFolder } from "../storage/directories.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { sum } from "./servers.ts";
 
 const simple = () => {

@@ -1,11 +1,11 @@
 /** `whileLeader` of an embedded server. */
+
 import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
 import { LocalCluster, LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
+import { until } from "../../tools/until.ts";
 import { owned, sum } from "./servers.ts";
-
-const until = (holds: () => boolean) => vi.waitUntil(holds, { timeout: 60_000, interval: 5 });
 
 /** A server that is alone, and whose disk can be made to hang. */
 async function alone(

@@ -1,7 +1,9 @@
 /** Copies of disks, founders that lose theirs, and removed servers, beside a healthy cluster. */
+
 import { describe, expect, it } from "vitest";
 import type { StoredIdentity } from "../../../shell/index.ts";
-import { NO_ELECTION, Site, THREE, until } from "./hosts.ts";
+import { until } from "../../tools/until.ts";
+import { NO_ELECTION, Site, THREE } from "./hosts.ts";
 
 /** Disk snapshots of `ids` run as a cluster of their own, in a later term, and stop. */
 async function rehearse(real: Site, ids: readonly string[], writes: number): Promise<Site> {

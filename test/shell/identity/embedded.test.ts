@@ -1,9 +1,9 @@
 /** The identity of embedded servers: after a restore, and beside servers of earlier releases. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { afterAll, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
@@ -15,10 +15,10 @@ import {
   sessionCommand,
   withSessions,
 } from "../../../state-machine/index.ts";
+import { suiteFolder } from "../../tools/folders.ts";
 import { owned, sum } from "../embed/servers.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-identity-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 
 const machine = withSessions({ ...sum, afterRestore: continuedAbove }, { maxSessions: 2 });
 const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };

@@ -1,8 +1,8 @@
 /** Embedded servers on real directories and ports, and what an operator does with them. */
+
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, onTestFinished } from "vitest";
@@ -20,14 +20,11 @@ import {
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 export const NO_ELECTION = { timing: { electionTimeout: 1e6, heartbeatInterval: 50 } };
-
-export async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await sleep(5);
-}
 
 interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timing"> {
   readonly join?: boolean;

@@ -2,6 +2,7 @@
  * Each state of the table "When a server refuses" in `docs/operating.md`. A test reads the message,
  * does what it says, and ends with a cluster that serves.
  */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
@@ -9,8 +10,9 @@ import { describe, expect, it } from "vitest";
 import { backupServer } from "../../../shell/index.ts";
 import { storageError } from "../../../shell/storage/errors.ts";
 import { quarantine } from "../../../shell/storage/quarantine.ts";
+import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
-import { Site, THREE, until } from "./hosts.ts";
+import { Site, THREE } from "./hosts.ts";
 
 const TWO = ["n1", "n2"];
 const RESTORE = "if no majority is left, back up the newest directory and restore it";

@@ -1,4 +1,5 @@
 /** Storages, transports and their callers work with either name of the renamed members. */
+
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -12,8 +13,9 @@ import {
 } from "../../../shell/index.ts";
 import { memberOf } from "../../../shell/interfaces/deprecated-members.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { owned, sum } from "../embed/servers.ts";
-import { newFolder, newOptions, using } from "../storage/directories.ts";
+import { newOptions, using } from "../storage/directories.ts";
 
 type Service = Storage["Service"];
 type Quarantine = NonNullable<Service["quarantine"]>;

@@ -1,12 +1,12 @@
 /** The journal as a service: what it writes, when, and what becomes of it when writing fails. */
+
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   type Event,
   initialDurable,
@@ -22,19 +22,8 @@ import { fileJournal } from "../../../shell/journal/journal.ts";
 import { previousRun } from "../../../shell/journal/previous-run.ts";
 import { digestOf, fileName, NO_HASH } from "../../../shell/journal/record.ts";
 import type { JournalOptions } from "../../../shell/journal/writer.ts";
+import { IN_PACKAGE, newFolder } from "../../tools/folders.ts";
 import { programOf } from "../../tools/pages.ts";
-
-const directories: string[] = [];
-
-function directory(): string {
-  const made = mkdtempSync(join(tmpdir(), "journal-"));
-  directories.push(made);
-  return made;
-}
-
-afterEach(() => {
-  for (const it of directories.splice(0)) rmSync(it, { recursive: true, force: true });
-});
 
 const config = kernelConfig("a/b");
 const durable = initialDurable({ voters: ["a/b"], outgoingVoters: [], learners: [] });
@@ -66,7 +55,7 @@ const linesOf = (path: string): readonly string[] => readFileSync(path, "utf8").
 
 describe("a journal in files", () => {
   it("writes at flush, and seals when its scope closes", async () => {
-    const at = directory();
+    const at = newFolder();
     const file = join(at, fileName("a/b", 1, 1));
     const exit = await withJournal({ directory: at }, (journal, take) => {
       take(campaign);
@@ -80,7 +69,7 @@ describe("a journal in files", () => {
   });
 
   it("continues in another file, and a later run continues from the one before", async () => {
-    const at = directory();
+    const at = newFolder();
     const life = (journal: Service, take: (event: Event) => State): void => {
       for (let i = 0; i < 5; i++) {
         take({ kind: "peer-unreachable", peer: "x" });
@@ -101,7 +90,7 @@ describe("a journal in files", () => {
   });
 
   it("continues after a run that a crash left without a whole line", async () => {
-    const at = directory();
+    const at = newFolder();
     await withJournal({ directory: at }, (_, take) => void take(campaign));
     writeFileSync(join(at, fileName("a/b", 2, 1)), '{"format":"quorate-jour');
     const before = previousRun(at, "a/b");
@@ -116,7 +105,7 @@ describe("a journal in files", () => {
   });
 
   it("throws what it cannot write, again and again, and is not sealed", async () => {
-    const at = directory();
+    const at = newFolder();
     const thrown: unknown[] = [];
     const exit = await withJournal({ directory: at, maxFileBytes: 1 }, (journal, take) => {
       take(campaign);
@@ -138,7 +127,7 @@ describe("a journal in files", () => {
   });
 
   it("fails to open, saying where, in what is no directory", async () => {
-    const at = join(directory(), "file");
+    const at = join(newFolder(), "file");
     writeFileSync(at, "");
     const exit = await withJournal({ directory: at }, () => {});
     const output = Exit.isFailure(exit) && JSON.stringify(exit.cause);
@@ -147,7 +136,7 @@ describe("a journal in files", () => {
   });
 
   it("is of one server", async () => {
-    const exit = await withJournal({ directory: directory(), server: "z" }, () => {});
+    const exit = await withJournal({ directory: newFolder(), server: "z" }, () => {});
     expect(Exit.isFailure(exit) && String(exit.cause)).toContain("the journal belongs to z");
   });
 });
@@ -163,16 +152,14 @@ describe("the writer and the auditor mean the same", () => {
   });
 
   it("as the page says: its program computes the same digests", async () => {
-    const at = directory();
+    const at = newFolder();
     await withJournal({ directory: at }, (_, take) => {
       for (const event of [campaign, { kind: "peer-unreachable", peer: "x" } as const]) take(event);
     });
     const root = join(import.meta.dirname, "../../..");
     const page = readFileSync(join(root, "docs/audit.md"), "utf8");
     // Inside the package, where `quorate/kernel` is these sources.
-    mkdirSync(join(root, ".tmp"), { recursive: true });
-    const folder = mkdtempSync(join(root, ".tmp/journal-"));
-    directories.push(folder);
+    const folder = newFolder(IN_PACKAGE);
     const program = join(folder, "digests.ts");
     writeFileSync(program, programOf(page)?.source ?? "");
     const words = ["--conditions=quorate-source", program, join(at, fileName("a/b", 1, 1))];

@@ -1,6 +1,6 @@
 /** Embedded servers whose state machines differ, as during the upgrade of a program. */
+
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { onTestFinished } from "vitest";
 import {
   LocalNetwork,
   memoryStorage,
@@ -9,15 +9,8 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
-
-export async function until(isTrue: () => unknown): Promise<void> {
-  let isOver = false;
-  onTestFinished(() => {
-    isOver = true;
-  });
-  while (!isOver && !(await isTrue())) await sleep(5);
-}
 
 /**
  * n1 leads. The others campaign only if they are told to, however slow the machine is. So they

@@ -7,7 +7,8 @@ import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/replica/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
-import { cluster, until } from "./cluster.ts";
+import { until } from "../../tools/until.ts";
+import { cluster } from "./cluster.ts";
 
 type Bank = StateMachine<{ balance: number; paid: string[] }, string>;
 

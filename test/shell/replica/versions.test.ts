@@ -1,7 +1,9 @@
 /** The version of a machine comes into force by a record, once all members have it. */
+
 import { expect, it } from "vitest";
 import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
-import { cluster, until } from "./cluster.ts";
+import { until } from "../../tools/until.ts";
+import { cluster } from "./cluster.ts";
 
 /** It notes the version that was in force at each command. */
 const machine = (version?: number): StateMachine<readonly number[], number> => ({

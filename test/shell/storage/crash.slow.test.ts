@@ -2,6 +2,7 @@
  * Crashes during a write: the disk keeps any subset of the data that was not fsynced. After a
  * restart the server must find the state before the write or after it.
  */
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
@@ -22,7 +23,8 @@ import {
 } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { randomIntegers } from "../../../tables/random-numbers.ts";
-import { FAST, newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { FAST, newOptions, newOptionsOf, using } from "./directories.ts";
 import { type Image, imageOf, spliced, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";

@@ -1,4 +1,5 @@
 /** Corruption of fsynced data is detected: a server starts on what was stored, or not at all. */
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -12,7 +13,8 @@ import {
   type StorageOptions,
 } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
-import { FAST, FORMATS, newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { FAST, FORMATS, newOptions, newOptionsOf, using } from "./directories.ts";
 import { flipped, type Image, imageOf, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";

@@ -1,9 +1,9 @@
 /** Temporary data directories for tests. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
-import { onTestFinished } from "vitest";
 import type { Storage } from "../../../shell/interfaces/services.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import {
@@ -13,16 +13,10 @@ import {
   type StorageOptions,
 } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
 
 /** Where fsync takes no time, if there is such a place: for tests that start very often. */
 export const FAST = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
-
-/** A folder that is removed after the test. */
-export function newFolder(within = tmpdir()): string {
-  const folder = mkdtempSync(join(within, "quorate-storage-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 /** The options of server n1 of cluster c in a directory that does not exist yet. */
 export function newOptions(): StorageOptions {

@@ -1,9 +1,11 @@
 /** Which directories count as empty, for a first start and for a restore. */
+
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { restoreBackup, type StorageOptions, saveBackup } from "../../../shell/storage/index.ts";
-import { newFolder, newOptions, using } from "./directories.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { newOptions, using } from "./directories.ts";
 
 /** A directory with these files, and with these folders if they end in a slash. */
 function holding(paths: readonly string[]): StorageOptions {

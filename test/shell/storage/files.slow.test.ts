@@ -1,4 +1,5 @@
 /** The creation of data directories, and its errors. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
@@ -6,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { makeDirectory } from "../../../shell/storage/files.ts";
-import { newFolder } from "./directories.ts";
+import { newFolder } from "../../tools/folders.ts";
 
 it("makes what is missing of a path, for whom it says", () => {
   const folder = newFolder();

@@ -1,6 +1,7 @@
 /**
  * `inspect` describes a stopped server's directory and its errors; a backup bootstraps a cluster.
  */
+
 import { hash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,8 +20,9 @@ import {
   saveBackup,
 } from "../../../shell/storage/index.ts";
 import { Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
-import { newFolder, newOptions, using } from "./directories.ts";
+import { newOptions, using } from "./directories.ts";
 
 const entries: readonly Entry[] = [1, 2, 3, 4, 5].map((index) => {
   return { index, term: 2, payload: { kind: "command", command: `set ${index}` } };

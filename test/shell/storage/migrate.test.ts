@@ -1,4 +1,5 @@
 /** Both formats hold the same log, and a migration keeps it whole whenever it ends. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -12,8 +13,9 @@ import {
 } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
-import { FAST, FORMATS, newFolder, newOptions, newOptionsOf } from "./directories.ts";
+import { FAST, FORMATS, newOptions, newOptionsOf } from "./directories.ts";
 import { type Image, imageOf, startOn, zeroed } from "./images.ts";
 
 const [DB, WAL] = ["log.sqlite", "log.sqlite-wal"];

@@ -1,4 +1,5 @@
 /** Compaction gives disk space back, and reading a directory needs none. */
+
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,8 +10,9 @@ import { databasePath } from "../../../shell/storage/database.ts";
 import { sizeOf } from "../../../shell/storage/files.ts";
 import { diskUsage } from "../../../shell/storage/index.ts";
 import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
-import { FORMATS, newFolder, newOptions, newOptionsOf } from "./directories.ts";
+import { FORMATS, newOptions, newOptionsOf } from "./directories.ts";
 
 const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 const [ENTRIES, MB] = [20_000, 1 << 20];

@@ -1,4 +1,5 @@
 /** Model-based test of writes, snapshots and restarts; obsolete files are deleted. */
+
 import fs, { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
@@ -19,8 +20,9 @@ import { inspectStorage } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { checksumOf } from "../../../shell/storage/records.ts";
 import { Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
-import { newFolder, newOptions, newOptionsOf, using } from "./directories.ts";
+import { newOptions, newOptionsOf, using } from "./directories.ts";
 import { flipped } from "./images.ts";
 
 const data = new Uint8Array(Buffer.from("state"));

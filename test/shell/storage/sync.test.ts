@@ -1,9 +1,11 @@
 /** Fsync on systems other than Linux, whose errors are mocked. */
+
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { afterEach, expect, it, vi } from "vitest";
 import { openDatabase } from "../../../shell/storage/database.ts";
-import { newFolder, newOptions, using } from "./directories.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { newOptions, using } from "./directories.ts";
 
 const { platform } = process;
 afterEach(() => {

@@ -5,7 +5,8 @@ import { collected } from "../../../shell/interfaces/snapshot-source.ts";
 import { emptyLedger } from "../../../shell/replica/ledger.ts";
 import { preambleOf, splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
 import type { StateMachine, StoredMachine } from "../../../state-machine/index.ts";
-import { cluster, until } from "../replica/cluster.ts";
+import { until } from "../../tools/until.ts";
+import { cluster } from "../replica/cluster.ts";
 
 interface Disk {
   index: number;

@@ -1,10 +1,11 @@
 /** What SQL in a command may do, and that no command stops a server or half happens. */
+
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
 import { isLocal } from "../../../shell/replica/shared-failure.ts";
-import { newFolder } from "../storage/directories.ts";
+import { newFolder } from "../../tools/folders.ts";
 
 type Work = string | ((db: DatabaseSync) => unknown);
 

@@ -1,4 +1,5 @@
 /** Replicated SQLite databases, on real directories and TCP. */
+
 import {
   cpSync,
   existsSync,
@@ -19,7 +20,7 @@ import {
   type SqliteMachineOptions,
   sqliteMachine,
 } from "../../../shell/index.ts";
-import { until } from "../replica/cluster.ts";
+import { until } from "../../tools/until.ts";
 import { hosts } from "./hosts.ts";
 
 const options = (file: string): SqliteMachineOptions<number> => ({

@@ -1,4 +1,5 @@
 /** Entries travel as blocks between peers that both know them, and as JSON otherwise. */
+
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import fc from "fast-check";
@@ -8,7 +9,8 @@ import { decodeBlock, encodeBlock } from "../../../shell/interfaces/entry-block.
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { frameOf, messageInBlock } from "../../../shell/transport/message-frame.ts";
-import { closeAll, closed, heartbeat, hello, open, plain, raw, termsOf, until } from "./network.ts";
+import { until } from "../../tools/until.ts";
+import { closeAll, closed, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 
 afterEach(closeAll);
 

@@ -1,4 +1,5 @@
 /** Certificate rotation: it applies to new connections, and a failed one changes nothing. */
+
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -6,6 +7,7 @@ import { connect, createServer, type TLSSocket } from "node:tls";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../../shell/transport/index.ts";
+import { until } from "../../tools/until.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
 import {
   CLUSTER,
@@ -17,7 +19,6 @@ import {
   type Node,
   open,
   plain,
-  until,
 } from "./network.ts";
 
 let old: Authority;

@@ -1,7 +1,9 @@
 /** A peer's advertised address is also dialled, and it cannot advertise one for another server. */
+
 import { createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../../shell/transport/index.ts";
+import { until } from "../../tools/until.ts";
 import { makeAuthority } from "./certificates.ts";
 import {
   CLUSTER,
@@ -14,7 +16,6 @@ import {
   plain,
   raw,
   termsOf,
-  until,
 } from "./network.ts";
 
 const servers: { readonly close: () => void }[] = [];

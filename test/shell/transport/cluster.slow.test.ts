@@ -1,4 +1,5 @@
 /** Servers over TCP: they elect, commit, survive the loss of one, and catch up. */
+
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -17,8 +18,9 @@ import {
   tcpTransport,
 } from "../../../shell/transport/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { until } from "../../tools/until.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
-import { CLUSTER, plain, until } from "./network.ts";
+import { CLUSTER, plain } from "./network.ts";
 
 const IDS: readonly ServerId[] = ["n1", "n2", "n3"];
 

@@ -1,7 +1,9 @@
 /** Hostile input is refused and counted, and the next connection is served. */
+
 import { afterEach, describe, expect, it } from "vitest";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, frameHead, PREAMBLE } from "../../../shell/transport/frames.ts";
+import { until } from "../../tools/until.ts";
 import {
   closeAll,
   closed,
@@ -14,7 +16,6 @@ import {
   plain,
   raw,
   termsOf,
-  until,
 } from "./network.ts";
 
 afterEach(closeAll);

@@ -1,17 +1,9 @@
 /** Messages between transports on one machine. */
+
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
-import {
-  closeAll,
-  connected,
-  heartbeat,
-  hello,
-  open,
-  plain,
-  raw,
-  termsOf,
-  until,
-} from "./network.ts";
+import { until } from "../../tools/until.ts";
+import { closeAll, connected, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 
 afterEach(closeAll);
 

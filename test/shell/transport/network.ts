@@ -1,4 +1,5 @@
 /** Transports in one test process, with awaitable records of the messages that they receive. */
+
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import * as Context from "effect/Context";
@@ -22,6 +23,7 @@ import {
   TransportStatus,
   tcpTransport,
 } from "../../../shell/transport/index.ts";
+import { until } from "../../tools/until.ts";
 
 /** What a node has received. */
 export interface Arrived {
@@ -128,11 +130,6 @@ export async function connected(...nodes: readonly Node[]): Promise<void> {
   const addresses = new Map(nodes.map((it) => [it.id, `127.0.0.1:${it.port}`]));
   for (const { transport } of nodes) transport.setPeers(addresses);
   await until(() => nodes.every((it) => it.counters()["outbound"] === nodes.length - 1));
-}
-
-/** Waits until a thing is so; Vitest ends a test that waits for ever, and says where. */
-export async function until(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
 /** A heartbeat's answer in a term. */

@@ -1,10 +1,12 @@
 /** Silent connections are dialled again, and live ones are kept. The test fires the ping timers. */
+
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
-import { closeAll, heartbeat, hello, open, plain, raw, termsOf, until } from "./network.ts";
+import { until } from "../../tools/until.ts";
+import { closeAll, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 
 const STALL_MS = 3_600_000;
 const INTERVAL_MS = STALL_MS / 5;

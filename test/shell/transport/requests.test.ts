@@ -1,10 +1,12 @@
 /** Requests between servers: responses, and the outcome if none arrives. */
+
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
-import { closeAll, connected, hello, open, plain, until } from "./network.ts";
+import { until } from "../../tools/until.ts";
+import { closeAll, connected, hello, open, plain } from "./network.ts";
 
 afterEach(closeAll);
 

@@ -5,7 +5,8 @@ import { createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
-import { closeAll, open, plain, until } from "./network.ts";
+import { until } from "../../tools/until.ts";
+import { closeAll, open, plain } from "./network.ts";
 
 const sockets: Socket[] = [];
 

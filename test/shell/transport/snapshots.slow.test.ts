@@ -1,4 +1,5 @@
 /** Snapshot transfers are atomic, resume after a broken connection, and never block messages. */
+
 import { createHash, randomBytes } from "node:crypto";
 import type { AddressInfo } from "node:net";
 import { connect, createServer, type Server, type Socket } from "node:net";
@@ -8,6 +9,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { TransportError } from "../../../shell/interfaces/services.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
+import { until } from "../../tools/until.ts";
 import {
   closeAll,
   closed,
@@ -19,7 +21,6 @@ import {
   open,
   plain,
   raw,
-  until,
 } from "./network.ts";
 
 const servers: Server[] = [];

@@ -1,9 +1,11 @@
 /** Mutual TLS: a server is authenticated by its own certificate only. */
+
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { validateIdentity } from "../../../shell/transport/certificates.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { identityUri, parseAddress, type TlsOptions } from "../../../shell/transport/index.ts";
+import { until } from "../../tools/until.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
 import {
   CLUSTER,
@@ -17,7 +19,6 @@ import {
   plain,
   raw,
   termsOf,
-  until,
 } from "./network.ts";
 
 let ours: Authority;
