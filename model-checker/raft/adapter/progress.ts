@@ -3,12 +3,17 @@ import { counted } from "../../../text/format.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import type { LiveStep } from "./live-run.ts";
 import type { Violation } from "./properties.ts";
-import { lastIndexOf } from "./views.ts";
+import { indexedEntries, lastIndexOf } from "./views.ts";
 import type { View } from "./wire.ts";
 
 export const PROGRESS = "Progress";
 /** The number of the first command of an ending. The bounds allow no proposal of that number. */
 export const FIRST_PROBE = 1001;
+
+/** No check can tell which of the two is at fault. */
+const UNAPPLIED =
+  "The new command is committed: either the library does not apply it, " +
+  "or the adapter leaves it out of `applied`";
 
 type Cluster = Pick<LiveCluster, "views" | "setup" | "steps">;
 
@@ -24,7 +29,7 @@ export function laggardsOf({ views, setup }: Cluster, leader: string): readonly 
   const voters = setup.hasChanges ? (views.get(leader)?.voters ?? []) : founders;
   return [...views]
     .filter(([name]) => name === leader || voters.includes(name))
-    .filter(([, { applied }]) => !applied.some((it) => Number(it.slice(1)) >= FIRST_PROBE))
+    .filter(([, { applied }]) => !applied.some(isProbe))
     .map(([name]) => name);
 }
 
@@ -51,9 +56,18 @@ export function stuckIn(cluster: Cluster, endingAt: number): Violation | null {
   const explanation = [
     `${what}, after ${timers} without a fault`,
     shown.map(state).join("; "),
+    ...(laggards.some((it) => hasCommittedProbe(views.get(it) as View)) ? [UNAPPLIED] : []),
     repeatsIn(ending, isAtLeader ? null : first),
   ].join(". ");
   return { property: PROGRESS, explanation };
+}
+
+function isProbe(command: string | null): boolean {
+  return Number(command?.slice(1)) >= FIRST_PROBE;
+}
+
+function hasCommittedProbe(view: View): boolean {
+  return indexedEntries(view).some(([index, it]) => index <= view.commit && isProbe(it.command));
 }
 
 function stateText(view: View): string {

@@ -45,6 +45,13 @@ describe("a view that no Raft shows is an adapter error", () => {
   });
 });
 
+it("a view without applied commands is not blamed on the library alone", async () => {
+  const { counterexample } = await sample(showing(() => ({ applied: [] })));
+  expect(counterexample?.violation?.explanation).toContain(
+    "the adapter leaves it out of `applied`",
+  );
+});
+
 /** Keeps one output of all events of a request, or of all since the server's start. */
 function collecting(field: "sent" | "reads", since: "request" | "start"): Adapter {
   const { greeting, ask } = kernelAdapter();
