@@ -15,7 +15,7 @@ import {
 } from "../model-checker/raft/adapter/check-randomly.ts";
 import { DEFAULT_TIMEOUT_SECONDS, withAdapter } from "../model-checker/raft/adapter/connection.ts";
 import { AdapterError } from "../model-checker/raft/adapter/wire.ts";
-import { bugGroups, bugNamed } from "../model-checker/raft/bugs/index.ts";
+import { bugGroups, bugNamed } from "../model-checker/raft/catalog/bugs/index.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { median, timedRun } from "./measure.ts";
 

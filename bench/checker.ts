@@ -4,8 +4,8 @@ import { check } from "../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../model-checker/raft/check/result.ts";
 import type { Bounds } from "../model-checker/raft/model/bounds.ts";
 import { defaultBounds } from "../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../model-checker/raft/model/cluster-model.ts";
 import { explore } from "../model-checker/search/reference-search.ts";
+import { clusterModel } from "../test/model-checker/raft/model/cluster-model.ts";
 import { median } from "./measure.ts";
 import { workloads } from "./workloads.ts";
 

@@ -12,7 +12,7 @@ import {
   KernelViolation,
   kernelProperty,
   kernelWith,
-} from "../model-checker/raft/testing/index.ts";
+} from "../model-checker/raft/random/testing/index.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 
 const { values, positionals } = parseArgs({

@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { transform } from "esbuild";
-import { bugs } from "../model-checker/raft/bugs/index.ts";
-import { kernelSources } from "../model-checker/raft/bugs/load.ts";
-import { UnfitBugError, withBug } from "../model-checker/raft/bugs/patch.ts";
+import { bugs } from "../model-checker/raft/catalog/bugs/index.ts";
+import { kernelSources } from "../model-checker/raft/catalog/bugs/load.ts";
+import { UnfitBugError, withBug } from "../model-checker/raft/catalog/bugs/patch.ts";
 import { readSpecification } from "../model-checker/raft/conformance/conformance.ts";
 import { type Packed, packed } from "./model/packed.ts";
 import { rules } from "./model/rules.ts";

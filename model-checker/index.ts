@@ -4,6 +4,7 @@
  */
 
 export * from "./protocol-check/index.ts";
+export * from "./raft/catalog/scopes.ts";
 export { check } from "./raft/check/check.ts";
 export { checkUnbounded, type UnboundedResult } from "./raft/check/check-unbounded.ts";
 export type * from "./raft/check/result.ts";
@@ -13,6 +14,7 @@ export { SPEC_ACTIONS } from "./raft/conformance/actions.ts";
 export { loadConformance, loadConformanceOf } from "./raft/conformance/conformance.ts";
 export * from "./raft/conformance/contract.ts";
 export type { Settings } from "./raft/conformance/specification.ts";
+export { missingGoals } from "./raft/liveness/progress.ts";
 export type { ProgressStatistics } from "./raft/liveness/progress-check.ts";
 export * from "./raft/model/bounds.ts";
 export type { RunningLease } from "./raft/model/clocks.ts";
@@ -20,9 +22,7 @@ export type { Budget, Environment } from "./raft/model/environment.ts";
 export * from "./raft/model/kernel.ts";
 export type { Network } from "./raft/model/network.ts";
 export type { Down, Process, ServerEvent, Up } from "./raft/model/process.ts";
-export { missingGoals } from "./raft/model/progress.ts";
 export type { PropertySelection } from "./raft/model/property-selection.ts";
-export * from "./raft/model/scopes.ts";
 export { historyAfterStep, type ServerStep } from "./raft/model/step-process.ts";
 export * from "./raft/model/world.ts";
 export type { Explanation } from "./raft/trace/explain.ts";

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { bugGroups, bugs } from "../model-checker/raft/bugs/index.ts";
+import { bugGroups, bugs } from "../model-checker/raft/catalog/bugs/index.ts";
+import { scopes } from "../model-checker/raft/catalog/scopes.ts";
 import { SPEC_ACTIONS } from "../model-checker/raft/conformance/actions.ts";
-import { scopes } from "../model-checker/raft/model/scopes.ts";
 import * as spec from "../spec/index.ts";
 import * as stateMachine from "../state-machine/index.ts";
 import { rowsUnder } from "./tools/pages.ts";

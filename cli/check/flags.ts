@@ -4,10 +4,10 @@ import type * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
-import { bugs } from "../../model-checker/raft/bugs/index.ts";
+import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/catalog/scopes.ts";
 import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
 import { propertySelections } from "../../model-checker/raft/model/property-selection.ts";
-import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/model/scopes.ts";
 import {
   boundFlags,
   countFlag,

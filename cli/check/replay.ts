@@ -2,7 +2,7 @@
 
 import * as Command from "effect/cli/Command";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
-import { customScope } from "../../model-checker/raft/model/scopes/custom.ts";
+import { customScope } from "../../model-checker/raft/catalog/scopes/custom.ts";
 import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";

@@ -1,9 +1,9 @@
+import { scopeNamed } from "../../model-checker/raft/catalog/scopes.ts";
 import {
   type Canary,
   judgeCanary,
   verdictOfCanaries,
-} from "../../model-checker/raft/bugs/canary.ts";
-import { scopeNamed } from "../../model-checker/raft/model/scopes.ts";
+} from "../../model-checker/raft/check/canary.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";

@@ -1,14 +1,14 @@
 /** Runs one check of Raft: progress, the checkpoint, the trace file and the report. */
 
 import { linkTo } from "../../explorer/model/link.ts";
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { CONFORMANCE, type Conformance } from "../../model-checker/raft/conformance/contract.ts";
+import { shrink } from "../../model-checker/raft/random/shrink.ts";
 import type { Explanation } from "../../model-checker/raft/trace/explain.ts";
 import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
 import { type Replayed, replay } from "../../model-checker/raft/trace/replay.ts";
-import { shrink } from "../../model-checker/raft/trace/shrink.ts";
 import {
   type Counterexample,
   formatTrace,

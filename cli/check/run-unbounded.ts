@@ -5,10 +5,10 @@ import {
   type UnboundedResult,
 } from "../../model-checker/raft/check/check-unbounded.ts";
 import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
+import { lifted } from "../../model-checker/raft/check/unbounded-cluster.ts";
 import { verifyCertificate } from "../../model-checker/raft/check/verify-cluster-certificate.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { selectedProperties } from "../../model-checker/raft/model/property-selection.ts";
-import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";

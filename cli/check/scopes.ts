@@ -2,13 +2,13 @@
 
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
-import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
+import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import {
   scopesOfChangedText,
   scopesOfFile,
   sourceNamed,
-} from "../../model-checker/raft/bugs/scopes-of-file.ts";
-import { type Scope, scopes } from "../../model-checker/raft/model/scopes.ts";
+} from "../../model-checker/raft/catalog/bugs/scopes-of-file.ts";
+import { type Scope, scopes } from "../../model-checker/raft/catalog/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { wrapped } from "../../text/format.ts";

@@ -1,9 +1,13 @@
 /** Seeded bugs on the command line: their list, and the kernel that has one of them. */
 
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
-import { bugGroups, bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelSources, kernelWith, switchableKernel } from "../../model-checker/raft/bugs/load.ts";
-import { UnfitBugError } from "../../model-checker/raft/bugs/patch.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugGroups, bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
+import {
+  kernelSources,
+  kernelWith,
+  switchableKernel,
+} from "../../model-checker/raft/catalog/bugs/load.ts";
+import { UnfitBugError } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import type { PropertySelection } from "../../model-checker/raft/model/property-selection.ts";
 import { type Conclusion, listing } from "../common/conclusion.ts";

@@ -3,13 +3,13 @@
 import { availableParallelism, totalmem } from "node:os";
 import { isDeepStrictEqual } from "node:util";
 import * as Option from "effect/Option";
-import { scopeOf } from "../../model-checker/raft/bugs/index.ts";
+import { scopeOf } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { customScope, reducibleBounds } from "../../model-checker/raft/catalog/scopes/custom.ts";
+import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/catalog/scopes.ts";
 import { validateCheckOptions, validateProperties } from "../../model-checker/raft/check/check.ts";
 import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
 import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
-import { customScope, reducibleBounds } from "../../model-checker/raft/model/scopes/custom.ts";
-import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/model/scopes.ts";
 import { type Prefix, parsePrefix, startAfter } from "../../model-checker/raft/trace/prefix.ts";
 import type { Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { UnfitBugError, withBug } from "../../model-checker/raft/bugs/patch.ts";
+import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";

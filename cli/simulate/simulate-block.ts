@@ -1,8 +1,8 @@
 /** The workload of `quorate simulate`: blocks of random runs of the key-value machine. */
 
 import { type Model, unknown } from "../../linearizability/index.ts";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import {
   type KeyValueResponse,
   type KeyValueState,

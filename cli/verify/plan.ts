@@ -1,7 +1,7 @@
 /** Which parts a plan has, which of them are selected, and which a shard runs. */
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
-import { scopeOf } from "../../model-checker/raft/bugs/index.ts";
-import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/model/scopes.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import { scopeOf } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/catalog/scopes.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import type { Part } from "./part.ts";
 import { QUICK_PLAN } from "./quick-plan.ts";

@@ -31,7 +31,7 @@ export function schedulesPart(voters: number, runs: number, variant: Variant): P
 }
 
 async function sample(voters: number, runs: number, variant: Variant): Promise<Outcome> {
-  const { fuzzKernel } = await import("../../model-checker/raft/testing/index.ts");
+  const { fuzzKernel } = await import("../../model-checker/raft/random/testing/index.ts");
   const kernel = await kernelOf(variant);
   const found = fuzzKernel(kernel, { runs, seed: SEED, servers: [voters], tactics: TACTICS });
   const { violation, steps, reached } = found;

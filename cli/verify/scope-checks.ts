@@ -2,25 +2,25 @@
 
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { exactCount } from "../../model-checker/protocol/exact-count.ts";
+import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import {
   type Canary,
   judgeCanary,
   verdictOfCanaries,
-} from "../../model-checker/raft/bugs/canary.ts";
+} from "../../model-checker/raft/check/canary.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
-import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
-import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import {
   clusterProtocol,
   networkBounds,
   violatedProperty,
-} from "../../model-checker/raft/model/cluster-protocol.ts";
-import type { Scope } from "../../model-checker/raft/model/scopes.ts";
+} from "../../model-checker/raft/check/cluster-protocol.ts";
+import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
+import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import { initialWorld } from "../../model-checker/raft/model/world.ts";
+import { shrink } from "../../model-checker/raft/random/shrink.ts";
 import { startAfter } from "../../model-checker/raft/trace/prefix.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
-import { shrink } from "../../model-checker/raft/trace/shrink.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { counted } from "../../text/format.ts";
 import { conformanceOf } from "../check/run-check.ts";

@@ -1,7 +1,7 @@
 /** The parts of the explicit-state search: a scope, its canaries, and its second count. */
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
-import type { Scope } from "../../model-checker/raft/model/scopes.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counted } from "../../text/format.ts";
 import { CONFORMANCE } from "./links.ts";

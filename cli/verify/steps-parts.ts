@@ -41,7 +41,7 @@ export function stepsPart(runs: number, variant: Variant): Part {
 }
 
 async function sampleSteps(runs: number, variant: Variant): Promise<Outcome> {
-  const { fuzzSteps } = await import("../../model-checker/raft/testing/index.ts");
+  const { fuzzSteps } = await import("../../model-checker/raft/random/testing/index.ts");
   const found = await fuzzSteps(await kernelOf(variant), { runs, seed: SEED });
   const { violation, steps, conforming, servers, entries, reached } = found;
   const figures = { runs: found.runs, steps, conforming, servers, entries };
@@ -73,7 +73,7 @@ export function sessionsPart(runs: number, variant: Variant): Part {
     details: [],
   };
   return sampled(claim, variant, async () => {
-    const { fuzzSessions } = await import("../../model-checker/raft/testing/index.ts");
+    const { fuzzSessions } = await import("../../model-checker/raft/random/testing/index.ts");
     const { violation } = fuzzSessions(await kernelOf(variant), { runs, seed: SEED });
     if (violation === null) return outcome("passed", `No difference in ${counted(runs, "run")}.`);
     return outcome("failed", "Sessions differ from their model.", { output: violation.message });

@@ -2,9 +2,9 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import type { UnboundedResult } from "../../model-checker/raft/check/check-unbounded.ts";
-import type { Scope } from "../../model-checker/raft/model/scopes.ts";
-import { lifted } from "../../model-checker/raft/model/unbounded-cluster.ts";
+import { lifted } from "../../model-checker/raft/check/unbounded-cluster.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import { counted } from "../../text/format.ts";

@@ -1,5 +1,5 @@
 /** The kernel that the parts of a plan check. */
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
 import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 
 /** A seeded bug, the module of `--kernel`, or null for the kernel of the package. */

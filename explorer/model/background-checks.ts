@@ -7,7 +7,7 @@ import {
   type Conformance,
   firstNonconformance,
 } from "../../model-checker/raft/conformance/contract.ts";
-import { missingGoals } from "../../model-checker/raft/model/progress.ts";
+import { missingGoals } from "../../model-checker/raft/liveness/progress.ts";
 import type { World, WorldStep } from "../../model-checker/raft/model/world.ts";
 import { explain } from "../../model-checker/raft/trace/explain.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";

@@ -2,7 +2,7 @@
  * The exhaustive search from the current frame. This runs in a worker, which `search-client.ts`
  * starts.
  */
-import { bugNamed, scopeOf } from "../../model-checker/raft/bugs/index.ts";
+import { bugNamed, scopeOf } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";

@@ -1,6 +1,6 @@
 /** Chooses the seeded bug: one of ten classics, or any other by a search. */
 import { signal } from "@preact/signals";
-import { bugGroups, bugNamed, bugs } from "../../model-checker/raft/bugs/index.ts";
+import { bugGroups, bugNamed, bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { run, runWith } from "../model/store.ts";
 
 /** Each harms safety, and together they cover the parts of Raft. */

@@ -1,8 +1,8 @@
 /** The sidebar: the story, the current step, violations, the bug and the properties. */
 
 import { signal } from "@preact/signals";
-import type { Change, Patch } from "../../model-checker/raft/bugs/bug.ts";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
+import type { Change, Patch } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";

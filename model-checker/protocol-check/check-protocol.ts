@@ -1,6 +1,8 @@
 /** The exhaustive check of any protocol. */
 import { expectedCollisions } from "../../tables/visited.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { type Planned, type Replayed, replayed } from "../engine/plan.ts";
+import { runToEnd } from "../engine/protocol-search.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import { ProtocolError } from "../protocol/plain-data.ts";
@@ -14,8 +16,6 @@ import { gapsAndNotesOf, growingIn } from "./gaps-and-notes.ts";
 import { checkLiveness } from "./liveness.ts";
 import { type ProtocolOptions, validateOptions } from "./options.ts";
 import { Overrun } from "./overrun.ts";
-import { type Planned, type Replayed, replayed } from "./plan.ts";
-import { runToEnd } from "./protocol-search.ts";
 
 /** After so many seconds, progress reports carry a hint why the search may be long. */
 const HINT_SECONDS = 5;

@@ -1,6 +1,7 @@
 /** Safety of any protocol for any number of messages, duplicates, losses and crashes. */
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { planOf, replayed } from "../engine/plan.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import { ProtocolError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
@@ -14,7 +15,6 @@ import type { AnyAction } from "../unbounded/shrink-run.ts";
 import type { ProtocolResult } from "./check-protocol.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
 import { gapsIn, refusalNotes } from "./gaps-and-notes.ts";
-import { planOf, replayed } from "./plan.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
 /** How to check, and when to stop. `maxStates` counts boxes. */

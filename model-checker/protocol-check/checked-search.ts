@@ -3,10 +3,10 @@
  * unbounded network.
  */
 
+import { ProtocolSearch, type SearchOptions } from "../engine/protocol-search.ts";
 import type { Packet, ProtocolBounds } from "../protocol/protocol.ts";
 import { mergesEqual } from "../protocol/reference-model.ts";
 import type { CheckedProtocol } from "./checked-protocol.ts";
-import { ProtocolSearch, type SearchOptions } from "./protocol-search.ts";
 import { noteOnReductions } from "./reduction-note.ts";
 
 /** How far a search has come. */

@@ -1,11 +1,11 @@
 /** The caveats of a search that found no violation. */
 
+import type { ProtocolSearch } from "../engine/protocol-search.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import type { ProtocolStopReason } from "../search/verdict.ts";
 import type { CheckedProtocol } from "./checked-protocol.ts";
 import type { CheckedSearch, UnboundedGrowth } from "./checked-search.ts";
-import type { ProtocolSearch } from "./protocol-search.ts";
 
 /** Sentences without a full stop. */
 export interface GapsAndNotes {

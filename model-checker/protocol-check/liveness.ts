@@ -6,13 +6,13 @@
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { ARRIVES, LOSS, NONE, WIDTH } from "../engine/layout.ts";
 import { Loop, type Step } from "../engine/loop.ts";
+import { actionsOf, planOf, replayed } from "../engine/plan.ts";
 import { firstRecord, packetsIn, processesIn, type Task, violationIn } from "../engine/task.ts";
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf, kindOf, referenceModel } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
 import { type FairStep, type Livelock, LivelockSearch } from "../search/livelocks.ts";
-import { actionsOf, planOf, replayed } from "./plan.ts";
 
 /** More states than these take too much memory. */
 const MAX_STATES = 1_000_000;

@@ -1,8 +1,8 @@
 /** How to check a protocol. A misspelt option would change nothing: it is refused. */
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
+import type { SearchOptions, Tuning } from "../engine/protocol-search.ts";
 import type { Limits } from "../search/run-search.ts";
 import type { CheckStatus } from "../search/verdict.ts";
-import type { SearchOptions, Tuning } from "./protocol-search.ts";
 
 /** How far a check has come. */
 export interface ProtocolStatus extends CheckStatus {

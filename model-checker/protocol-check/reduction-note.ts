@@ -1,6 +1,6 @@
 /** Why a search has no reductions, and which field of the processes grows. */
 import type { NamedProcess } from "../engine/local-transitions.ts";
-import type { ProtocolSearch } from "./protocol-search.ts";
+import type { ProtocolSearch } from "../engine/protocol-search.ts";
 
 /** A field, such as `processes.a.tag`, and how many different values it had. */
 interface Growth {

@@ -6,8 +6,8 @@ import { auditPage, escaped } from "../../cli/audit/html-report.ts";
 import { addressOf, parseAddress } from "../../explorer/model/address.ts";
 import { runOf } from "../../explorer/model/files.ts";
 import type { AuditReport } from "../../model-checker/raft/audit/report.ts";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import {
   busyWorkload,
   contentsOf,

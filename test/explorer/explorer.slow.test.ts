@@ -15,7 +15,7 @@ import { rules } from "../../explorer/model/rules.ts";
 import { after, initialRun, type Run, runLines } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
 import { decodeAction, encodeAction } from "../../explorer/model/url-encoding.ts";
-import { bugs } from "../../model-checker/raft/bugs/index.ts";
+import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { readSpecification } from "../../model-checker/raft/conformance/conformance.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { enabledActions } from "../../model-checker/raft/model/world.ts";

@@ -1,7 +1,7 @@
 /** The preconditions of kernel functions: each is asserted, so a call in another state throws. */
 import { describe, expect, it } from "vitest";
 import { kernelConfig } from "../../kernel/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { candidateOf, leaderOf, minimumElectionTimeout, server } from "./build.ts";
 
 const follower = server({ currentTerm: 1 });

@@ -1,6 +1,6 @@
 /** Mutation testing of the kernel works: a small sample of what `npm run mutants` does. */
 import { describe, expect, it } from "vitest";
-import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
+import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.ts";
 import { type MutantResult, type TestOptions, testAll } from "./run.ts";

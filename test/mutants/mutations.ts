@@ -18,7 +18,7 @@ import {
   isTypeAliasDeclaration,
 } from "typescript/unstable/ast/is";
 import { API } from "typescript/unstable/sync";
-import type { Sources } from "../../model-checker/raft/bugs/patch.ts";
+import type { Sources } from "../../model-checker/raft/catalog/bugs/patch.ts";
 
 /** One change: `after` takes the place of the text from `start` to `end` in the file `path`. */
 export interface Mutation {

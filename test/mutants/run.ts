@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { Worker } from "node:worker_threads";
-import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
+import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation } from "./mutations.ts";
 import { endless } from "./trials.ts";

@@ -10,7 +10,7 @@
 
 import { fuzzKernel } from "quorate/testing";
 import type { Durable } from "../../kernel/index.ts";
-import { smallBounds } from "../../model-checker/raft/bugs/small-bounds.ts";
+import { smallBounds } from "../../model-checker/raft/catalog/bugs/small-bounds.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { KERNEL_INVARIANTS } from "../../model-checker/raft/model/evaluate.ts";

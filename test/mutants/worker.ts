@@ -1,6 +1,6 @@
 /** Tests mutants in a thread of its own, one after another, and counts the calls of kernels. */
 import { parentPort, workerData } from "node:worker_threads";
-import { kernelFrom, kernelSources } from "../../model-checker/raft/bugs/load.ts";
+import { kernelFrom, kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { type Mutation, withMutation } from "./mutations.ts";
 import { MutantTester, type Verdict } from "./trials.ts";

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { kernelSources } from "../../model-checker/raft/bugs/load.ts";
+import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { allMutations, diffOf, withMutation } from "../mutants/mutations.ts";
 import { newFolder } from "../tools/folders.ts";
 import { sampled } from "../tools/seed.ts";

@@ -2,10 +2,10 @@
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
-import type { Bug } from "../../model-checker/raft/bugs/bug.ts";
-import { bugGroups, scopeOf } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
-import { withBug } from "../../model-checker/raft/bugs/patch.ts";
+import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugGroups, scopeOf } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
+import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
 import { CASES } from "../../prover/raft/cases.ts";

@@ -3,8 +3,8 @@
  * fault: without it, the same runs find nothing.
  */
 import { expect, it } from "vitest";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import type { Bugs } from "../../simulator/index.ts";
 import {
   allFaults,

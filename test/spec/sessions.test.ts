@@ -1,10 +1,10 @@
 /** Exactly-once holds of the kernel's sessions, and is seen to break where they are broken. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Patch } from "../../model-checker/raft/bugs/bug.ts";
-import { bugNamed } from "../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../model-checker/raft/bugs/load.ts";
-import { sessions } from "../../model-checker/raft/bugs/sessions.ts";
+import type { Patch } from "../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
+import { sessions } from "../../model-checker/raft/catalog/bugs/sessions.ts";
 import { exactlyOnceViolation } from "../../spec/index.ts";
 import { openSession, sessionCommand, withSessions } from "../../state-machine/index.ts";
 import { sessionCommands } from "../state-machine/session-commands.ts";

@@ -1,9 +1,9 @@
 /** `A \cdot B`. The results for `Composition.tla` are TLC's. The others follow from §16.2.3. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { graphOf } from "../../tla-checker/exploration/graph.ts";
 import { explore, loadFile } from "../../tla-checker/index.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
+import { graphOf } from "./graph.ts";
 import { inlineModel } from "./inline-model.ts";
 
 function load(config: string) {

@@ -1,11 +1,11 @@
 /** Corner cases of TLA+: every module of `test/tla-checker/modules/` gets TLC's result. */
 import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/exploration/explore.ts";
-import { graphOf } from "../../tla-checker/exploration/graph.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { cornerCases, pathsOf, readGraphs, type TlaCase } from "../tools/tla-cases.ts";
 import { exploreInWorker } from "../tools/tla-worker.ts";
+import { graphOf } from "./graph.ts";
 
 /** Models whose results depend on the order of strings. */
 const ORDERED = ["Choose.cfg", "StringNames.cfg", "StringOrder.cfg"];

@@ -1,6 +1,6 @@
 /** The digest of a state graph does not depend on its notation. */
 import { describe, expect, it } from "vitest";
-import { graphOfDot } from "../../tla-checker/exploration/graph.ts";
+import { graphOfDot } from "./graph.ts";
 
 function dot(...lines: readonly string[]): string {
   return ["strict digraph DiskGraph {", ...lines, "}"].join("\n");

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/exploration/explore.ts";
-import { graphOf } from "../../tla-checker/exploration/graph.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { FOLDERS, pathsOf, raftCases, readGraphs } from "../tools/tla-cases.ts";
+import { graphOf } from "./graph.ts";
 
 const cases = raftCases();
 /** The others take up to minutes each: see raft-counts.nightly.test.ts. */

@@ -10,7 +10,7 @@ import type { Report, ReportedPart } from "../../cli/verify/report.ts";
 import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
 import { scopeBounds } from "../../cli/verify/scope-parts.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
-import { shipped } from "../../model-checker/raft/model/scopes/scope.ts";
+import { shipped } from "../../model-checker/raft/catalog/scopes/scope.ts";
 import { features, meetingsOf } from "../../spec/features.ts";
 import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
 

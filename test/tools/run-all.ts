@@ -81,7 +81,7 @@ const COVERING = [
   "test/spec",
   "test/state-machine",
   "test/scripts",
-  "test/model-checker/raft/adversary",
+  "test/model-checker/raft/random/adversary",
 ];
 /** Only these folders have a threshold. `npm run coverage` reports on the whole product. */
 const THRESHOLD = "--check-coverage --include=kernel --include=spec";

@@ -63,6 +63,34 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 /** The layers of a folder: each imports from itself and from those before it. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
   "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
+  "model-checker/raft": [
+    "model",
+    "conformance",
+    "liveness",
+    "trace",
+    "catalog",
+    "check",
+    "random",
+    "audit",
+    "adapter",
+  ],
+  cli: [
+    "common",
+    "client",
+    "server",
+    "simulate",
+    "tla",
+    "linearizability",
+    "check",
+    "prove",
+    "audit",
+    "verify",
+  ],
+  explorer: ["model", "view", "protocols"],
+  linearizability: ["formats"],
+  service: ["machines", "api", "client"],
+  simulator: ["host", "stored"],
+  spec: ["contract", "cluster"],
   prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
   shell: [
     "interfaces",
@@ -133,15 +161,21 @@ function directionError(path: string, specifier: string): string | null {
   if (GENERAL.test(path) && !GENERAL.test(file) && !FOR_GENERAL.test(file)) {
     return "the engine serves any protocol, so it imports nothing of Raft";
   }
-  if (target === folder) return layerError(folder, path, file);
+  if (target === folder) return layerError(path, file);
   if (MAY_IMPORT[folder].includes(target)) return null;
   return `${folder}/ may import from ${MAY_IMPORT[folder].join(", ")}, not from ${target}/`;
 }
 
-function layerError(folder: string, from: string, to: string): string | null {
-  const layers = LAYERS[folder] ?? [];
-  const [own, other] = [from, to].map((path) => path.split("/")[1] ?? "") as [string, string];
-  if (!layers.includes(own) || layers.indexOf(other) <= layers.indexOf(own)) return null;
+/** Files at the top of a folder belong to no layer. A subfolder must be given its place. */
+function layerError(from: string, to: string): string | null {
+  const [a, b] = [from, to].map((path) => posix.dirname(path).split("/")) as [string[], string[]];
+  const depth = a.findIndex((it, at) => it !== b[at]);
+  const [folder, own, other] = [a.slice(0, depth).join("/"), a[depth], b[depth]];
+  const layers = LAYERS[folder] ?? (depth === 1 ? [] : null);
+  if (layers === null || own === undefined || other === undefined) return null;
+  const unknown = [own, other].find((it) => !layers.includes(it));
+  if (unknown !== undefined) return `${folder}/${unknown}/ has no place in the layers of tidy.ts`;
+  if (layers.indexOf(other) < layers.indexOf(own)) return null;
   return `${folder}/${own}/ comes before ${other}/, so it may not import from there`;
 }
 

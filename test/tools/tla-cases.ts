@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { GraphDigest } from "../../tla-checker/exploration/graph.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
+import type { GraphDigest } from "../tla-checker/graph.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 

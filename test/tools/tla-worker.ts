@@ -4,8 +4,8 @@
  */
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { explore } from "../../tla-checker/exploration/explore.ts";
-import { type GraphDigest, graphOf } from "../../tla-checker/exploration/graph.ts";
 import { loadFile } from "../../tla-checker/load.ts";
+import { type GraphDigest, graphOf } from "../tla-checker/graph.ts";
 
 /** The figures of a model, and its graph. */
 export interface WorkerResult {

@@ -8,7 +8,7 @@ import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type GraphDigest, graphOfDot } from "../../tla-checker/exploration/graph.ts";
+import { type GraphDigest, graphOfDot } from "../tla-checker/graph.ts";
 import {
   cornerCases,
   graphsFile,

@@ -1,11 +1,7 @@
 /** Visits every state of a cluster of a library's servers, within bounds. */
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
+import { ProtocolSearch, runToEnd, type SearchOptions } from "../../engine/protocol-search.ts";
 import { Overrun } from "../../protocol-check/overrun.ts";
-import {
-  ProtocolSearch,
-  runToEnd,
-  type SearchOptions,
-} from "../../protocol-check/protocol-search.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import type { Action } from "./actions.ts";
 import type { AdapterBounds, Setup } from "./bounds.ts";

@@ -2,9 +2,9 @@
 import { situations } from "../../../spec/index.ts";
 import { assertKnownOptions } from "../../../state-machine/known-options.ts";
 import { SEARCH_OPTIONS } from "../../protocol-check/options.ts";
+import type { Scope } from "../catalog/scopes.ts";
 import { defaultBounds, validateBounds } from "../model/bounds.ts";
 import { propertySelections } from "../model/property-selection.ts";
-import type { Scope } from "../model/scopes.ts";
 import { permutations } from "../model/symmetry.ts";
 import type { CheckOptions, CheckRequest } from "./result.ts";
 import { scopeOptions } from "./scope-options.ts";

@@ -1,7 +1,7 @@
 /** Safety of a cluster for any number of messages, duplicates, losses and crashes. */
 import type { Message } from "../../../kernel/index.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
-import { planOf } from "../../protocol-check/plan.ts";
+import { planOf } from "../../engine/plan.ts";
 import { encode } from "../../search/canonical.ts";
 import { Run } from "../../search/run-search.ts";
 import { decide, type UnboundedOutcome } from "../../unbounded/decide.ts";
@@ -9,19 +9,19 @@ import type { Partitioning } from "../../unbounded/partitioning.ts";
 import type { AnyAction } from "../../unbounded/shrink-run.ts";
 import { CONFORMANCE, firstNonconformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
-import { KERNEL_THROWS, propertyOfKey, violatedProperty } from "../model/cluster-protocol.ts";
 import { violationOf } from "../model/evaluate.ts";
 import { featuresOff } from "../model/omissions.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import { type PropertySelection, selectedProperties } from "../model/property-selection.ts";
-import { isHeld, lifted, raftPartitioning, unboundedCluster } from "../model/unbounded-cluster.ts";
 import { type Action, perform, serverActionOf, type WorldStep } from "../model/world.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
+import { KERNEL_THROWS, propertyOfKey, violatedProperty } from "./cluster-protocol.ts";
 import { type PassedCalls, ReductionError } from "./kernel-contract.ts";
 import { BEYOND_A_THROW } from "./property-results.ts";
 import type { CheckRequest } from "./result.ts";
 import { type Claim, claimOf } from "./unbounded-claim.ts";
+import { isHeld, lifted, raftPartitioning, unboundedCluster } from "./unbounded-cluster.ts";
 
 /** The outcome of `checkUnbounded`. */
 export interface UnboundedResult extends UnboundedOutcome {

@@ -1,8 +1,8 @@
 import type { Message } from "../../../kernel/index.ts";
 import { expectedCollisions } from "../../../tables/visited.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
-import type { Planned } from "../../protocol-check/plan.ts";
-import { ProtocolSearch, runToEnd } from "../../protocol-check/protocol-search.ts";
+import type { Planned } from "../../engine/plan.ts";
+import { ProtocolSearch, runToEnd } from "../../engine/protocol-search.ts";
 import { CheckpointError } from "../../search/checkpoint.ts";
 import { Run } from "../../search/run-search.ts";
 import {
@@ -13,8 +13,6 @@ import {
 } from "../conformance/contract.ts";
 import { FairProgressCheck } from "../liveness/fair-progress.ts";
 import { ProgressCheck } from "../liveness/progress-check.ts";
-import { clusterProtocol, networkBounds, violatedProperty } from "../model/cluster-protocol.ts";
-import { cutOffRules } from "../model/cut-off-rules.ts";
 import { realKernel } from "../model/kernel.ts";
 import { featuresOff } from "../model/omissions.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
@@ -25,6 +23,8 @@ import { replay } from "../trace/replay.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
 import { optionsOf } from "./check-options.ts";
+import { clusterProtocol, networkBounds, violatedProperty } from "./cluster-protocol.ts";
+import { cutOffRules } from "./cut-off-rules.ts";
 import { KernelContract, ReductionError } from "./kernel-contract.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";

@@ -8,9 +8,9 @@ import {
   isExercisable,
 } from "../conformance/contract.ts";
 import { meets } from "../model/bounds.ts";
-import { KERNEL_THROWS } from "../model/cluster-protocol.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
 import { selectedProperties } from "../model/property-selection.ts";
+import { KERNEL_THROWS } from "./cluster-protocol.ts";
 import type { CheckOptions } from "./result.ts";
 
 /** Unreached in an end-to-end check of a kernel that throws: the search cannot go on there. */

@@ -1,7 +1,7 @@
 /** From a scope to the options of `check`. */
 
+import type { Scope } from "../catalog/scopes.ts";
 import type { PropertySelection } from "../model/property-selection.ts";
-import type { Scope } from "../model/scopes.ts";
 import type { CheckOptions } from "./result.ts";
 
 /**

@@ -1,9 +1,9 @@
 /** What an unbounded check of a cluster claims: the search and the verifier both start here. */
 import type { Conformance } from "../conformance/contract.ts";
 import type { Bounds } from "../model/bounds.ts";
-import { type ClusterProtocol, clusterProtocol } from "../model/cluster-protocol.ts";
 import type { Start } from "../trace/prefix.ts";
 import { optionsOf } from "./check-options.ts";
+import { type ClusterProtocol, clusterProtocol } from "./cluster-protocol.ts";
 import { KernelContract, type PassedCalls } from "./kernel-contract.ts";
 import type { CheckOptions, CheckRequest } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";

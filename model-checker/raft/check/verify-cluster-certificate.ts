@@ -2,11 +2,11 @@
 import type { Protocol } from "../../protocol/protocol.ts";
 import type { Certificate } from "../../unbounded/certificate-format.ts";
 import { type CertificateResult, runVerification } from "../../unbounded/run-verification.ts";
-import { KERNEL_THROWS } from "../model/cluster-protocol.ts";
-import { unboundedCluster } from "../model/unbounded-cluster.ts";
+import { KERNEL_THROWS } from "./cluster-protocol.ts";
 import type { PassedCalls } from "./kernel-contract.ts";
 import type { CheckRequest } from "./result.ts";
 import { claimOf } from "./unbounded-claim.ts";
+import { unboundedCluster } from "./unbounded-cluster.ts";
 
 type Any = Protocol<unknown, unknown, unknown, unknown, unknown, unknown>;
 

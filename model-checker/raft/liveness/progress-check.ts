@@ -23,7 +23,7 @@
 import { Int32List } from "../../../tables/growable.ts";
 import { PairTable } from "../../../tables/pair-table.ts";
 import { Loop } from "../../engine/loop.ts";
-import type { PlanOptions } from "../../protocol-check/plan.ts";
+import type { PlanOptions } from "../../engine/plan.ts";
 import type { Limits } from "../../search/run-search.ts";
 import type { Bounds } from "../model/bounds.ts";
 import type { Kernel } from "../model/kernel.ts";

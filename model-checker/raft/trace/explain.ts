@@ -6,8 +6,8 @@ import {
   firstNonconformance,
   nonconformanceLines,
 } from "../conformance/contract.ts";
+import { FAULTS_STOP, missingGoals, missingLines } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, witnessIn } from "../model/evaluate.ts";
-import { FAULTS_STOP, missingGoals, missingLines } from "../model/progress.ts";
 import type { WorldStep } from "../model/world.ts";
 import { lassoFrom, lassoLines } from "./lasso.ts";
 

@@ -7,9 +7,9 @@ import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
 import { counted } from "../../../text/format.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
+import { missingGoals } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../model/evaluate.ts";
 import { realKernel } from "../model/kernel.ts";
-import { missingGoals } from "../model/progress.ts";
 import { selectedKernel, selectedProperties } from "../model/property-selection.ts";
 import {
   type Action,

@@ -1,6 +1,6 @@
 /** `quorate check --all` starts every scope, and reports the verdict of each. */
 import { describe, expect, it } from "vitest";
-import { scopes } from "../../../model-checker/raft/model/scopes.ts";
+import { scopes } from "../../../model-checker/raft/catalog/scopes.ts";
 import { quorate, TERMINAL } from "../run.ts";
 
 /** Every scope is cut short: enough to see that each has its turn. */

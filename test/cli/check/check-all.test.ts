@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { runAllScopes, type Task } from "../../../cli/check/run-all-scopes.ts";
 import type { Session } from "../../../cli/common/conclusion.ts";
+import { scopes } from "../../../model-checker/raft/catalog/scopes.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { scopes } from "../../../model-checker/raft/model/scopes.ts";
 import { concluded, steady } from "../run.ts";
 
 const everyday = scopes.filter(({ isLong }) => isLong !== true).map(({ name }) => name);

@@ -6,10 +6,10 @@ import { OverlappingSearches } from "../../../cli/check/overlapping-searches.ts"
 import { runStages } from "../../../cli/check/run-main-check.ts";
 import type { UnboundedChecker } from "../../../cli/check/run-unbounded.ts";
 import type { Session } from "../../../cli/common/conclusion.ts";
+import { basic } from "../../../model-checker/raft/catalog/scopes/scope.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../model-checker/raft/check/check-unbounded.ts";
 import { verifyCertificate } from "../../../model-checker/raft/check/verify-cluster-certificate.ts";
-import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
 import { concluded, moduleOf, quorateProcess } from "../run.ts";
 
 const bounds = { ...basic, servers: 1, terms: 1, log: 2 };
@@ -72,7 +72,7 @@ it("overlapping searches give the results of both, and stop the second on reques
 });
 
 it.each([1, 2])("the command runs both searches, and the verifier, on %i cores", async (cores) => {
-  const scopes = new URL("../../../model-checker/raft/model/scopes.ts", import.meta.url);
+  const scopes = new URL("../../../model-checker/raft/catalog/scopes.ts", import.meta.url);
   const preload = moduleOf(`import { scopeNamed } from "${scopes}";
     import { syncBuiltinESMExports } from "node:module";
     import os from "node:os";

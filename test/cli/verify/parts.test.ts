@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { LINKS } from "../../../cli/verify/links.ts";
 import type { Context } from "../../../cli/verify/part.ts";
 import { checkCanaries, checkScope, countTwice } from "../../../cli/verify/scope-checks.ts";
-import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
+import { basic } from "../../../model-checker/raft/catalog/scopes/scope.ts";
 import { livenessCases } from "../../tools/tla-cases.ts";
 import { file } from "../run.ts";
 import { planWith } from "./reports.ts";

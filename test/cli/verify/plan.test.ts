@@ -14,7 +14,7 @@ import {
 } from "../../../cli/verify/plan.ts";
 import { QUICK_PLAN } from "../../../cli/verify/quick-plan.ts";
 import { scopeNamed, scopes } from "../../../model-checker/index.ts";
-import { lifted } from "../../../model-checker/raft/model/unbounded-cluster.ts";
+import { lifted } from "../../../model-checker/raft/check/unbounded-cluster.ts";
 import { file, quorate } from "../run.ts";
 import { planWith } from "./reports.ts";
 

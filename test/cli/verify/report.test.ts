@@ -8,7 +8,7 @@ import { ROOT } from "../../../cli/common/package-files.ts";
 import { reportPage } from "../../../cli/verify/html-report.ts";
 import { outcome } from "../../../cli/verify/part.ts";
 import { type Run, readShards, shardText } from "../../../cli/verify/shards.ts";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { PAGE, publish, publishedRows, renewed, SCOPES } from "../../tools/evidence.ts";
 import { file, quorate } from "../run.ts";
 import { planWith, reportWith, runWith, subject } from "./reports.ts";

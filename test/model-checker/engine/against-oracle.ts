@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../../../model-checker/raft/model/cluster-model.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
+import { clusterModel } from "../raft/model/cluster-model.ts";
 
 export const least: Bounds = {
   ...defaultBounds,

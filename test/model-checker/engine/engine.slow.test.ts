@@ -4,8 +4,8 @@
  * transitions, and the same depth, on scopes that between them turn everything on.
  */
 import { describe, expect, test, vi } from "vitest";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { check, validateCheckOptions } from "../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { figures, LARGER, leases, least, plain, testAgainstOracle } from "./against-oracle.ts";

@@ -1,9 +1,9 @@
 /** The loop leaves out most states, yet a property gets every argument that the oracle gives it. */
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
+import { ProtocolSearch } from "../../../model-checker/engine/protocol-search.ts";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
 import { referenceModel } from "../../../model-checker/protocol/reference-model.ts";
-import { ProtocolSearch } from "../../../model-checker/protocol-check/protocol-search.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
 
 type Counters = Protocol<number, never, string, string, number, string>;

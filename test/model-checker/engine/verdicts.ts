@@ -2,7 +2,6 @@
 
 import { check } from "../../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../../../model-checker/raft/model/cluster-model.ts";
 import { violationOf } from "../../../model-checker/raft/model/evaluate.ts";
 import type { Kernel } from "../../../model-checker/raft/model/kernel.ts";
 import { initialWorld, perform } from "../../../model-checker/raft/model/world.ts";
@@ -12,6 +11,7 @@ import { type Counterexample, traceOf } from "../../../model-checker/raft/trace/
 import { explore } from "../../../model-checker/search/reference-search.ts";
 import { always, PROGRESS } from "../../../spec/index.ts";
 import { decideByReference } from "../raft/liveness/progress-oracle.ts";
+import { clusterModel } from "../raft/model/cluster-model.ts";
 
 /** A violation as one of them sees it. */
 export interface Verdicts {

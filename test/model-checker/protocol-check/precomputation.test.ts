@@ -1,8 +1,8 @@
 /** When a search precomputes its local transitions. */
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
+import { ProtocolSearch } from "../../../model-checker/engine/protocol-search.ts";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
-import { ProtocolSearch } from "../../../model-checker/protocol-check/protocol-search.ts";
 
 /** Counters from 0 to 3, with 4,096 states. At the end of all, the history counts `tail` more. */
 function counters(tail: number): Protocol<number, never, string, string, number> {

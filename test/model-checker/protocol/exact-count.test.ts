@@ -3,13 +3,13 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { type Bounds, check, initialWorld, realKernel } from "../../../model-checker/index.ts";
 import { exactCount } from "../../../model-checker/protocol/exact-count.ts";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
+import { basic } from "../../../model-checker/raft/catalog/scopes/scope.ts";
 import {
   clusterProtocol,
   networkBounds,
-} from "../../../model-checker/raft/model/cluster-protocol.ts";
-import { basic } from "../../../model-checker/raft/model/scopes/scope.ts";
+} from "../../../model-checker/raft/check/cluster-protocol.ts";
 import { specifiersOf } from "../../tools/tidy.ts";
 
 const small: Bounds = { ...basic, terms: 1, log: 2 };

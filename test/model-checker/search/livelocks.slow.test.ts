@@ -1,9 +1,9 @@
 /** Livelocks: against a plain definition on random graphs, and in a cluster. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { bugNamed, scopeOf } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
-import { missingGoals } from "../../../model-checker/raft/model/progress.ts";
+import { bugNamed, scopeOf } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
+import { missingGoals } from "../../../model-checker/raft/liveness/progress.ts";
 import { initialWorld, type World } from "../../../model-checker/raft/model/world.ts";
 import { lassoFrom, lassoLines } from "../../../model-checker/raft/trace/lasso.ts";
 import { counterexampleLines } from "../../../model-checker/raft/trace/render/counterexample.ts";

@@ -10,8 +10,8 @@ import {
   scopeNamed,
   verifyCertificate,
 } from "../../../model-checker/index.ts";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { sampled } from "../../tools/seed.ts";
 
 const { bounds } = scopeNamed("smoke")!;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
+import { planOf } from "../../../model-checker/engine/plan.ts";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
-import { planOf } from "../../../model-checker/protocol-check/plan.ts";
 import { Run } from "../../../model-checker/search/run-search.ts";
 import { decide } from "../../../model-checker/unbounded/decide.ts";
 

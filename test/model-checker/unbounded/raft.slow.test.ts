@@ -6,8 +6,8 @@ import {
   scopeOptions,
   verifyCertificate,
 } from "../../../model-checker/index.ts";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 
 const optionsOf = (name: string) => ({ ...scopeOptions(scopeNamed(name)!), conform: false });
 

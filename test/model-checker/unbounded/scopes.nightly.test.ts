@@ -10,8 +10,8 @@ import {
   scopes,
   verifyCertificate,
 } from "../../../model-checker/index.ts";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 
 const page = readFileSync(new URL("../../../docs/unbounded.md", import.meta.url), "utf8");
 const decided = /<!-- decided -->(.*)<!-- end of decided -->/s.exec(page)![1]!;

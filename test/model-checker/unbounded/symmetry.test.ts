@@ -2,13 +2,13 @@
 import { expect, it } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { LocalOrbits } from "../../../model-checker/engine/local-orbits.ts";
+import { planOf } from "../../../model-checker/engine/plan.ts";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
 import { renamed } from "../../../model-checker/protocol/symmetry.ts";
 import {
   checkProtocolUnbounded,
   verifyProtocolCertificate,
 } from "../../../model-checker/protocol-check/index.ts";
-import { planOf } from "../../../model-checker/protocol-check/plan.ts";
 import { exploreUnbounded } from "./oracle.ts";
 
 /** The processes that have held a token, in order. */

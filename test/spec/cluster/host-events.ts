@@ -8,12 +8,12 @@ import type {
   ServerId,
   State,
 } from "../../../kernel/index.ts";
-import { type Plan, playChoices } from "../../../model-checker/raft/adversary/adversary.ts";
-import { startSimulation } from "../../../model-checker/raft/adversary/simulate.ts";
 import { type Kernel, realKernel } from "../../../model-checker/raft/model/kernel.ts";
 import type { Process, Up } from "../../../model-checker/raft/model/process.ts";
 import { type ServerStep, start } from "../../../model-checker/raft/model/step-process.ts";
 import { perform, type World } from "../../../model-checker/raft/model/world.ts";
+import { type Plan, playChoices } from "../../../model-checker/raft/random/adversary/adversary.ts";
+import { startSimulation } from "../../../model-checker/raft/random/adversary/simulate.ts";
 import type { HostObserver } from "../../../simulator/cluster.ts";
 import type { Plan as SimulatorPlan } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";

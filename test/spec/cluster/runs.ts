@@ -1,7 +1,7 @@
 /** Seeded runs for the shadow, and hosts with a bug. */
 import fc from "fast-check";
-import type { Plan } from "../../../model-checker/raft/adversary/adversary.ts";
-import { schedules } from "../../../model-checker/raft/testing/schedules.ts";
+import type { Plan } from "../../../model-checker/raft/random/adversary/adversary.ts";
+import { schedules } from "../../../model-checker/raft/random/testing/schedules.ts";
 import { allFaults, drawPlan, type Plan as SimulatorPlan } from "../../../simulator/plan.ts";
 import type { HostBug } from "./host-events.ts";
 import type { Outcome } from "./shadow.ts";

@@ -1,7 +1,7 @@
 /** The induction of the cluster's proof holds in random runs, and fails where a bug is planted. */
 import { describe, expect, it } from "vitest";
-import { bugNamed } from "../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { allFaults } from "../../../simulator/plan.ts";
 import { type HostEvent, modelled, simulated } from "./host-events.ts";
 import {

@@ -4,10 +4,10 @@
  */
 import { expect, it } from "vitest";
 import { step } from "../../../kernel/index.ts";
+import { scopeNamed } from "../../../model-checker/raft/catalog/scopes.ts";
 import { check } from "../../../model-checker/raft/check/check.ts";
 import { scopeOptions } from "../../../model-checker/raft/check/scope-options.ts";
 import { realKernel } from "../../../model-checker/raft/model/kernel.ts";
-import { scopeNamed } from "../../../model-checker/raft/model/scopes.ts";
 import { brokenClauses, leastPast, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 
 it("every step of the model checker keeps the contract", async () => {

@@ -21,8 +21,8 @@ import {
   type Request,
   type WireEvent,
 } from "../../../../model-checker/raft/adapter/wire.ts";
-import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../../model-checker/raft/catalog/bugs/load.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 
 export function kernelAdapter(kernel: Kernel = realKernel): Adapter {

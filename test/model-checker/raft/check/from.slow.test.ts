@@ -1,19 +1,17 @@
 /** Searches that start after a prefix. */
 import { describe, expect, test } from "vitest";
-import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
+import { bugNamed } from "../../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../../model-checker/raft/catalog/bugs/load.ts";
+import { scopes } from "../../../../model-checker/raft/catalog/scopes.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import type { CheckResult } from "../../../../model-checker/raft/check/result.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../../../../model-checker/raft/model/cluster-model.ts";
-import { scopes } from "../../../../model-checker/raft/model/scopes.ts";
 import { permutations } from "../../../../model-checker/raft/model/symmetry.ts";
 import {
   enabledActions,
   initialWorld,
   perform,
 } from "../../../../model-checker/raft/model/world.ts";
-import { symmetriesOf } from "../../../../model-checker/raft/model/world-symmetry.ts";
 import {
   type Prefix,
   parsePrefix,
@@ -26,6 +24,8 @@ import { digestOfWorld, formatTrace, traceOf } from "../../../../model-checker/r
 import { explore } from "../../../../model-checker/search/reference-search.ts";
 import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { SEED } from "../../../tools/seed.ts";
+import { clusterModel } from "../model/cluster-model.ts";
+import { symmetriesOf } from "../model/world-symmetry.ts";
 
 const least: Bounds = {
   ...defaultBounds,

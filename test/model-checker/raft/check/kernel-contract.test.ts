@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { checkScope, countTwice } from "../../../../cli/verify/scope-checks.ts";
 import { recover, step } from "../../../../kernel/index.ts";
+import { basic } from "../../../../model-checker/raft/catalog/scopes/scope.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../../model-checker/raft/check/check-unbounded.ts";
 import {
@@ -12,7 +13,6 @@ import { verifyCertificate } from "../../../../model-checker/raft/check/verify-c
 import { kernelConfigOf } from "../../../../model-checker/raft/model/bounds.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
-import { basic } from "../../../../model-checker/raft/model/scopes/scope.ts";
 import { initialWorld } from "../../../../model-checker/raft/model/world.ts";
 
 afterEach(() => void vi.restoreAllMocks());

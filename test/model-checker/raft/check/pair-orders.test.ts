@@ -2,12 +2,11 @@
 import { describe, expect, it } from "vitest";
 import type { AnyProtocol } from "../../../../model-checker/engine/auxiliary-state.ts";
 import { checkProtocol } from "../../../../model-checker/index.ts";
-import { violationAfter } from "../../../../model-checker/raft/adversary/simulate.ts";
-import { defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import {
   clusterProtocol,
   networkBounds,
-} from "../../../../model-checker/raft/model/cluster-protocol.ts";
+} from "../../../../model-checker/raft/check/cluster-protocol.ts";
+import { defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { violationOf } from "../../../../model-checker/raft/model/evaluate.ts";
 import {
   environmentStep,
@@ -15,6 +14,7 @@ import {
   perform,
   type World,
 } from "../../../../model-checker/raft/model/world.ts";
+import { violationAfter } from "../../../../model-checker/raft/random/adversary/simulate.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { invariant, type LogView } from "../../../../spec/index.ts";
 

@@ -13,10 +13,10 @@ import {
   traceOf,
   verifyCertificate,
 } from "../../../../model-checker/index.ts";
+import { basic, N1_LEADS } from "../../../../model-checker/raft/catalog/scopes/scope.ts";
 import { KernelContract } from "../../../../model-checker/raft/check/kernel-contract.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
 import { prunedWorld } from "../../../../model-checker/raft/model/pruning.ts";
-import { basic, N1_LEADS } from "../../../../model-checker/raft/model/scopes/scope.ts";
 import {
   type Prefix,
   parsePrefix,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { configurationOf, lastIndex, type ServerId } from "../../../../kernel/index.ts";
-import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
+import { kernelWith } from "../../../../model-checker/raft/catalog/bugs/load.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { canonicalWorld } from "../../../../model-checker/raft/model/canonical-world.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";

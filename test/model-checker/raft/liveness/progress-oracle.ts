@@ -5,7 +5,6 @@
 import { configurationOf, isMember, isQuorum } from "../../../../kernel/index.ts";
 import { recoveryBounds } from "../../../../model-checker/raft/liveness/recovery-protocol.ts";
 import type { Bounds } from "../../../../model-checker/raft/model/bounds.ts";
-import { clusterModel } from "../../../../model-checker/raft/model/cluster-model.ts";
 import { viewsOf } from "../../../../model-checker/raft/model/evaluate.ts";
 import { realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import { emptyNetwork } from "../../../../model-checker/raft/model/network.ts";
@@ -27,6 +26,7 @@ import {
   quiescence,
   type RunningServer,
 } from "../../../../spec/index.ts";
+import { clusterModel } from "../model/cluster-model.ts";
 
 /** Actions that need a fault or a client; the new command is proposed separately. */
 const FAULTS_AND_REQUESTS: readonly Action["kind"][] = [

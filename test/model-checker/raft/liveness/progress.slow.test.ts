@@ -3,13 +3,13 @@
  * the whole graph and works backward; then kernels that get stuck, which both must find.
  */
 import { describe, expect, test } from "vitest";
-import type { Patch } from "../../../../model-checker/raft/bugs/bug.ts";
-import { bugNamed } from "../../../../model-checker/raft/bugs/index.ts";
-import { kernelWith } from "../../../../model-checker/raft/bugs/load.ts";
+import type { Patch } from "../../../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugNamed } from "../../../../model-checker/raft/catalog/bugs/index.ts";
+import { kernelWith } from "../../../../model-checker/raft/catalog/bugs/load.ts";
+import { scopeNamed } from "../../../../model-checker/raft/catalog/scopes.ts";
 import { check, validateCheckOptions } from "../../../../model-checker/raft/check/check.ts";
+import { missingGoals, missingLines } from "../../../../model-checker/raft/liveness/progress.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
-import { missingGoals, missingLines } from "../../../../model-checker/raft/model/progress.ts";
-import { scopeNamed } from "../../../../model-checker/raft/model/scopes.ts";
 import { initialWorld, perform, type World } from "../../../../model-checker/raft/model/world.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";

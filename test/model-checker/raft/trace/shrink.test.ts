@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { type Kernel, realKernel } from "../../../../model-checker/raft/model/kernel.ts";
 import type { Action } from "../../../../model-checker/raft/model/world.ts";
+import { shrink } from "../../../../model-checker/raft/random/shrink.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
-import { shrink } from "../../../../model-checker/raft/trace/shrink.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { minimised } from "../../../../model-checker/search/delta-debugging.ts";
 

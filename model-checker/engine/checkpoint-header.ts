@@ -1,0 +1,59 @@
+/** The header of a checkpoint: its version, a key of the search, and the evaluated states. */
+
+import type { ProtocolBounds } from "../protocol/protocol.ts";
+import { encode, keyOf } from "../search/canonical.ts";
+import { type Checkpoint, CheckpointError } from "../search/checkpoint.ts";
+import type { Task } from "./task.ts";
+
+const VERSION = 2;
+/** Version 1 has no header. Its first block holds doubles, so its length is even. */
+const HEADER_LENGTH = 3;
+
+/** A key of all that decides which states a search visits, once its local transitions are known. */
+export type SearchKey = readonly [low: number, high: number];
+
+/** The ids of moves alone would miss other bounds, and other data with the same structure. */
+export function searchKeyOf(
+  { transitions, rules, packets }: Task,
+  bounds: ProtocolBounds,
+): SearchKey {
+  const { processes, network, evaluator, projections } = transitions;
+  const budgets = [bounds.crashes ?? 0, bounds.duplications ?? 0, { ...bounds.inputs }];
+  const tables = [processes.keys, network.components.keys, projections].map(({ data, length }) =>
+    data
+      .subarray(0, length)
+      .reduce((hash, it) => Math.imul(hash ^ (hash >>> 15) ^ it, 0x9e3779b1), 1),
+  );
+  // Stored keys were computed with the field name `isKept`.
+  const { isDuplicating: isKept, ...others } = rules;
+  return keyOf(encode([{ ...others, isKept }, budgets, packets, tables, evaluator.titles]));
+}
+
+export function writeHeader(to: Checkpoint, key: SearchKey, evaluated: Int32Array): void {
+  to.write(Int32Array.of(VERSION, ...key));
+  to.write(evaluated);
+}
+
+/**
+ * The evaluated states (null in version 1), and the blocks after the header.
+ * @throws CheckpointError if the checkpoint is of another search.
+ */
+export function readHeader(
+  from: Checkpoint,
+  key: SearchKey,
+): { readonly evaluated: Int32Array | null; readonly rest: Checkpoint } {
+  const first = from.read();
+  if (first.length !== HEADER_LENGTH) {
+    const unread = [first];
+    const read = (): typeof first => unread.pop() ?? from.read();
+    return { evaluated: null, rest: { isUsed: true, read, write: (block) => from.write(block) } };
+  }
+  const [version, ...kept] = first;
+  if (version !== VERSION) {
+    throw new CheckpointError(`the checkpoint has version ${version}, and this is ${VERSION}`);
+  }
+  if (kept.join() !== key.join()) {
+    throw new CheckpointError("the checkpoint is of another protocol or other options");
+  }
+  return { evaluated: from.read(), rest: from };
+}

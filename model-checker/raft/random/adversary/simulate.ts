@@ -1,0 +1,183 @@
+/**
+ * One run of a cluster beyond any exhaustive bound. After each action, every property that it can
+ * have changed is evaluated. The list of actions reproduces the run.
+ */
+import {
+  type Always,
+  always,
+  isMajorityOfCommitted,
+  type LogView,
+  logViewOf,
+  type ServerView,
+  sometimes,
+} from "../../../../spec/index.ts";
+import type { Bounds } from "../../model/bounds.ts";
+import { KERNEL_INVARIANTS, reachedBy, viewsOf, violationOf } from "../../model/evaluate.ts";
+import { realKernel } from "../../model/kernel.ts";
+import {
+  type Action,
+  environmentStep,
+  initialWorld,
+  perform,
+  positionOf,
+  type World,
+  type WorldStep,
+} from "../../model/world.ts";
+import { unreadableState } from "../../trace/explain.ts";
+import { formatAction } from "../../trace/schedule.ts";
+
+/** A run so far. */
+export interface Simulation {
+  world: World;
+  readonly actions: Action[];
+  /** How many of them came before faults ended; Infinity while they have not. */
+  faultsEnd: number;
+  /** The "sometimes" properties reached, by name; several runs may share it. */
+  readonly reached: Set<string>;
+  /** Timers that the kernel reset since this was last cleared, as `TIMER SERVER`. */
+  readonly timersReset: Set<string>;
+  /** The violated property; nothing happens any more. */
+  violation: string | null;
+  /** Details of the violation. */
+  detail: string;
+}
+
+/** A cluster before anything happened; its servers run `kernel`. */
+export function startSimulation(
+  bounds: Bounds,
+  reached = new Set<string>(),
+  kernel = realKernel,
+): Simulation {
+  const world = initialWorld(bounds, kernel);
+  const violation = violationOf(environmentStep(world));
+  return {
+    world,
+    actions: [],
+    faultsEnd: Number.POSITIVE_INFINITY,
+    reached,
+    timersReset: new Set(),
+    violation,
+    detail: "",
+  };
+}
+
+/** Performs `action` and evaluates the properties. False if it is disabled. */
+export function act(run: Simulation, action: Action): boolean {
+  if (run.violation !== null) return false;
+  const before = run.world;
+  const outcome = perform(before, action);
+  if ("refused" in outcome) return false;
+  run.actions.push(action);
+  run.world = outcome.world;
+  noteTimers(run, outcome);
+  const wanted = sometimes.filter(({ name }) => !run.reached.has(name));
+  try {
+    run.violation = violationAfter(before, outcome);
+    run.detail = outcome.broken ?? "";
+    if (run.violation !== null) return true;
+    for (const name of reachedBy(before, action, outcome, wanted)) run.reached.add(name);
+  } catch (error) {
+    const throwing =
+      always.find((it) => throws(() => violationAfter(before, outcome, [it]))) ??
+      wanted.find((it) => throws(() => reachedBy(before, action, outcome, [it])));
+    if (throwing === undefined) throw error;
+    run.violation = throwing.name;
+    run.detail = unreadableState(throwing.name, error);
+  }
+  return true;
+}
+
+function throws(work: () => unknown): boolean {
+  try {
+    work();
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+function noteTimers(run: Simulation, outcome: WorldStep): void {
+  for (const { config, effects } of outcome.steps) {
+    for (const effect of effects) {
+      if (effect.kind === "reset-timer") run.timersReset.add(`${effect.timer} ${config.id}`);
+    }
+  }
+}
+
+/** The lines of a run of `kernel` in the schedule syntax. */
+export function scheduleOf(
+  bounds: Bounds,
+  actions: readonly Action[],
+  kernel = realKernel,
+): readonly string[] {
+  let world = initialWorld(bounds, kernel);
+  return actions.map((action) => {
+    const line = formatAction(world, action);
+    const outcome = perform(world, action);
+    if ("refused" in outcome) throw new Error(`${line}: ${outcome.refused}`);
+    world = outcome.world;
+    return line;
+  });
+}
+
+/**
+ * An incremental `violationOf`, for a step from a world in which every property held: it skips the
+ * properties whose arguments did not change.
+ */
+export function violationAfter(
+  before: World,
+  outcome: WorldStep,
+  properties = always,
+): string | null {
+  if (outcome.broken !== null) return KERNEL_INVARIANTS;
+  if (outcome.server === null) return null;
+  const { world, server } = outcome;
+  const views = viewsOf(world);
+  const change: Change = {
+    world,
+    views,
+    logs: views.map(logViewOf),
+    position: positionOf(world, server),
+    isSameHistory: world.environment.history === before.environment.history,
+  };
+  const violated = properties.find((property) =>
+    property.over === "step" ? !outcome.steps.every(property.holds) : !holdsAfter(property, change),
+  );
+  return violated?.name ?? null;
+}
+
+interface Change {
+  readonly world: World;
+  readonly views: readonly ServerView[];
+  readonly logs: readonly LogView[];
+  /** Of the one server that may have changed. */
+  readonly position: number;
+  readonly isSameHistory: boolean;
+}
+
+function holdsAfter(property: Exclude<Always, { over: "step" }>, change: Change): boolean {
+  const { world, views, logs, position, isSameHistory } = change;
+  const { history } = world.environment;
+  const [view, log] = [views[position], logs[position]];
+  if (view === undefined || log === undefined) return false;
+  switch (property.over) {
+    case "server":
+      return property.holds(view);
+    case "pair":
+      return logs.every(
+        (other) =>
+          other === log ||
+          (property.holds(log.log, other.log) && property.holds(other.log, log.log)),
+      );
+    case "history":
+      return isSameHistory || property.holds(history, world.kernel.withSessions);
+    case "server-history":
+      return (isSameHistory ? [log] : logs).every((it) => property.holds(it, history));
+    case "quorum-history": {
+      const isHolder = (_: ServerView, i: number): boolean =>
+        property.holds(logs[i] as LogView, history);
+      const holders = views.filter(isHolder).map(({ id }) => id);
+      return isMajorityOfCommitted(history, holders);
+    }
+  }
+}

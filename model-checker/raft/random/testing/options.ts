@@ -1,0 +1,42 @@
+/** Validation of the options that callers pass, also from JavaScript. */
+import * as kernelModule from "../../../../kernel/index.ts";
+import { type Kernel, realKernel } from "../../model/kernel.ts";
+import { misspelledExport } from "../../model/misspelled-export.ts";
+
+/** @throws RangeError for an option that nothing would read. */
+export function refuseUnknown(options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  throw new RangeError(`there is no option "${unknown}"; there are ${known.join(", ")}`);
+}
+
+/** @throws RangeError unless `value` is a positive integer. */
+export function requireCount(name: string, value: number): void {
+  if (Number.isInteger(value) && value >= 1) return;
+  throw new RangeError(`${name} must be a whole number of at least 1, not ${value}`);
+}
+
+/** @throws TypeError if `kernel` lacks a function, or has one that no run would call. */
+export function requireKernel(kernel: Kernel): void {
+  if (kernel instanceof Promise) throw new TypeError("the kernel is a promise: await it");
+  const missing = Object.keys(realKernel).filter(
+    (name) => typeof kernel?.[name as keyof Kernel] !== "function",
+  );
+  if (missing.length === 0) return refuseUnusedExports(kernel);
+  throw new TypeError(`the kernel lacks ${missing.join(", ")}: pass { ...realKernel, ...yours }`);
+}
+
+/** In `{ ...realKernel, ...yours }`, a wrong name leaves the real kernel, which passes. */
+function refuseUnusedExports(kernel: Kernel): void {
+  const parts = Object.keys(realKernel) as (keyof Kernel)[];
+  const replaced = parts.filter((name) => kernel[name] !== realKernel[name]);
+  const others = Object.keys(kernel).filter((name) => !(name in realKernel));
+  const typo = misspelledExport(others, replaced);
+  if (typo !== null) throw new TypeError(typo);
+  // All of `quorate/kernel`, spread into the object, is the real kernel on purpose.
+  const isRealModule = Object.keys(kernelModule).every((name) => name in kernel);
+  if (replaced.length > 0 || others.length === 0 || isRealModule) return;
+  throw new TypeError(
+    `${others.join(", ")} would not be checked: the kernel replaces none of ${parts.join(", ")}`,
+  );
+}

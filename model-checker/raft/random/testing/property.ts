@@ -1,0 +1,82 @@
+/** Random schedules as a property of fast-check, and as one call. */
+import fc from "fast-check";
+import { type Kernel, realKernel } from "../../model/kernel.ts";
+import type { Action, World } from "../../model/world.ts";
+import { type Plan, simulate } from "../adversary/adversary.ts";
+import { type Coverage, CoverageCounter } from "./coverage.ts";
+import { checked } from "./moves.ts";
+import { refuseUnknown, requireKernel } from "./options.ts";
+import { type ScheduleOptions, schedules } from "./schedules.ts";
+import { shrinkRun } from "./shrink-run.ts";
+import { KernelViolation } from "./violation.ts";
+
+export interface KernelPropertyOptions extends ScheduleOptions {
+  /** Whether to shrink a counterexample. Default: true. */
+  readonly shrink?: boolean;
+}
+
+/** A property for `fc.assert` and `fc.check`, which also tells what its runs reached. */
+export type KernelProperty = fc.IPropertyWithHooks<[Plan]> & { coverage(): Coverage };
+
+/**
+ * The property that `kernel` keeps every safety property after every step of a random schedule, and
+ * that the cluster converges once faults stop. A failing run throws a shrunk `KernelViolation`.
+ * @throws RangeError for an impossible option, and TypeError for an incomplete kernel.
+ */
+export function kernelProperty(
+  kernel: Kernel,
+  options: KernelPropertyOptions = {},
+): KernelProperty {
+  requireKernel(kernel);
+  refuseUnknown(options, ["servers", "tactics", "shrink"]);
+  const { shrink = true, ...size } = options;
+  const counter = new CoverageCounter();
+  // Removing actions gives shorter counterexamples than shrinking the numbers that chose them.
+  const plans = fc.noShrink(schedules(size)).map((plan) => {
+    const text = (): string => `a schedule of ${plan.bounds.servers} voters`;
+    return Object.defineProperty(plan, fc.toStringMethod, { value: text });
+  });
+  const property = fc.property(plans, (plan) => {
+    const run = simulate(plan, counter.reached, kernel);
+    counter.count(run);
+    if (run.violation !== null) throw new KernelViolation(shrink ? shrinkRun(plan, run) : run);
+  });
+  return Object.assign(property, { coverage: () => counter.coverage });
+}
+
+export interface FuzzOptions extends KernelPropertyOptions {
+  readonly runs: number;
+  readonly seed: number;
+}
+
+/** The coverage up to the violation, or of all runs. */
+export interface FuzzResult extends Coverage {
+  readonly violation: KernelViolation | null;
+}
+
+/** Checks `kernelProperty`, and returns a violation instead of throwing it. */
+export function fuzzKernel(kernel: Kernel, { runs, seed, ...options }: FuzzOptions): FuzzResult {
+  const property = kernelProperty(kernel, options);
+  const violation = checked(property, { runs, seed }, KernelViolation);
+  return { ...property.coverage(), violation };
+}
+
+/** One run of a plan. */
+export interface ScheduleRun {
+  /** Not shrunk. Null if every property held, and the cluster converged. */
+  readonly violation: KernelViolation | null;
+  /** All actions. `perform` of `quorate/model-checker` gives the state after each. */
+  readonly actions: readonly Action[];
+  /** The cluster at the end. */
+  readonly world: World;
+  readonly reached: ReadonlySet<string>;
+}
+
+/** Runs a plan of `schedules`, for a property of your own. */
+export function runSchedule(plan: Plan, kernel: Kernel = realKernel): ScheduleRun {
+  requireKernel(kernel);
+  const run = simulate(plan, undefined, kernel);
+  const { actions, world, reached } = run;
+  const violation = run.violation === null ? null : new KernelViolation(run);
+  return { violation, actions, world, reached };
+}

@@ -1,0 +1,253 @@
+/** Arbitraries of fast-check that draw random schedules as flat data. */
+import fc from "fast-check";
+import { type Bounds, bootstrapConfiguration, serverNames } from "../../model/bounds.ts";
+import { CHOICE_RANGE, type Plan, type TacticName, tacticNames } from "../adversary/adversary.ts";
+import { refuseUnknown, requireCount } from "./options.ts";
+
+/** The size of random schedules. */
+export interface ScheduleOptions {
+  /** Numbers of voters to draw from, each from 1 to 7. Default: `[3, 3, 5, 7]`. */
+  readonly servers?: readonly number[];
+  /** Most actions or tactics in one run, before faults stop. Default: 150. */
+  readonly tactics?: number;
+}
+
+const UNBOUNDED = Number.POSITIVE_INFINITY;
+
+/** Usual weights of `tacticNames`; each run leaves some out and favours others (swarm testing). */
+const WEIGHTS: Readonly<Record<TacticName, number>> = {
+  deliver: 8,
+  duplicate: 2,
+  drop: 1,
+  timeout: 2,
+  "minimum-timeout": 2,
+  heartbeat: 3,
+  propose: 4,
+  flush: 6,
+  crash: 2,
+  restart: 2,
+  snapshot: 3,
+  "snapshot-sent": 2,
+  "snapshot-failed": 2,
+  configure: 1,
+  transfer: 1,
+  read: 2,
+  "lease-timeout": 1,
+  campaign: 2,
+  disconnect: 2,
+  elect: 5,
+  "partial-election": 3,
+  "elect-and-replicate": 8,
+  sync: 8,
+  "sync-twice": 6,
+  burst: 4,
+  "crash-restart": 2,
+  partition: 1,
+  heal: 1,
+  stabilize: 1,
+  write: 2,
+  change: 8,
+  "leave-behind": 4,
+  install: 2,
+  "transfer-and-fault": 3,
+  "timeout-now": 3,
+  "delay-responses": 2,
+  "read-twice": 3,
+  depose: 2,
+  "propose-batch": 2,
+  "restart-other": 2,
+  "alternate-leaders": 1,
+  "lose-write": 4,
+  "overtake-answers": 3,
+  "install-twice": 2,
+  "diverge-and-repair": 3,
+  "request-during-transfer": 2,
+  "interrupt-election": 3,
+};
+
+/** Most membership changes in one run. */
+const CHANGES = 12;
+
+/** A server's role after a membership change; usually unchanged. */
+const part = fc.constantFrom("same", "same", "same", "voter", "voter", "learner", "absent");
+type Part = "same" | "voter" | "learner" | "absent";
+
+/**
+ * The membership changes that `edits` make of the bootstrap configuration, one after another.
+ * Every second is forced.
+ */
+function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonly string[] {
+  let { voters, learners } = bootstrapConfiguration(bounds);
+  return edits.map((edit, position) => {
+    const isIn =
+      (part: "voter" | "learner", members: readonly string[]) => (id: string, i: number) =>
+        edit[i] === part || (edit[i] === "same" && members.includes(id));
+    const names = serverNames(bounds);
+    const next = names.filter(isIn("voter", voters));
+    learners = names.filter(isIn("learner", learners));
+    // A configuration needs a voter.
+    if (next.length > 0) voters = next;
+    else learners = learners.filter((id) => !voters.includes(id));
+    const force = position % 2 === 0 ? "!" : "";
+    const also = learners.length === 0 ? "" : `+${learners.join()}`;
+    return `${voters.join()}${also}${force}`;
+  });
+}
+
+function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<Bounds> {
+  const budget = fc.constantFrom(0, UNBOUNDED, UNBOUNDED);
+  const edit = fc.tuple(part, part, part, part, part, part, part, part, part);
+  const drawn = fc.record({
+    servers: fc.constantFrom(...servers),
+    learners: fc.constantFrom(0, 0, 1),
+    joining: fc.constantFrom(0, 1, 1),
+    terms: fc.constant(UNBOUNDED),
+    log: fc.constant(UNBOUNDED),
+    // So that logs grow and shrink where their vector begins another leaf.
+    stored: fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 0, 30, 62),
+    proposals: fc.constant(UNBOUNDED),
+    sessions: fc.constantFrom(false, false, true),
+    messages: fc.constant(UNBOUNDED),
+    crashes: budget,
+    snapshots: budget,
+    changes: fc.array(edit, { maxLength: CHANGES, size: "max" }),
+    transfers: budget,
+    reads: budget,
+    campaigns: budget,
+    disconnections: budget,
+    duplications: budget,
+    loss: fc.boolean(),
+    heartbeats: fc.constant(true),
+    network: fc.constantFrom("unordered", "unordered", "fifo"),
+    storage: fc.constantFrom("synchronous", "asynchronous"),
+    preVote: fc.boolean(),
+    checkQuorum: fc.boolean(),
+    leaseReads: fc.boolean(),
+    clocks: fc.constant("bounded"),
+    uncommitted: fc.constantFrom(UNBOUNDED, UNBOUNDED, 3),
+    chars: fc.constantFrom(UNBOUNDED, UNBOUNDED, 2),
+    pending: fc.constantFrom(UNBOUNDED, 16, 1),
+    window: fc.constantFrom(1, 2, 4),
+    batch: fc.constantFrom(1, 2, 4),
+    commands: fc.constantFrom(1, 3),
+    settings: fc.constantFrom("same", "mixed"),
+  });
+  return drawn.map(({ changes, ...rest }): Bounds => {
+    // Leases rest on servers that refuse votes while they hear a leader.
+    const checkQuorum = rest.checkQuorum || rest.leaseReads;
+    const bounds: Bounds = { ...rest, checkQuorum, changes: [] };
+    return { ...bounds, changes: changesOf(bounds, changes) };
+  });
+}
+
+/** A group of related tactics, and the settings under which they matter. */
+interface Focus {
+  readonly tactics: readonly TacticName[];
+  readonly bounds: Partial<Bounds>;
+}
+
+/** Half of the runs have one focus, so that long sequences of related tactics occur. */
+const FOCUSES: readonly Focus[] = [
+  // Leaders replace each other, and replicate entry by entry (thesis §3.6.2).
+  {
+    tactics: ["elect-and-replicate", "sync", "alternate-leaders"],
+    bounds: { batch: 1, stored: 0, sessions: false },
+  },
+  {
+    tactics: [
+      "elect-and-replicate",
+      "sync",
+      "propose",
+      "propose-batch",
+      "flush",
+      "crash-restart",
+      "lose-write",
+      "overtake-answers",
+      "diverge-and-repair",
+    ],
+    bounds: { commands: 3, crashes: UNBOUNDED, storage: "asynchronous" },
+  },
+  {
+    tactics: ["elect-and-replicate", "sync", "change", "configure", "restart", "heal"],
+    bounds: {},
+  },
+  {
+    tactics: [
+      "elect-and-replicate",
+      "sync",
+      "burst",
+      "snapshot",
+      "leave-behind",
+      "change",
+      "install-twice",
+      "diverge-and-repair",
+      "lose-write",
+    ],
+    bounds: { snapshots: UNBOUNDED },
+  },
+  {
+    tactics: ["elect", "read-twice", "depose", "delay-responses", "change"],
+    bounds: { reads: UNBOUNDED },
+  },
+  {
+    tactics: [
+      "elect",
+      "sync",
+      "read-twice",
+      "depose",
+      "delay-responses",
+      "restart-other",
+      "request-during-transfer",
+      "interrupt-election",
+    ],
+    bounds: {
+      reads: UNBOUNDED,
+      crashes: UNBOUNDED,
+      transfers: UNBOUNDED,
+      leaseReads: true,
+      checkQuorum: true,
+    },
+  },
+];
+
+/**
+ * Plans of random runs, for `runSchedule`. Each draws a cluster, its settings, its faults and the
+ * order of events. Any plan is valid for any kernel, and each of its parts shrinks by itself.
+ * @throws RangeError for an impossible option.
+ */
+export function schedules(options: ScheduleOptions = {}): fc.Arbitrary<Plan> {
+  refuseUnknown(options, ["servers", "tactics"]);
+  const { servers = [3, 3, 5, 7], tactics = 150 } = options;
+  const isSize = (it: number): boolean => Number.isInteger(it) && it >= 1 && it <= 7;
+  if (!Array.isArray(servers) || servers.length === 0 || !servers.every(isSize)) {
+    throw new RangeError(`servers must be a list of numbers from 1 to 7, not ${servers}`);
+  }
+  requireCount("tactics", tactics);
+  const number = fc.nat(CHOICE_RANGE - 1);
+  const choices = (maxLength: number) =>
+    fc.array(fc.tuple(number, number), { maxLength, size: "max" });
+  const short = choices(Math.ceil(tactics / 4));
+  const plans = fc
+    .record({
+      bounds: boundsArbitrary(servers),
+      focus: fc.oneof(fc.constant(null), fc.constantFrom(...FOCUSES)),
+      factors: fc.tuple(...tacticNames.map(() => fc.constantFrom(1, 0, 1, 4))),
+      // Most runs are short: a step costs more as logs grow.
+      choices: fc.oneof(
+        { arbitrary: short, weight: 4 },
+        { arbitrary: choices(tactics), weight: 1 },
+      ),
+      core: fc.nat(6),
+    })
+    .map(({ bounds, focus, factors, ...rest }): Plan => {
+      const factorOf = (kind: TacticName, i: number): number =>
+        focus === null ? (factors[i] ?? 1) : Number(focus.tactics.includes(kind));
+      const weights = tacticNames.map((kind, i) => WEIGHTS[kind] * factorOf(kind, i));
+      const focused = { ...bounds, ...focus?.bounds };
+      // Other settings only matter to leases.
+      const settings = (focused.leaseReads && focused.settings) || "same";
+      return { ...rest, bounds: { ...focused, settings }, weights };
+    });
+  // A bias towards small numbers would draw the first tactic again and again.
+  return fc.noBias(plans);
+}

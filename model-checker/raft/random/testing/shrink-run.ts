@@ -1,0 +1,146 @@
+/**
+ * Shrinks a failed random run by delta debugging: first its tactics, then its actions, then its
+ * cluster. The budget counts steps and not time, so a seed always gives the same counterexample.
+ */
+import { minimised } from "../../../search/delta-debugging.ts";
+import { type Bounds, serverNames, validateBounds } from "../../model/bounds.ts";
+import type { Action } from "../../model/world.ts";
+import { type Plan, simulate } from "../adversary/adversary.ts";
+import { checkLiveness, LIVENESS } from "../adversary/liveness.ts";
+import { act, type Simulation, startSimulation } from "../adversary/simulate.ts";
+import { nearestAction } from "./nearest-action.ts";
+import { type Candidate, serversIn, withFewerServers, withLowerStart } from "./smaller-clusters.ts";
+
+/** Steps for the tactics, as many for the actions, and as many for the cluster. */
+const BUDGET = 60_000;
+
+/** Each makes a counterexample easier to read. */
+const SIMPLER: readonly Partial<Bounds>[] = [
+  { changes: [] },
+  { joining: 0 },
+  { learners: 0 },
+  { servers: 5 },
+  { servers: 3 },
+  { stored: 0 },
+  { sessions: false },
+  { settings: "same" },
+  { leaseReads: false },
+  { preVote: false },
+  { storage: "synchronous" },
+];
+
+/** The actions before faults stopped, for liveness; else all. */
+export function decisiveActions({ violation, actions, faultsEnd }: Simulation): readonly Action[] {
+  return violation === LIVENESS ? actions.slice(0, faultsEnd) : actions;
+}
+
+/** The smallest run found that violates the same property as `failed`, the run of `plan`. */
+export function shrinkRun(plan: Plan, failed: Simulation): Simulation {
+  const shrinker = new Shrinker(plan, failed);
+  shrinker.shrinkTactics();
+  shrinker.shrinkActions();
+  shrinker.shrinkCluster();
+  return shrinker.best;
+}
+
+/** Fewer servers count most, then a lower start, then fewer actions. */
+function compare(a: Simulation, b: Simulation): number {
+  const [first, second] = [a.world.bounds, b.world.bounds];
+  return (
+    serverNames(first).length - serverNames(second).length ||
+    first.stored - second.stored ||
+    decisiveActions(a).length - decisiveActions(b).length
+  );
+}
+
+class Shrinker {
+  best: Simulation;
+  #steps = 0;
+  readonly #plan: Plan;
+
+  constructor(plan: Plan, failed: Simulation) {
+    this.#plan = plan;
+    this.best = failed;
+  }
+
+  shrinkTactics(): void {
+    const { kernel } = this.best.world;
+    const play = (changed: Partial<Plan>): boolean =>
+      this.#keeps(simulate({ ...this.#plan, ...changed }, undefined, kernel));
+    for (const bounds of this.#simpler()) play({ bounds });
+    const { bounds } = this.best.world;
+    const rerun = (choices: Plan["choices"]) => (play({ bounds, choices }) ? choices : null);
+    minimised(this.#plan.choices, rerun, this.#isOver);
+  }
+
+  shrinkActions(): void {
+    this.#steps = 0;
+    this.#minimise(false);
+  }
+
+  /** Each smaller cluster may need fewer actions, and fewer actions may allow a smaller cluster. */
+  shrinkCluster(): void {
+    this.#steps = 0;
+    for (
+      let before: Simulation | null = null;
+      before === null || compare(this.best, before) < 0;
+    ) {
+      before = this.best;
+      this.#tryUntilOneFails(withLowerStart(this.#candidate));
+      this.#tryUntilOneFails(withFewerServers(this.#candidate));
+      for (const bounds of this.#simpler()) this.#rerun({ ...this.#candidate, bounds }, true);
+      this.#minimise(false);
+      this.#minimise(true);
+    }
+  }
+
+  get #candidate(): Candidate {
+    return { bounds: this.best.world.bounds, actions: decisiveActions(this.best) };
+  }
+
+  readonly #isOver = (): boolean => this.#steps > BUDGET;
+
+  *#simpler(): Iterable<Bounds> {
+    for (const change of SIMPLER) {
+      const bounds = { ...this.best.world.bounds, ...change };
+      const isSmaller = bounds.servers <= this.best.world.bounds.servers;
+      if (isSmaller && validateBounds(bounds) === null) yield bounds;
+    }
+  }
+
+  #tryUntilOneFails(candidates: Iterable<Candidate>): void {
+    // Half of the budget stays for the actions of the cluster that is found.
+    for (const it of candidates) if (this.#steps > BUDGET / 2 || this.#rerun(it, true)) return;
+  }
+
+  #minimise(isLoose: boolean): void {
+    const { bounds, actions } = this.#candidate;
+    minimised(actions, (it) => this.#rerun({ bounds, actions: it }, isLoose), this.#isOver);
+  }
+
+  /** The decisive actions, if the violation recurs. `isLoose`: each action may differ a little. */
+  #rerun({ bounds, actions }: Candidate, isLoose: boolean): readonly Action[] | null {
+    const run = startSimulation(bounds, undefined, this.best.world.kernel);
+    const names = serverNames(bounds);
+    for (const action of actions) {
+      if (!namesIn(action).every((id) => names.includes(id))) continue;
+      act(run, isLoose ? nearestAction(run.world, action) : action);
+    }
+    const isOpen = this.best.violation === LIVENESS && run.violation === null;
+    if (isOpen) checkLiveness(run, this.#plan.core);
+    return this.#keeps(run) ? decisiveActions(run) : null;
+  }
+
+  #keeps(run: Simulation): boolean {
+    this.#steps += run.actions.length;
+    if (run.violation !== this.best.violation) return false;
+    if (compare(run, this.best) <= 0) this.best = run;
+    return true;
+  }
+}
+
+/** A trace that names a server outside of its cluster does not replay. */
+function namesIn(action: Action): readonly string[] {
+  const members = action.kind === "configure" ? (action.target.match(/n\d/g) ?? []) : [];
+  return [...serversIn(action), ...members];
+}

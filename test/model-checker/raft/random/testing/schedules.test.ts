@@ -1,0 +1,16 @@
+/**
+ * A few adversarial schedules of real kernels, drawn anew by each `npm test`. `QUORATE_RUNS` makes
+ * them more.
+ */
+
+import { fuzzKernel, realKernel } from "quorate/testing";
+import { expect, it } from "vitest";
+import { SEED } from "../../../../tools/seed.ts";
+import { report } from "./report.ts";
+
+const RUNS = Number(process.env["QUORATE_RUNS"] ?? 50);
+
+it.each([3, 5, 7])("%i voters violate nothing and converge", (voters) => {
+  const { violation } = fuzzKernel(realKernel, { runs: RUNS, seed: SEED, servers: [voters] });
+  if (violation !== null) expect.fail(report(violation, `schedule-${voters}-${SEED}`));
+});
