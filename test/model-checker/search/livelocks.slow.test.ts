@@ -150,7 +150,7 @@ describe("a cluster whose pre-votes block votes", () => {
     const replayed = replay(trace, await kernelWith(bug));
     if (!replayed.ok) throw new Error(replayed.why);
     const lines = counterexampleLines(replayed, { width: 80, unicode: true });
-    const parts = lines.filter((line) => /^Then this happens/.test(line));
+    const parts = lines.filter((line) => /^Then this /.test(line));
     expect(parts).toEqual(["Then this happens once:", "Then this cycle repeats for ever:"]);
     expect(lines.filter((line) => line.includes("n2 ignores it: leader contact"))).not.toEqual([]);
     expect(replay(trace)).toMatchObject({ ok: false });

@@ -559,7 +559,9 @@ describe("LocalCluster", () => {
     cluster.network.isolate(leader.id);
     const once = failureOf(cluster.propose("once"));
     const repeated = cluster.propose("repeated", { repeatable: true });
-    await until(() => leader.status().lastIndex === leader.status().commitIndex + 2);
+    // A record of the server's own may lie beside the two commands.
+    await until(() => leader.counters()["requests_pending"] === 2);
+    await until(() => leader.status().lastIndex >= leader.status().commitIndex + 2);
     await cluster.crash(leader.id);
     expect(await once).toBeInstanceOf(OutcomeUnknown);
     expect(await repeated).toBe(2);

@@ -198,7 +198,9 @@ describe("a crash within a write leaves what was before it or what is after it",
   };
 
   it("a checkpoint within it, and SQLite's log begun again after that", async () => {
-    const moments = await momentsOf((it, i) => (i < 5 ? big(it) : vote(it, i)), 7);
+    // A small write follows the checkpoint. The tears of a large one would keep the old header
+    // before new frames, which no crash does: SQLite fsyncs the header first.
+    const moments = await momentsOf((it, i) => (i < 2 ? big(it) : vote(it, i)), 4);
     const isSame = ({ before, after }: Moment): boolean =>
       before[DB]?.equals(after[DB] ?? Buffer.alloc(0)) ?? false;
     const checkpoint = moments.findIndex((it) => !isSame(it));
