@@ -1,6 +1,8 @@
 /** Builds a server's admission controller from the capabilities of its storage and transport. */
+
 import { createHash } from "node:crypto";
 import { type Durable, otherMembers, type ServerId } from "../../kernel/index.ts";
+import { digest } from "../interfaces/checksum.ts";
 import { hasWritten, type StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry, Receiver } from "../interfaces/services.ts";
 import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";
@@ -77,7 +79,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
 }
 
 function fingerprint(text: string, data: Uint8Array = new Uint8Array()): string {
-  return createHash("sha256").update(text).update(data).digest("base64url").slice(0, 22);
+  return digest(createHash("sha256").update(text).update(data));
 }
 
 function volatileStore(): IdentityStore {

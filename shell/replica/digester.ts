@@ -1,6 +1,8 @@
 /** Hashes the text of a state in slices, so that the event loop is not blocked. */
+
 import { createHash } from "node:crypto";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
+import { digest } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-chunks.ts";
@@ -120,6 +122,6 @@ class TextHash {
   }
 
   digest(): string {
-    return this.#hash.digest("base64url").slice(0, 22);
+    return digest(this.#hash);
   }
 }

@@ -3,10 +3,11 @@
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
  * earlier releases refuse it.
  */
-import { hash } from "node:crypto";
+
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
 import { haltText, type Restored, versionShortfall } from "./apply-entry.ts";
 import { emptyLedger, isLedger, type Ledger } from "./ledger.ts";
 
@@ -33,7 +34,7 @@ interface Preamble {
 
 /** A restart reads only this line of an image, and so cannot use the checksum of the whole. */
 function sumOf(said: object): string {
-  return hash("sha256", JSON.stringify(said), "base64url").slice(0, 22);
+  return checksumOf(JSON.stringify(said));
 }
 
 /** The bytes that precede the machine's. */

@@ -5,10 +5,11 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
 import { decodeBlock, encodeBlock, MAX_BLOCK_ENTRIES } from "../interfaces/entry-block.ts";
 import { fail, REPLACE } from "./errors.ts";
 import type { Changed, LogChange, LogTable } from "./log-table.ts";
-import { chainStart, checksumOf, type Meta } from "./records.ts";
+import { chainStart, type Meta } from "./records.ts";
 
 interface BlockRow {
   /** The index of its last entry. */

@@ -14,9 +14,10 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
+import { checksumOf } from "../interfaces/checksum.ts";
 import { fail, REPLACE } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
-import { checksumOf, type Identity, ownerOf } from "./records.ts";
+import { type Identity, ownerOf } from "./records.ts";
 
 /** There are two slots in different sectors. If one is torn, the other is whole. */
 const SLOT = 4096;

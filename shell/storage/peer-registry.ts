@@ -19,11 +19,11 @@ import type { ServerId } from "../../kernel/index.ts";
 import { detectDataLoss, withMark } from "../identity/admission.ts";
 import { prunedRuns } from "../identity/lineage.ts";
 import { replaceAdvice } from "../interfaces/advice.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { syncDirectory } from "./files.ts";
-import { checksumOf } from "./records.ts";
 
 const FORMAT = 2;
 /** High-water marks rise with every write of a peer. They are stored this often, in ms. */

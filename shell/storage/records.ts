@@ -3,8 +3,9 @@
  * reveals torn, damaged, old and misplaced records. Entries form a chain: each checksum covers the
  * one before, and the meta record has the last.
  */
-import { type Hash, hash } from "node:crypto";
+
 import type { Entry, LogIndex, Payload, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
 
 export interface Identity {
   readonly cluster: string;
@@ -33,16 +34,6 @@ export interface EntryRow {
   readonly kind: string;
   readonly body: string;
   readonly checksum: string;
-}
-
-/** 128 bits of SHA-256 in base64url: 22 characters. */
-export function checksumOf(data: string | Uint8Array): string {
-  return hash("sha256", data, "base64url").slice(0, 22);
-}
-
-/** The checksum of all that `hash`, a SHA-256, was given. */
-export function digest(hash: Hash): string {
-  return hash.digest("base64url").slice(0, 22);
 }
 
 export function encodeMeta(meta: Meta): readonly [record: string, checksum: string] {

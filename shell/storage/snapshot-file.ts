@@ -11,10 +11,10 @@ import { existsSync, readdirSync, rmSync } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { checksumOf, digest } from "../interfaces/checksum.ts";
 import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
 import { fail, storageError } from "./errors.ts";
 import { Flusher, syncDirectoryAsync } from "./files.ts";
-import { checksumOf, digest } from "./records.ts";
 
 export interface SnapshotOwner {
   readonly cluster: string;

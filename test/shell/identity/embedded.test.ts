@@ -8,7 +8,7 @@ import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts"
 import { meet, started } from "../../../shell/identity/admission.ts";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
-import { checksumOf } from "../../../shell/storage/records.ts";
+import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import {
   continuedAbove,
   openSession,

@@ -18,7 +18,7 @@ import {
   type StoredIdentity,
   startServer,
 } from "../../../shell/index.ts";
-import { checksumOf } from "../../../shell/storage/records.ts";
+import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";

@@ -15,10 +15,10 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
+import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { inspectStorage } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
-import { checksumOf } from "../../../shell/storage/records.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
