@@ -25,7 +25,7 @@ import {
   Transport,
   type TransportError,
 } from "../interfaces/services.ts";
-import { withMembers } from "../interfaces/with-members.ts";
+import { withProperties } from "../interfaces/with-properties.ts";
 import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
 import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
@@ -174,7 +174,7 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = Effect.all([makeServer(withMembers(options, { onLeader })), Transport]);
+    const run = Effect.all([makeServer(withProperties(options, { onLeader })), Transport]);
     return yield* Effect.provide(run, context);
   });
   try {

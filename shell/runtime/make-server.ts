@@ -37,7 +37,7 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
-import { withMembers } from "../interfaces/with-members.ts";
+import { withProperties } from "../interfaces/with-properties.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
@@ -134,7 +134,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const runtime = yield* makeRuntime<S, R>(() => driver);
   const { inbox, offer, stop } = runtime;
   const { machine, stored, open } = serverMachineOf(given.id, given.stateMachine, storage, runtime);
-  const options: ServerOptions<S, R> = withMembers(given, { stateMachine: machine });
+  const options: ServerOptions<S, R> = withProperties(given, { stateMachine: machine });
   const log = logFunctionOf(options.id, options.logger);
   const peerRegistry = memberOf(storage, "peerRegistry");
   const wallClock = (): number => clock.currentTimeMillisUnsafe();
