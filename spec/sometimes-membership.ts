@@ -31,7 +31,12 @@ function committed(step: KernelStep): readonly Configuration[] {
 }
 
 function appended({ before, after }: KernelStep): readonly Configuration[] {
-  const entries = entriesBetween(after.log, lastIndex(before.log) + 1, lastIndex(after.log));
+  // A deposed leader may cut its log, or replace it by a snapshot.
+  const [known, last] = [
+    Math.max(lastIndex(before.log), baseIndex(after.log)),
+    lastIndex(after.log),
+  ];
+  const entries = known < last ? entriesBetween(after.log, known + 1, last) : [];
   return entries.flatMap(({ payload }) =>
     payload.kind === "configuration" ? [payload.configuration] : [],
   );

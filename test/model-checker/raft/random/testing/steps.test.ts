@@ -25,6 +25,10 @@ describe("single steps", () => {
     expect(steps).toBeGreaterThan(RUNS * 40);
   });
 
+  it("judge a leader that installs a snapshot beyond its log", async () => {
+    expect((await fuzzSteps(realKernel, { runs: 6, seed: 1177440584 })).violation).toBeNull();
+  });
+
   it("show a wrong step with all that it takes to repeat it", async () => {
     const forgetful: Kernel["step"] = (config, state, event) =>
       step(config, lastIndex(state.log) > 1000 ? { ...state, votedFor: null } : state, event);
