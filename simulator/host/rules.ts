@@ -10,7 +10,11 @@ import {
   transferOf,
 } from "../../kernel/index.ts";
 
-/** The rules that `simulateHost` checks. */
+/**
+ * The rules that `simulateHost` checks. A host may give up on a read, so Released Reads Are
+ * Answered demands an answer only if the kernel released the read within 200 ms, the host then had
+ * no write, entry or snapshot left to handle, and the server kept its term and role for 500 ms.
+ */
 export type HostRule =
   | "Persist Before Send"
   | "Persisted Means Durable"
