@@ -18,8 +18,7 @@ import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
 import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
-import { isWorking } from "./common/handler.ts";
-import { endQuietlyOnClosedPipe } from "./common/terminal.ts";
+import { endQuietlyOnClosedPipe, setExitCode } from "./common/process-exit.ts";
 
 type Subcommand = readonly [
   about: string,
@@ -142,7 +141,7 @@ const services = Layer.mergeAll(
 
 /** Runs the command with these arguments. Never rejects: every outcome is an exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  endQuietlyOnClosedPipe(isWorking);
+  endQuietlyOnClosedPipe();
   const quorate = Command.make("quorate").pipe(
     Command.withDescription("A formally specified Raft kernel, with a model checker and a server"),
     Command.withSubcommands([...(await subcommandsFor(args))] as Command.Command<
@@ -156,7 +155,7 @@ export async function main(args: readonly string[]): Promise<void> {
   const given = args.map((word, at) => (isAlone(word, at) ? `${word}=` : word));
   const program = Command.runWith(quorate, { version: VERSION })(given);
   const exit = await Effect.runPromiseExit(Effect.provide(program, services));
-  if (Exit.isFailure(exit)) process.exitCode = reportFailure(Cause.squash(exit.cause), args);
+  if (Exit.isFailure(exit)) setExitCode(reportFailure(Cause.squash(exit.cause), args));
 }
 
 /** Prints an error that the parser has not printed, and returns its exit code. */

@@ -92,13 +92,13 @@ export async function runAllScopes(check: Checker, settings: AllSettings): Promi
 
 /** The verdict on a scope in a word or two. */
 function verdictOf(result: CheckResult): string {
-  const { verdict, stoppedBy, trace } = result;
-  if (verdict === "violated") return `violated: ${titleOf(trace?.property ?? "a property")}`;
-  if (verdict === "limit") {
-    return stoppedBy === "interrupted" ? "interrupted" : `limit of ${stoppedBy}`;
-  }
-  const missing = result.unreached.length;
-  return missing === 0 ? "verified" : `incomplete: ${missing} unreached`;
+  const { stoppedBy, trace, unreached } = result;
+  return {
+    violated: `violated: ${titleOf(trace?.property ?? "a property")}`,
+    stopped: stoppedBy === "interrupted" ? "interrupted" : `limit of ${stoppedBy}`,
+    incomplete: `incomplete: ${unreached.length} unreached`,
+    passed: "verified",
+  }[judgeCheck(result).kind];
 }
 
 function cellsOf({ scope, result }: Outcome): readonly string[] {

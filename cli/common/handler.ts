@@ -2,28 +2,16 @@
 import { TerminalCapabilities } from "effect/cli/TerminalCapabilities";
 import * as Effect from "effect/Effect";
 import { type Concluding, conclude, type OutputSettings } from "./conclusion.ts";
-import { EXIT } from "./exit-codes.ts";
+import { exitAfter } from "./process-exit.ts";
 
 type Handler = Effect.Effect<void, unknown>;
-
-let running = 0;
-
-/** Whether a handler has begun and not ended. */
-export const isWorking = (): boolean => running > 0;
 
 /** `run` as an effect that fails if it rejects. It returns its exit code, unless that is 0. */
 export function work(run: (canColor: boolean) => Promise<number> | Promise<void>): Handler {
   return Effect.gen(function* () {
     const { canColor } = yield* TerminalCapabilities;
-    const counted = async (): Promise<void> => {
-      running += 1;
-      try {
-        process.exitCode = (await run(canColor)) ?? EXIT.ok;
-      } finally {
-        running -= 1;
-      }
-    };
-    yield* Effect.tryPromise({ try: counted, catch: (error) => error });
+    const handle = (): Promise<void> => exitAfter(() => run(canColor));
+    yield* Effect.tryPromise({ try: handle, catch: (error) => error });
   });
 }
 

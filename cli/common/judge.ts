@@ -17,6 +17,13 @@ export const STOPPED = {
   inconclusive: "Inconclusive",
 } as const;
 
+const EXIT_CODES = {
+  violated: EXIT.violated,
+  stopped: EXIT.limit,
+  incomplete: EXIT.violated,
+  passed: EXIT.ok,
+} as const;
+
 /** What a search found. The first field that applies decides. */
 export interface Findings {
   /** The whole verdict if something is violated, such as `Violated: P, by 3 steps`. */
@@ -33,6 +40,7 @@ export interface Findings {
 }
 
 export interface Judgement {
+  readonly kind: keyof typeof EXIT_CODES;
   /** One sentence, without the bounds. */
   readonly verdict: string;
   readonly exitCode: number;
@@ -42,17 +50,18 @@ export interface Judgement {
 
 export function judge(findings: Findings): Judgement {
   const { violation, stop, gaps, hasBug, holds, pass = "Verified" } = findings;
-  const of = (verdict: string, exitCode: number, looksLike = exitCode): Judgement => ({
+  const of = (kind: Judgement["kind"], verdict: string, looksLike = kind): Judgement => ({
+    kind,
     verdict,
-    exitCode,
+    exitCode: EXIT_CODES[kind],
     isInterrupted: stop?.by === "interrupted",
-    painted: (paint) => paintVerdict(verdict, looksLike, paint),
+    painted: (paint) => paintVerdict(verdict, EXIT_CODES[looksLike], paint),
   });
-  if (violation !== null) return of(violation, EXIT.violated);
-  if (stop !== null) return of(`${STOPPED[stop.by]}: ${stop.soFar}`, EXIT.limit);
-  if (gaps.length > 0) return of(`Incomplete: ${holds}, but ${gaps.join("; and ")}`, EXIT.violated);
-  if (hasBug) return of(`Not caught: ${holds}, in spite of the bug`, EXIT.ok, EXIT.limit);
-  return of(`${pass}: ${holds}`, EXIT.ok);
+  if (violation !== null) return of("violated", violation);
+  if (stop !== null) return of("stopped", `${STOPPED[stop.by]}: ${stop.soFar}`);
+  if (gaps.length > 0) return of("incomplete", `Incomplete: ${holds}, but ${gaps.join("; and ")}`);
+  if (hasBug) return of("passed", `Not caught: ${holds}, in spite of the bug`, "stopped");
+  return of("passed", `${pass}: ${holds}`);
 }
 
 /** The gap that unreached witnesses leave, if there are any. */

@@ -2,7 +2,6 @@
 
 import type { Screen, Tone } from "../../model-checker/raft/trace/render/sequence.ts";
 import { printable } from "../../text/printable.ts";
-import { EXIT } from "./exit-codes.ts";
 
 const PLAIN_WIDTH = 80;
 const WIDEST = 120;
@@ -67,17 +66,4 @@ export function printLines(lines: readonly string[]): void {
   const text = lines.join("\n");
   const pieces = usesColour ? text.split(PAINTED) : [text];
   process.stdout.write(`${pieces.map((it, at) => (at % 2 ? it : printable(it))).join("")}\n`);
-}
-
-/** A reader may close the pipe (`| head`). That is no error, but unfinished work is no success. */
-export function endQuietlyOnClosedPipe(isWorking: () => boolean): void {
-  for (const stream of [process.stdout, process.stderr]) {
-    stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
-      // A command that has just printed its last line gets the time to return.
-      setImmediate(() =>
-        process.exit(process.exitCode ?? (isWorking() ? EXIT.closedPipe : EXIT.ok)),
-      );
-    });
-  }
 }

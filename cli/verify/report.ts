@@ -117,15 +117,20 @@ export function tallyOf(parts: readonly HasResult[]): string {
   return counts.flatMap((pair) => (pair[0] === 0 ? [] : pair.join(" "))).join(", ");
 }
 
-function verdictOf(parts: readonly HasResult[], plan: Plan): Pick<Report, "verdict" | "summary"> {
+export function verdictOfParts(parts: readonly HasResult[]): Report["verdict"] {
   const worst = worstOf(parts);
+  return worst === "failed" ? "failed" : worst === "passed" ? "verified" : "incomplete";
+}
+
+function verdictOf(parts: readonly HasResult[], plan: Plan): Pick<Report, "verdict" | "summary"> {
+  const verdict = verdictOfParts(parts);
   const whose = plan.kernel === undefined ? "" : ` for ${plan.kernel}`;
   const all = `the ${counted(parts.length, "part")} of the ${plan.plan} plan${whose}`;
   const tally = `of ${all}, ${tallyOf(parts)}`;
-  if (worst === "failed") return { verdict: "failed", summary: `Failed: ${tally}` };
-  if (worst !== "passed") return { verdict: "incomplete", summary: `Incomplete: ${tally}` };
+  if (verdict === "failed") return { verdict, summary: `Failed: ${tally}` };
+  if (verdict === "incomplete") return { verdict, summary: `Incomplete: ${tally}` };
   if (plan.bug !== null) {
     return { verdict: "incomplete", summary: `Not caught: ${all} passed in spite of the bug` };
   }
-  return { verdict: "verified", summary: `Verified: ${all} passed, each within its bounds` };
+  return { verdict, summary: `Verified: ${all} passed, each within its bounds` };
 }

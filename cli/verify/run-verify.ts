@@ -13,7 +13,7 @@ import { LINKS } from "./links.ts";
 import { type OwnKernel, ownKernelOf } from "./own-kernel.ts";
 import type { Part } from "./part.ts";
 import { costOf, type Plan, partsOfShard, type Shard } from "./plan.ts";
-import { EXIT_CODES, type Report, reportOf, tallyOf, worstOf } from "./report.ts";
+import { EXIT_CODES, type Report, reportOf, tallyOf, verdictOfParts } from "./report.ts";
 import { type RunOptions, runParts } from "./run-parts.ts";
 import { currentEnvironment, type Run, readShards, SHARD_FORMAT, shardText } from "./shards.ts";
 import { currentSubject, type Subject } from "./subject.ts";
@@ -159,10 +159,9 @@ export async function runShard(plan: Plan, shard: Shard, settings: Settings): Pr
   const text = shardText(run);
   writeUserFile(file, text);
   const problems = run.parts.filter(({ result }) => result !== "passed");
-  const code = worstOf(problems) === "failed" ? EXIT.violated : EXIT.limit;
   const verdict = `Shard ${index}/${count}: ${tallyOf(run.parts) || "no parts"}`;
   return {
-    exitCode: problems.length === 0 ? EXIT.ok : code,
+    exitCode: run.parts.length === 0 ? EXIT.ok : EXIT_CODES[verdictOfParts(run.parts)],
     isInterrupted: settings.wasSignalled(),
     data: () => JSON.parse(text),
     verdict,
