@@ -1,9 +1,9 @@
 /** Each architectural rule of `biome.json` fails on a seeded violation in a temporary tree. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
+import { suiteFolder } from "./tools/folders.ts";
 import { PRODUCT } from "./tools/tidy.ts";
 
 const ROOT = join(import.meta.dirname, "..");
@@ -82,19 +82,20 @@ interface Diagnostic {
 }
 let diagnostics: readonly Diagnostic[] = [];
 
+const tree = suiteFolder();
+
 beforeAll(() => {
-  using tree = mkdtempDisposableSync(join(tmpdir(), "quorate-lint-"));
   for (const name of ["biome.json", "package.json", "test/tools/lint"]) {
-    cpSync(join(ROOT, name), join(tree.path, name), { recursive: true });
+    cpSync(join(ROOT, name), join(tree, name), { recursive: true });
   }
   for (const [path, text] of Object.entries(FILES)) {
-    mkdirSync(dirname(join(tree.path, path)), { recursive: true });
-    writeFileSync(join(tree.path, path), text);
+    mkdirSync(dirname(join(tree, path)), { recursive: true });
+    writeFileSync(join(tree, path), text);
   }
   const biome = join(ROOT, "node_modules/@biomejs/biome/bin/biome");
   const flags = ["--vcs-enabled=false", "--reporter=json", "--max-diagnostics=none"];
   const { stdout } = spawnSync(process.execPath, [biome, "lint", ...flags], {
-    cwd: tree.path,
+    cwd: tree,
     encoding: "utf8",
   });
   ({ diagnostics } = JSON.parse(stdout));

@@ -1,14 +1,14 @@
 /** Runs the command, and gives what it printed and its exit code. */
 
 import { spawn } from "node:child_process";
-import { mkdtempSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
 import { type Concluding, conclude, type OutputSettings } from "../../cli/common/conclusion.ts";
 import { main } from "../../cli/run.ts";
+import { fileFolder } from "../tools/folders.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const MAIN = join(ROOT, "cli/main.ts");
@@ -135,11 +135,9 @@ export function moduleOf(text: string): string {
 /** To preload: standard error as a terminal, so that progress is shown. */
 export const TERMINAL = moduleOf("process.stderr.isTTY = true");
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-"));
-
-/** A path in a new folder; with text, the file exists. */
+/** A path in the folder of the test file; with text, the file exists. */
 export function file(name: string, text?: string): string {
-  const path = join(folder, name);
+  const path = join(fileFolder(), name);
   if (text !== undefined) writeFileSync(path, text);
   return path;
 }
@@ -147,7 +145,7 @@ export function file(name: string, text?: string): string {
 /** A report for a snapshot: without times, amounts of memory, and the places of this machine. */
 export function steady(report: string): string {
   return report
-    .replaceAll(folder, "FOLDER")
+    .replaceAll(fileFolder(), "FOLDER")
     .replaceAll(ROOT, "")
     .replaceAll(/\S+ distinct states a second/g, "RATE")
     .replaceAll(/\d+\.\d s|\d+ min \d+ s/g, "TIME")

@@ -3,6 +3,7 @@ import { flushCompileCache } from "node:module";
 import { takeCoverage } from "node:v8";
 import fc from "fast-check";
 import { afterAll } from "vitest";
+import { removeFileFolder } from "./folders.ts";
 import { SEED } from "./seed.ts";
 
 // What programs print must not depend on who runs the tests.
@@ -11,6 +12,8 @@ process.env["LC_ALL"] = "C.UTF-8";
 
 // One seed reproduces a whole run. Without one, fast-check draws its own and prints it.
 if (process.env["QUORATE_SEED"] !== undefined) fc.configureGlobal({ seed: SEED });
+
+afterAll(removeFileFolder);
 
 // Vitest ends its workers by a signal, and a process that dies of a signal writes no coverage:
 // c8 would report 0 % whatever the tests do.

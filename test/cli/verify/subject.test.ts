@@ -1,11 +1,11 @@
 /** A report names the files and the commit that it is about, and a stale build makes none. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { writeBuildRecord } from "../../../cli/common/build-record.ts";
 import { currentSubject, subjectSentences } from "../../../cli/verify/subject.ts";
-import { file } from "../run.ts";
+import { newFolder } from "../../tools/folders.ts";
 
 const SOURCES = [
   "kernel/a.ts",
@@ -39,7 +39,7 @@ function git(root: string, ...args: string[]): string {
 
 /** A tiny package that was just built. */
 function built({ hasGit } = { hasGit: false }): string {
-  const root = mkdtempSync(file("package-"));
+  const root = newFolder();
   for (const path of [...SOURCES, ...BUILT, ...DATA]) write(root, path, path);
   if (hasGit) {
     git(root, "init", "--quiet");

@@ -1,5 +1,4 @@
 /** A stopping leader picks the right successor, and waits for it only until a timeout. */
-import { setTimeout as sleep } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
@@ -8,6 +7,7 @@ import { successorOf, transferLeadership } from "../../../shell/driver/leadershi
 import type { PeerStatus, Status } from "../../../shell/interfaces/server.ts";
 import { OutcomeUnknown } from "../../../shell/interfaces/server.ts";
 import { stub } from "../../service/api/host.ts";
+import { until } from "../../tools/until.ts";
 import { readyCluster } from "../embed/servers.ts";
 
 const peer = (id: string, matchIndex: number): PeerStatus => {
@@ -77,11 +77,12 @@ it("of a running leader passes over a voter that has fallen silent", async () =>
   const first = await cluster.leader();
   const frozen = successorOf(first.status()) as string;
   cluster.network.isolate(frozen);
-  for (; ; await sleep(5)) {
-    const status = (await cluster.leader()).status();
+  let status = first.status();
+  await until(async () => {
+    status = (await cluster.leader()).status();
     const silent = status.peers.filter(({ silentMs }) => silentMs !== undefined);
-    if (silent.length !== 1 || silent[0]?.id !== frozen) continue;
-    expect(status.configuration.voters).toContain(successorOf(status));
-    return expect(successorOf(status)).not.toBe(frozen);
-  }
+    return silent.length === 1 && silent[0]?.id === frozen;
+  });
+  expect(status.configuration.voters).toContain(successorOf(status));
+  expect(successorOf(status)).not.toBe(frozen);
 });

@@ -12,6 +12,7 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { memberOf } from "../../../shell/interfaces/deprecated-members.ts";
+import { until } from "../../tools/until.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { owned, sum } from "../embed/servers.ts";
@@ -68,11 +69,10 @@ it.each(["current", "deprecated"] as const)(
       });
     };
     append(1);
-    await expect.poll(() => server.status().appliedIndex).toBe(1);
+    await until(() => server.status().appliedIndex === 1);
     append(2);
-    await expect
-      .poll(() => quarantine.mock.calls)
-      .toEqual([[expect.stringContaining("contradicts")]]);
+    await until(() => quarantine.mock.calls.length > 0);
+    expect(quarantine.mock.calls).toEqual([[expect.stringContaining("contradicts")]]);
   },
 );
 

@@ -1,15 +1,10 @@
 /** The peer registry: the identities of the peers' data directories. */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
-
-const directory = mkdtempSync(join(tmpdir(), "quorate-peers-"));
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
+import { newFolder } from "../../tools/folders.ts";
 
 test("a directory remembers the runs that wrote, however often it restarts without a write", () => {
-  mkdirSync(directory, { recursive: true });
+  const directory = newFolder();
   const { run } = openPeerRegistry(directory, () => 1).own();
   const starts = Array.from({ length: 12 }, () => openPeerRegistry(directory, () => 5).own());
   const { earlier } = starts.at(-1)!;
@@ -17,7 +12,7 @@ test("a directory remembers the runs that wrote, however often it restarts witho
 });
 
 test("only a new run with fewer writes has an old copy, and a restart forgets nothing", () => {
-  mkdirSync(directory, { recursive: true });
+  const directory = newFolder();
   const first = openPeerRegistry(directory, () => 7);
   expect(first.own()).toMatchObject({ found: 7, writes: 7 });
   const data = { directory: "d", run: "1", found: 1, writes: 10 };

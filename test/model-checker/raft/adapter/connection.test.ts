@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { withAdapter } from "../../../../model-checker/raft/adapter/connection.ts";
 import { BLANK } from "../../../../model-checker/raft/adapter/views.ts";
 import { AdapterError, type Reply } from "../../../../model-checker/raft/adapter/wire.ts";
+import { until } from "../../../tools/until.ts";
 
 const GREETING = { protocol: 1, name: "shell", network: "fifo", supports: ["digest"] };
 const REPLY = { id: 1, view: BLANK, sent: [], digest: "d" };
@@ -58,6 +59,6 @@ describe.skipIf(process.platform === "win32")("the connection to an adapter", ()
     const pid = await withAdapter(command, 600, (adapter) => adapter.greeting.name);
     // Without an init process that reaps it, it stays as a zombie.
     const state = (): string => spawnSync("ps", ["-o", "stat=", "-p", pid]).stdout.toString();
-    await expect.poll(state, { timeout: 600_000 }).toMatch(/^(Z|$)/);
+    await until(() => /^(Z|$)/.test(state()));
   });
 });

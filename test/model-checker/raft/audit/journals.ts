@@ -1,7 +1,6 @@
 /** Journals of real drivers in a simulated cluster, for audits to read. */
 import { createHash } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { StepCheck } from "../../../../model-checker/raft/audit/conform.ts";
 import { journalFiles } from "../../../../model-checker/raft/audit/files.ts";
@@ -11,17 +10,10 @@ import { loadConformanceOf } from "../../../../model-checker/raft/conformance/co
 import type { Conformance } from "../../../../model-checker/raft/conformance/contract.ts";
 import { previousRun } from "../../../../shell/journal/previous-run.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
+import { inFolder } from "../../../tools/folders.ts";
 import { Cluster, type ClusterOptions } from "../../../shell/driver/cluster.ts";
 
-/** A directory that is gone once `use` is done. */
-export async function inDirectory<T>(use: (directory: string) => Promise<T> | T): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), "journals-"));
-  try {
-    return await use(directory);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
+export const inDirectory = inFolder;
 
 /** A cluster whose servers keep journals; `seal` ends those of the runs that still go on. */
 export function journaledCluster(
