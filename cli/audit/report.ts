@@ -53,7 +53,8 @@ export function auditSentence(run: AuditRun): string {
       return `Verified: ${grouped(counts.steps)} steps of ${of}, ${whose}`;
     }
     case "violated": {
-      if (violation === null) return `Violated: ${history?.sentence}`;
+      // The sentence of a history begins with its verdict.
+      if (violation === null) return `${history?.sentence}`;
       const at = violation.place === null ? "" : ` at ${placeText(violation.place)}`;
       return `Violated: ${titleOf(violation.rule)}${at}, ${whose}`;
     }
@@ -73,15 +74,15 @@ export function checksOf({ report, history }: AuditRun): readonly (readonly [str
   const { counts } = report;
   const names: readonly (readonly [keyof AuditCounts, string])[] = [
     ["steps", "steps replayed by the kernel, each with the recorded outcome"],
-    ["conforming", "steps and starts that tla/Raft.tla allows"],
-    ["invariants", "invariants of a step or a server evaluated"],
-    ["elections", "elections: one leader a term, which had all that was committed"],
-    ["votes", "votes: one a term and server, over restarts"],
-    ["restarts", "restarts from what the run before can have stored"],
+    ["conforming", "steps and server starts that conform to tla/Raft.tla"],
+    ["invariants", "evaluations of state and step invariants"],
+    ["elections", "elections: one leader per term, which held every committed entry"],
+    ["votes", "votes: one per server and term, also across restarts"],
+    ["restarts", "restarts, each from a state that the previous run may have made durable"],
     ["entries", "entries stored: the same at each index and term"],
     ["committed", "entries committed: the same on every server"],
-    ["snapshots", "snapshots that stand for what was committed"],
-    ["received", "messages received that their senders had sent"],
+    ["snapshots", "snapshots that match the committed log"],
+    ["received", "messages received, each matched with its send"],
   ];
   const checks = names.map(([name, about]) => [grouped(counts[name]), about] as const);
   return history === null ? checks : [...checks, ["1", `client history: ${history.sentence}`]];

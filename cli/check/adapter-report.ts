@@ -34,7 +34,7 @@ const TIMING =
 const STICKINESS =
   "Does a follower refuse votes for a time after its leader's message? On a stopped clock that " +
   "time never ends: let it pass before each request for a vote.";
-const RESTS_ON_VIEWS = "quorate takes the adapter's views for true.";
+const RESTS_ON_VIEWS = "quorate trusts the views that the adapter reports.";
 
 export function adapterConclusion(check: AdapterCheck, context: Context): Conclusion {
   const { greeting, result } = check;
@@ -148,7 +148,7 @@ function figuresText({ figures, seconds, counterexample, gaps }: AdapterResult):
   const visited =
     `Visited ${statesText(states)}${symmetry ? " up to symmetry" : ""}, to depth ${depth}, ` +
     `with ${grouped(localStates)} server states, in ${time}.`;
-  if (counterexample !== null) return `${visited} Live servers repeated the counterexample.`;
+  if (counterexample !== null) return `${visited} The counterexample was replayed on live servers.`;
   return (
     `${visited} The verdict rests on the adapter's digest: if it omits state, the search skips ` +
     `states. ${grouped(validationWalks)} validation walks found no omission, which proves nothing.`

@@ -110,7 +110,7 @@ export class CheckpointFile implements Checkpoint {
     readSync(this.source, magic, 0, magic.length, 0);
     const isVersion1 = magic.toString() === MAGIC_1;
     if (magic.toString() !== MAGIC && !isVersion1)
-      throw new CheckpointError(`${file} keeps no search`);
+      throw new CheckpointError(`${file} is not a checkpoint`);
     this.at = magic.length;
     this.isVersion1 = isVersion1;
     // The sources of version 1 differ from ours, but not in their properties of states. All else
@@ -136,7 +136,9 @@ export class CheckpointFile implements Checkpoint {
       .filter(([name, value]) => saved[name] !== value)
       .map(([name, value]) => `${name} is ${saved[name]} there, and ${value} here`);
     if (differences.length === 0) return;
-    throw new CheckpointError(`${file} keeps another search: ${differences.join("; ")}`);
+    throw new CheckpointError(
+      `${file} is the checkpoint of another search: ${differences.join("; ")}`,
+    );
   }
 
   private block(): Buffer<ArrayBuffer> {
@@ -201,7 +203,7 @@ export class CheckpointFile implements Checkpoint {
   finish(result: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
     const hint = this.close(result);
     if (!this.isDiscarded) return hint;
-    const notice = `${this.file} kept the states of an earlier kernel, so the search began anew.`;
+    const notice = `${this.file} was from an earlier kernel, so the search began anew.`;
     return hint === null ? notice : `${notice}\n${hint}`;
   }
 
@@ -216,10 +218,10 @@ export class CheckpointFile implements Checkpoint {
     }
     if (verdict !== "limit") rmSync(file, { force: true });
     if (verdict !== "limit") return null;
-    if (this.writeError !== null) return `The search could not be kept: ${this.writeError}`;
+    if (this.writeError !== null) return `The checkpoint could not be written: ${this.writeError}`;
     if (!this.isUsed && target === -1) return `The search had only begun: ${file} was not written.`;
     const isTimeUp = stoppedBy === "seconds" || stoppedBy === "interrupted";
     const how = isTimeUp ? "run the same command again" : "run this command with a higher limit";
-    return `To go on, ${how}: ${file} keeps the search.`;
+    return `To resume from the checkpoint ${file}, ${how}.`;
   }
 }

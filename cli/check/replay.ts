@@ -96,7 +96,7 @@ function sentenceOf(
   const nothing = properties === "end-to-end" ? "no end-to-end property" : "nothing";
   const count = counted(steps.length, "action");
   if (violation === null && claim !== undefined) {
-    const found = `An audit found then: ${titleOf(claim.rule)}: ${claim.what}`;
+    const found = `The audit that saved this trace found: ${titleOf(claim.rule)}: ${claim.what}`;
     return `${paint("Replayed", "green")}: ${count}. The kernel does nothing wrong. ${found}`;
   }
   if (violation === null)

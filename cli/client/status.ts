@@ -87,9 +87,9 @@ function expiryOf({ id, status }: ServerStatus): readonly string[] {
 
 function leadershipOf({ leader, leaderId, servers }: ClusterStatus): readonly string[] {
   if (leader !== null) return [];
-  if (leaderId !== null) return [`${leaderId} leads, say the others, but gives no status`];
+  if (leaderId !== null) return [`the others name ${leaderId} as leader, but it gives no status`];
   const missing = servers.filter(({ status }) => status === null).map(({ id }) => id);
-  const why = missing.length === 0 ? "" : `: start ${missing.join(", ")}, or see why not`;
+  const why = missing.length === 0 ? "" : `: start or reconnect ${missing.join(", ")}`;
   return [`there is no leader${why}`];
 }
 

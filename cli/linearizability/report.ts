@@ -107,7 +107,7 @@ function failureLines(
   const { core, unexplained, longest, isMinimal } = failure;
   const state = (it: unknown): string => abbreviated(named.showState(it));
   const notes = [contextOf(failure, state)];
-  if (!isMinimal) notes.push("Fewer operations may do: the search for less was cut short.");
+  if (!isMinimal) notes.push("These operations may not be minimal: shrinking was cut short.");
   if (longest !== null) {
     const order = `An order of ${counted(longest.order.length, "operation")}`;
     const end = `every response before line ${lineAt(unexplained.response?.at)}`;
@@ -139,8 +139,8 @@ function contextOf(
   }
   if (prefix.length === core.length) return "";
   return (
-    `The ${others} ${end}: wherever after its invocation each may have taken effect, or if it ` +
-    "never did, these still contradict the model."
+    `The contradiction remains whether or not the ${others} ${end} took effect, ` +
+    "at any time after invocation."
   );
 }
 

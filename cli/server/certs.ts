@@ -61,9 +61,9 @@ class Pair {
 async function make({ directory, settings, hosts, days }: Input): Promise<readonly string[]> {
   const { cluster, members } = readCluster(flagValues(settings), process.env);
   if (members.has("ca"))
-    throw new UsageError("members: ca: the files of the authority are called so");
+    throw new UsageError("members: ca: this id is reserved for the certificate authority");
   if (days !== undefined && days > AUTHORITY_DAYS) {
-    throw new UsageError(`--days: ${days}: the authority is valid for ${AUTHORITY_DAYS}`);
+    throw new UsageError(`--days: ${days}: the authority is valid for ${AUTHORITY_DAYS} days`);
   }
   makeDirectory(directory, 0o700);
   const made: string[] = [];

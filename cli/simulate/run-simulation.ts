@@ -72,7 +72,7 @@ function reportOf(
     return quiet ? [verdict] : [verdict, "", ...countLines(total.counts)];
   }
   if (found.kind === "difference") {
-    const what = `Seed ${found.seed} gave another run in another process`;
+    const what = `Seed ${found.seed} is not deterministic: its runs differ between two processes`;
     return [ink(what, "red"), `hashes: ${found.hashes.join(" and ")}`];
   }
   const { story: report = "", replay = "" } = found.block.failure ?? {};

@@ -47,7 +47,7 @@ async function run(input: Input, session: Session): Promise<Conclusion | null> {
   if (replay === undefined) return runSimulation({ minutes, seed, bug, ...session });
   const { failure } = replayed(replay, bugs);
   const exitCode = failure === null ? EXIT.ok : EXIT.violated;
-  return { ...listing({ failure }, [failure?.story ?? "This run finds nothing."]), exitCode };
+  return { ...listing({ failure }, [failure?.story ?? "This run has no violation."]), exitCode };
 }
 
 /** Throws UsageError if `token` is none. */

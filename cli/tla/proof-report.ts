@@ -88,7 +88,7 @@ function checkLines({ proof: { premises }, crossCheck }: ProofRun): readonly str
 function failureText({ kind, action, goal }: Outcome): string {
   if (kind === "definedness")
     return `${goal.replace(/has a value$/, "may have no value")} (${action})`;
-  if (kind === "init") return `${goal} does not hold at first`;
+  if (kind === "init") return `${goal} does not hold in an initial state`;
   if (kind === "refinement") return `${goal.replace(" allows ", " may not allow ")} (${action})`;
   if (kind === "action" || kind === "step property") return `${action} can break ${goal}`;
   return `${goal} does not follow from the invariant`;

@@ -81,7 +81,7 @@ export function violationSentence(violation: TlaViolation): string {
   if (kind === "error") return `Error: an expression has no value, after ${way}`;
   if (loop !== undefined) return `Violated: property ${name}, by ${way} ${endingOf(loop, trace)}`;
   if (violation.mayBeUnfair) {
-    const seen = "The states visited do not show whether it can go on fairly";
+    const seen = "The states visited do not show whether it extends to a fair behaviour";
     return `Violated unless the fairness excludes it: property ${name}, by ${way}. ${seen}`;
   }
   const what = { deadlock: "deadlock", assertion: "an Assert" }[kind as string];
@@ -243,7 +243,7 @@ function premiseLines({ model, result }: TlaRun): readonly string[] {
   if (result.verdict !== "exhausted") return [];
   return [
     ...(constraints.length === 0 ? [] : [`  within the constraints: ${constraints.join(", ")}`]),
-    ...(reductions.length === 0 ? [] : [`  assumed to hide nothing: ${reductions.join(", ")}`]),
+    ...(reductions.length === 0 ? [] : [`  assumed to be sound: ${reductions.join(", ")}`]),
   ];
 }
 

@@ -58,7 +58,7 @@ export function shardText(run: Run): string {
 function readShard(file: string): Run {
   const text = readUserFile(file, "--merge");
   try {
-    const { checksum, ...run } = JSON.parse(text);
+    const { checksum, ...run } = JSON.parse(text) ?? {};
     if (!SHARD_FORMATS.includes(run.format)) throw new Error(`its format is not "${SHARD_FORMAT}"`);
     if (checksum !== sha256(encode(run))) throw new Error("it was altered: its checksum is wrong");
     return Schema.decodeUnknownSync(Run)(run);

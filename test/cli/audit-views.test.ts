@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { BLANK } from "../../model-checker/raft/adapter/views.ts";
 import type { View } from "../../model-checker/raft/adapter/wire.ts";
 import { kernelAdapter, sample } from "../model-checker/raft/adapter/in-process.ts";
-import { file, quorate, quorateJson, reportOf } from "./run.ts";
+import { file, quorateJson, refusalTable, reportOf, steady } from "./run.ts";
 
 const HEADER = { format: "quorate-views", version: 1 };
 const [a, b] = [
@@ -36,34 +36,46 @@ describe("quorate audit --views", () => {
     };
     await sample({ greeting, ask: recording }, { crashes: 0 }, { runs: 1, seed: 2 });
     const files = [...views].map(([server, all]) => fileOf(server, all));
-    const { code, stdout } = await quorate(["audit", "--views", ...files, "--quiet"]);
-    expect(stdout).toMatch(/^Passed: no violation in \d\d views of 3 servers\n$/);
-    expect(code).toBe(0);
+    const result = await quorateJson(["audit", "--views", ...files]);
+    expect(result).toMatchObject({
+      code: 0,
+      violation: null,
+      warnings: [],
+      servers: { length: 3 },
+    });
+    expect(result.views).toBe([...views.values()].flat().length);
+    expect(result.views).toBeGreaterThan(9);
   });
 
-  it.each<[string, readonly Partial<View>[], string]>([
-    ["Election Safety", [first, {}], "both leaders of term 1"],
-    ["Log Matching", [{ log: [b] }, {}], "has another command at"],
-    ["Leader Completeness", [{ role: "leader", term: 2 }, { term: 3 }], "n2.jsonl:2: n2 leads"],
+  it.each<[string, string, readonly Partial<View>[]]>([
+    ["Election Safety", "two leaders", [first, {}]],
+    ["Log Matching", "another command", [{ log: [b] }, {}]],
+    ["Leader Completeness", "a lost entry", [{ role: "leader", term: 2 }, { term: 3 }]],
     [
       "Leader Append-Only",
+      "a shorter log",
       [
         { ...first, term: 2 },
         { role: "leader", term: 2 },
       ],
-      "n2.jsonl:3",
     ],
-    ["State Machine Safety", [{ ...first, role: "follower", applied: ["b"] }], "has applied b"],
-    ["State Machine Safety", [compacted(1), compacted(2)], "a snapshot ended with term 1"],
-    ["Leader Completeness", [compacted(1), { ...first, term: 3 }], "which a snapshot had"],
-    ["Log Matching", [{ log: [a, later] }, { log: [{ ...a, term: 2 }, later] }], "term before it"],
-  ])("finds a violation of %s in either order of the files", async (property, views, text) => {
+    [
+      "State Machine Safety",
+      "an applied command",
+      [{ ...first, role: "follower", applied: ["b"] }],
+    ],
+    ["State Machine Safety", "two snapshots", [compacted(1), compacted(2)]],
+    ["Leader Completeness", "a lost snapshot", [compacted(1), { ...first, term: 3 }]],
+    ["Log Matching", "another prefix", [{ log: [a, later] }, { log: [{ ...a, term: 2 }, later] }]],
+  ])("finds a violation of %s by %s, in either order of the files", async (property, _, views) => {
     const files = [fileOf("n1", [first]), fileOf("n2", views)];
+    const explanations = new Set<string>();
     for (const order of [files, files.toReversed()]) {
       const { code, violation } = await quorateJson(["audit", "--views", ...order]);
       expect([code, violation.property]).toEqual([1, property]);
-      expect(`${violation.place}: ${violation.explanation}`).toContain(text);
+      explanations.add(steady(`${violation.place}: ${violation.explanation}`));
     }
+    expect([...explanations].join("\n")).toMatchSnapshot();
   });
 
   it("warns of a term that decreases", async () => {
@@ -71,42 +83,33 @@ describe("quorate audit --views", () => {
     expect(await reportOf(["audit", "--views", ...files])).toMatchSnapshot();
   });
 
-  it.each([
-    [true, "Passed"],
-    [false, "Violated: State Machine Safety"],
-  ])(
-    "lets only a restart (%s) explain a state machine beyond the commit index",
-    async (restarted, verdict) => {
+  it("lets only a restart explain a state machine beyond the commit index", async () => {
+    const audit = (restarted: boolean) => {
       const view = { ...BLANK, term: 1, log: [a, b], applied: ["a", "b"] };
       const lines = [HEADER, { server: "n2", view, restarted }].map((it) => JSON.stringify(it));
-      const files = [fileOf("n1", [first]), file("n2.jsonl", lines.join("\n"))];
-      expect((await quorate(["audit", "--views", ...files])).stdout).toContain(verdict);
-    },
-  );
+      return ["audit", "--views", fileOf("n1", [first]), file("n2.jsonl", lines.join("\n"))];
+    };
+    expect(await quorateJson(audit(true))).toMatchObject({ code: 0, violation: null });
+    expect(await reportOf(audit(false))).toMatchSnapshot();
+  });
 
   it("does not pass the log of a single server", async () => {
     const files = [fileOf("n1", [first]), fileOf("n2", [{ term: 1, commit: 1 }])];
-    const { stdout } = await quorate(["audit", "--views", ...files]);
-    expect(stdout).toMatch(/^Incomplete: .*fewer than two servers show a log/);
-  });
-
-  it("refuses a file that is given twice", async () => {
-    const path = fileOf("n1", [first, { ...first, log: [a, b] }]);
-    const { code, stderr } = await quorate(["audit", "--views", path, path]);
-    expect([code, stderr]).toEqual([2, expect.stringContaining("is given twice")]);
+    expect(await reportOf(["audit", "--views", ...files, "--quiet"])).toMatchSnapshot();
   });
 
   it("does not pass views that show nothing", async () => {
     expect(await reportOf(["audit", "--views", fileOf("n1", [{}]), "--quiet"])).toMatchSnapshot();
   });
 
-  it.each([
-    ["", "is not a JSON object"],
-    [JSON.stringify({ ...HEADER, version: 2 }), "bad.jsonl:1, the header, is invalid"],
-    [`${JSON.stringify(HEADER)}\n\n{"server":"n1","view":{}}`, "bad.jsonl:3 is invalid"],
-  ])("refuses the file %j", async (text, message) => {
-    const { code, stderr } = await quorate(["audit", "--views", file("bad.jsonl", text)]);
-    expect(stderr).toContain(message);
-    expect(code).toBe(2);
+  it("refuses an invalid file with its line, and a file that is given twice", async () => {
+    const twice = fileOf("n1", [first, { ...first, log: [a, b] }]);
+    const rows = [
+      [file("empty.jsonl", "")],
+      [file("version.jsonl", JSON.stringify({ ...HEADER, version: 2 }))],
+      [file("view.jsonl", `${JSON.stringify(HEADER)}\n\n{"server":"n1","view":{}}`)],
+      [twice, twice],
+    ];
+    expect(await refusalTable(["audit", "--views"], rows)).toMatchSnapshot();
   });
 });

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { ENCODINGS } from "../text/encodings.ts";
-import { file, quorate } from "./run.ts";
+import { file, quorate, quorateJson, reportOf, steady } from "./run.ts";
 
 const moduleWith = (init: string) =>
   `---- MODULE M ----\nEXTENDS Naturals\nVARIABLE n \\* note\nInit == ${init}\nNext == n' = 2\nLow == n < 2\n====\n`;
@@ -48,20 +48,21 @@ it("a queue of 50,000 items is decided in a heap of 300 MB", async () => {
     file("queue", calls("enqueue") + calls("dequeue")),
     "--model=queue",
   ];
-  const ran = await quorate(args, { env: { NODE_OPTIONS: "--max-old-space-size=300" } });
-  expect(ran.stdout).toContain("Linearizable: 100,000 operations");
+  const result = await quorateJson(args, { env: { NODE_OPTIONS: "--max-old-space-size=300" } });
+  expect(result).toMatchObject({ code: 0, verdict: "linearizable", operations: 100_000 });
 });
 
 it("a report on independent keys in one line names that line", async () => {
   const text =
     "[{:process 0 :type :invoke :f :read :value [4 nil]} {:process 0 :type :ok :value [4 1]}]";
-  const ran = await quorate([
+  const report = await reportOf([
     "linearizability",
     file("pairs", text),
     "--model=register",
     "--independent",
+    "--quiet",
   ]);
-  expect(ran.stdout).toContain('Violated: key "4" at line 1:');
+  expect(report).toMatchSnapshot();
 });
 
 it("a file's control characters are escaped in errors and reports, and errors are short", async () => {
@@ -78,16 +79,15 @@ it("a token file of two lines is refused before any request", async () => {
 });
 
 it.each([
-  ["1\nproperty none", 0, "does not name its kernel"],
-  ["2\nproperty none\nkernel 1", 0, "is of kernel revision 1"],
-  ["2\nproperty Election Safety\nkernel 1", 2, "nothing is violated"],
-  ["2\nproperty none\nkernel x", 2, 'expected "kernel NUMBER"'],
-])("trace %j with other digests ends with %i: %s", async (head, code, output) => {
+  ["1\nproperty none", 0],
+  ["2\nproperty none\nkernel 1", 0],
+  ["2\nproperty Election Safety\nkernel 1", 2],
+  ["2\nproperty none\nkernel x", 2],
+])("trace %j with other digests ends with %i, and says why", async (head, expected) => {
   const path = file("old.trace", `quorate trace ${head}\ntimeout n1 = 0123456789ab\n`);
-  expect(await quorate(["replay", path])).toMatchObject({
-    code,
-    stderr: expect.stringContaining(output),
-  });
+  const { code, stderr } = await quorate(["replay", path]);
+  expect(code).toBe(expected);
+  expect(steady(stderr)).toMatchSnapshot();
 });
 
 it.each([1500, 2500])(

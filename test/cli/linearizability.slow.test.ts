@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, moduleOf, quorate, reportOf } from "./run.ts";
+import { file, moduleOf, quorate, refusalTable, reportOf, transcript } from "./run.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
 
@@ -97,9 +97,7 @@ describe("linearizability", () => {
         return on(event, listener);
       };
     `);
-    const { code, stdout } = await quorate(args, { preload });
-    expect(stdout).toMatch(/^Interrupted: no violation found, 1 of 1 object undecided/);
-    expect(code).toBe(130);
+    expect(transcript(await quorate([...args, "--quiet"], { preload }))).toMatchSnapshot();
   });
 
   it("reads standard input, and detects the format", () => {
@@ -112,10 +110,11 @@ describe("linearizability", () => {
     const args = [MAIN, "linearizability", "-", "--model", "cas-register", "--quiet"];
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { input });
     expect(stderr.toString()).toBe("");
-    expect(stdout.toString()).toContain("Violated: the history at line 4: 2 operations contradict");
+    expect(stdout.toString()).toMatchSnapshot();
     expect(status).toBe(1);
     const fixed = input.replaceAll("nil", "1");
-    expect(execFileSync(process.execPath, args, { input: fixed }).toString()).toMatch(/^Lineariz/);
+    const passed = execFileSync(process.execPath, [...args, "--json"], { input: fixed });
+    expect(JSON.parse(passed.toString()).verdict).toBe("linearizable");
   });
 
   it.each([
@@ -129,28 +128,19 @@ describe("linearizability", () => {
     for (const part of parts) expect(stdout).toContain(part);
   });
 
-  it.each([
-    [["linearizability", "x.jsonl"], "Missing required flag: --model"],
-    [["linearizability", ...keyValue], "Missing required argument: file"],
-    [["linearizability", "x", "--model", "stack"], "register"],
-    [["linearizability", "x", ...keyValue, "--format", "xml"], "json"],
-    [["linearizability", "x", ...keyValue, "--max-seconds", "0"], "a number above 0"],
-    [["linearizability", "/nowhere", ...keyValue], "cannot read /nowhere: ENOENT"],
-    [["linearizability", file("empty.jsonl", ""), ...keyValue], "empty.jsonl:1: the history is"],
-    [["linearizability", file("cut.jsonl", `${good}{"pro`), ...keyValue], "cut.jsonl:7: not JSON"],
-    [
-      ["linearizability", file("other.jsonl", good), "--model", "lock"],
-      'other.jsonl:1: expected "f" to be one of acquire, release, found "put"',
-    ],
-    [
-      ["linearizability", file("binary", "\0\u0001\n\0"), ...keyValue],
-      "binary: line 1, column 1: a zero byte",
-    ],
-  ])("%j is refused with its reason", async (args, reason) => {
-    const { code, stdout, stderr } = await quorate(args);
-    expect(stderr).toContain(reason);
-    expect(stderr).not.toContain("    at ");
-    expect(stdout).toBe("");
-    expect(code).toBe(2);
+  it("refuses bad flags and files, each with its reason", async () => {
+    const rows = [
+      ["x.jsonl"],
+      keyValue,
+      ["x", "--model", "stack"],
+      ["x", ...keyValue, "--format", "xml"],
+      ["x", ...keyValue, "--max-seconds", "0"],
+      ["/nowhere", ...keyValue],
+      [file("empty.jsonl", ""), ...keyValue],
+      [file("cut.jsonl", `${good}{"pro`), ...keyValue],
+      [file("other.jsonl", good), "--model", "lock"],
+      [file("binary", "\0\u0001\n\0"), ...keyValue],
+    ];
+    expect(await refusalTable(["linearizability"], rows)).toMatchSnapshot();
   });
 });

@@ -5,9 +5,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { type Concluding, conclude, type OutputSettings } from "../../cli/common/conclusion.ts";
 import { main } from "../../cli/run.ts";
+import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { fileFolder } from "../tools/folders.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -46,8 +47,8 @@ export async function quorate(
 }
 
 /** What `quorate ARGS --json` prints, with its exit code. */
-export async function quorateJson(args: readonly string[]) {
-  const { code, stdout, stderr } = await quorate([...args, "--json"]);
+export async function quorateJson(args: readonly string[], how: RunOptions = {}) {
+  const { code, stdout, stderr } = await quorate([...args, "--json"], how);
   if (stdout === "") throw new Error(stderr);
   return { code, ...JSON.parse(stdout) };
 }
@@ -123,8 +124,34 @@ export async function quorateProcess(
 
 /** For the one snapshot of a kind of report. Other tests assert on exit codes and JSON. */
 export async function reportOf(args: readonly string[], run = quorate): Promise<string> {
-  const { code, stdout, stderr } = await run(args);
+  return transcript(await run(args));
+}
+
+/** The same for a command that has run. */
+export function transcript({ code, stdout, stderr }: CommandResult): string {
   return steady(`${stdout}${stderr}exit code ${code}`);
+}
+
+/** The message of a refusal, which has exit code 2, no report and no stack. */
+export async function refusalOf(args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await quorate(args);
+  expect({ code, stdout }, args.join(" ")).toEqual({ code: 2, stdout: "" });
+  expect(stderr).not.toContain("    at ");
+  // A long list of choices, such as all properties, grows with the product.
+  return steady(stderr).replaceAll(/((?:, [^,\n]+){2})(?:, [^,\n]+){10,}/g, "$1, ...");
+}
+
+/** For one snapshot: `command` with each row of arguments, and the message that refuses it. */
+export async function refusalTable(
+  command: readonly string[],
+  rows: readonly (readonly string[])[],
+): Promise<string> {
+  let table = "";
+  for (const row of rows) {
+    const args = [...command, ...row];
+    table += `\n$ ${steady(args.join(" "))}\n${await refusalOf(args)}`;
+  }
+  return table;
 }
 
 /** A module to preload, from its text. */
@@ -142,11 +169,12 @@ export function file(name: string, text?: string): string {
   return path;
 }
 
-/** A report for a snapshot: without times, amounts of memory, and the places of this machine. */
+/** A report for a snapshot: without times, memory, this machine's paths and the kernel's revision. */
 export function steady(report: string): string {
   return report
     .replaceAll(fileFolder(), "FOLDER")
     .replaceAll(ROOT, "")
+    .replaceAll(`revision ${KERNEL_REVISION}`, "revision CURRENT")
     .replaceAll(/\S+ distinct states a second/g, "RATE")
     .replaceAll(/\d+\.\d s|\d+ min \d+ s/g, "TIME")
     .replaceAll(/\d+ MiB|[\d.]+ GiB/g, "MEMORY");

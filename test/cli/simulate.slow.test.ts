@@ -18,8 +18,12 @@ it("a kernel with a seeded bug fails, and the printed command shows the same run
   const bug = ["--bug", "log-not-written"];
   const { code, stdout } = await quorateProcess(["simulate", ...SHORT, ...bug]);
   expect(code).toBe(1);
-  const [, again = ""] = /See it again: npx quorate (.*)/.exec(stdout) ?? [];
+  const [, again = ""] = /npx quorate (simulate .*)/.exec(stdout) ?? [];
   const replayed = await quorate(again.split(" "));
   expect(replayed.code).toBe(1);
   expect(replayed.stdout.split("\n")[0]).toBe(stdout.split("\n")[0]);
+  // Which run fails first, and after how many, depends on the number of cores.
+  const end = stdout.trimEnd().split("\n").slice(-3).join("\n");
+  const masked = end.replace(/--replay \S+/, "--replay TOKEN").replace(/\d.*(?=; seed)/, "FIGURES");
+  expect(masked).toMatchSnapshot();
 });

@@ -2,7 +2,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it } from "vitest";
-import { quorate } from "./run.ts";
+import { quorateJson, reportOf } from "./run.ts";
 
 const servers: Server[] = [];
 
@@ -63,8 +63,13 @@ function saying(
   });
 }
 
-const ask = (name: string, urls: readonly (string | undefined)[]) =>
-  quorate([name, "--endpoints", urls.join(",")]);
+const asking = (urls: readonly (string | undefined)[]) => ["--endpoints", urls.join(",")];
+
+/** The report of `status`, without ports. */
+async function statusAt(...urls: readonly (string | undefined)[]): Promise<string> {
+  const report = await reportOf(["status", ...asking(urls)]);
+  return report.replaceAll(/127\.0\.0\.1:\d+/g, "ADDRESS");
+}
 
 it("a removed server that is asked first does not hide the cluster", async () => {
   const [now, before] = [
@@ -76,10 +81,13 @@ it("a removed server that is asked first does not hide the cluster", async () =>
     n2: saying("n2", "n3", now),
     n3: saying("n3", "n3", now),
   });
-  const { code, stdout } = await ask("status", [n1, n2]);
-  expect(stdout).toMatch(/^n2 +follower .*\nn3 +leader .*\nn1 +removed .*\nn1 was removed/m);
-  expect(code).toBe(0);
-  expect((await ask("members", [n1, n2])).stdout).not.toMatch(/n1|\?/);
+  expect(await statusAt(n1, n2)).toMatchSnapshot();
+  expect(await quorateJson(["members", ...asking([n1, n2])])).toMatchObject({
+    voters: now,
+    outgoingVoters: [],
+    learners: [],
+    addresses: now.map((id) => ({ id, client: expect.any(String) })),
+  });
 });
 
 it("a server that has not joined yet leads to the others", async () => {
@@ -89,9 +97,7 @@ it("a server that has not joined yet leads to the others", async () => {
     n2: saying("n2", "n1", all),
     n4: saying("n4", null, [], all),
   });
-  const { code, stdout } = await ask("status", [n4]);
-  expect(stdout).toMatch(/^n1 +leader .*\nn2 +follower .*\nn4 +not a member .*\nn4 is not a mem/m);
-  expect(code).toBe(0);
+  expect(await statusAt(n4)).toMatchSnapshot();
 });
 
 it("a server that came back alone answers, although nobody knows its address", async () => {
@@ -100,10 +106,7 @@ it("a server that came back alone answers, although nobody knows its address", a
     n5: null,
     n8: null,
   });
-  const { code, stdout } = await ask("status", [n4, n5, n8]);
-  expect(stdout).toMatch(/^n4 +follower .*\nn5 +address unknown .*\nn8 .*/m);
-  expect(stdout).toContain("there is no leader: start n5, n8, or see why not");
-  expect(code).toBe(1);
+  expect(await statusAt(n4, n5, n8)).toMatchSnapshot();
 });
 
 it("a server that refuses the token is not called dead", async () => {
@@ -113,8 +116,5 @@ it("a server that refuses the token is not called dead", async () => {
     n1: saying("n1", "n2", all),
     n2: () => ({ "/v1/status": no, "/v1/members": no }),
   });
-  const { stdout } = await ask("status", [n1]);
-  expect(stdout).toMatch(/^n2 +refuses the token/m);
-  expect(stdout).toContain("n2: this needs the role read");
-  expect(stdout).toContain("n2 leads, say the others, but gives no status");
+  expect(await statusAt(n1)).toMatchSnapshot();
 });

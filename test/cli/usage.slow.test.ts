@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { moduleOf, quorate, quorateProcess } from "./run.ts";
+import { moduleOf, quorate, quorateProcess, refusalOf, refusalTable } from "./run.ts";
 
 describe("help and version", () => {
   it.each([
@@ -89,24 +89,16 @@ describe("help and version", () => {
 });
 
 describe("what is asked wrongly of a cluster", () => {
-  it.each([
-    [["members", "frob"], "quorate members: frob: expected list, add, promote, remove, replace\n"],
-    [["members", "promote"], "quorate members: promote: expected ID, got nothing\n"],
-    [["members", "list", "n1"], "quorate members: list: expected nothing, got n1\n"],
-    [
+  it("is refused with what is expected", async () => {
+    const rows = [
+      ["members", "frob"],
+      ["members", "promote"],
+      ["members", "list", "n1"],
       ["members", "replace", "n1"],
-      "quorate members: replace: expected ID ID=HOST:PORT@URL, got n1\n",
-    ],
-    [
       ["get", "a", "--ca", "package.json"],
-      /^quorate get: --ca: package.json: it is not a certificate in PEM: expected -----BEGIN CERTIFICATE---/,
-    ],
-    [["cluster", "--data-dir", "/dev/null/x"], /^quorate cluster: --data-dir: ENOTDIR: .*\n$/],
-  ])("%j is refused with what is expected", async (args, output) => {
-    const { code, stderr } = await quorate(args);
-    expect(code).toBe(2);
-    if (typeof output === "string") expect(stderr).toBe(output);
-    else expect(stderr).toMatch(output);
+      ["cluster", "--data-dir", "/dev/null/x"],
+    ];
+    expect(await refusalTable([], rows)).toMatchSnapshot();
   });
 });
 
@@ -128,31 +120,32 @@ describe("for programs and shells", () => {
 });
 
 describe("bad usage", () => {
-  it.each([
-    [["chekc"], 'Unknown subcommand "chekc"'],
-    [["check", "huge"], 'argument <scope>: "huge". Expected: one of smoke, default, thorough'],
-    [["check", "smoke", "more"], 'Unexpected positional argument: "more"'],
-    [["check", "--servres", "3"], "Unrecognized flag: --servres"],
-    [["check", "--servers", "three"], 'flag --servers: "three". Expected: a whole number'],
-    [["check", "--servers", "-1"], "--servers"],
-    [["check", "--servers", "0"], "servers must be a whole number of at least 1, not 0"],
-    [["check", "--servers", "7"], "(--no-symmetry)"],
-    [["check", "--messages", "unlimited"], "messages must be finite"],
-    [["check", "--network", "tcp"], 'flag --network: "tcp". Expected: unordered or fifo'],
-    [["check", "--max-states", "0"], 'flag --max-states: "0". Expected: a number above 0'],
-    [["check", "--trace"], "Missing value for flag --trace"],
-    [["check", "--from", "/nowhere/at/all"], "cannot read /nowhere/at/all: ENOENT"],
-    [["check", "--network", "fifo", "--progress"], "progress is demanded on an unordered network"],
-    [["check", "--trace", "/nowhere/at/all"], "cannot write to /nowhere/at/all"],
-    [["replay"], "Missing required argument: file"],
-    [["replay", "/nowhere/at/all"], "cannot read /nowhere/at/all: ENOENT"],
-  ])("quorate %j is refused with its reason", async (args, reason) => {
-    const { code, stdout, stderr } = await quorate(args);
-    expect(stderr).toContain(reason);
-    expect(stderr).toMatch(/^quorate/);
-    expect(stderr).not.toContain("    at ");
-    expect(stdout).toBe("");
-    expect(code).toBe(2);
+  it("is refused with its reason", async () => {
+    const rows = [
+      "chekc",
+      "check smoke more",
+      "check --servres 3",
+      "check --servers three",
+      "check --servers -1",
+      "check --servers 0",
+      "check --servers 7",
+      "check --messages unlimited",
+      "check --network tcp",
+      "check --max-states 0",
+      "check --trace",
+      "check --from /nowhere/at/all",
+      "check --network fifo --progress",
+      "check --trace /nowhere/at/all",
+      "replay",
+      "replay /nowhere/at/all",
+    ].map((words) => words.split(" "));
+    expect(await refusalTable([], rows)).toMatchSnapshot();
+  });
+
+  it("lists the scopes if it names none of them", async () => {
+    expect(await refusalOf(["check", "huge"])).toMatch(
+      /^quorate.*"huge".*smoke, default, thorough/,
+    );
   });
 
   it("is refused in one line by a Node that is too old", async () => {

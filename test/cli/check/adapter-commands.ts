@@ -1,7 +1,7 @@
 /** The shell commands of the adapters that tests run. */
 import { fileURLToPath } from "node:url";
 import { quoted } from "../../../cli/common/shell-quote.ts";
-import { quorate } from "../run.ts";
+import { quorate, quorateJson, reportOf } from "../run.ts";
 
 export function pathOf(path: string): string {
   return fileURLToPath(new URL(`../../../${path}`, import.meta.url));
@@ -16,15 +16,20 @@ export function kernelWithBug(bug: string): string {
 }
 
 /** What `check --json` prints, with its exit code. */
-export async function checkAsJson(adapter: string, flags: string) {
+export function checkAsJson(adapter: string, flags: string) {
   const words = flags.split(" ").filter((it) => it !== "");
-  const { code, stdout, stderr } = await quorate([
-    "check",
-    "--json",
-    "--adapter",
-    adapter,
-    ...words,
-  ]);
-  if (stdout === "") throw new Error(stderr);
-  return { code, ...JSON.parse(stdout) };
+  return quorateJson(["check", "--adapter", adapter, ...words]);
+}
+
+/** `reportOf` a check. The last paragraph gets a line for each sentence: a time moves its breaks. */
+export function adapterReportOf(adapter: string, flags: readonly string[]): Promise<string> {
+  return reportOf(["check", "--adapter", adapter, ...flags], async (args) => {
+    const ran = await quorate(args);
+    const paragraphs = ran.stdout.replaceAll(quoted(adapter), "ADAPTER").split("\n\n");
+    const last = paragraphs
+      .pop()!
+      .replaceAll(/(?<!\.|ADAPTER)\n(?!$)/g, " ")
+      .replaceAll(". ", ".\n");
+    return { ...ran, stdout: [...paragraphs, last].join("\n\n") };
+  });
 }

@@ -1,7 +1,7 @@
 /** Witnesses, canaries and the end-to-end properties on the command line. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { file, quorate, quorateJson, reportOf } from "../run.ts";
+import { file, quorate, quorateJson, refusalTable, reportOf } from "../run.ts";
 
 const run = (words: string) => quorate(words.split(" "));
 
@@ -34,12 +34,11 @@ test.each(["", " --batch 2", " --max-states 1"])("check figure-8 --canaries%s", 
   expect(await reportOf(`check figure-8 --canaries${flags}`.split(" "))).toMatchSnapshot();
 });
 
-test.each([
-  ["--properties end-to-end --conform", "turn conform off"],
-  ["--properties some", "end-to-end"],
-  ["reads-learners --terms 1", "the prefix of scope reads-learners fails at line"],
-])("check %s is refused", async (flags, text) => {
-  const { code, stderr } = await run(`check ${flags}`);
-  expect(stderr).toContain(text);
-  expect(code).toBe(2);
+test("check refuses flags that contradict the properties or the scope", async () => {
+  const rows = [
+    ["--properties", "end-to-end", "--conform"],
+    ["--properties", "some"],
+    ["reads-learners", "--terms", "1"],
+  ];
+  expect(await refusalTable(["check"], rows)).toMatchSnapshot();
 });

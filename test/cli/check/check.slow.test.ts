@@ -4,7 +4,7 @@ import { onInterruption } from "../../../cli/common/interrupt.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { titleOf } from "../../../model-checker/raft/trace/render/titles.ts";
 import { parseTrace } from "../../../model-checker/raft/trace/trace.ts";
-import { file, quorate, quorateJson, reportOf, TERMINAL } from "../run.ts";
+import { file, quorate, quorateJson, refusalOf, refusalTable, reportOf, TERMINAL } from "../run.ts";
 
 /** Bounds that are exhausted at once, and too small for most that is demanded. */
 const TINY = "check smoke --terms 1 --log 1 --messages 2 --no-loss --window 1 --batch 2".split(" ");
@@ -207,23 +207,16 @@ describe("a check after a prefix", () => {
     const path = file("start.trace", [...head, "bound proposals 0", ...CAMPAIGN, ""].join("\n"));
     const { stdout } = await quorate(["check", "--from", path, "--no-conform", "--json"]);
     expect(JSON.parse(stdout).bounds).toMatchObject({ terms: 1, servers: 2, proposals: 0 });
-    const other = await quorate(["check", "smoke", "--from", path]);
-    expect(other.code).toBe(2);
-    expect(other.stderr).toContain(
-      `${path}:1: the schedule has servers 2, the exploration 3: make them equal`,
-    );
+    expect(await refusalOf(["check", "smoke", "--from", path])).toMatchSnapshot();
   });
 
-  it.each([
-    ["no action", "jump n1", 'FILE:1: unknown action "jump"'],
-    ["nothing that can happen", "timeout n1\n\ncrash n9", 'FILE:3: there is no server "n9"'],
-    ["no digest", "timeout n1 = 12", "FILE:1: expected a digest of 12 hexadecimal digits"],
-    ["no trace", "quorate trace 1\nbound terms 1", 'FILE:2: expected "property NAME"'],
-  ])("refuses a schedule that is %s", async (name, text, reason) => {
-    const path = file(`${name}.txt`, text);
-    const { code, stdout, stderr } = await quorate(["check", "--from", path]);
-    expect(stderr).toContain(reason.replace("FILE", path));
-    expect(stdout).toBe("");
-    expect(code).toBe(2);
+  it("refuses a wrong schedule, with its line", async () => {
+    const rows = [
+      [file("action.txt", "jump n1")],
+      [file("server.txt", "timeout n1\n\ncrash n9")],
+      [file("digest.txt", "timeout n1 = 12")],
+      [file("head.txt", "quorate trace 1\nbound terms 1")],
+    ];
+    expect(await refusalTable(["check", "--from"], rows)).toMatchSnapshot();
   });
 });

@@ -3,7 +3,8 @@ import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { CheckpointFile, searchParameters } from "../../../cli/check/checkpoint-file.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { file } from "../run.ts";
+import { CheckpointError } from "../../../model-checker/search/checkpoint.ts";
+import { file, steady } from "../run.ts";
 
 const about = searchParameters({ bounds: defaultBounds }, null);
 const blocks = [Int32Array.of(1, -2, 3), new Int32Array(0), new Int32Array(100_000).fill(7)];
@@ -15,9 +16,19 @@ function kept(name: string, parameters = about): string {
   expect(target.isUsed).toBe(false);
   for (const block of blocks) target.write(block);
   expect(existsSync(path)).toBe(false);
-  const hint = target.finish({ verdict: "limit", stoppedBy: "interrupted" });
-  expect(hint).toBe(`To go on, run the same command again: ${path} keeps the search.`);
+  expect(target.finish({ verdict: "limit", stoppedBy: "interrupted" })).toContain(path);
   return path;
+}
+
+/** The message of the `CheckpointError` that `use` throws. */
+function refusal(use: () => unknown): string {
+  try {
+    use();
+  } catch (error) {
+    if (error instanceof CheckpointError) return steady(error.message);
+    throw error;
+  }
+  throw new Error("it was not refused");
 }
 
 test("the same search gets its blocks back, and the file goes when all is done", () => {
@@ -31,8 +42,10 @@ test("the same search gets its blocks back, and the file goes when all is done",
 
 test("a search that stops before it continues keeps its file", () => {
   const path = kept("early.search");
-  const hint = new CheckpointFile(path, about).finish({ verdict: "limit", stoppedBy: "memory" });
-  expect(hint).toContain("run this command with a higher limit");
+  const hints = (["memory", "interrupted"] as const).map((stoppedBy) =>
+    new CheckpointFile(path, about).finish({ verdict: "limit", stoppedBy }),
+  );
+  expect(steady(hints.join("\n"))).toMatchSnapshot();
   expect(new CheckpointFile(path, about).read()).toEqual(blocks[0]);
 });
 
@@ -40,27 +53,28 @@ test("a file that cannot be written costs nothing but the file", () => {
   const target = new CheckpointFile(file("missing/a.search"), about);
   for (const block of blocks) target.write(block);
   const hint = target.finish({ verdict: "limit", stoppedBy: "memory" });
-  expect(hint).toMatch(/^The search could not be kept: E/);
+  expect(hint).toContain("ENOENT");
 });
 
 test("another search is refused, and so is another version", () => {
   const path = kept("other.search");
   const other = searchParameters({ bounds: { ...defaultBounds, terms: 4 } }, null);
-  const refusal = `${path} keeps another search: --terms is 2 there, and 4 here`;
-  expect(() => new CheckpointFile(path, other)).toThrow(refusal);
-  expect(
-    () => new CheckpointFile(path, searchParameters({ bounds: defaultBounds }, "figure-8")),
-  ).toThrow("--bug is none there, and figure-8 here");
-  expect(() => new CheckpointFile(path, { ...about, version: "1" })).toThrow("another version");
+  const others = [
+    other,
+    searchParameters({ bounds: defaultBounds }, "figure-8"),
+    { ...about, version: "1" },
+  ];
+  const messages = others.map((it) => refusal(() => new CheckpointFile(path, it)));
+  expect(messages.join("\n")).toMatchSnapshot();
 });
 
 test("the search of an earlier release begins anew, and that of a later one is refused", () => {
   const earlier = kept("earlier.search", { ...about, release: "0.1.0", version: "1" });
   const source = new CheckpointFile(earlier, about);
   expect(source.isUsed).toBe(false);
-  expect(source.finish({ verdict: "exhausted", stoppedBy: null })).toContain("began anew");
+  const notice = steady(source.finish({ verdict: "exhausted", stoppedBy: null })!);
   const later = kept("later.search", { ...about, release: "0.100.0", version: "1" });
-  expect(() => new CheckpointFile(later, about)).toThrow("another version");
+  expect(`${notice}\n${refusal(() => new CheckpointFile(later, about))}`).toMatchSnapshot();
 });
 
 test("a file that is damaged, cut off or no search is refused", () => {
@@ -71,15 +85,16 @@ test("a file that is damaged, cut off or no search is refused", () => {
   const damaged = new CheckpointFile(path, about);
   damaged.read();
   damaged.read();
-  expect(() => damaged.read()).toThrow(`${path} is damaged before byte ${bytes.length}`);
+  const messages = [refusal(() => damaged.read()).replace(` ${bytes.length}`, " LAST")];
   truncateSync(path, bytes.length - 9);
   const short = new CheckpointFile(path, about);
   short.read();
   short.read();
-  expect(() => short.read()).toThrow("it ends too early");
+  messages.push(refusal(() => short.read()));
   bytes.writeUInt32LE(0xffffffff, bytes.indexOf("{") - 8);
   writeFileSync(path, bytes);
-  expect(() => new CheckpointFile(path, about)).toThrow("it ends too early");
+  messages.push(refusal(() => new CheckpointFile(path, about)));
   writeFileSync(path, "a story about a quorum");
-  expect(() => new CheckpointFile(path, about)).toThrow(`${path} keeps no search`);
+  messages.push(refusal(() => new CheckpointFile(path, about)));
+  expect(messages.join("\n")).toMatchSnapshot();
 });

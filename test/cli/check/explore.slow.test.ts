@@ -9,10 +9,10 @@ describe("quorate explore", () => {
 
   it("is how a counterexample ends, with or without a file", async () => {
     const saved = await quorate(["check", "--bug", "vote-twice", "--trace", trace]);
-    expect(saved.stdout).toMatch(/\nwatch it: {2}npx quorate explore \S+vote\.trace\n$/);
+    expect(saved.stdout).toMatch(/ npx quorate explore \S+vote\.trace\n$/);
 
     const { stdout } = await quorate(["check", "--bug", "vote-twice"]);
-    const [, link = ""] = /\nwatch it: {2}npx quorate explore '([^']+)'\n$/.exec(stdout) ?? [];
+    const [, link = ""] = / npx quorate explore '([^']+)'\n$/.exec(stdout) ?? [];
     expect(parseAddress(link).run.frames.at(-1)?.broken[0]?.name).toBe("One Vote Per Term");
   });
 

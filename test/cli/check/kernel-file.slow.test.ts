@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { file, quorate } from "../run.ts";
+import { file, quorate, refusalTable, steady } from "../run.ts";
 
 const KERNEL = new URL("../../../kernel/index.ts", import.meta.url).href;
 
@@ -26,8 +26,8 @@ describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
       "--trace",
       trace,
     ]);
-    expect(found.stdout).toContain(`From ${forgetful}: step.`);
-    expect(found.stdout).toMatch(/reproduce: npx quorate replay .* --kernel .*\n$/);
+    expect(steady(found.stdout).split("\n")[0]).toMatchSnapshot();
+    expect(found.stdout).toMatch(/npx quorate replay .* --kernel .*\n$/);
     const again = await quorate(["replay", trace, "--kernel", forgetful]);
     const real = await quorate(["replay", trace]);
     expect([found.code, again.code, real.code]).toEqual([1, 1, 2]);
@@ -39,18 +39,21 @@ describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
   });
 });
 
-it.each([
-  [[moduleOf("none", "export const stepp = real.step;")], "exports no kernel"],
-  [[moduleOf("typo", "export const { recover, step: stepp } = real;")], "did you mean step?"],
-  [[moduleOf("number", "export const step = 1;")], "step is no function"],
-  [[moduleOf("broken", "export const = ;")], "does not load"],
-  [[moduleOf("two", "export const step = real.step; export default real;")], "two kernels"],
-  [[file("absent.ts")], "absent.ts"],
-  [[same, "--bug", "vote-twice"], "does not go with"],
-  [[same, "--checkpoint", file("c")], "does not go with"],
-  [[same, "--canaries"], "--kernel"],
-  [[same, "--all"], "--kernel"],
-])("check --kernel refuses %j", async (words, message) => {
-  const { code, stderr } = await quorate(["check", "--kernel", ...words]);
-  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+it("check --kernel refuses a file that is no kernel, and flags that need the real one", async () => {
+  const table = await refusalTable(
+    ["check", "--kernel"],
+    [
+      [moduleOf("none", "export const stepp = real.step;")],
+      [moduleOf("typo", "export const { recover, step: stepp } = real;")],
+      [moduleOf("number", "export const step = 1;")],
+      [moduleOf("broken", "export const = ;")],
+      [moduleOf("two", "export const step = real.step; export default real;")],
+      [file("absent.ts")],
+      [same, "--bug", "vote-twice"],
+      [same, "--checkpoint", file("c")],
+      [same, "--canaries"],
+      [same, "--all"],
+    ],
+  );
+  expect(table).toMatchSnapshot();
 });

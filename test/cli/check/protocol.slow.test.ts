@@ -1,7 +1,7 @@
 /** `quorate check FILE.ts`: invalid files, and the JSON output. */
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, quorate, quorateJson, reportOf } from "../run.ts";
+import { file, quorate, quorateJson, refusalTable, reportOf } from "../run.ts";
 
 const example = (name: string): string =>
   fileURLToPath(new URL(`../../../examples/protocols/${name}.ts`, import.meta.url));
@@ -47,31 +47,20 @@ describe("quorate check FILE.ts", () => {
     expect(await quorateJson(["check", path])).toMatchObject({ code: 1, verdict: "violated" });
   });
 
-  it.each([
-    [
-      counter(1).replace("a: 0", "a: new Map()"),
-      [],
-      /: protocol.processes.a is a Map: use objects/,
-    ],
-    [
-      counter(1).replace('["add"]', "nothing"),
-      [],
-      /\.mjs:1: inputs of a, called with process 0: nothing is not defined/,
-    ],
-    ["export const protocl = {};", [], /exports no protocol: export const protocol/],
-    ["export const protocol = { processes: {} };", [], /protocol.step is missing/],
-    [`${counter(1)} export const bound = {};`, [], /exports bound, which nothing reads/],
-    ["export const = 1;", [], /cannot be loaded: SyntaxError: /],
-    [
-      counter(1).replace("a: 0", "a: []").replace("n < 1", "n.push(1)"),
-      [],
-      /\.mjs:2: .*it changes what it is given/,
-    ],
-    [counter(1).replace("n < 1", "loop()"), ["--max-seconds", "1"], /: step of a does not end/],
-  ])("refuses %s with %j", async (text, flags, message) => {
-    const path = file(`wrong-${Math.random()}.mjs`, text);
-    const { code, stderr } = await quorate(["check", path, ...flags]);
-    expect(stderr).toMatch(message);
-    expect(code).toBe(2);
+  it("refuses an invalid protocol, with the place of its error", async () => {
+    const table = await refusalTable(
+      ["check"],
+      [
+        [file("map.mjs", counter(1).replace("a: 0", "a: new Map()"))],
+        [file("throws.mjs", counter(1).replace('["add"]', "nothing"))],
+        [file("misspelt.mjs", "export const protocl = {};")],
+        [file("no-step.mjs", "export const protocol = { processes: {} };")],
+        [file("stray.mjs", `${counter(1)} export const bound = {};`)],
+        [file("syntax.mjs", "export const = 1;")],
+        [file("mutates.mjs", counter(1).replace("a: 0", "a: []").replace("n < 1", "n.push(1)"))],
+        [file("loops.mjs", counter(1).replace("n < 1", "loop()")), "--max-seconds", "1"],
+      ],
+    );
+    expect(table).toMatchSnapshot();
   });
 });

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
-import { file, quorate, quorateJson, reportOf } from "../run.ts";
+import { file, quorate, quorateJson, refusalOf, refusalTable, reportOf, steady } from "../run.ts";
 
 /** A trace by hand: lines 1 to 3, then `actions` from line 4 on. */
 function trace(name: string, actions: readonly string[], property = "none"): string {
@@ -23,7 +23,7 @@ describe("replay", () => {
     await quorate(["replay", path, "--svg", picture]);
     expect(readFileSync(picture, "utf8")).toContain(">asks for pre-votes</text>");
     const { code, stderr } = await quorate(["replay", path, "--svg", "/nowhere/drawn.svg"]);
-    expect(stderr).toContain("cannot write to /nowhere/drawn.svg");
+    expect(stderr).toContain("/nowhere/drawn.svg");
     expect(code).toBe(2);
   });
 
@@ -50,26 +50,19 @@ describe("replay", () => {
     });
   });
 
-  it.each([
-    ["parse", trace("fault1.trace", ["timeout n1 = abc"]), ":4: expected a digest of 12"],
-    ["syntax", trace("fault2.trace", ["timeout n1", "fly n2"]), ":5: does not replay: unknown"],
-    [
-      "state",
-      file(
-        "fault3.trace",
-        `quorate trace 2\nproperty none\nkernel ${KERNEL_REVISION}\ntimeout n1 = 000000000000`,
-      ),
-      ":4: does not replay: the",
-    ],
-    ["property", trace("fault4.trace", PRE_VOTE, "Log Matching"), ":5: does not replay: the"],
-    ["name", trace("fault5.trace", PRE_VOTE, "Speed"), ':2: there is no property "Speed"'],
-    ["empty", file("empty.trace", ""), ':1: expected "quorate trace 1", found nothing'],
-    ["binary", file("binary.trace", "\u0001"), ":1: does not replay: unknown action"],
-  ])("names file, line and reason of a mismatch (%s)", async (_kind, path, fault) => {
-    const { code, stdout, stderr } = await quorate(["replay", path]);
-    expect(stderr).toContain(`quorate replay: ${path}${fault}`);
-    expect(stdout).toBe("");
-    expect(code).toBe(2);
+  it("names file, line and reason of a mismatch", async () => {
+    const head = `quorate trace 2\nproperty none\nkernel ${KERNEL_REVISION}`;
+    const paths = [
+      trace("parse.trace", ["timeout n1 = abc"]),
+      trace("syntax.trace", ["timeout n1", "fly n2"]),
+      file("state.trace", `${head}\ntimeout n1 = 000000000000`),
+      trace("name.trace", PRE_VOTE, "Speed"),
+      file("empty.trace", ""),
+      file("binary.trace", "\u0001"),
+    ];
+    const rows = paths.map((path) => [path]);
+    const table = await refusalTable(["replay"], rows);
+    expect(table.replace(/\b[\da-f]{12}\b/, "DIGEST")).toMatchSnapshot();
   });
 
   it("takes actions alone, as check --from does", async () => {
@@ -79,19 +72,19 @@ describe("replay", () => {
 
   it("says that it runs the real kernel where a trace may be of another", async () => {
     const path = trace("other.trace", PRE_VOTE, "Log Matching");
-    const { stderr } = await quorate(["replay", path]);
-    expect(stderr).toContain("nothing is violated\nquorate replay runs the real kernel.");
+    expect(await refusalOf(["replay", path])).toMatchSnapshot();
   });
 
   it("says what was possible instead, also as JSON", async () => {
     const path = trace("impossible.trace", ["restart n1"]);
     const { code, stdout, stderr } = await quorate(["replay", "--json", path]);
     expect(code).toBe(2);
-    expect(stderr).toContain("\npossible here, within the bounds:\n  timeout n1\n  crash n1\n");
+    expect(steady(stderr)).toMatchSnapshot();
     expect(JSON.parse(stdout)).toMatchObject({
       replayed: false,
-      fault: { line: 4, why: expect.stringContaining("n1 is not down") },
+      fault: { line: 4, why: expect.stringContaining("n1") },
     });
+    expect(stderr).toContain(JSON.parse(stdout).fault.why);
   });
 
   it("ends quietly when nobody reads its output any more", async () => {

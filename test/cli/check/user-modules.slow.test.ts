@@ -4,13 +4,12 @@ import { describe, expect, it } from "vitest";
 import { ServedModules } from "../../../cli/check/served-modules.ts";
 import { checkProtocol } from "../../../model-checker/index.ts";
 import { writeProject } from "../../tools/typescript-project.ts";
-import { file, moduleOf, quorate } from "../run.ts";
+import { file, moduleOf, quorate, quorateJson } from "../run.ts";
 
 describe.each(["module", "commonjs"])("in a project of type %s", (type) => {
   it("check reads enums, imports without an ending, and the paths of tsconfig.json", async () => {
-    const { code, stdout } = await quorate(["check", writeProject(file(`a ${type}`), type)]);
-    expect(stdout).toMatch(/^Verified.*Visited 3 states/s);
-    expect(code).toBe(0);
+    const result = await quorateJson(["check", writeProject(file(`a ${type}`), type)]);
+    expect(result).toMatchObject({ code: 0, verdict: "exhausted", distinct: 3 });
   });
 
   it("check names the line of the source in which a function throws", async () => {

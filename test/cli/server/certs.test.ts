@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import { validateIdentity, validatePem } from "../../../shell/transport/certificates.ts";
 import { newFolder } from "../../tools/folders.ts";
-import { quorate } from "../run.ts";
+import { quorate, refusalTable } from "../run.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -48,24 +48,23 @@ it("makes an authority and a certificate for each server, and later for more ser
 
 it("says what it cannot use", async () => {
   await certs(N1);
-  expect(await quorate(["certs", folder, "--cluster", "books2", "--members", N1])).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining("quorate://books2/n1 is expected; each cluster needs"),
-  });
+  const of = (cluster: string, members: string) => [
+    folder,
+    "--cluster",
+    cluster,
+    "--members",
+    members,
+  ];
+  const foreign = await refusalTable(["certs"], [of("books2", N1)]);
   writeFileSync(join(folder, "ca.key"), "no key");
-  expect(await certs(N1)).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining(`${join(folder, "ca.key")}: it is not a private key in PEM`),
-  });
-  const { stderr } = await certs("ca=h:1@https://h:2");
-  expect(stderr).toContain("members: ca: the files of the authority are called so");
-  expect(await certs(N2, "--days", "3651")).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining("--days: 3651: the authority is valid for 3650"),
-  });
-  const file = join(folder, "ca.pem");
-  expect(await quorate(["certs", file, "--members", N1])).toMatchObject({
-    code: 2,
-    stderr: expect.stringMatching(/ca\.pem: EEXIST/),
-  });
+  const others = await refusalTable(
+    ["certs"],
+    [
+      of("books", N1),
+      of("books", "ca=h:1@https://h:2"),
+      [...of("books", N2), "--days", "3651"],
+      [join(folder, "ca.pem"), "--members", N1],
+    ],
+  );
+  expect((foreign + others).replaceAll(folder, "FOLDER")).toMatchSnapshot();
 });

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { ROOT } from "../../tools/outcome.ts";
-import { quorate } from "../run.ts";
+import { quorateJson } from "../run.ts";
 
 /** What each solver can decide. For the rest, cvc5 says "unknown". */
 const PROVED: Readonly<Record<string, readonly string[]>> = {
@@ -19,8 +19,6 @@ describe.each(Object.entries(PROVED))("the solver %s", (solver, modules) => {
 
   it.skipIf(!isInstalled).each(modules)("proves %s, too", async (module) => {
     const words = ["tla", "prove", join(ROOT, module), "--solver", solver, "--quiet"];
-    const { code, stdout } = await quorate(words);
-    expect(stdout).toMatch(/^Proved: /);
-    expect(code).toBe(0);
+    expect(await quorateJson(words)).toMatchObject({ code: 0, verdict: "proved" });
   });
 });

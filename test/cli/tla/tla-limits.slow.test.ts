@@ -1,6 +1,6 @@
 /** Time limits and Ctrl-C end work that would take years. */
 import { describe, expect, it } from "vitest";
-import { file, quorate } from "../run.ts";
+import { file, quorateJson, reportOf } from "../run.ts";
 
 function endless(name: string, units: string, next = "x' = x"): string {
   file(`${name}.cfg`, "INIT Init NEXT Next INVARIANT Inv");
@@ -36,13 +36,17 @@ describe("--max-seconds", () => {
   it.each([
     ["one evaluation of a search", ["check", evaluation]],
     ["one evaluation of a simulation", ["check", constant, "--simulate"]],
-    ["an evaluation while the model is loaded", ["check", loading]],
-    ["the translation of a proof", ["prove", translation]],
     ["the solver", solving],
   ])("ends %s", async (_what, words) => {
-    const { code, stdout } = await quorate(["tla", ...words, "--max-seconds", "1"]);
-    expect(stdout).toMatch(/^Stopped at the limit of time/);
-    expect(code).toBe(3);
+    const result = await quorateJson(["tla", ...words, "--max-seconds", "1"]);
+    expect(result).toMatchObject({ code: 3, stoppedBy: "seconds" });
+  });
+
+  it.each([
+    ["an evaluation while the model is loaded", ["check", loading]],
+    ["the translation of a proof", ["prove", translation]],
+  ])("ends %s, with the usual report", async (_what, words) => {
+    expect(await reportOf(["tla", ...words, "--max-seconds", "1"])).toMatchSnapshot();
   });
 });
 
@@ -51,8 +55,7 @@ describe("Ctrl-C", () => {
     ["one evaluation", ["check", evaluation]],
     ["the solver", solving],
   ])("ends %s", async (_what, words) => {
-    const { code, stdout } = await quorate(["tla", ...words], { signal: "SIGINT" });
-    expect(stdout).toMatch(/^Interrupted/);
-    expect(code).toBe(130);
+    const result = await quorateJson(["tla", ...words], { signal: "SIGINT" });
+    expect(result).toMatchObject({ code: 130, stoppedBy: "interrupted" });
   });
 });

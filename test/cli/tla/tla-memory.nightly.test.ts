@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { file, quorateProcess } from "../run.ts";
+import { file, quorateProcess, transcript } from "../run.ts";
 
 it("a search for liveness stops before its heap is full, and decides nothing", async () => {
   const units = [
@@ -14,7 +14,6 @@ it("a search for liveness stops before its heap is full, and decides nothing", a
   file("Heap.cfg", "SPECIFICATION Spec PROPERTY P");
   const args = ["tla", "check", file("Heap.tla", units.join("\n"))];
   const env = { NODE_OPTIONS: "--max-old-space-size=256" };
-  const { code, stdout } = await quorateProcess(args, { env });
-  expect(stdout).toMatch(/^Stopped at the limit of memory: .* Not decided: P\n/);
-  expect(code).toBe(3);
+  const report = transcript(await quorateProcess([...args, "--quiet"], { env }));
+  expect(report.replace(/\d[\d,]* states/, "N states")).toMatchSnapshot();
 });

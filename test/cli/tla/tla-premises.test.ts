@@ -2,42 +2,48 @@
  * Models that TLC passes though they show less than they seem to, each beside a corrected variant.
  */
 import { expect, it } from "vitest";
-import { file, quorate } from "../run.ts";
+import { file, quorateJson, refusalOf, reportOf } from "../run.ts";
 
 const tla = String.raw;
 
-async function check(units: string, config: string): Promise<string> {
+function check(units: string, config: string): readonly string[] {
   file("P.cfg", `CONSTANTS S = {a, b} A = a B = b ${config}`);
   const head = "---- MODULE P ----\nEXTENDS Integers, TLC\nCONSTANTS S, A, B\nVARIABLES x, y";
   const path = file("P.tla", `${head}\nStay == UNCHANGED <<x, y>>\n${units}\n====`);
-  const { code, stdout, stderr } = await quorate(["tla", "check", path]);
-  return `${code} ${stdout}${stderr}`;
+  return ["tla", "check", path];
 }
 
+const verdictOf = (args: readonly string[]) => reportOf([...args, "--quiet"]);
+
+const VERIFIED = { code: 0, verdict: "exhausted", gaps: [] };
 const STAYING = "INIT Init NEXT Stay";
 
 it("is incomplete without an initial state", async () => {
   const among = (set: string) => check(tla`Init == x \in ${set} /\ y = 0`, STAYING);
-  expect(await among("{}")).toMatch(/^1 Incomplete: .* no initial state\n/);
-  expect(await among("S")).toMatch(/^0 Verified/);
+  expect(await verdictOf(among("{}"))).toMatchSnapshot();
+  expect(await quorateJson(among("S"))).toMatchObject(VERIFIED);
 });
 
 it("names the constraints, and is incomplete if they exclude every initial state", async () => {
   const below = (most: number) =>
     check(tla`Init == x = 5 /\ y = 0  Small == x < ${most}`, `${STAYING} CONSTRAINT Small`);
-  expect(await below(3)).toMatch(/^1 Incomplete: .* no initial state within the constraints/);
-  expect(await below(9)).toMatch(/^0 Verified.*within the constraints: Small/s);
+  expect(await verdictOf(below(3))).toMatchSnapshot();
+  expect(await reportOf(below(9))).toMatchSnapshot();
 });
 
 it("says in the verdict that a constraint cuts, and only then", async () => {
   const units = tla`Init == x \in 0..1 /\ y = 0  Next == y' = (y + 1) % 3 /\ x' = x`;
-  const under = (kind: string, constraint: string) =>
-    check(`${units}  C == ${constraint}`, `INIT Init NEXT Next ${kind} C`);
-  const within = "^0 Verified within the constraints: .* cut off";
-  expect(await under("CONSTRAINT", "y < 3")).toMatch(/^0 Verified: .* 6 reachable states\n/);
-  expect(await under("CONSTRAINT", "y < 2")).toMatch(RegExp(`${within} steps from 2 of them:`));
-  expect(await under("ACTION_CONSTRAINT", "y' > y")).toMatch(RegExp(`${within} steps from 2 `));
-  expect(await under("CONSTRAINT", "x = 0")).toMatch(RegExp(`${within} 1 initial state:`));
+  const verdicts: Record<string, string> = {};
+  for (const [kind, constraint] of [
+    ["CONSTRAINT", "y < 3"],
+    ["CONSTRAINT", "y < 2"],
+    ["ACTION_CONSTRAINT", "y' > y"],
+    ["CONSTRAINT", "x = 0"],
+  ]) {
+    const args = check(`${units}  C == ${constraint}`, `INIT Init NEXT Next ${kind} C`);
+    verdicts[`${kind} ${constraint}`] = await verdictOf(args);
+  }
+  expect(verdicts).toMatchSnapshot();
 });
 
 it.each([
@@ -52,15 +58,16 @@ it.each([
   const spec = tla`Spec == x \in 0..1 /\ y = 0 /\ [][Stay]_<<x, y>> /\ ${conjunct}`;
   const claiming = (inv: string) =>
     check(`${spec}\nInv == ${inv}`, "SPECIFICATION Spec INVARIANT Inv");
-  expect(await claiming("x = 0")).toMatch(/^1 Violated: invariant Inv/);
-  expect(await claiming("x = 1")).toMatch(/^0 Verified: .* 1 reachable/);
+  const violation = { kind: "invariant", name: "Inv" };
+  expect(await quorateJson(claiming("x = 0"))).toMatchObject({ code: 1, violation });
+  expect(await quorateJson(claiming("x = 1"))).toMatchObject({ ...VERIFIED, distinct: 1 });
 });
 
 it("is incomplete if the subscript leaves a variable free", async () => {
   const over = (vars: string) =>
     check(tla`v == ${vars}  Spec == x = 0 /\ y = 0 /\ [][Stay]_v`, "SPECIFICATION Spec");
-  expect(await over("x")).toMatch(/^1 Incomplete: .* lacks y/);
-  expect(await over("<<<<x>>, y>>")).toMatch(/^0 Verified/);
+  expect(await verdictOf(over("x"))).toMatchSnapshot();
+  expect(await quorateJson(over("<<<<x>>, y>>"))).toMatchObject(VERIFIED);
 });
 
 it("finds a violation that a wrong SYMMETRY hides", async () => {
@@ -69,9 +76,9 @@ it("finds a violation that a wrong SYMMETRY hides", async () => {
       tla`Init == x \in S /\ y = 0  Inv == ${inv}  Same == ${functions}`,
       `${STAYING} INVARIANT Inv SYMMETRY Same`,
     );
-  expect(await under("x # B")).toMatch(/^1 Violated: invariant Inv.* hidden by SYMMETRY Same\n/);
-  expect(await under(tla`x \in S`)).toMatch(/^0 Verified.* 1 reachable.*nothing: SYMMETRY Same/s);
-  expect(await under("TRUE", tla`{[s \in S |-> A]}`)).toMatch(/^2 .*maps nothing to b/);
+  expect(await verdictOf(under("x # B"))).toMatchSnapshot();
+  expect(await reportOf(under(tla`x \in S`))).toMatchSnapshot();
+  expect(await refusalOf(under("TRUE", tla`{[s \in S |-> A]}`))).toMatchSnapshot();
 });
 
 it("finds a violation that a VIEW hides, and ends where it hides a counter", async () => {
@@ -80,6 +87,6 @@ it("finds a violation that a VIEW hides, and ends where it hides a counter", asy
       tla`Init == x = 0 /\ y = 0  Next == x' = x /\ y' = y + 1  Inv == ${inv}  Seen == x`,
       "INIT Init NEXT Next INVARIANT Inv VIEW Seen",
     );
-  expect(await counting("y < 7")).toMatch(/^1 Violated: invariant Inv, by 8 states, .* VIEW Seen/);
-  expect(await counting("x = 0")).toMatch(/^0 Verified.* 1 reachable/);
+  expect(await verdictOf(counting("y < 7"))).toMatchSnapshot();
+  expect(await quorateJson(counting("x = 0"))).toMatchObject({ ...VERIFIED, distinct: 1 });
 });

@@ -1,6 +1,6 @@
 /** `quorate tla check` with random walks and with witnesses. */
 import { describe, expect, it } from "vitest";
-import { file, quorate, reportOf, TERMINAL } from "../run.ts";
+import { file, quorate, quorateJson, refusalTable, reportOf, TERMINAL } from "../run.ts";
 
 const MODULE = file(
   "Dice.tla",
@@ -40,30 +40,38 @@ describe("quorate tla check --simulate", () => {
 
   it("stops in the middle of a walk, at a time limit and at SIGINT", async () => {
     const endless = check("_POSSIBLE Beyond", "--simulate", "--depth", "1e9");
-    const timed = await quorate([...endless, "--max-seconds", "0.1"]);
-    expect(timed.stdout).toMatch(/^Stopped at the limit of time .*\(seed \d+\)/);
-    const interrupted = await quorate(endless, { preload: TERMINAL, signal: "SIGINT" });
-    expect(interrupted.stdout).toMatch(/^Interrupted: no violation in /);
-    expect([timed.code, interrupted.code]).toEqual([3, 130]);
+    const timed = await reportOf([...endless, "--max-seconds", "0.1", "--seed", "1", "--quiet"]);
+    expect(timed.replace(/\d random walks?/, "N random walks")).toMatchSnapshot();
+    const interrupted = await quorateJson(endless, { preload: TERMINAL, signal: "SIGINT" });
+    expect(interrupted).toMatchObject({ code: 130, stoppedBy: "interrupted", violation: null });
   });
 
-  it.each([
-    ["INVARIANT NoSix", "--seed 1", "--seed needs --simulate"],
-    ["INVARIANT NoSix", "--simulate --seed x", "--seed must be a whole number"],
-    ["INVARIANT NoSix", "--simulate --walks 1.5", "--walks must be a whole number"],
-    ["INVARIANT NoSix", "--simulate --max-states 5", "use --walks"],
-    ["POSTCONDITION High", "--simulate", "cannot check POSTCONDITION High"],
-    ["PROPERTY Some", "--simulate", "cannot check the liveness of property Some"],
-  ])("refuses %s with %s", async (asked, flags, message) => {
-    const { code, stderr } = await quorate(check(asked, ...flags.split(" ")));
-    expect(stderr).toContain(message);
-    expect(code).toBe(2);
+  it("refuses the flags of a search, and what a walk cannot decide", async () => {
+    const rows = [
+      check("INVARIANT NoSix", "--seed", "1"),
+      check("INVARIANT NoSix", "--simulate", "--seed", "x"),
+      check("INVARIANT NoSix", "--simulate", "--walks", "1.5"),
+      check("INVARIANT NoSix", "--simulate", "--max-states", "5"),
+      check("POSTCONDITION High", "--simulate"),
+      check("PROPERTY Some", "--simulate"),
+    ];
+    expect(await refusalTable([], rows)).toMatchSnapshot();
   });
 });
 
-it.each(["--verbose", "--simulate"])("an unreached witness fails a check with %s", async (flag) => {
-  const { code, stdout } = await quorate(check("_POSSIBLE High Beyond", flag));
-  expect(stdout).toMatch(/^Not reached: witness Beyond/);
-  expect(stdout).toContain("  witnesses reached: High\n  witnesses not reached: Beyond\n");
-  expect(code).toBe(1);
+describe("an unreached witness", () => {
+  it("fails a search, whose report says which witnesses were reached", async () => {
+    expect(await reportOf(check("_POSSIBLE High Beyond", "--verbose"))).toMatchSnapshot();
+  });
+
+  it("fails a simulation", async () => {
+    expect(await quorateJson(check("_POSSIBLE High Beyond", "--simulate"))).toMatchObject({
+      code: 1,
+      violation: { kind: "witness", name: "Beyond" },
+      witnesses: [
+        { name: "High", reached: true },
+        { name: "Beyond", reached: false },
+      ],
+    });
+  });
 });

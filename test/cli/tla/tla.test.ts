@@ -1,7 +1,16 @@
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { file, quorate, quorateJson, quorateProcess, reportOf, TERMINAL } from "../run.ts";
+import {
+  file,
+  quorate,
+  quorateJson,
+  quorateProcess,
+  refusalOf,
+  refusalTable,
+  reportOf,
+  TERMINAL,
+} from "../run.ts";
 
 const MODELS = fileURLToPath(new URL("../../tla-checker/modules", import.meta.url));
 
@@ -73,11 +82,9 @@ describe("quorate tla check, where everything holds", () => {
   it("finds modules in the folder of the module and in each --library", async () => {
     const units = "Base == INSTANCE LayersBase\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x";
     const module = written("Libraries", units, "INIT Init NEXT Next");
-    const alone = await quorate(["tla", "check", module]);
-    expect(alone.code).toBe(2);
-    expect(alone.stderr).toContain(`module LayersBase was not found in ${dirname(module)}`);
-    const found = await quorate(["tla", "check", module, "--library", "/", "--library", MODELS]);
-    expect(found.stderr).not.toContain("was not found");
+    expect(await refusalOf(["tla", "check", module])).toMatch(/LayersBase .*FOLDER/);
+    const words = ["tla", "check", module, "--library", "/", "--library", MODELS];
+    expect(await quorateJson(words)).toMatchObject({ code: 0, verdict: "exhausted" });
   });
 });
 
@@ -160,9 +167,7 @@ describe("quorate tla check, on liveness", () => {
     const more = "Small == x < 3\nStays == x = 0 => [](x < 2)";
     const config = "SPECIFICATION Spec PROPERTY Stays CONSTRAINT Small";
     const words = ["tla", "check", written("Closed", `${units}\n${more}`, config)];
-    const { code, stdout } = await quorate(words);
-    expect(stdout).toMatch(/^Violated unless the fairness excludes it: property Stays, by 3/);
-    expect(code).toBe(1);
+    expect(await reportOf([...words, "--quiet"])).toMatchSnapshot();
     const { violation } = JSON.parse((await quorate([...words, "--json"])).stdout);
     expect(violation).toEqual({ kind: "property", name: "Stays", mayBeUnfair: true });
   });
@@ -210,9 +215,10 @@ describe("quorate tla check, cut short", () => {
   });
 
   it("says at SIGINT what was covered and exits 130", async () => {
-    const ran = await quorate(["tla", "check", endless()], { preload: TERMINAL, signal: "SIGINT" });
+    const words = ["tla", "check", endless(), "--json"];
+    const ran = await quorate(words, { preload: TERMINAL, signal: "SIGINT" });
     expect(ran.stderr.split("\r\u001b[2K")[1]).toMatch(/^[\d,]+ states {2}depth \d+ /);
-    expect(ran.stdout).toMatch(/^Interrupted: no violation in the [\d,]+ states visited so far/);
+    expect(JSON.parse(ran.stdout)).toMatchObject({ stoppedBy: "interrupted", violation: null });
     expect(ran.code).toBe(130);
   });
 });
@@ -221,43 +227,21 @@ describe("quorate tla check, where the input is wrong", () => {
   const faulty = (name: string, units: string, config = "INIT Init NEXT Next"): string =>
     written(name, `${COUNTER}\n${units}`, config);
 
-  it.each([
-    ["text that is not TLA+", faulty("Unread", "Next == Up(1"), /Unread\.tla:\d+:\d+: expected /],
-    ["an unknown name", faulty("Unknown", "Next == Down(1)"), /Unknown\.tla:6:9: .*Down/],
-    [
-      "a value that is none",
-      faulty("Wrong", 'Next == Up(1)\nASSUME 1 + "a" = 2'),
-      /Wrong\.tla:7:8: The second argument of \+/,
-    ],
-    [
-      "a configuration that is none",
-      faulty("Configured", "Next == Up(1)", "INIT Init\nNEXXT Next"),
-      /Configured\.cfg:2:1: expected .*NEXXT/,
-    ],
-    ["no such file", "/nowhere/at/all.tla", /there is no module \/nowhere\/at\/all/],
-  ])("tells %s and its place, and exits 2", async (_what, module, message) => {
-    const { code, stdout, stderr } = await quorate(["tla", "check", module]);
-    expect(stderr).toMatch(message);
-    expect(stderr).toMatch(/^quorate tla: /);
-    expect(stderr).not.toContain("    at ");
-    expect(stdout).toBe("");
-    expect(code).toBe(2);
+  it("tells the error and its place, shows the line with carets, and exits 2", async () => {
+    const rows = [
+      [faulty("Unread", "Next == Up(1")],
+      [faulty("Unknown", "Next == Down(1)")],
+      [faulty("Wrong", 'Next == Up(1)\nASSUME 1 + "a" = 2')],
+      [faulty("Configured", "Next == Up(1)", "INIT Init\nNEXXT Next")],
+      [faulty("Shown", "Next == /\\ Up(1)\n        /\\ Down(x, y)")],
+      ["/nowhere/at/all.tla"],
+    ];
+    expect(await refusalTable(["tla", "check"], rows)).toMatchSnapshot();
   });
 
-  it("shows the line with carets", async () => {
-    const module = faulty("Shown", "Next == /\\ Up(1)\n        /\\ Down(x, y)");
-    const { stderr } = await quorate(["tla", "check", module]);
-    expect(stderr).toContain("\n  7 |         /\\ Down(x, y)\n    |            ^^^^");
-  });
-
-  it.each([
-    [["tla", "check"], "Missing required argument: file"],
-    [["tla", "chekc"], "Unknown subcommand"],
-    [["tla", "check", "x.tla", "--max-states", "0"], "Expected: a number above 0"],
-  ])("refuses %j", async (args, reason) => {
-    const { code, stderr } = await quorate(args);
-    expect(stderr).toContain(reason);
-    expect(code).toBe(2);
+  it("refuses bad usage", async () => {
+    const rows = [["check"], ["chekc"], ["check", "x.tla", "--max-states", "0"]];
+    expect(await refusalTable(["tla"], rows)).toMatchSnapshot();
   });
 });
 

@@ -15,7 +15,7 @@ import {
 import { QUICK_PLAN } from "../../../cli/verify/quick-plan.ts";
 import { scopeNamed, scopes } from "../../../model-checker/index.ts";
 import { lifted } from "../../../model-checker/raft/check/unbounded-cluster.ts";
-import { file, quorate } from "../run.ts";
+import { file, quorate, refusalOf, refusalTable } from "../run.ts";
 import { planWith } from "./reports.ts";
 
 const [quick, full] = [planWith(), planWith({ plan: "full" })];
@@ -83,20 +83,20 @@ it("--list prints a kind of parts", async () => {
   expect([code, stdout]).toEqual([0, "second-count/default\n"]);
 });
 
-it.each([
-  [["--shard", "0/2"], "--shard must be I/N"],
-  [["--shard", "3/2"], "--shard must be I/N"],
-  [["--shard", "1"], "--shard must be I/N"],
-  [["--only", "scope/deep"], 'has no part "scope/deep": add --full'],
-  [["--only", "scop"], "--list prints the parts"],
-  [["--bug", "vote-twise"], "vote-twice"],
-  [["default"], "only --merge takes files"],
-  [["--merge"], "needs the files"],
-  [["--merge", "--full", "a.json"], "leave out --full"],
-  [["--out", join(file("not-a-folder", ""), "report")], "cannot write to"],
-])("verify %j is bad usage", async (args, message) => {
-  const { code, stderr } = await quorate(["verify", ...args]);
-  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+it("verify refuses bad usage with its reason", async () => {
+  const rows = [
+    ["--shard", "0/2"],
+    ["--shard", "3/2"],
+    ["--shard", "1"],
+    ["--only", "scope/deep"],
+    ["--only", "scop"],
+    ["default"],
+    ["--merge"],
+    ["--merge", "--full", "a.json"],
+    ["--out", join(file("not-a-folder", ""), "report")],
+  ];
+  expect(await refusalTable(["verify"], rows)).toMatchSnapshot();
+  expect(await refusalOf(["verify", "--bug", "vote-twise"])).toContain("vote-twice");
 });
 
 describe("the workflow", () => {

@@ -8,19 +8,35 @@ import { ROOT } from "../../../cli/common/package-files.ts";
 import { reportPage } from "../../../cli/verify/html-report.ts";
 import { outcome } from "../../../cli/verify/part.ts";
 import { type Run, readShards, shardText } from "../../../cli/verify/shards.ts";
+import { reportLines } from "../../../cli/verify/text-report.ts";
 import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { PAGE, publish, publishedRows, renewed, SCOPES } from "../../tools/evidence.ts";
-import { file, quorate } from "../run.ts";
+import { file, quorate, steady } from "../run.ts";
 import { planWith, reportWith, runWith, subject } from "./reports.ts";
 
 const quick = planWith();
 const THEOREM_HEADING = "<h2>The theorem</h2><p>Every cluster";
 const withBug = planWith({ bug: bugNamed("vote-twice") });
 
+/** Without counts of parts, which change with the plan. */
+const uncounted = (text: string): string =>
+  text.replaceAll(/\d\d+ (?=part)|\d+ (?=passed|more|skipped)/g, "N ").replaceAll(/ {2,}/g, "  ");
+
 describe("the verdict", () => {
+  it("is printed with the theorem, a line for each link, and the parts that did not pass", () => {
+    const report = reportWith(quick, { "scope/default": outcome("failed", "No.") });
+    const fixed = { ...report, version: "1.0.0", commit: null, coversBuild: true };
+    expect(uncounted(reportLines(fixed, (text) => text).join("\n"))).toMatchSnapshot();
+  });
+
+  it("is one sentence", () => {
+    const reports = [quick, planWith({ only: ["proof"] }), withBug].map((it) => reportWith(it));
+    expect(uncounted(reports.map(({ summary }) => summary).join("\n"))).toMatchSnapshot();
+  });
+
   it("is verified if every part passed, and names what the plan leaves out", () => {
     const report = reportWith(quick);
-    expect([report.verdict, report.summary]).toEqual(["verified", expect.stringMatching(/quick/)]);
+    expect(report.verdict).toBe("verified");
     const deep = report.leftOut.find(({ id }) => id === "scope/deep");
     expect(deep?.command).toBe("npx quorate verify --full --only scope/deep");
     expect(reportPage(report)).toContain(`The other ${quick.leftOut.length} were not run`);
@@ -53,8 +69,7 @@ describe("the verdict", () => {
 
   it("is incomplete for a selection, and for a bug that no part catches", () => {
     expect(reportWith(planWith({ only: ["proof"] })).verdict).toBe("incomplete");
-    const { verdict, summary } = reportWith(withBug);
-    expect([verdict, summary]).toEqual(["incomplete", expect.stringMatching(/^Not caught/)]);
+    expect(reportWith(withBug).verdict).toBe("incomplete");
   });
 });
 
@@ -82,49 +97,66 @@ describe("--merge", () => {
     quorate(["verify", "--merge", ...filesOf(shards), "--out", out]);
 
   it("makes the report of all shards, in any order", async () => {
-    expect(await merge(two, one)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Ver/) });
-    const { parts } = JSON.parse(readFileSync(join(out, "report.json"), "utf8"));
+    const { code, stdout } = await merge(two, one);
+    const { verdict, summary, parts } = JSON.parse(readFileSync(join(out, "report.json"), "utf8"));
+    expect([code, verdict, stdout.split("\n")[0]]).toEqual([0, "verified", summary]);
     expect(parts).toMatchObject(quick.parts.map(({ id }) => ({ id, result: "passed" })));
     expect((await merge(one, runWith(quick, failed, 2, 2))).code).toBe(1);
   });
 
+  /** Not through the command, which would hash the whole package for each. */
+  function refusalOf(shards: readonly (Run | string)[]): string {
+    try {
+      readShards(filesOf(shards), subject);
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      return steady(error.message)
+        .replaceAll(/\b[\da-f]{64}\b/g, "HASH")
+        .replaceAll(subject.version, "VERSION")
+        .replace(idsOfTwo, "PARTS")
+        .replace(/: [^:]* JSON .*/, ": NOT JSON");
+    }
+    throw new Error("the shards were accepted");
+  }
+  const idsOfTwo = two.parts
+    .map(({ id }) => id)
+    .sort()
+    .join(", ");
+
   it.each<[string, readonly (Run | string)[]]>([
-    ["shard 2/2 is missing", [one]],
-    ["shard 1/2 is both", [one, one, two]],
+    ["a missing shard", [one]],
+    ["a shard twice", [one, one, two]],
     [
-      "it was altered",
+      "an altered shard",
       [one, shardText(runWith(quick, failed, 2, 2)).replaceAll("failed", "passed")],
     ],
-    ["is no valid shard", [one, shardText(two).slice(0, 500)]],
-    ["is no valid shard", [one, "null"]],
-    ["is no valid shard", [one, { ...two, parts: [{ ...two.parts[0]!, result: "ok" as never }] }]],
-    ["--kernel is a.ts with the hash 1", [one, { ...two, kernel: { ...OWN, hash: "1" } }]],
-    ["its format is not", [JSON.stringify(reportWith(quick))]],
-    ["the plan is full", [one, runWith(planWith({ plan: "full" }), {}, 2, 2)]],
-    ["--bug is vote-twice", [one, runWith(withBug, {}, 2, 2)]],
-    ["--only is proof", [one, runWith(planWith({ only: ["proof"] }), {}, 2, 2)]],
-    ["N of I/N is 3", [one, runWith(quick, {}, 2, 3)]],
-    ["is shard 3/2", [one, two, { ...two, index: 3 }]],
-    ["the version is 0.0.1", [one, { ...two, version: "0.0.1" }]],
-    ["the hash of tla/* is 0", [one, { ...two, hashes: { ...two.hashes, "tla/*": "0" } }]],
-    ["in this package", [one, two].map((it) => ({ ...it, hashes: {} }))],
-    ["does not have the parts of shard 2/2", [one, { ...two, parts: two.parts.slice(1) }]],
-    ["does not have the parts of shard 2/2", [one, { ...two, parts: one.parts }]],
-  ])("refuses: %s", (message, shards) => {
-    // Not through the command, which would hash the whole package for each.
-    const read = () => readShards(filesOf(shards), subject);
-    expect(read).toThrow(UsageError);
-    expect(read).toThrow(message);
+    ["a shard that is cut off", [one, shardText(two).slice(0, 500)]],
+    ["null", [one, "null"]],
+    ["an unknown result", [one, { ...two, parts: [{ ...two.parts[0]!, result: "ok" as never }] }]],
+    ["another kernel", [one, { ...two, kernel: { ...OWN, hash: "1" } }]],
+    ["a report", [JSON.stringify(reportWith(quick))]],
+    ["another plan", [one, runWith(planWith({ plan: "full" }), {}, 2, 2)]],
+    ["another bug", [one, runWith(withBug, {}, 2, 2)]],
+    ["another selection", [one, runWith(planWith({ only: ["proof"] }), {}, 2, 2)]],
+    ["another number of shards", [one, runWith(quick, {}, 2, 3)]],
+    ["an index beyond that number", [one, two, { ...two, index: 3 }]],
+    ["another version", [one, { ...two, version: "0.0.1" }]],
+    ["another hash", [one, { ...two, hashes: { ...two.hashes, "tla/*": "0" } }]],
+    ["shards of another package", [one, two].map((it) => ({ ...it, hashes: {} }))],
+    ["a shard that lacks a part", [one, { ...two, parts: two.parts.slice(1) }]],
+    ["a shard with the parts of another", [one, { ...two, parts: one.parts }]],
+  ])("refuses %s", (_what, shards) => {
+    expect(refusalOf(shards)).toMatchSnapshot();
   });
 
   it.each<[string, readonly (Run | string)[]]>([
-    ["is no valid shard", [one, "null"]],
-    ["in this package", [one, two].map((it) => ({ ...it, hashes: {} }))],
-  ])("exits with 2, and leaves no earlier report: %s", async (message, shards) => {
+    ["shard-1.json", [one, "null"]],
+    ["shard-0.json", [one, two].map((it) => ({ ...it, hashes: {} }))],
+  ])("exits with 2, and leaves no earlier report, if %s is wrong", async (name, shards) => {
     mkdirSync(out, { recursive: true });
     writeFileSync(join(out, "report.html"), "Verified");
     const { code, stdout, stderr } = await merge(...shards);
-    expect([code, stdout, stderr]).toEqual([2, "", expect.stringContaining(message)]);
+    expect([code, stdout, stderr]).toEqual([2, "", expect.stringContaining(name)]);
     expect(existsSync(join(out, "report.html"))).toBe(false);
   });
 });

@@ -8,12 +8,20 @@ import { expect, it } from "vitest";
 import { ROOT } from "../../../cli/common/package-files.ts";
 import type { Report } from "../../../cli/verify/report.ts";
 import { hasChromium, launchChromium } from "../../tools/chromium.ts";
-import { file, moduleOf, quorate, quorateProcess } from "../run.ts";
+import { type CommandResult, file, moduleOf, quorate, quorateProcess, transcript } from "../run.ts";
 
 const only = (...ids: readonly string[]) => ids.flatMap((id) => ["--only", id]);
 const reportIn = (out: string): Report =>
   JSON.parse(readFileSync(join(out, "report.json"), "utf8"));
 const ranIn = (out: string) => reportIn(out).parts.filter(({ shard }) => shard !== null);
+
+/** Expects a run of which `count` parts ran, and all of them failed. */
+function expectFailed({ code, stdout }: CommandResult, out: string, count: number): void {
+  const { verdict, summary } = reportIn(out);
+  expect([code, verdict]).toEqual([1, "failed"]);
+  expect(ranIn(out).map(({ result }) => result)).toEqual(Array(count).fill("failed"));
+  expect(stdout).toContain(summary);
+}
 
 it("merges the shards of two processes, and a selection is not verified", async () => {
   const out = file("shards");
@@ -28,14 +36,15 @@ it("merges the shards of two processes, and a selection is not verified", async 
       out,
       "--quiet",
     ]);
-    expect(ran).toEqual({ code: 0, stdout: `Shard ${shard}: 1 passed\n`, stderr: "" });
+    expect(transcript(ran)).toMatchSnapshot(shard);
   }
   const shards = [1, 2].map((index) => join(out, `shard-${index}-of-2.json`));
   const { code, stdout } = await quorate(["verify", "--merge", ...shards, "--out", out]);
-  expect([code, stdout]).toEqual([3, expect.stringMatching(/^Incomplete: .* skipped, 2 passed/)]);
+  const { verdict, summary } = reportIn(out);
+  expect([code, verdict, stdout.split("\n")[0]]).toEqual([3, "incomplete", summary]);
   expect(ranIn(out)).toMatchObject([
     { shard: 1, result: "passed", figures: { states: 255 } },
-    { shard: 2, result: "passed", summary: expect.stringContaining("The verifier accepts") },
+    { shard: 2, result: "passed", figures: { certificate: "certificate-four-voters.json" } },
   ]);
   expect(existsSync(join(out, "certificate-four-voters.json"))).toBe(true);
 });
@@ -44,7 +53,7 @@ it("fails with a seeded bug, with counterexamples that replay, on a page that fi
   const out = file("bug");
   const parts = only("seeded-bug", "schedules/3-voters-50-runs");
   const ran = await quorateProcess(["verify", "--bug", "vote-twice", ...parts, "--out", out]);
-  expect([ran.code, ran.stdout]).toEqual([1, expect.stringMatching(/Failed: .* 2 failed/)]);
+  expectFailed(ran, out, 2);
   for (const { output } of ranIn(out)) {
     expect((await quorate(["replay", file("bug.trace", output!), "--quiet"])).code).toBe(1);
   }
@@ -56,7 +65,7 @@ it("fails with a seeded bug, with counterexamples that replay, on a page that fi
     page.on("request", (request) => requests.push(request.url()));
     await page.goto(pathToFileURL(join(out, "report.html")).href);
     await page.evaluate('for (const it of document.querySelectorAll("details")) it.open = true');
-    expect(await page.textContent("h1")).toMatch(/^Failed/);
+    expect(await page.textContent("h1")).toBe(reportIn(out).summary);
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
     expect(requests).toHaveLength(1);
   } finally {
@@ -75,7 +84,7 @@ it("checks a kernel from a file in each kind of part, and hashes what the file i
   const kernel = file("own kernel.mjs", 'export { step } from "./forgetful.mjs";');
   const parts = only("scope/default", "unbounded", "second-count", "schedules/3-voters-50-runs");
   const ran = await quorateProcess(["verify", "--kernel", kernel, ...parts, "--out", out]);
-  expect([ran.code, ran.stdout]).toEqual([1, expect.stringMatching(/Failed: .* 4 failed/)]);
+  expectFailed(ran, out, 4);
   const report = reportIn(out);
   expect(report.command).toContain(`--kernel '${kernel}'`);
   expect(report.kernel?.files).toContain(relative(".", helper));

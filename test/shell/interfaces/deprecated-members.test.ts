@@ -12,9 +12,9 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { memberOf } from "../../../shell/interfaces/deprecated-members.ts";
-import { until } from "../../tools/until.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { until } from "../../tools/until.ts";
 import { owned, sum } from "../embed/servers.ts";
 import { newOptions, using } from "../storage/directories.ts";
 

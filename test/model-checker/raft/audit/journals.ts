@@ -10,8 +10,8 @@ import { loadConformanceOf } from "../../../../model-checker/raft/conformance/co
 import type { Conformance } from "../../../../model-checker/raft/conformance/contract.ts";
 import { previousRun } from "../../../../shell/journal/previous-run.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
-import { inFolder } from "../../../tools/folders.ts";
 import { Cluster, type ClusterOptions } from "../../../shell/driver/cluster.ts";
+import { inFolder } from "../../../tools/folders.ts";
 
 export const inDirectory = inFolder;
 
