@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { bugGroups, bugs } from "../model-checker/raft/catalog/bugs/index.ts";
 import { scopes } from "../model-checker/raft/catalog/scopes.ts";
 import { SPEC_ACTIONS } from "../model-checker/raft/conformance/actions.ts";
+import { titleOf } from "../model-checker/raft/trace/render/titles.ts";
 import * as spec from "../spec/index.ts";
 import * as stateMachine from "../state-machine/index.ts";
 import { rowsUnder } from "./tools/pages.ts";
@@ -139,7 +140,7 @@ function bugTables(): string {
       const rows = bugs.map(({ name, about, harms, breaks, source }) => {
         const homes = scopes.filter(({ canaries }) => canaries?.includes(name));
         const where = homes.map((scope) => `\`${scope.name}\``).join(", ");
-        const cells = [about, harms, where, breaks ?? "**not caught yet**", source ?? ""];
+        const cells = [about, harms, where, titleOf(breaks ?? "**not caught yet**"), source ?? ""];
         return `| \`${name}\` | ${cells.join(" | ")} |`;
       });
       const head = [
@@ -190,8 +191,8 @@ describe("the ledger", () => {
   test("names properties that exist, and every one that must always hold", () => {
     const named = rows.flatMap((row) => (row[4] as string).split("; "));
     const known = [
-      ...always.map(({ name }) => name),
-      ...sometimes.map(({ name }) => `"${name}"`),
+      ...always.map(({ name }) => titleOf(name)),
+      ...sometimes.map(({ name }) => `"${titleOf(name)}"`),
       PROGRESS,
       FAIR_PROGRESS,
     ];

@@ -11,6 +11,7 @@ import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
 import { scopeBounds } from "../../cli/verify/scope-parts.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
 import { shipped } from "../../model-checker/raft/catalog/scopes/scope.ts";
+import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { features, meetingsOf } from "../../spec/features.ts";
 import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
 
@@ -88,7 +89,7 @@ export function sectionOf(scope: Scope, witnesses: readonly string[], caught: re
   return [
     `## \`${name}\`\n`,
     `- **Bounds:** ${sizes.join("; ")}`,
-    `- **Reaches:** ${witnesses.join("; ")}`,
+    `- **Reaches:** ${witnesses.map(titleOf).join("; ")}`,
     `- **Catches:** ${broken.join("; ")}`,
   ].join("\n");
 }
