@@ -347,7 +347,7 @@ const system = {
     method: "GET",
     path: "/health",
     role: null,
-    about: "Succeeds if the process runs and its storage works.",
+    about: "Fails if this server has failed, refuses to serve, or was removed from the cluster.",
     answer: Done,
   },
   ready: {

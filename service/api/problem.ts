@@ -13,8 +13,8 @@ interface ProblemKind {
 }
 
 /**
- * Every code, with its HTTP status. They all mean that nothing happened and nothing will. The only
- * exception is `outcome-unknown`: the request may have taken effect, or still may.
+ * Every code, with its HTTP status. They all mean that nothing happened and nothing will, except
+ * `outcome-unknown` and `internal`: then the request may have taken effect, or still may.
  */
 export const PROBLEMS = {
   malformed: { status: 400, title: "The request is malformed" },

@@ -81,7 +81,7 @@ export interface ApiOptions {
    */
   readonly allowedHosts?: readonly string[];
   readonly limits?: Partial<ApiLimits>;
-  /** The limits of the state machine. */
+  /** At most the limits of the state machine. That of `runService` has the default limits. */
   readonly keyValueLimits?: ApiContext["keyValueLimits"];
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
   readonly knownAddresses?: ApiContext["knownAddresses"];
