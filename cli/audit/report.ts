@@ -61,6 +61,7 @@ export function auditSentence(run: AuditRun): string {
     case "incomplete":
       return `Incomplete: no violation, but steps of an older kernel were not replayed, ${whose}`;
     case "interrupted":
+      if (report.verdict !== "interrupted") return `${history?.sentence}`;
       return `Interrupted: no violation in the first ${grouped(counts.steps)} steps, ${whose}`;
   }
 }

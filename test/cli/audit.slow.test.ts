@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { auditPage, escaped } from "../../cli/audit/html-report.ts";
+import { auditSentence, exitCodeOf } from "../../cli/audit/report.ts";
 import { addressOf, parseAddress } from "../../explorer/model/address.ts";
 import { runOf } from "../../explorer/model/files.ts";
 import type { AuditReport } from "../../model-checker/raft/audit/report.ts";
@@ -118,6 +119,13 @@ describe("quorate audit", () => {
     const words = ["audit", directory, "--quiet", "--history", history];
     expect(await reportOf([...words, "--model", "key-value"])).toMatchSnapshot();
     expect(await refusalOf(words)).toContain("--model NAME");
+  });
+
+  it("says why a history is undecided, and not that the audit was interrupted", async () => {
+    const report = JSON.parse((await quorate(["audit", journals(), "--json"])).stdout);
+    const history = { file: "history", sentence: "Stopped", verdict: "unknown" } as const;
+    const run = { report, history, seconds: 1 };
+    expect([auditSentence(run), exitCodeOf(run)]).toEqual(["Stopped", 3]);
   });
 
   it("refuses what is no journal", async () => {

@@ -61,7 +61,7 @@ export function validateCheckOptions(options: CheckOptions): string | null {
   );
   if (unbounded !== undefined) return `${unbounded[0]} must be finite to be exhausted`;
   if ((progress !== false || fair) && bounds.network === "fifo") {
-    return "progress is demanded on an unordered network only: on FIFO links what is lost shows";
+    return "progress is demanded on an unordered network only: on FIFO links messages block others";
   }
   if (symmetry && permutations(bounds).length > MAX_PERMUTATIONS) {
     return `symmetry works for at most ${MAX_PERMUTATIONS} permutations of servers: turn it off`;
