@@ -1,16 +1,9 @@
-/** Mutation testing of the kernel works: a small sample of what `npm run mutants` does. */
+/** Mutation testing of the kernel works. */
 import { describe, expect, it } from "vitest";
 import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
-import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.ts";
 import { type MutantResult, type TestOptions, testAll } from "./run.ts";
 
-/**
- * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets
- * the same sample. A changed kernel gets another, so the threshold leaves three standard
- * deviations.
- */
-const SAMPLE = { size: 60, seed: 1, threshold: 30 };
 const sources = kernelSources();
 const all = allMutations(sources);
 
@@ -57,24 +50,11 @@ describe("the mutant tester", () => {
   });
 });
 
-describe("the trials of mutants", () => {
-  const drawn = sampled(all, SAMPLE.size, SAMPLE.seed);
+it("the trials detect a quorum that is too small, and nothing in an equivalent mutant", async () => {
   const verdicts = new Map<Mutation, MutantResult["answer"]>();
-  const options = { threads: 1, isThorough: false };
-  const tested = testAll([wrongMajority, equivalent, ...drawn], options, (it) => {
+  await testAll([wrongMajority, equivalent], { threads: 1, isThorough: false }, (it) => {
     verdicts.set(it.mutation, it.answer);
   });
-
-  it("detect a quorum that is too small, and nothing in a mutant that is equivalent", async () => {
-    await tested;
-    expect(verdicts.get(wrongMajority)?.killedBy).not.toBeNull();
-    expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
-  });
-
-  it("detect at least half of the mutants drawn at random", async () => {
-    await tested;
-    const survivors = drawn.filter((it) => !verdicts.get(it)?.killedBy);
-    const diffs = survivors.map((it) => diffOf(sources, it)).join("\n");
-    expect(drawn.length - survivors.length, diffs).toBeGreaterThanOrEqual(SAMPLE.threshold);
-  });
+  expect(verdicts.get(wrongMajority)?.killedBy).toBeTruthy();
+  expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
 });

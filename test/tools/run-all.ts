@@ -3,6 +3,7 @@
  * says `N passed, N failed`; the exit code is 1 if anything failed or nothing ran.
  */
 import { randomInt } from "node:crypto";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { inspect, parseArgs } from "node:util";
 import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
@@ -37,11 +38,11 @@ function command(name: string, text: string, seed?: string): Step {
   };
 }
 
-function tests(name: string, paths: readonly string[]): Step {
+function tests(name: string, paths: readonly string[], workers?: number): Step {
   return {
     name,
     run: async (files) => {
-      const ran = await runTests(paths);
+      const ran = await runTests(paths, workers);
       files.push(...ran.files);
       return ran.outcome;
     },
@@ -49,7 +50,7 @@ function tests(name: string, paths: readonly string[]): Step {
 }
 
 /** Where the longest files are. One of them that began last would leave the other cores idle. */
-const FIRST = /\/(?:raft\/(?:scopes|testing|bugs)|prover|tla-checker|tla)\//;
+const FIRST = /\/(?:catalog|random|prover|tla-checker|tla|site|compatibility)\/|\/package\./;
 
 function filesOf(tier: Tier): readonly string[] {
   const files = filesNamed("test/", [tier]);
@@ -92,7 +93,8 @@ const slow: readonly Step[] = [
     // A fixed seed, so that the coverage is reproducible.
     "1",
   ),
-  tests("slow tests", filesOf("slow")),
+  // The tests of real servers mostly wait, so one more worker keeps every core busy.
+  tests("slow tests", filesOf("slow"), availableParallelism() + 1),
 ];
 const nightly: readonly Step[] = [
   ...quick,

@@ -30,8 +30,9 @@ export interface TestRun {
 }
 
 /** Runs test files of any tier. Vitest prints how far it is, and what failed. */
-export async function runTests(paths: readonly string[]): Promise<TestRun> {
-  const vitest = await createVitest("test", { root: ROOT, mode: "all", silent: "passed-only" });
+export async function runTests(paths: readonly string[], maxWorkers?: number): Promise<TestRun> {
+  const options = { root: ROOT, mode: "all", silent: "passed-only" } as const;
+  const vitest = await createVitest("test", { ...options, ...(maxWorkers && { maxWorkers }) });
   try {
     await vitest.standalone();
     const chosen = paths.flatMap((path) => vitest.getModuleSpecifications(join(ROOT, path)));

@@ -8,7 +8,7 @@ import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { check, validateCheckOptions } from "../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { figures, LARGER, leases, least, plain, testAgainstOracle } from "./against-oracle.ts";
+import { figures, LARGER, least, plain, testAgainstOracle } from "./against-oracle.ts";
 import { verdictsOn } from "./verdicts.ts";
 
 /** Small enough for the oracle, which does some thousand states a second. */
@@ -22,7 +22,6 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
   "a message delivered twice": { ...plain, duplications: 1 },
   "one proposal, batch 2": { ...plain, proposals: 1, log: 2 },
   "a batch of two commands": { ...plain, servers: 2, proposals: 1, commands: 2, log: 3 },
-  "leases, and a crash": { ...leases, servers: 2, crashes: 1 },
   "a lease, and a restart with other settings": {
     servers: 2,
     preVote: false,

@@ -1,4 +1,5 @@
-/** Half of the scopes of `check --all`: two files use two cores. */
+/** Half of the scopes of CI: two files use two cores. */
+import { IN_CI } from "./in-ci.ts";
 import { testScopes } from "./matrix.ts";
 
-testScopes(({ isLong }, position) => !isLong && position % 2 === 0);
+testScopes((scope) => IN_CI.indexOf(scope) % 2 === 0);

@@ -21,10 +21,7 @@ async function beyondMainCheck(scope: Scope): Promise<Outcome> {
 }
 
 /** A test for each of the scopes that `isChosen` picks. Only the nightly repeats the main check. */
-export function testScopes(
-  isChosen: (scope: Scope, position: number) => boolean,
-  { repeatsMainCheck = false } = {},
-) {
+export function testScopes(isChosen: (scope: Scope) => boolean, { repeatsMainCheck = false } = {}) {
   test.each(scopes.filter(isChosen))(
     "$name reaches and catches what is published",
     async (scope) => {

@@ -1,0 +1,53 @@
+/** The scopes that only run nightly have no feature, witness or canary that CI lacks. */
+import { expect, test } from "vitest";
+import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
+import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
+import { IN_CI, REDUNDANT } from "./in-ci.ts";
+
+/** Witnesses that a scope reaches, although it does not declare them. */
+const ALSO_REACHED: Record<string, string[]> = {
+  progress: [
+    "recovered with a log",
+    "pre-vote won",
+    "leader keeps its quorum",
+    "leader steps down by CheckQuorum",
+    "leader backtracked",
+  ],
+  snapshot: ["snapshot replaces entries"],
+  "snapshot-members": ["snapshot during a change", "vote for a stranger"],
+};
+
+const redundant = REDUNDANT.map((name) => scopeNamed(name)!);
+
+test("CI exhausts every scope on leases, sessions or progress, which are not proved", () => {
+  const unproved = scopes.filter(
+    ({ bounds, progress, fair }) => bounds.leaseReads || bounds.sessions || progress || fair,
+  );
+  expect(unproved.length).toBeGreaterThan(10);
+  expect(unproved.filter((it) => !IN_CI.includes(it)).map(({ name }) => name)).toEqual([]);
+});
+
+test("a scope of CI has each witness of the others", () => {
+  const reached = IN_CI.flatMap((it) => [
+    ...(it.witnesses ?? []),
+    ...(ALSO_REACHED[it.name] ?? []),
+  ]);
+  const all = scopes.flatMap(({ witnesses = [] }) => witnesses);
+  expect(all.filter((it) => !reached.includes(it))).toEqual([]);
+});
+
+test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witnesses) => {
+  const short = { witnesses, conform: false, progress: false, maxStates: 100_000, threads: 1 };
+  const { unreached } = await check({ ...scopeOptions(scopeNamed(name)!), ...short });
+  expect(witnesses.filter((it) => unreached.includes(it))).toEqual([]);
+});
+
+const caught = IN_CI.flatMap(({ canaries = [] }) => canaries);
+const others = redundant.flatMap((scope) =>
+  (scope.canaries ?? []).filter((bug) => !caught.includes(bug)).map((bug) => ({ scope, bug })),
+);
+
+test.each(others)("$scope.name catches $bug, which no scope of CI has", async ({ scope, bug }) => {
+  const { status } = await judgeCanary({ ...scopeOptions(scope), threads: 1 }, bug);
+  expect(status).toBe("caught");
+});

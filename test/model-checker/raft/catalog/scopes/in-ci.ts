@@ -1,0 +1,16 @@
+/** Which scopes CI exhausts. `in-ci.slow.test.ts` shows that these reach and catch all. */
+import { type Scope, scopes } from "../../../../../model-checker/index.ts";
+
+/**
+ * These are costly, and add no situation. The proof covers their safety, but for the vector under
+ * `long-logs`, which its own tests and the random steps cover.
+ */
+export const REDUNDANT: readonly string[] = [
+  ...["smoke", "thorough", "five-voters", "heartbeats", "backtracking", "long-logs"],
+  ...["snapshot-conflict", "snapshot-members-crash", "snapshot-demotion"],
+  ...["membership", "membership-replace", "membership-replace-all", "membership-rollback"],
+];
+
+export const IN_CI: readonly Scope[] = scopes.filter(
+  ({ name, isLong }) => !isLong && !REDUNDANT.includes(name),
+);
