@@ -2,18 +2,9 @@
 
 import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
@@ -23,6 +14,7 @@ import { parse } from "yaml";
 import { tokenHash } from "../../service/api/auth.ts";
 import { quorateProcess } from "../cli/run.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
+import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -31,11 +23,10 @@ const TOKEN = "a-token";
 const run = promisify(execFile);
 
 const read = (name: string): string => readFileSync(join(ROOT, "deploy", name), "utf8");
-const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
+const folder = suiteFolder();
 const running: ServerProcess[] = [];
 afterAll(async () => {
   for (const server of running) await server.end("SIGKILL");
-  rmSync(folder, { recursive: true, force: true });
 });
 
 it("the Dockerfile is valid, and starts `quorate serve`", () => {

@@ -1,22 +1,17 @@
 /** Servers under network partitions: no acknowledged write is lost, and no read is stale. */
+
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { quorate } from "../cli/run.ts";
+import { newFolder } from "../tools/folders.ts";
 import { UNSHARE } from "./partitions/namespaces.ts";
 import { IDS } from "./partitions/network.ts";
 
 const SCENARIO = fileURLToPath(new URL("./partitions/scenario.ts", import.meta.url));
 const env = { ...process.env, NODE_V8_COVERAGE: undefined };
-const folders: string[] = [];
-
-afterEach(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
-});
 
 /** Why this machine gives no network namespaces; null where it does. */
 function namespacesError(): string | null {
@@ -32,8 +27,7 @@ if (fault !== null) {
 
 /** Runs the scenario to its end, then checks what clients saw and what servers recorded. */
 async function survives(prefix: readonly string[], network: string): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-partitions-"));
-  folders.push(folder);
+  const folder = newFolder();
   const [program = "", ...words] = [...prefix, process.execPath, SCENARIO, network, folder];
   const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill("SIGKILL"));

@@ -1,10 +1,10 @@
 /** One `quorate serve` with real certificates: configuration files, flags and signals. */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { connect } from "node:tls";
@@ -13,6 +13,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../shell/transport/index.ts";
 import { readExposition } from "../service/api/exposition.ts";
 import { type Authority, makeAuthority } from "../shell/transport/certificates.ts";
+import { newFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 
 const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
@@ -79,13 +80,12 @@ let authority: Authority;
 let served: Served | null = null;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-serve-"));
+  folder = newFolder();
   authority = await makeAuthority("ours");
 });
 afterEach(async () => {
   await served?.stop();
   served = null;
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const issue = (): Promise<TlsOptions> => authority.issue({ names: [identityUri("quorate", "n1")] });

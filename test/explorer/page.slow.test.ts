@@ -1,6 +1,6 @@
 /** The explorer's page in a real browser. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -13,6 +13,7 @@ import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
+import { suiteFolder } from "../tools/folders.ts";
 
 const MOST_BYTES = 310_000;
 
@@ -24,7 +25,7 @@ const FAST_CLOCK = `{
 }`;
 
 describe.skipIf(!hasChromium)("the page of the explorer", () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-explorer-"));
+  const folder = suiteFolder();
   const address = pathToFileURL(join(folder, "index.html")).href;
   const errors: string[] = [];
   let browser: Browser;
@@ -37,7 +38,6 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
   });
   afterAll(async () => {
     await browser?.close();
-    rmSync(folder, { recursive: true });
     expect(errors).toEqual([]);
   });
 

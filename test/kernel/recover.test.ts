@@ -7,6 +7,7 @@ import {
   initialDurable,
   kernelConfig,
   recover,
+  validateDurable,
 } from "../../kernel/index.ts";
 import {
   cluster,
@@ -92,6 +93,7 @@ describe("a server whose log begins after a snapshot restarts from both (§5.1)"
       "only index 0 has term 0",
     ],
   ])("a server does not start from a snapshot %s", (_name, torn, rule) => {
+    expect(validateDurable({ ...stored, ...torn })).toContain(rule);
     expect(() => recover(config, { ...stored, ...torn })).toThrow(rule);
   });
 });
