@@ -18,7 +18,7 @@ import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
 import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
-import { endQuietlyOnClosedPipe, setExitCode } from "./common/process-exit.ts";
+import { endWhenOutputFails, setExitCode } from "./common/process-exit.ts";
 
 type Subcommand = readonly [
   about: string,
@@ -141,7 +141,7 @@ const services = Layer.mergeAll(
 
 /** Runs the command with these arguments. Never rejects: every outcome is an exit code. */
 export async function main(args: readonly string[]): Promise<void> {
-  endQuietlyOnClosedPipe();
+  endWhenOutputFails();
   const quorate = Command.make("quorate").pipe(
     Command.withDescription("A formally specified Raft kernel, with a model checker and a server"),
     Command.withSubcommands([...(await subcommandsFor(args))] as Command.Command<

@@ -1,6 +1,7 @@
-/** A reader that closes its pipe ends the command, which claims no more than it has done. */
-import { spawn } from "node:child_process";
+/** A closed pipe or a full disk ends the command, which claims no more than it has done. */
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
@@ -18,3 +19,18 @@ it.each([
   const [code] = await once(child, "exit");
   expect(code).toBe(expected);
 });
+
+it
+  .skipIf(!existsSync("/dev/full"))
+  .each(["check --servers 1 --terms 1 --no-conform", "check --bug vote-twice --json", "--help"])(
+  "%s gives no verdict if its output is lost",
+  (words) => {
+    const full = openSync("/dev/full", "w");
+    const { status, stderr } = spawnSync(process.execPath, [MAIN, ...words.split(" ")], {
+      stdio: ["ignore", full, "pipe"],
+      encoding: "utf8",
+    });
+    closeSync(full);
+    expect([status, stderr]).toEqual([70, expect.stringMatching(/ENOSPC[^\n]*\n$/)]);
+  },
+);
