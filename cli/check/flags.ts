@@ -104,7 +104,7 @@ export const parameters = {
     "DIR",
     "Spill the frontier and the trails to this folder, to save memory",
   ),
-  maxStates: limitFlag("max-states", "N", "Stop after this many distinct states"),
+  maxStates: limitFlag("max-states", "N", "Stop after at least this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   maxMemory: limitFlag("max-memory", "GIB", "Stop at this much memory"),
   conform: toggleFlag(

@@ -92,7 +92,7 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
   return ["", ...lines, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
 }
 
-const NO_WITNESSES = "No witnesses were required: only a named scope without --from has them.";
+const NO_WITNESSES = "No scope's witnesses were required: that needs its name, and no --from.";
 
 function percent(share: number): string {
   return share < 0.01 ? "<1%" : `${Math.round(100 * share)}%`;
@@ -120,7 +120,9 @@ export function detailLines(result: CheckResult, style: ReportStyle): readonly s
 
 function prefixLines({ prefix }: CheckResult): readonly string[] {
   if (prefix === 0) return [];
-  return [`  after a schedule of ${counted(prefix, "action")}, which uses up none of these`];
+  return [
+    `  after a schedule of ${counted(prefix, "action")}, whose requests and faults do not count`,
+  ];
 }
 
 function figureLines(result: CheckResult): readonly string[] {

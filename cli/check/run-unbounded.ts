@@ -136,7 +136,7 @@ function headLines(
     ...boundsPhrases(bounds).map((phrase) => `  ${phrase}`),
     ...(settings.options.from === undefined
       ? []
-      : ["  after a prefix, which uses up none of these"]),
+      : ["  after a prefix, whose requests and faults do not count"]),
   ];
 }
 

@@ -101,7 +101,7 @@ describe("the report", () => {
           broken connections, limits on size, settings that differ by server
         never tried: invalid inputs, long commands, real durations
 
-      No witnesses were required: only a named scope without --from has them.
+      No scope's witnesses were required: that needs its name, and no --from.
 
       Checked 2 properties, in 1 min 01 s. For all figures: --verbose"
     `);
