@@ -4,14 +4,23 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../tla-checker/index.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
-import { DEPTH, expectExhausted, INSTANCES, LARGE, loadLink, read, rowOf, WALKS } from "./link.ts";
+import {
+  DEPTH,
+  expectExhausted,
+  INSTANCES,
+  loadLink,
+  NIGHTLY,
+  read,
+  rowOf,
+  WALKS,
+} from "./link.ts";
 import { exploreEdited, substitute } from "./raft.ts";
 
 const witnessesOf = (config: string): readonly string[] =>
   parseConfig(config, read(config)).witnesses.map(({ name }) => name);
 
 describe("the link holds, and every witness is reached", () => {
-  it.each(INSTANCES.filter((it) => !LARGE.includes(it)))("in all states of %s", expectExhausted);
+  it.each(INSTANCES.filter((it) => !NIGHTLY.includes(it)))("in all states of %s", expectExhausted);
 
   // The nightly test takes the longer detours.
   it("one event away from the run in which all features meet", async () => {
@@ -24,7 +33,8 @@ describe("the link holds, and every witness is reached", () => {
   });
 
   // The seed is fixed, because a few walks may miss a witness. The nightly test draws its seed.
-  it.each(WALKS)("in random walks of %s", async (config) => {
+  it("in random walks with membership changes", async () => {
+    const config = "RaftWalksMembership.cfg";
     const options = { seed: 1, walks: 20, depth: DEPTH };
     const { verdict, violation } = await simulate(await loadLink(config), options);
     expect([verdict, violation?.name]).toEqual(["simulated", undefined]);

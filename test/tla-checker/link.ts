@@ -12,8 +12,8 @@ const configsOf = (module: string): readonly string[] =>
   readdirSync(FOLDERS.raft).filter((name) => name.startsWith(module) && name.endsWith(".cfg"));
 
 export const INSTANCES = configsOf("RaftImplementsCore");
-/** The instances that take about a minute, or more. */
-export const LARGE = ["Three", "Minority", "Membership", "Failover", "AllFeatures"].map(
+/** The smallest, whose states `Batch` has too, and those that take about a minute, or more. */
+export const NIGHTLY = ["", "Three", "Minority", "Membership", "Failover", "AllFeatures"].map(
   (it) => `RaftImplementsCore${it}.cfg`,
 );
 export const WALKS = configsOf("RaftWalks");

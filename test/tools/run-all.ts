@@ -49,12 +49,20 @@ function tests(name: string, paths: readonly string[], workers?: number): Step {
   };
 }
 
-/** Where the longest files are. One of them that began last would leave the other cores idle. */
-const FIRST = /\/(?:catalog|random|prover|tla-checker|tla|site|compatibility)\/|\/package\./;
+/**
+ * The order of files, so that no core is idle: two of the longest, beside them those that mostly
+ * wait for real servers, then the other long ones.
+ */
+const ORDER = [
+  /\/(?:prover\/proof|matrix-even)\.slow/,
+  /^test\/(?:e2e|service|shell)\//,
+  /\/(?:catalog|random|prover|tla-checker|tla|site|compatibility|explorer|examples|engine)\//,
+  /./,
+];
 
 function filesOf(tier: Tier): readonly string[] {
-  const files = filesNamed("test/", [tier]);
-  return files.toSorted((a, b) => Number(FIRST.test(b)) - Number(FIRST.test(a)));
+  const rank = (file: string): number => ORDER.findIndex((it) => it.test(file));
+  return filesNamed("test/", [tier]).toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** With the compiler's record of the last run, it checks only what a change can have affected. */
