@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
 import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
-import { IN_CI, REDUNDANT } from "./in-ci.ts";
+import { IN_CI } from "./in-ci.ts";
 
 /** Witnesses that a scope reaches, although it does not declare them. */
 const ALSO_REACHED: Record<string, string[]> = {
@@ -16,8 +16,6 @@ const ALSO_REACHED: Record<string, string[]> = {
   snapshot: ["snapshot replaces entries"],
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
-
-const redundant = REDUNDANT.map((name) => scopeNamed(name)!);
 
 test("CI exhausts every scope on leases, sessions or progress, which are not proved", () => {
   const unproved = scopes.filter(
@@ -43,7 +41,7 @@ test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witne
 });
 
 const caught = IN_CI.flatMap(({ canaries = [] }) => canaries);
-const others = redundant.flatMap((scope) =>
+const others = scopes.flatMap((scope) =>
   (scope.canaries ?? []).filter((bug) => !caught.includes(bug)).map((bug) => ({ scope, bug })),
 );
 

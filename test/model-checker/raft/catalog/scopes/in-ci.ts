@@ -5,7 +5,7 @@ import { type Scope, scopes } from "../../../../../model-checker/index.ts";
  * These are costly, and add no situation. The proof covers their safety, but for the vector under
  * `long-logs`, which its own tests and the random steps cover.
  */
-export const REDUNDANT: readonly string[] = [
+const REDUNDANT: readonly string[] = [
   ...["smoke", "thorough", "five-voters", "heartbeats", "backtracking", "long-logs"],
   ...["snapshot-conflict", "snapshot-members-crash", "snapshot-demotion"],
   ...["membership", "membership-replace", "membership-replace-all", "membership-rollback"],
