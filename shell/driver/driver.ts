@@ -6,6 +6,9 @@
 
 import * as Effect from "effect/Effect";
 import {
+  type Configuration,
+  configurationOf,
+  type Durable,
   type Entry,
   type Event,
   isMember,
@@ -78,6 +81,8 @@ export class Driver<S, R> {
   readonly #timeouts: RequestTimeouts;
   readonly #counters: Record<string, number> = {};
   #state: State;
+  /** While the kernel is provisional: the durable state from which the real one will start. */
+  #provisional: Durable | null = null;
   #now: number;
   /** The effects to perform at the end of the batch. */
   #ready: Item<S, R>[] = [];
@@ -99,8 +104,7 @@ export class Driver<S, R> {
     this.#host = host;
     this.#journal = journal;
     this.#timers = new Timers(options.timing, random, wallClock);
-    const isAdded = (): boolean => options.admission?.isAdded ?? false;
-    this.#members = new Members(durable.snapshot, options.peerRegistry, isAdded);
+    this.#members = new Members(options.peerRegistry);
     this.#log = host.log ?? (() => {});
     this.#health = new Health(options.timing.electionTimeout, this.#log);
     this.#announcements = new Announcements(
@@ -117,14 +121,30 @@ export class Driver<S, R> {
     this.#recorder = options.reporting ? this.#newRecorder(options.reporting) : null;
     this.#now = now;
     this.#code = options.code ?? { step, recover };
-    const { state, effects } = this.#code.recover(options.config, durable);
-    this.#state = state;
+    this.#state = this.#startKernel(durable);
+  }
+
+  /**
+   * A blank server does not know yet whether its voters will be the founders. Until it does, a
+   * provisional kernel refuses its requests. That one hears nobody, and is not in the journal.
+   */
+  #startKernel(stored: Durable): State {
+    const { config, admission } = this.#options;
+    const durable = admission?.starting(stored) ?? stored;
+    const { configuration } = durable.snapshot;
+    const { state, effects } = this.#code.recover(config, durable);
     this.#identityProposer?.stepped(state);
-    journal?.started(options.config, durable, state);
     for (const effect of effects) {
       // The snapshot is restored already, and a start asks for nothing else.
-      if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, now, effect.atLeast);
+      if (effect.kind === "reset-timer")
+        this.#timers.reset(effect.timer, this.#now, effect.atLeast);
     }
+    const isProvisional = admission?.isOpen === false && configuration.voters.length > 0;
+    this.#provisional = isProvisional ? stored : null;
+    if (isProvisional) return state;
+    this.#journal?.started(config, durable, state);
+    if (!admission?.hasUnconfirmedSnapshot) this.#members.commit(configuration);
+    return state;
   }
 
   #newBatcher(run: string): RequestBatcher<S, R> {
@@ -140,7 +160,9 @@ export class Driver<S, R> {
         state: () => this.#state,
         now: () => this.#awake.now,
         step: (event, request) => this.#step(event, request),
-        validate: (request) => validateRequest(request, machine) ?? this.#members.validate(request),
+        validate: (request) =>
+          validateRequest(request, machine) ??
+          this.#members.validate(request, configurationOf(this.#state)),
         takeSnapshot: (answer) => this.#applier.takeSnapshot(answer),
         beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
         textsFor: (proposals) =>
@@ -194,6 +216,9 @@ export class Driver<S, R> {
     try {
       this.#now = now;
       this.#awake.advance(now);
+      if (this.#provisional !== null && this.#options.admission?.isOpen) {
+        this.#state = this.#startKernel(this.#provisional);
+      }
       // A lease ends before anything that came after its end.
       if (this.#timers.takeLease(now)) this.#step({ kind: "lease-timeout" });
       for (const input of inputs) {
@@ -217,13 +242,15 @@ export class Driver<S, R> {
     // Messages are handled before timers, so that no timeout fires spuriously.
     for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
       const isHeld =
-        due.kind === "election-timeout" &&
-        this.#options.admission?.mayCampaign(this.#state) === false;
+        due.kind === "election-timeout" && this.#options.admission?.mayCampaign === false;
       if (isHeld) this.#timers.reset("election", now);
       else this.#step(due);
     }
     this.#carryOut();
     this.#monitorReplica(now);
+    if (this.#options.admission?.takeSnapshotRequest(this.#applier.replica.at.index)) {
+      this.#applier.takeSnapshot(() => {});
+    }
     if (this.#batcher.hasWaitingProposals) this.#batcher.propose();
     // Reads that came while the last one was open have waited for this.
     if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
@@ -331,6 +358,8 @@ export class Driver<S, R> {
   /** Whether the event passes the non-member filter. */
   #admits(event: Event): boolean {
     if (event.kind !== "message") return true;
+    const isTransfer = event.message.kind === "timeout-now-request";
+    if (isTransfer && this.#options.admission?.mayCampaign === false) return false;
     const reason = this.nonMemberReason(event.message);
     if (reason !== null) this.#count(reason);
     else this.#lastHeard.heard(event.message.from, this.#now);
@@ -380,7 +409,7 @@ export class Driver<S, R> {
     const { state, effects } = this.#code.step(this.#options.config, this.#state, event);
     this.#state = state;
     this.#identityProposer?.stepped(state);
-    this.#journal?.stepped(event, state, effects);
+    if (this.#provisional === null) this.#journal?.stepped(event, state, effects);
     this.#count("kernel_steps");
     for (const effect of effects) {
       if (effect.kind === "ignored" && effect.reason === "conflicts-with-committed") {
@@ -486,7 +515,7 @@ export class Driver<S, R> {
         for (const entry of effect.entries) this.#apply(entry);
         return;
       case "install-snapshot":
-        this.#members.commit(effect.snapshot.configuration);
+        this.#configured(effect.snapshot.lastIndex, effect.snapshot.configuration);
         return this.#applier.install(effect.snapshot);
       case "read-ready":
         return this.#requests.readReady(effect.read, effect.index);
@@ -524,8 +553,14 @@ export class Driver<S, R> {
     this.#batcher.giveUp("this server was removed meanwhile");
   }
 
+  #configured(index: LogIndex, configuration: Configuration): void {
+    this.#members.commit(configuration);
+    this.#options.admission?.knowsConfigurationAt(index);
+  }
+
   #apply(entry: Entry): void {
-    if (entry.payload.kind === "configuration") this.#members.commit(entry.payload.configuration);
+    if (entry.payload.kind === "configuration")
+      this.#configured(entry.index, entry.payload.configuration);
     this.#identityProposer?.applied(entry);
     this.#applier.apply(entry);
   }

@@ -2,7 +2,7 @@
  * Notes which servers the cluster has removed. A removed name must not come back: some servers may
  * know only of the removal, and would not listen to it.
  */
-import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
+import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import type { PeerRegistry } from "../interfaces/services.ts";
 import type { ServerRequest } from "./requests.ts";
 
@@ -12,28 +12,15 @@ function namesIn({ voters, outgoingVoters, learners }: Configuration): readonly 
 
 export class Members {
   readonly #peerRegistry: PeerRegistry | undefined;
-  #names: readonly ServerId[];
-  /** Whether `#names` are still those of the bootstrap configuration. */
-  #isInitial: boolean;
-  readonly #isAdded: () => boolean;
+  #names: readonly ServerId[] = [];
 
-  constructor(
-    { lastIndex, configuration }: Snapshot,
-    peerRegistry: PeerRegistry | undefined,
-    isAdded: () => boolean,
-  ) {
-    this.#names = namesIn(configuration);
-    this.#isInitial = lastIndex === 0;
-    this.#isAdded = isAdded;
+  constructor(peerRegistry: PeerRegistry | undefined) {
     this.#peerRegistry = peerRegistry;
   }
 
   commit(configuration: Configuration): void {
     const names = namesIn(configuration);
-    // The bootstrap configuration of a server that was added never took effect.
-    const isVoid = this.#isInitial && this.#isAdded();
-    const gone = isVoid ? [] : this.#names.filter((id) => !names.includes(id));
-    this.#isInitial = false;
+    const gone = this.#names.filter((id) => !names.includes(id));
     // A joint configuration is not the end of a change.
     if (configuration.outgoingVoters.length > 0) {
       this.#names = [...names, ...gone];
@@ -44,10 +31,10 @@ export class Members {
   }
 
   /** Refuses a membership change that reuses a removed name; null for any other request. */
-  validate(request: ServerRequest<never, never>): string | null {
+  validate(request: ServerRequest<never, never>, inForce: Configuration): string | null {
     if (request.kind !== "propose-configuration") return null;
     const back = [...request.voters, ...request.learners].find(
-      (id) => !this.#names.includes(id) && this.#peerRegistry?.isRemoved(id),
+      (id) => !isMember(inForce, id) && this.#peerRegistry?.isRemoved(id),
     );
     return back === undefined ? null : `${back} was removed: give the new server another name`;
   }

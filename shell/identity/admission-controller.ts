@@ -4,14 +4,16 @@
  * server belongs to no cluster yet.
  */
 import {
+  baseIndex,
   type Configuration,
   configurationAt,
   configurationOf,
+  type Durable,
   isMember,
   isQuorum,
   isVoter,
   type LogIndex,
-  latestConfiguration,
+  noConfiguration,
   otherMembers,
   type ServerId,
   type State,
@@ -43,6 +45,8 @@ import { afterDeparture, awaitedMembers } from "./bootstrap.ts";
 import { Encounters } from "./encounters.ts";
 import { reboundText } from "./rebinding.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
+import { UnconfirmedSnapshot } from "./unconfirmed-snapshot.ts";
+import { isUnconfirmed, votersHash, withoutVoidConfiguration } from "./void-configuration.ts";
 
 export interface AdmissionHost {
   readonly store: IdentityStore;
@@ -79,6 +83,7 @@ export class AdmissionController implements PeerAdmission {
   #configuredAt: LogIndex = 0;
   /** Whether the transport asks again about its open connections. */
   #isAsked = false;
+  #unconfirmed: UnconfirmedSnapshot | null = null;
 
   /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
   constructor(host: AdmissionHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
@@ -99,18 +104,37 @@ export class AdmissionController implements PeerAdmission {
     return this.#self.blank === null;
   }
 
-  /**
-   * Whether the election timer may fire. A blank server must not write. One that joined a running
-   * cluster must wait for a real configuration: two of them would elect each other.
-   */
-  mayCampaign(state: State): boolean {
-    if (!this.isOpen || this.#self.excluded !== null) return false;
-    return !(this.isAdded && latestConfiguration(state).index === 0);
+  /** Whether the kernel may start an election. A blank server must not write. */
+  get mayCampaign(): boolean {
+    return this.isOpen && this.#self.excluded === null && this.#unconfirmed === null;
   }
 
-  /** Whether the configuration with which this server's directory was made is void. */
-  get isAdded(): boolean {
-    return this.#self.stored.isAdded === true;
+  /** Whether the log begins at a snapshot whose voters may be void. */
+  get hasUnconfirmedSnapshot(): boolean {
+    return this.#unconfirmed !== null;
+  }
+
+  /** Called when the kernel starts on `stored`. Returns the durable state to give it. */
+  starting(stored: Durable): Durable {
+    const { id, stored: identity } = this.#self;
+    if (isUnconfirmed(id, stored, identity)) {
+      this.#unconfirmed = new UnconfirmedSnapshot(id, stored.snapshot);
+    }
+    return withoutVoidConfiguration(stored, identity);
+  }
+
+  /** Whether to take a snapshot now, which replaces an unconfirmed one. */
+  takeSnapshotRequest(appliedIndex: LogIndex): boolean {
+    const { configuredFrom = Number.POSITIVE_INFINITY } = this.#self.stored;
+    if (this.#unconfirmed === null || appliedIndex < configuredFrom) return false;
+    return this.#unconfirmed.takeAttempt(this.#host.wallClock());
+  }
+
+  /** The committed configuration at `index` is known to be the cluster's. */
+  knowsConfigurationAt(index: LogIndex): void {
+    const { stored } = this.#self;
+    if (!stored.isAdded || index >= (stored.configuredFrom ?? Number.POSITIVE_INFINITY)) return;
+    this.#transition({ ...this.#self, stored: { ...stored, configuredFrom: index } });
   }
 
   /** Why this server refuses all peers and all requests; null if it does not. */
@@ -136,7 +160,8 @@ export class AdmissionController implements PeerAdmission {
     const { configuration } = this.#self;
     const role = isVoter(configuration, peer) ? "voter" : "learner";
     const whole = introduction(this.#self, peer, isMember(configuration, peer) ? role : null);
-    const { marks, ...later } = whole;
+    const { marks, ...rest } = whole;
+    const later = this.#unconfirmed ? rest : { ...rest, votersHash: votersHash(configuration) };
     const isGone = !whole.isMember && this.#host.isRemoved(peer);
     const removal = isGone && { removedAt: this.#configuredAt };
     const identity = { ...(isHandshake ? whole : later), ...removal };
@@ -166,6 +191,7 @@ export class AdmissionController implements PeerAdmission {
       this.#host.log("warn", "identity", refusalText(id, refusal.reason), { peer: id });
     }
     this.#transition(next);
+    if (refusal === null) this.#confirmSnapshot(id, presented);
     const hasBootstrapped = next.blank === null && !next.stored.isAdded;
     if (before.blank?.bootstrapMembers.length && hasBootstrapped) this.#logBootstrap();
     return refusal;
@@ -200,6 +226,10 @@ export class AdmissionController implements PeerAdmission {
     if (state.currentTerm > 0 && !this.#self.hasTerm) this.#self = { ...this.#self, hasTerm: true };
     this.#configuredAt = configurationAt(state.configurations, state.commitIndex).index;
     this.configured(configurationOf(state));
+    if (this.#unconfirmed === null) return;
+    this.#unconfirmed.stepped(state);
+    const { configuredFrom = Number.POSITIVE_INFINITY } = this.#self.stored;
+    if (baseIndex(state.log) >= configuredFrom) this.#unconfirmed = null;
   }
 
   /** Since which entry this server is no member, says a peer that has applied its removal. */
@@ -266,6 +296,15 @@ export class AdmissionController implements PeerAdmission {
     return isFirstAfterRestore ? { ...record, floor: floorAt(this.#host.wallClock()) } : record;
   }
 
+  #confirmSnapshot(peer: ServerId, { identity }: Credentials): void {
+    // A handshake has no `votersHash`.
+    if (this.#unconfirmed === null || identity === undefined || identity.isPartial) return;
+    this.#unconfirmed.met(peer, identity);
+    if (!this.#unconfirmed.isConfirmed) return;
+    this.knowsConfigurationAt(this.#unconfirmed.index);
+    this.#unconfirmed = null;
+  }
+
   #transition(next: Admission): void {
     const before = this.#self;
     const { cluster, backup, promised, excluded, accusers, contradictions } = next.stored;
@@ -277,9 +316,12 @@ export class AdmissionController implements PeerAdmission {
       excluded !== before.stored.excluded ||
       accusers !== before.stored.accusers ||
       contradictions !== before.stored.contradictions ||
+      next.stored.configuredFrom !== before.stored.configuredFrom ||
       (next.blank === null) !== (before.blank === null);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
-    this.#self = next;
+    // Peers hear of this server before its kernel starts anew, and must not hear of void voters.
+    const isJustAdded = next.stored.isAdded && !before.stored.isAdded;
+    this.#self = isJustAdded ? { ...next, configuration: noConfiguration } : next;
     if (hasChanged) this.#lockOutEarlierReleases();
     if (next.excluded !== before.excluded) this.#announceExclusion();
     this.#logAwaited();
@@ -316,6 +358,7 @@ export class AdmissionController implements PeerAdmission {
     }
     const isRebound = Object.values(blank?.met ?? {}).some((it) => it.reboundIn !== undefined);
     const own = isRebound ? [reboundText(id)] : [];
+    if (this.#unconfirmed?.alarm) own.push(`${id} ${this.#unconfirmed.alarm}`);
     return [...own, ...[...refused].map(([peer, why]) => refusalText(peer, why))];
   }
 

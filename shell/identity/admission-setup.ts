@@ -6,6 +6,7 @@ import { digest } from "../interfaces/checksum.ts";
 import { hasWritten, type StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry, Receiver } from "../interfaces/services.ts";
 import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";
+import { strangersIn } from "./void-configuration.ts";
 
 export interface AdmissionOptions
   extends Pick<AdmissionHost, "isChecked" | "log" | "wallClock" | "exclude"> {
@@ -49,6 +50,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     { id, bootstrapMembers, bootstrapHash, isAlone, isRecordHarmless },
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
+  peerRegistry.forgetRemoval?.(strangersIn(durable));
   const meet: AdmissionController["meet"] = (peer, presented, hasWelcomed) => {
     try {
       return controller.meet(peer, presented, hasWelcomed);

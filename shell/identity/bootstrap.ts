@@ -68,15 +68,14 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
       valueFor(cluster.incarnations, id) === data?.directory;
     const namesBoth = names(self.id, self.data) && names(peer.id, peer.data);
     if (namesBoth && valueFor(cluster.replaced, self.id)) return rebound(self, peer.id, cluster);
+    // The log has bound this directory, which had no part in the bootstrap.
+    if (namesBoth && cluster.isLogged && !hasPromised(stored, cluster.id)) return late(self, peer);
     // A replaced coordinator's decision may be void. Any other member kept a promise.
     const isValid = !isCoordinator || cluster.id === stored.promised;
     if (isValid && namesBoth) return { stored: { peers: stored.peers, cluster }, blank: null };
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
-  if (peer.identity && peerHash === undefined && known === undefined) {
-    const late = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
-    return joined({ ...self, blank: late }, peer);
-  }
+  if (peer.identity && peerHash === undefined && known === undefined) return late(self, peer);
   const asked = isCoordinator && peerHash === blank.bootstrapHash ? peer.data?.run : undefined;
   return decided({
     ...self,
@@ -122,10 +121,19 @@ function rebound({ id, stored, blank }: Server, peer: ServerId, cluster: Cluster
   return { stored: { peers: stored.peers, cluster }, blank: null };
 }
 
+function late(self: Server, peer: Peer): Outcome {
+  const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
+  return joined({ ...self, blank }, peer);
+}
+
+function hasPromised({ promised, superseded = [] }: StoredIdentity, id: string): boolean {
+  return id === promised || superseded.includes(id);
+}
+
 function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
   const { promised, superseded = [] } = stored;
   if (promised === undefined) return { ...stored, promised: id };
-  if (id === promised || superseded.includes(id)) return stored;
+  if (hasPromised(stored, id)) return stored;
   return { ...stored, promised: id, superseded: [...superseded, promised] };
 }
 

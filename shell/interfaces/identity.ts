@@ -47,6 +47,8 @@ export interface StoredIdentity {
   readonly superseded?: readonly string[];
   /** It was made to found a cluster, but was added to one: its first configuration is void. */
   readonly isAdded?: boolean;
+  /** With `isAdded`: no snapshot of this index or a later one has the void configuration. */
+  readonly configuredFrom?: LogIndex;
   /** Why this directory must not participate. The peer that knew it may not be there later. */
   readonly excluded?: string;
   /** With `excluded`: the data of the peers that take this directory for an old copy. */
@@ -82,6 +84,8 @@ export interface Introduction extends Pick<StoredIdentity, "cluster" | "backup" 
   readonly isMember: boolean;
   /** The same, as a voter. */
   readonly isVoter?: boolean;
+  /** The fingerprint of its voters, if they are not in doubt. Releases up to 0.2.0 send none. */
+  readonly votersHash?: string;
   /** The index of a committed configuration that lacks the receiver, which was a member before. */
   readonly removedAt?: LogIndex;
 }

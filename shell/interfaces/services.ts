@@ -71,6 +71,8 @@ export interface PeerRegistry {
   /** All servers whose removal was committed. */
   readonly removed: () => readonly ServerId[];
   readonly remove: (ids: readonly ServerId[]) => void;
+  /** Undoes `remove` for names that were never members. */
+  readonly forgetRemoval?: (ids: readonly ServerId[]) => void;
 }
 
 /** Snapshots that need not fit in memory, for machines on disk. */

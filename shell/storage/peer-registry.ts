@@ -181,6 +181,10 @@ export function openPeerRegistry(
       const others = ids.filter((id) => !removed().includes(id));
       if (others.length > 0) change({ removed: [...removed(), ...others] });
     },
+    forgetRemoval: (ids) => {
+      const rest = removed().filter((id) => !ids.includes(id));
+      if (rest.length < removed().length) change({ removed: rest });
+    },
     close: () => file.close(),
   };
 }

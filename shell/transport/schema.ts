@@ -58,6 +58,7 @@ const credentials = {
       isMember: Schema.Boolean,
       removedAt: Schema.optionalKey(Count),
       isVoter: Schema.optionalKey(Schema.Boolean),
+      votersHash: Schema.optionalKey(Short),
     }),
   ),
 };

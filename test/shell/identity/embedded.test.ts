@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
-import { initialDurable, kernelConfig, recover } from "../../../kernel/index.ts";
+import { initialDurable, kernelConfig, mayCampaign, recover } from "../../../kernel/index.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
@@ -112,8 +112,9 @@ it("a bootstrap member added to a running cluster does not campaign with its own
   const cluster = { id: "first", incarnations: { n1: "d1" }, isLogged: false };
   const data = { directory: "d1", run: "r1", found: 5, writes: 5 };
   controller.meet("n1", { data, identity: { cluster, isMember: true } });
-  const { state } = recover(kernelConfig("n2"), initialDurable({ ...bootstrap, voters }));
-  expect([controller.isOpen, controller.mayCampaign(state)]).toEqual([true, false]);
+  const durable = controller.starting(initialDurable({ ...bootstrap, voters }));
+  const { state } = recover(kernelConfig("n2"), durable);
+  expect([controller.isOpen, mayCampaign(state, "n2")]).toEqual([true, false]);
 });
 
 it("one contradicting leader is refused, and a quorum of them quarantines", () => {

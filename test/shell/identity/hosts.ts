@@ -6,9 +6,11 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, onTestFinished } from "vitest";
+import type { Message } from "../../../kernel/index.ts";
 import { generalOptions } from "../../../shell/embed/options.ts";
 import {
   backupDirectory,
+  fileJournal,
   inspectStorage,
   type PromiseServer,
   restoreDirectory,
@@ -17,6 +19,7 @@ import {
   type StorageError,
   type StoredIdentity,
   startServer,
+  Transport,
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { freePort } from "../../tools/free-port.ts";
@@ -31,6 +34,10 @@ interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timin
   readonly cluster?: string;
   /** A fault of its disk. */
   readonly beforeWrite?: () => Effect.Effect<void, StorageError>;
+  /** A fault of its network. */
+  readonly loses?: (message: Message) => boolean;
+  /** Whether it writes a journal to `path("journals")`. */
+  readonly isJournaled?: boolean;
   /** The name of its directory, if that is not its own name. */
   readonly disk?: string;
   /** Addresses other than those of its site. */
@@ -78,17 +85,15 @@ export class Site {
     return this.running.get(id) as PromiseServer<number, number>;
   }
 
-  async start(
-    ids: readonly string[],
-    { disk, beforeWrite, ...settings }: Settings = {},
-  ): Promise<void> {
+  async start(ids: readonly string[], own: Settings = {}): Promise<void> {
+    const { disk, beforeWrite, loses, isJournaled, ...settings } = { ...this.#common, ...own };
     await this.stop(ids);
     const note = (line: string): void => void this.log.push(line);
     for (const id of ids) {
       const { storage, ...options } = generalOptions({
         ...{ id, cluster: this.cluster, members: this.addresses, dataDir: this.path(disk ?? id) },
         ...{ machine: sum, timing: { electionTimeout: 300 } },
-        ...{ logger: { info: note, warn: note, error: note }, ...this.#common, ...settings },
+        ...{ logger: { info: note, warn: note, error: note }, ...settings },
       });
       const wrapped = Layer.effect(
         Storage,
@@ -101,7 +106,22 @@ export class Site {
             ),
         })),
       ).pipe(Layer.provide(storage as Layer.Layer<Storage, StorageError>));
-      this.running.set(id, await startServer({ ...options, storage: wrapped }));
+      const transport = Layer.effect(
+        Transport,
+        Transport.useSync((real) => ({
+          ...real,
+          send: (message) => {
+            if (!loses?.(message)) real.send(message);
+          },
+        })),
+      ).pipe(Layer.provideMerge(options.transport));
+      const all = { ...options, storage: wrapped, transport };
+      const journal = fileJournal({
+        directory: this.path("journals"),
+        cluster: this.cluster,
+        server: id,
+      });
+      this.running.set(id, await startServer(isJournaled ? { ...all, journal } : all));
     }
   }
 
@@ -143,22 +163,24 @@ export class Site {
 
   /** Adds 1 so many times, and waits until each of `ids` has stored a higher mark of each other. */
   async write(times = 1, ids: readonly string[] = [...this.running.keys()]): Promise<void> {
-    const writesOf = (id: string): number =>
-      Math.max(...[0, 4096].map((at) => Number.parseInt(this.#mark(id).slice(at), 10) || 0));
     for (let done = 0; done < times; done++) await this.atLeader((it) => it.propose("1"));
     await until(() =>
       ids.every((id) => {
         const { peers, witnessed } = this.stored(id);
         const isKnown = (peer: string): boolean =>
-          peer === id || peers[peer]?.writes === writesOf(peer);
+          peer === id || peers[peer]?.writes === this.writesOf(peer);
         const hasAll = ids.every((it) => this.server(it).stale() === this.server(id).stale());
-        return hasAll && ids.every(isKnown) && (ids.length === 1 || witnessed === writesOf(id));
+        return (
+          hasAll && ids.every(isKnown) && (ids.length === 1 || witnessed === this.writesOf(id))
+        );
       }),
     );
   }
 
-  #mark(id: string): string {
-    return readFileSync(join(this.path(id), "mark"), "latin1");
+  /** The number of its durable writes. */
+  writesOf(id: string): number {
+    const mark = readFileSync(join(this.path(id), "mark"), "latin1");
+    return Math.max(...[0, 4096].map((at) => Number.parseInt(mark.slice(at), 10) || 0));
   }
 
   /** Checks that all of `ids` serve a new write. Returns the sum before it. */

@@ -1,0 +1,73 @@
+/**
+ * A *late founder* was started to bootstrap a cluster, but was added to a running one. The
+ * configuration with which its directory was made is *void*: no cluster ever had it. The theorem
+ * assumes that all servers start with the same voters or with none, so its kernel gets none.
+ *
+ * Releases up to 0.2.0 kept that configuration, and could copy it into a snapshot.
+ */
+import {
+  type Configuration,
+  type Durable,
+  isMember,
+  noConfiguration,
+  type ServerId,
+} from "../../kernel/index.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
+import type { StoredIdentity } from "../interfaces/identity.ts";
+
+export function loggedConfigurations({ entries }: Durable): readonly Configuration[] {
+  return entries.flatMap(({ payload }) =>
+    payload.kind === "configuration" ? [payload.configuration] : [],
+  );
+}
+
+/** Equal for configurations with the same quorums. */
+export function votersHash({ voters, outgoingVoters }: Configuration): string {
+  return checksumOf(JSON.stringify([voters.toSorted(), outgoingVoters.toSorted()]));
+}
+
+/** Voters change only by joint consensus, so each entry names those of the one before (§4.3). */
+function votersBefore({ voters, outgoingVoters }: Configuration): readonly ServerId[] {
+  return outgoingVoters.length > 0 ? outgoingVoters : voters;
+}
+
+/** Whether `next`, the first configuration in the log after `base`, shows that `base` is void. */
+export function refutes(next: Configuration, { voters }: Configuration): boolean {
+  const real = votersBefore(next);
+  const areSame = real.length === voters.length && real.every((id) => voters.includes(id));
+  return voters.length > 0 && !areSame;
+}
+
+/** What the kernel starts with: `durable`, without a configuration that is known to be void. */
+export function withoutVoidConfiguration(durable: Durable, { isAdded }: StoredIdentity): Durable {
+  const { snapshot } = durable;
+  const having = (configuration: Configuration): Durable => ({
+    ...durable,
+    snapshot: { ...snapshot, configuration },
+  });
+  const [next] = loggedConfigurations(durable);
+  const isRefuted = next !== undefined && refutes(next, snapshot.configuration);
+  if (snapshot.lastIndex === 0) return isAdded || isRefuted ? having(noConfiguration) : durable;
+  return isRefuted ? having({ ...noConfiguration, voters: votersBefore(next) }) : durable;
+}
+
+/**
+ * The names that only a void configuration has. An earlier release took them for removed. A void
+ * snapshot precedes the cluster's first change, so the log names everyone who was ever a member.
+ */
+export function strangersIn(durable: Durable): readonly ServerId[] {
+  const { configuration } = durable.snapshot;
+  const logged = loggedConfigurations(durable);
+  if (logged[0] === undefined || !refutes(logged[0], configuration)) return [];
+  return configuration.voters.filter((id) => !logged.some((it) => isMember(it, id)));
+}
+
+/** Whether the snapshot may have the void configuration, and nothing in the directory tells. */
+export function isUnconfirmed(id: ServerId, durable: Durable, stored: StoredIdentity): boolean {
+  const { lastIndex, configuration } = durable.snapshot;
+  const { isAdded, configuredFrom = Number.POSITIVE_INFINITY } = stored;
+  if (!isAdded || lastIndex === 0 || lastIndex >= configuredFrom) return false;
+  const { voters, outgoingVoters } = configuration;
+  const mayBeBootstrap = voters.includes(id) && voters.length > 1 && outgoingVoters.length === 0;
+  return mayBeBootstrap && loggedConfigurations(durable).length === 0;
+}
