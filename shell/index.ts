@@ -6,7 +6,7 @@
 
 export type { OnLeader } from "./driver/announcements.ts";
 export { transferLeadership } from "./driver/leadership-transfer.ts";
-export type { SnapshotPolicy } from "./driver/snapshots.ts";
+export type { SnapshotPolicy } from "./driver/snapshot-policy.ts";
 export type { CallOptions } from "./embed/abort.ts";
 export type { AsyncEvents } from "./embed/async-iterable.ts";
 export {

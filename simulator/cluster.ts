@@ -20,7 +20,7 @@ import {
 } from "../kernel/index.ts";
 import { Driver } from "../shell/driver/driver.ts";
 import type { Host, Input, Reporting } from "../shell/driver/host.ts";
-import type { SnapshotPolicy } from "../shell/driver/snapshots.ts";
+import type { SnapshotPolicy } from "../shell/driver/snapshot-policy.ts";
 import type { ReplicaReport } from "../shell/interfaces/replica-report.ts";
 import type { Journal } from "../shell/interfaces/services.ts";
 import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/interfaces/timers.ts";

@@ -19,6 +19,7 @@ import {
   type PersistEffect,
   recover,
   type ServerId,
+  type Snapshot,
   type State,
   step,
   transferOf,
@@ -163,7 +164,7 @@ export class Driver<S, R> {
         validate: (request) =>
           validateRequest(request, machine) ??
           this.#members.validate(request, configurationOf(this.#state)),
-        takeSnapshot: (answer) => this.#applier.takeSnapshot(answer),
+        takeSnapshot: (answer) => this.#applier.snapshots.request(answer),
         beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
         textsFor: (proposals) =>
           this.#recorder?.textsFor(proposals, this.#now) ?? proposals.map((it) => it.command),
@@ -179,6 +180,7 @@ export class Driver<S, R> {
       log: this.#log,
       state: () => this.#state,
       saveSnapshot: (...given) => this.#host.saveSnapshot(...given),
+      snapshotFiles: this.#host.snapshotFiles,
       compact: (lastIndex) => void this.#step({ kind: "snapshot-taken", lastIndex }),
       hears: this.#hears,
       count: (name) => this.#count(name),
@@ -249,7 +251,7 @@ export class Driver<S, R> {
     this.#carryOut();
     this.#monitorReplica(now);
     if (this.#options.admission?.takeSnapshotRequest(this.#applier.replica.at.index)) {
-      this.#applier.takeSnapshot(() => {});
+      this.#applier.snapshots.request(() => {});
     }
     if (this.#batcher.hasWaitingProposals) this.#batcher.propose();
     // Reads that came while the last one was open have waited for this.
@@ -374,6 +376,11 @@ export class Driver<S, R> {
     return nonMemberReason(config, this.#state, message, isRemoved);
   }
 
+  /** Keeps the file of a peer's snapshot until `snapshot-received` or `snapshot-dropped`. */
+  expectSnapshot(snapshot: Snapshot): void {
+    this.#applier.snapshots.arriving(snapshot);
+  }
+
   #count(name: string, by = 1): void {
     this.#counters[name] = (this.#counters[name] ?? 0) + by;
   }
@@ -390,7 +397,7 @@ export class Driver<S, R> {
         const effects = this.#step({ kind: "message", message: input.message });
         const isTaken = effects.some(({ kind }) => kind === "install-snapshot");
         if (isTaken && input.restored !== null) this.#applier.expect(input.restored);
-        return;
+        return this.#applier.snapshots.arrived(input.message.snapshot, input.bytes ?? 0);
       }
       case "written":
         return this.#written();
@@ -452,7 +459,8 @@ export class Driver<S, R> {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
     }
-    if (monitor.divergence === null && monitor.takeSealing()) this.#applier.takeSnapshot(() => {});
+    if (monitor.divergence === null && monitor.takeSealing())
+      this.#applier.snapshots.request(() => {});
     if (monitor.divergence === null || now < this.#nextTransferAt) return;
     const { status } = this;
     const peers = status.peers.filter(({ id }) => monitor.recent(id, now)?.health === "sound");
@@ -466,7 +474,8 @@ export class Driver<S, R> {
     const slow = this.#health.writeEnds(this.#now, this.#awake.now);
     if (slow?.cause === "disk") this.#announcements.slowWrite(slow.ms, this.#now);
     if (slow?.cause === "event-loop") this.#announcements.blockedWrite(slow.ms, this.#now);
-    this.#stream.written(({ currentTerm, lastIndex, lastTerm }, released) => {
+    this.#stream.written(({ currentTerm, lastIndex, lastTerm, snapshot }, released) => {
+      if (snapshot !== null) this.#applier.snapshots.written(snapshot);
       for (const item of released) this.#ready.push(item);
       this.#step({ kind: "persisted", currentTerm, lastIndex, lastTerm });
     });

@@ -18,7 +18,7 @@ import type { AdmissionController } from "../identity/admission-controller.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { MachineFailed, Refused } from "../interfaces/server.ts";
-import type { PeerRegistry, StorageError } from "../interfaces/services.ts";
+import type { PeerRegistry, SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import type { Digested } from "../replica/checkpoints.ts";
@@ -28,7 +28,7 @@ import type { RecorderHost } from "../replica/recorder.ts";
 import type { RehearsalChecks } from "../replica/replica.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
-import type { SnapshotPolicy } from "./snapshots.ts";
+import type { SnapshotPolicy } from "./snapshot-policy.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 
 export type Input<S, R> =
@@ -39,6 +39,7 @@ export type Input<S, R> =
       readonly kind: "snapshot-received";
       readonly message: InstallSnapshotRequest;
       readonly restored: Restored<S> | null;
+      readonly bytes?: number;
     }
   /** The write in flight is durable. */
   | { readonly kind: "written" }
@@ -56,16 +57,21 @@ export type MachineInput<S> =
       readonly snapshot: Snapshot;
       readonly result: Restored<S> | StorageError;
     }
+  | SnapshotInput
+  /** A peer's replica reports; null if it runs a release that sends no reports. */
+  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
+  /** The digest that `Digesting.begin` has begun is made. */
+  | { readonly kind: "digested"; readonly digested: Digested };
+
+export type SnapshotInput =
   /** `peer` needs an image, and the snapshot of entry `after` has none. */
   | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
   /** The snapshot that `saveSnapshot` was given is durable. */
   | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
   /** It was not stored, because there is none, or because no server could read so many bytes. */
   | { readonly kind: "snapshot-impossible"; readonly failure: Refused | MachineFailed }
-  /** A peer's replica reports; null if it runs a release that sends no reports. */
-  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
-  /** The digest that `Digesting.begin` has begun is made. */
-  | { readonly kind: "digested"; readonly digested: Digested };
+  /** A peer's snapshot that the driver expects has not arrived whole. */
+  | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
 
 /** The driver's I/O. No call blocks: outcomes come back as inputs. */
 export interface Host {
@@ -78,6 +84,7 @@ export interface Host {
     parts: Iterable<string>,
     preamble: Uint8Array,
   ) => void;
+  readonly snapshotFiles?: SnapshotFiles | undefined;
   readonly log?: LogFunction;
   /** Keeps any server from starting on this storage until an operator has examined it. */
   readonly quarantine?: (why: string) => void;
@@ -141,6 +148,8 @@ export interface Boot<S> {
   readonly durable: Durable;
   /** The state of the durable snapshot, if there is one. A machine on disk may be ahead of it. */
   readonly restored: Restored<S> | null;
+  /** The size of the durable snapshot. */
+  readonly snapshotBytes?: number;
   /** A unique name of this run of the server. The names of reads begin with it. */
   readonly run: string;
   readonly now: number;

@@ -1,156 +1,256 @@
-/**
- * When a server takes snapshots, and when it compacts its log up to them (thesis §5.1). It saves
- * one at a time, and the log grows meanwhile.
- */
+/** Gathers the facts for `nextSnapshotAction`, carries out its actions, and answers the callers. */
 
 import * as Effect from "effect/Effect";
 import {
   baseIndex,
   configurationAt,
-  type Entry,
   type LogIndex,
+  type ServerId,
   type Snapshot,
   type State,
   termAt,
 } from "../../kernel/index.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
-import type { Restored } from "../replica/apply-entry.ts";
+import type { Boot, Host, SnapshotInput } from "./host.ts";
+import { LogChars } from "./log-chars.ts";
 import { type Answer, refused } from "./requests.ts";
+import {
+  type FailedSnapshot,
+  nextSnapshotAction,
+  type PendingSnapshot,
+  type SnapshotFacts,
+  type SnapshotPolicy,
+} from "./snapshot-policy.ts";
 
-/**
- * When a server takes snapshots by itself. The work grows with the state, so the server waits until
- * the log has grown in proportion (thesis §5.1.3).
- */
-export interface SnapshotPolicy {
-  /** How many entries must be applied after the last snapshot. */
-  readonly every: number;
-  /** How many times larger than the last snapshot their commands must be, in characters. */
-  readonly expansion: number;
-  /** How many entries stay in the log, for followers that lag a little. */
-  readonly trailing: number;
-  /**
-   * Characters of commands in the log at which a snapshot is due, however few entries they are: the
-   * log is in memory. A quarter of them may stay. If the last snapshot is larger, its size counts.
-   */
-  readonly maxLogChars: number;
+export interface SnapshotsHost extends Pick<Host, "snapshotFiles"> {
+  readonly log: LogFunction;
+  readonly state: () => State;
+  /** Compacts the kernel's log up to a snapshot that is stored. */
+  readonly compact: (lastIndex: LogIndex) => void;
+  /** Whether `peer` was heard lately. */
+  readonly hears: (peer: ServerId) => boolean;
+  readonly count: (name: string) => void;
 }
 
-/** The last entry that was applied to the machine. */
-type At = Omit<Restored<unknown>, "state">;
-
-export interface SnapshotWork {
-  /** Begins to store the machine's present state. Then `saved` or `impossible` is called. */
+export interface SnapshotsOptions {
+  readonly policy: SnapshotPolicy;
+  readonly canSkipImage: boolean;
+  /** Begins to store the machine's present state. Only `consider` calls it. */
   readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;
-  /** Compacts the log up to a snapshot that is stored. */
-  readonly compact: (lastIndex: LogIndex) => void;
+  /** Replaces the decision, so that tests can run seeded bugs. */
+  readonly decide?: typeof nextSnapshotAction;
+}
+
+/** A caller of `takeSnapshot`, who waits until the log on disk begins at `index` or later. */
+interface Caller {
+  readonly index: LogIndex;
+  readonly answer: Answer<Snapshot>;
 }
 
 export class Snapshots {
-  readonly #policy: SnapshotPolicy;
-  readonly #work: SnapshotWork;
-  #isSaving = false;
-  /** The size of the latest snapshot that was stored here. */
-  #bytes = 0;
-  /** Characters of the commands that were applied since then. */
-  #appliedChars = 0;
-  /** The same, at the latest attempt to take one. */
-  #triedChars = 0;
-  /** A stored snapshot. The log is compacted up to it when it has grown by `trailing`. */
-  #saved: Snapshot | null = null;
-  #asks: Answer<Snapshot>[] = [];
+  readonly #options: SnapshotsOptions;
+  readonly #host: SnapshotsHost;
+  readonly #chars = new LogChars();
+  readonly #lastAtStart: LogIndex;
+  readonly #arriving: LogIndex[] = [];
+  #durableBase: Snapshot;
+  #imageBytes: number;
+  /** Null if they may have changed since they were listed. */
+  #files: readonly LogIndex[] | null = null;
+  #pending: (PendingSnapshot & { readonly imageBytes: number }) | null = null;
+  #failed: FailedSnapshot | null = null;
+  #isImageNeeded = false;
+  /** The callers that came since the machine was last usable. */
+  readonly #newCallers: Answer<Snapshot>[] = [];
+  /** In the order of their indexes. */
+  #callers: Caller[] = [];
 
-  constructor(policy: SnapshotPolicy, work: SnapshotWork) {
-    this.#policy = policy;
-    this.#work = work;
+  constructor(
+    options: SnapshotsOptions,
+    host: SnapshotsHost,
+    { durable, snapshotBytes = 0 }: Pick<Boot<unknown>, "durable" | "snapshotBytes">,
+  ) {
+    this.#options = options;
+    this.#host = host;
+    this.#durableBase = durable.snapshot;
+    this.#lastAtStart = durable.snapshot.lastIndex + durable.entries.length;
+    this.#imageBytes = snapshotBytes;
   }
 
-  applied({ payload }: Entry): void {
-    if (payload.kind === "command") this.#appliedChars += payload.command.length;
+  /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
+  consider(applied: LogIndex): void {
+    if (this.#newCallers.length > 0) this.#admitCallers(applied);
+    this.#act(applied);
   }
 
-  /** Compacts or takes a snapshot if that is due now. Called when entries were applied. */
-  consider(state: State, at: At): void {
-    const { every, trailing, expansion, maxLogChars } = this.#policy;
-    const mayStay = (saved: Snapshot): boolean =>
-      at.index < saved.lastIndex + trailing && this.#appliedChars < maxLogChars / 4;
-    if (this.#saved !== null && !mayStay(this.#saved)) this.#compact();
-    if (this.#isSaving || this.#saved !== null) return;
-    const isLong = this.#appliedChars >= Math.max(maxLogChars, this.#bytes);
-    const isDue =
-      at.index - baseIndex(state.log) >= every + trailing &&
-      this.#appliedChars >= expansion * this.#bytes;
-    if (isLong || isDue) this.#save(state, at);
+  /** Answers when the log on disk begins no earlier than the machine is at the next `consider`. */
+  request(answer: Answer<Snapshot>): void {
+    this.#newCallers.push(answer);
   }
 
-  /** Takes a snapshot now, and compacts the log up to it at once. */
-  asked(answer: Answer<Snapshot>, state: State, at: At): void {
-    const base = baseIndex(state.log);
-    if (at.index === base && base > 0) {
-      const { configuration } = configurationAt(state.configurations, base);
-      const lastTerm = termAt(state.log, base);
-      return answer(Effect.succeed({ lastIndex: base, lastTerm, configuration }));
+  take(input: SnapshotInput): void {
+    switch (input.kind) {
+      case "image-needed": {
+        const isCurrent = input.after === baseIndex(this.#host.state().log);
+        if (isCurrent && this.#host.hears(input.peer)) this.#isImageNeeded = true;
+        return;
+      }
+      case "snapshot-saved":
+        return this.#saved(input.snapshot, input.bytes);
+      case "snapshot-impossible":
+        return this.#impossible(input.failure);
+      case "snapshot-dropped":
+        return this.arrived(input.snapshot, 0);
     }
-    if (!this.#isSaving && at.index === this.#saved?.lastIndex) {
-      const stored = this.#saved;
-      this.#compact();
-      return answer(Effect.succeed(stored));
-    }
-    if (!this.#isSaving && !this.#save(state, at)) return answer(refused("not-ready", state));
-    this.#asks.push(answer);
   }
 
-  /** Takes a snapshot that can be sent, and compacts the log up to it at once. */
-  forPeer(state: State, at: At): void {
-    if (!this.#isSaving && this.#save(state, at, true)) this.#asks.push(() => {});
+  /** A peer's snapshot is about to be stored. Its file stays at least until `arrived`. */
+  arriving({ lastIndex }: Snapshot): void {
+    this.#arriving.push(lastIndex);
   }
 
-  /** The snapshot that `save` was given is durable. */
-  saved(snapshot: Snapshot, bytes: number): void {
-    this.#isSaving = false;
-    // 0 means that it was stored already.
-    if (bytes > 0) this.#bytes = bytes;
-    this.#saved = snapshot;
-    if (this.#asks.length === 0) return;
-    this.#compact();
-    this.#answerAll(Effect.succeed(snapshot));
+  /** The kernel has seen a peer's snapshot, or never will. `bytes` is 0 if unknown. */
+  arrived({ lastIndex }: Snapshot, bytes: number): void {
+    const position = this.#arriving.indexOf(lastIndex);
+    if (position >= 0) this.#arriving.splice(position, 1);
+    if (bytes > 0 && lastIndex === baseIndex(this.#host.state().log)) this.#imageBytes = bytes;
+    this.#files = null;
+    this.#act(null);
   }
 
-  /**
-   * There is no snapshot that could be stored, so the log stays. The next attempt comes when as
-   * many commands again were applied, or when somebody asks for one.
-   */
-  impossible(failure: RequestError): void {
-    this.#isSaving = false;
-    this.#bytes = Math.max(this.#bytes, this.#triedChars, this.#policy.maxLogChars);
-    this.#answerAll(Effect.fail(failure));
+  /** The log on disk now begins at `base`. */
+  written(base: Snapshot): void {
+    this.#durableBase = base;
+    this.#files = null;
+    this.#answerUpTo(base.lastIndex, Effect.succeed(base));
   }
 
+  /** Fails those who wait for a snapshot. */
   stop(reason: string): void {
-    this.#answerAll(Effect.fail(new Stopped({ message: reason })));
+    const failure = Effect.fail(new Stopped({ message: reason }));
+    this.#answerUpTo(Number.POSITIVE_INFINITY, failure);
+    for (const answer of this.#newCallers.splice(0)) answer(failure);
   }
 
-  #answerAll(outcome: Parameters<Answer<Snapshot>>[0]): void {
-    const answers = this.#asks;
-    this.#asks = [];
-    for (const answer of answers) answer(outcome);
+  #act(applied: LogIndex | null): void {
+    const { policy, decide = nextSnapshotAction } = this.#options;
+    for (;;) {
+      const facts = this.#facts(applied);
+      const action = decide(policy, facts);
+      switch (action.kind) {
+        case "wait":
+          return;
+        case "take":
+          return this.#save(action.index, action.isForPeer);
+        case "compact":
+          this.#compact(action.index);
+          break;
+        case "delete":
+          this.#host.snapshotFiles?.delete(action.index);
+          this.#files = facts.files.filter((index) => index !== action.index);
+      }
+    }
   }
 
-  /** Returns false if the kernel does not know the configuration at this point of the log. */
-  #save(state: State, { index, term }: At, isForPeer = false): boolean {
+  #facts(applied: LogIndex | null): SnapshotFacts {
+    const { log, role } = this.#host.state();
+    const base = baseIndex(log);
+    if (applied !== null) this.#chars.follow(log, applied);
+    // A leader's snapshot has overtaken it.
+    if (this.#pending?.isStored && this.#pending.index < base) this.#pending = null;
+    if (role.kind !== "leader") this.#isImageNeeded = false;
+    this.#files ??= this.#host.snapshotFiles?.list() ?? [];
+    return {
+      base,
+      durableBase: this.#durableBase.lastIndex,
+      lastAtStart: this.#lastAtStart,
+      applied,
+      chars: this.#chars.between,
+      imageBytes: this.#imageBytes,
+      canSkipImage: this.#options.canSkipImage,
+      files: this.#files,
+      arriving: this.#arriving,
+      pending: this.#pending,
+      failed: this.#failed,
+      requested: this.#callers.at(-1)?.index ?? 0,
+      isImageNeeded: this.#isImageNeeded,
+      followers: this.#followers(role),
+    };
+  }
+
+  #followers(role: State["role"]): readonly LogIndex[] {
+    if (role.kind !== "leader") return [];
+    // A peer is silent while it restores a snapshot. If it dies, the transfer fails.
+    const live = role.peers.filter(({ id, mode }) => mode === "snapshot" || this.#host.hears(id));
+    return live.map((peer) => (peer.mode === "replicate" ? peer.matchIndex : peer.nextIndex - 1));
+  }
+
+  /** Null if the kernel knows no voters there, as before a joiner's first configuration. */
+  #snapshotAt(index: LogIndex): Snapshot | null {
+    const { log, configurations } = this.#host.state();
+    const { configuration } = configurationAt(configurations, index);
+    if (index === 0 || configuration.voters.length === 0) return null;
+    return { lastIndex: index, lastTerm: termAt(log, index), configuration };
+  }
+
+  #admitCallers(index: LogIndex): void {
+    const state = this.#host.state();
     // A received snapshot that is not durable yet may be ahead of the machine.
-    if (index < baseIndex(state.log) + (isForPeer ? 0 : 1)) return false;
-    const { configuration } = configurationAt(state.configurations, index);
-    if (configuration.voters.length === 0) return false;
-    this.#isSaving = true;
-    this.#triedChars = this.#appliedChars;
-    this.#appliedChars = 0;
-    this.#work.save({ lastIndex: index, lastTerm: term, configuration }, isForPeer);
-    return true;
+    const isPossible = index >= baseIndex(state.log) && this.#snapshotAt(index) !== null;
+    for (const answer of this.#newCallers.splice(0)) {
+      if (!isPossible) answer(refused("not-ready", state));
+      else if (index === this.#durableBase.lastIndex) answer(Effect.succeed(this.#durableBase));
+      else this.#callers.push({ index, answer });
+    }
   }
 
-  #compact(): void {
-    const { lastIndex } = this.#saved as Snapshot;
-    this.#saved = null;
-    this.#work.compact(lastIndex);
+  #answerUpTo(last: LogIndex, outcome: Parameters<Answer<Snapshot>>[0], after = 0): void {
+    const isAnswered = ({ index }: Caller): boolean => after < index && index <= last;
+    const answered = this.#callers.filter(isAnswered);
+    this.#callers = this.#callers.filter((caller) => !isAnswered(caller));
+    for (const { answer } of answered) answer(outcome);
+  }
+
+  #save(index: LogIndex, isForPeer: boolean): void {
+    const snapshot = this.#snapshotAt(index);
+    if (snapshot === null) return;
+    this.#pending = { index, isForPeer, isStored: false, imageBytes: 0 };
+    this.#options.save(snapshot, isForPeer);
+  }
+
+  #saved({ lastIndex, lastTerm }: Snapshot, bytes: number): void {
+    const text = `stored a snapshot up to entry ${lastIndex}`;
+    this.#host.log("info", "snapshot", text, { lastIndex, lastTerm, bytes });
+    const isForPeer = this.#pending?.isForPeer ?? false;
+    this.#pending = { index: lastIndex, isForPeer, isStored: true, imageBytes: bytes };
+    this.#failed = null;
+    this.#files = null;
+  }
+
+  #impossible(failure: RequestError): void {
+    const isTooLarge = failure._tag === "Refused";
+    this.#host.count(isTooLarge ? "snapshots_too_large" : "snapshots_failed");
+    this.#host.log("error", "snapshot", `cannot store a snapshot: ${failure.message}`);
+    if (this.#pending === null) return;
+    const { index, isForPeer } = this.#pending;
+    this.#pending = null;
+    // The peer asks again. The log and the callers may need no image, and get their own attempt.
+    this.#isImageNeeded = false;
+    if (isForPeer) return;
+    this.#failed = { index, isTooLarge };
+    this.#answerUpTo(index, Effect.fail(failure), baseIndex(this.#host.state().log));
+  }
+
+  #compact(index: LogIndex): void {
+    // 0 means that it has no image, or was stored already.
+    const imageBytes = this.#pending?.imageBytes ?? 0;
+    if (imageBytes > 0) {
+      this.#imageBytes = imageBytes;
+      this.#isImageNeeded = false;
+    }
+    this.#pending = null;
+    // An image may have replaced the snapshot at which the log begins.
+    if (index > baseIndex(this.#host.state().log)) this.#host.compact(index);
   }
 }

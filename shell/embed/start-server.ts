@@ -69,7 +69,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly changeMembers: Abortable<[members: MembersWanted], void>;
   /** Transfers leadership to `to`. Resolves when this server follows it (§3.10). */
   readonly transfer: Abortable<[to: ServerId], void>;
-  /** Stores a snapshot now, and compacts the log up to it (§5.1). */
+  /** Stores a snapshot now, and compacts the log up to it, both durably (§5.1). */
   readonly takeSnapshot: Abortable<[], Snapshot>;
   readonly status: () => Status;
   readonly counters: () => Counters;

@@ -3,7 +3,7 @@
  * programs that work may pass more than the options.
  */
 import { kernelConfig } from "../../kernel/index.ts";
-import type { SnapshotPolicy } from "../driver/snapshots.ts";
+import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { logFunctionOf, processLogger } from "../interfaces/log.ts";
 import { defaultTiming } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";

@@ -165,7 +165,7 @@ export interface Server<S, R> {
   readonly changeMembers: (members: MembersWanted) => Effect.Effect<void, RequestError>;
   /** Transfers leadership to `to`. Completes when this server follows it (§3.10). */
   readonly transfer: (to: ServerId) => Effect.Effect<void, RequestError>;
-  /** Stores a snapshot now, and compacts the log up to it (§5.1). */
+  /** Stores a snapshot now, and compacts the log up to it, both durably (§5.1). */
   readonly takeSnapshot: Effect.Effect<Snapshot, RequestError>;
   readonly status: Effect.Effect<Status>;
   readonly counters: Effect.Effect<Counters>;

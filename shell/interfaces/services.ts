@@ -13,6 +13,7 @@ import type {
   InstallSnapshotRequest,
   KernelConfig,
   Effect as KernelEffect,
+  LogIndex,
   Message,
   PersistEffect,
   ServerId,
@@ -86,6 +87,17 @@ export interface SnapshotStreams {
   readonly open: (snapshot: Snapshot) => Effect.Effect<SnapshotSource, StorageError, Scope.Scope>;
 }
 
+/**
+ * Lets the server delete snapshots at which its log will never begin. The calls are rare, and
+ * synchronous so that no deletion overtakes a later save. An error stops the server.
+ */
+export interface SnapshotFiles {
+  /** The `lastIndex` of each stored snapshot. */
+  readonly list: () => readonly LogIndex[];
+  /** Does nothing if there is no such snapshot. It need not be durable. */
+  readonly delete: (lastIndex: LogIndex) => void;
+}
+
 /** What survives a crash: Figure 3.1's persistent state, and snapshots (§5.1). */
 export class Storage extends Context.Service<
   Storage,
@@ -112,6 +124,8 @@ export class Storage extends Context.Service<
     /** The bytes of a snapshot that was stored: those of `load().snapshot` always are. */
     readonly readSnapshot: (snapshot: Snapshot) => Effect.Effect<Uint8Array, StorageError>;
     readonly snapshotStreams?: SnapshotStreams;
+    /** Without it, an unused snapshot stays until the log begins after it. */
+    readonly snapshotFiles?: SnapshotFiles;
     readonly peerRegistry?: PeerRegistry;
     /** @deprecated Use `peerRegistry`. */
     readonly acquaintances?: PeerRegistry;

@@ -18,7 +18,7 @@ import { isStoredMachine, validateStoredMachine } from "../../state-machine/stor
 import type { OnLeader } from "../driver/announcements.ts";
 import { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
-import type { SnapshotPolicy } from "../driver/snapshots.ts";
+import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { Subscriptions } from "../driver/subscriptions.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { type AdmissionOptions, setUpAdmission } from "../identity/admission-setup.ts";
@@ -138,7 +138,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const log = logFunctionOf(options.id, options.logger);
   const peerRegistry = memberOf(storage, "peerRegistry");
   const wallClock = (): number => clock.currentTimeMillisUnsafe();
-  const { durable, snapshotState, identity } = yield* load(
+  const { durable, snapshotState, snapshotBytes, identity } = yield* load(
     storage,
     open,
     peerRegistry && {
@@ -172,7 +172,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     hostOf(runtime, storage, transport, admission, stored, log),
     journal,
     {
-      ...{ durable, restored: snapshotState, now: monotonicMs(clock), wallClock },
+      ...{ durable, restored: snapshotState, snapshotBytes, now: monotonicMs(clock), wallClock },
       run: `${options.id}-${randomBytes(9).toString("base64url")}`,
       random: () => random.nextDoubleUnsafe(),
     },
@@ -222,12 +222,12 @@ const load = Effect.fnUntraced(function* <S>(
   admission: Omit<AdmissionOptions, "durable" | "data"> | undefined,
 ) {
   const durable = yield* storage.load;
-  const { at: snapshotState, data } = yield* open(durable);
+  const { at: snapshotState, data, bytes: snapshotBytes } = yield* open(durable);
   const identity = yield* Effect.try({
     try: () => admission && setUpAdmission({ ...admission, durable, data }),
     catch: (error) => new StorageError({ message: messageOf(error) }),
   });
-  return { durable, snapshotState, identity };
+  return { durable, snapshotState, snapshotBytes, identity };
 });
 
 /** The driver's settings, with defaults. */

@@ -17,6 +17,8 @@ import { StoredHost } from "./stored-host.ts";
 export interface Opened<S> {
   readonly at: Restored<S> | null;
   readonly data: Uint8Array | null;
+  /** The size of the whole snapshot. */
+  readonly bytes: number;
 }
 
 export interface ServerMachine<S, R> {
@@ -47,10 +49,10 @@ function restoring<S, R>(
   machine: StateMachine<S, R>,
   { snapshot }: Durable,
 ): Effect.Effect<Opened<S>, StorageError> {
-  if (snapshot.lastIndex === 0) return Effect.succeed({ at: null, data: null });
+  if (snapshot.lastIndex === 0) return Effect.succeed({ at: null, data: null, bytes: 0 });
   return Effect.flatMap(storage.readSnapshot(snapshot), (data) =>
     Effect.try({
-      try: () => ({ at: restored(machine, snapshot, data), data }),
+      try: () => ({ at: restored(machine, snapshot, data), data, bytes: data.length }),
       catch: (error) => {
         const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
         const advice = "start this server with the state machine that made it";

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
 import * as Queue from "effect/Queue";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
@@ -10,6 +11,7 @@ import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import type { Restored } from "../replica/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import type { StoredHost } from "./stored-host.ts";
 
@@ -53,9 +55,10 @@ export function receiverOf<S, R>(
       chunks: AsyncIterable<Uint8Array>,
     ) {
       yield* admitted(message);
-      const received = stored.receive(message.snapshot, chunks);
-      yield* Effect.mapError(received, (error) => unrestorable(message, error.message));
-      Queue.offerUnsafe(inbox, { kind: "snapshot-received", message, restored: null });
+      const saved = stored
+        .receive(message.snapshot, chunks)
+        .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
+      yield* handOver(driver, inbox, { message, restored: null, saved });
     });
   return {
     receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
@@ -71,10 +74,36 @@ export function receiverOf<S, R>(
         try: () => restored(machine, message.snapshot, data),
         catch: (error) => unrestorable(message, messageOf(error)),
       });
-      yield* storage
-        .saveSnapshot(message.snapshot, chunksOfBytes(data))
-        .pipe(Effect.mapError(({ message }) => new TransportError({ message })));
-      Queue.offerUnsafe(inbox, { kind: "snapshot-received", message, restored: state });
+      const saved = storage.saveSnapshot(message.snapshot, chunksOfBytes(data)).pipe(
+        Effect.as(data.length),
+        Effect.mapError(({ message }) => new TransportError({ message })),
+      );
+      yield* handOver(driver, inbox, { message, restored: state, saved });
     }),
   };
+}
+
+interface Arrival<S> {
+  readonly message: InstallSnapshotRequest;
+  readonly restored: Restored<S> | null;
+  /** Stores the snapshot, and gives its size. */
+  readonly saved: Effect.Effect<number, TransportError>;
+}
+
+/** The driver learns of a snapshot before it is stored, or it might delete the file as unused. */
+function handOver<S, R>(
+  driver: Driver<S, R>,
+  inbox: Queue.Queue<Input<S, R>>,
+  { message, restored, saved }: Arrival<S>,
+): Effect.Effect<number, TransportError> {
+  const { snapshot } = message;
+  const inputOf = (exit: Exit.Exit<number, TransportError>): Input<S, R> =>
+    Exit.isSuccess(exit)
+      ? { kind: "snapshot-received", message, restored, bytes: exit.value }
+      : { kind: "snapshot-dropped", snapshot };
+  return Effect.acquireUseRelease(
+    Effect.sync(() => driver.expectSnapshot(snapshot)),
+    () => saved,
+    (_, exit) => Effect.sync(() => void Queue.offerUnsafe(inbox, inputOf(exit))),
+  );
 }

@@ -34,6 +34,7 @@ export function hostOf<S, R>(
     );
   return {
     log,
+    snapshotFiles: storage.snapshotFiles,
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => {
       if (admission?.isOpen !== false) transport.send(message);

@@ -68,7 +68,11 @@ export class StoredHost<V, R> {
   open(
     owner: string,
     durable: Durable,
-  ): Effect.Effect<{ at: Restored<V>; data: Uint8Array | null }, StorageError, Scope.Scope> {
+  ): Effect.Effect<
+    { at: Restored<V>; data: Uint8Array | null; bytes: number },
+    StorageError,
+    Scope.Scope
+  > {
     const { snapshot } = durable;
     const source = snapshot.lastIndex > 0 ? this.#streams.open(snapshot) : Effect.succeed(null);
     const resumed = Effect.flatMap(source, (it) =>
@@ -77,6 +81,7 @@ export class StoredHost<V, R> {
         return {
           at: await this.replica.resume(owner, durable, base),
           data: base?.preamble ?? null,
+          bytes: it?.bytes ?? 0,
         };
       }),
     );
@@ -101,19 +106,23 @@ export class StoredHost<V, R> {
     };
   }
 
-  /** Stores a snapshot that a peer sends. The machine sees it only if the kernel accepts it. */
+  /** Stores a peer's snapshot, and gives its size. The machine sees it if the kernel accepts it. */
   receive(
     snapshot: Snapshot,
     chunks: AsyncIterable<Uint8Array>,
-  ): Effect.Effect<void, StorageError> {
+  ): Effect.Effect<number, StorageError> {
     const opened = attempt((signal) => this.replica.opened(untilAborted(chunks, signal)));
     return Effect.flatMap(opened, ({ image, preamble, rest }) => {
       if (!image.hasBytes) return Effect.fail(new StorageError({ message: "it has no image" }));
+      let bytes = preamble.length;
       const whole = async function* (): AsyncGenerator<Uint8Array> {
         yield preamble;
-        yield* rest;
+        for await (const chunk of rest) {
+          bytes += chunk.length;
+          yield chunk;
+        }
       };
-      return this.#streams.save(snapshot, whole());
+      return Effect.map(this.#streams.save(snapshot, whole()), () => bytes);
     });
   }
 

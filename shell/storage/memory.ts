@@ -59,6 +59,14 @@ export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
       snapshots.set(name, { index: snapshot.lastIndex, data: new Uint8Array(Buffer.concat(all)) });
       forgetOld();
     }),
+    snapshotFiles: {
+      list: () => [...snapshots.values()].map(({ index }) => index),
+      delete: (lastIndex) => {
+        for (const [name, { index }] of snapshots) {
+          if (index === lastIndex) snapshots.delete(name);
+        }
+      },
+    },
     readSnapshot: (snapshot) =>
       Effect.suspend(() => {
         const data = snapshots.get(nameOf(snapshot))?.data;

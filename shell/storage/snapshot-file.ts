@@ -80,6 +80,12 @@ export function removeOldSnapshots(directory: string, beginning: Snapshot): void
   }
 }
 
+export function removeSnapshot(directory: string, index: LogIndex): void {
+  for (const { path, lastIndex } of listSnapshots(directory)) {
+    if (lastIndex === index) rmSync(path);
+  }
+}
+
 /** Deletes what crashes left half-written. */
 export function removeTemporaryFiles(directory: string): void {
   const folder = snapshotsFolder(directory);

@@ -45,6 +45,7 @@ export function openStorage(
             (file) => Effect.promise(() => file[Symbol.asyncDispose]()),
           ),
       },
+      snapshotFiles: store.snapshotFiles,
       peerRegistry: store.peerRegistry,
       quarantine: (why) => sync(() => store.quarantine(why)),
     }),

@@ -16,7 +16,7 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { StorageError } from "../interfaces/services.ts";
+import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
   createTables,
@@ -45,8 +45,10 @@ import { checkQuarantine, quarantine } from "./quarantine.ts";
 import { hasPagesToReturn, rebuildIfMostlyFree, returnSomePages } from "./reclaim.ts";
 import { chainStart, encodeMeta, type Meta } from "./records.ts";
 import {
+  listSnapshots,
   type OpenSnapshotFile,
   removeOldSnapshots,
+  removeSnapshot,
   removeTemporaryFiles,
   snapshotPath,
   snapshotsFolder,
@@ -315,6 +317,11 @@ export class Store {
   async openSnapshot(snapshot: Snapshot): Promise<OpenSnapshotFile> {
     return openSnapshot(...this.#placeOf(snapshot));
   }
+
+  readonly snapshotFiles: SnapshotFiles = {
+    list: () => this.#guarded(() => listSnapshots(this.directory).map((it) => it.lastIndex)),
+    delete: (lastIndex) => this.#guarded(() => removeSnapshot(this.directory, lastIndex)),
+  };
 
   #placeOf(snapshot: Snapshot): Parameters<typeof openSnapshot> {
     if (this.#poison !== null) throw this.#poison;

@@ -199,9 +199,9 @@ describe("a snapshot", () => {
     return { ...all, take, term };
   }
 
-  it("asked for while one is being stored is that one: both are answered, it is stored once", () => {
+  it("asked for while one is being stored is that one, unless entries were applied since", () => {
     const all = applied();
-    const first = all.take();
+    const [first, same] = [all.take(), all.take()];
     expect(all.n1.saving?.snapshot.lastIndex).toBe(3);
     all.ask((answer) => ({ kind: "propose", command: "c", answer }));
     all.store();
@@ -210,14 +210,15 @@ describe("a snapshot", () => {
     expect([first(), second(), all.status().appliedIndex]).toEqual([null, null, 4]);
     all.cluster.completeSnapshot(all.n1);
     const snapshot = { lastIndex: 3, lastTerm: all.term, configuration };
-    expect([first(), second()]).toEqual([snapshot, snapshot]);
-    expect(all.n1.driver?.counters["snapshots_taken"]).toBe(1);
     expect(all.status().snapshotIndex).toBe(3);
-    // The next one is another.
-    const third = all.take();
+    // A restart would not begin at it yet.
+    expect(first()).toBeNull();
     all.store();
+    expect([first(), same(), second()]).toEqual([snapshot, snapshot, null]);
     all.cluster.completeSnapshot(all.n1);
-    expect(third()).toEqual({ ...snapshot, lastIndex: 4 });
+    all.store();
+    expect(second()).toEqual({ ...snapshot, lastIndex: 4 });
+    expect(all.n1.driver?.counters["snapshots_taken"]).toBe(2);
   });
 
   it("asked for again where nothing came since is the one that there is", () => {
@@ -235,11 +236,13 @@ describe("a snapshot", () => {
     for (const command of ["c", "d"]) all.ask((answer) => ({ kind: "propose", command, answer }));
     all.store();
     all.hear("append-entries-accepted", "n2", all.term, { matchIndex: 5 });
+    all.hear("append-entries-accepted", "n3", all.term, { matchIndex: 5 });
     expect(all.n1.saving?.snapshot.lastIndex).toBe(5);
     all.cluster.completeSnapshot(all.n1);
     expect(all.status().snapshotIndex).toBe(0);
     const taken = all.take();
     expect(all.n1.saving).toBeNull();
+    all.store();
     expect(taken()).toEqual({ lastIndex: 5, lastTerm: all.term, configuration });
     expect(all.status().snapshotIndex).toBe(5);
   });

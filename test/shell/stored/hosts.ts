@@ -71,8 +71,6 @@ export async function hosts<R, V>(
     /** Compacts the log of `id`, and waits until that is durable. */
     async compact(id: string) {
       await all[id]!.takeSnapshot();
-      // Effects keep their order, so a read is answered after that write.
-      await all[id]!.read();
     },
   };
 }
