@@ -17,6 +17,7 @@ import {
   start,
   urlOf,
 } from "./checkout.ts";
+import { writeEmbeddedFixtures } from "./embedded-fixtures.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 import { recordPeers, shellOf } from "./peer-protocol.ts";
 
@@ -166,18 +167,27 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   const search = [...REGISTER, "--unbounded", "--certificate", at("certificate"), "--json"];
   const { boxes } = JSON.parse(await output(checkout, search));
   writeFileSync(at("certificate-search.json"), JSON.stringify({ boxes }));
-  const script = join(checkout.root, "test/model-checker/raft/adapter/seeded-adapter.ts");
-  const adapter = [
-    process.execPath,
-    "--conditions=quorate-source",
-    script,
-    "missing-entry-matches",
-  ];
-  const checked = ["check", "--adapter", adapter.map(quoted).join(" ")];
+  const checked = checkAdapter(checkout, "missing-entry-matches");
   await output(checkout, [...checked, "--trace", at("adapter-trace")], 1);
   await save("adapter-trace", ["replay", at("adapter-trace")], 1);
   const shard = ["--only=canaries/transfer-late", "--shard=1/1", "--out", at("shards")];
   await output(checkout, ["verify", ...shard]);
+  if (!commands.includes("quorate migrate")) return;
+  await writeEmbeddedFixtures(checkout, folder);
+  const short = ["--random", "--servers=3", "--joining=0", "--steps=20", "--runs=30"];
+  const stuck = [...checkAdapter(checkout, "lost-probe-not-resent"), ...short];
+  await output(checkout, [...stuck, "--trace", at("progress-trace")], 1);
+  await save("progress-trace", ["replay", at("progress-trace")], 1);
+  writeFileSync(at("reports.json"), JSON.stringify(await recordPeers(checkout, "with reports")));
+  cpSync(at("stopped"), at("migrated-back"), { recursive: true });
+  await output(checkout, ["migrate", at("migrated-back"), "--back"]);
+}
+
+/** `quorate check` on the checkout's kernel with a seeded bug, behind an adapter. */
+function checkAdapter({ root }: Checkout, bug: string): string[] {
+  const script = join(root, "test/model-checker/raft/adapter/seeded-adapter.ts");
+  const adapter = [process.execPath, "--conditions=quorate-source", script, bug];
+  return ["check", "--adapter", adapter.map(quoted).join(" ")];
 }
 
 /** A server that began from the backup: its cluster has an identity, its sessions are skipped. */

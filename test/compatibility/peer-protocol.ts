@@ -53,6 +53,19 @@ const INSTALL: InstallSnapshotRequest = {
   kind: "install-snapshot-request",
   snapshot: { lastIndex: 7, lastTerm: 3, configuration },
 };
+const REPORT: Shell.ReplicaReport = {
+  run: "first",
+  confirmed: 7,
+  health: "sound",
+  version: 1,
+  checkpoints: { scheme: "snapshot", digests: [[6, "digest"]], wantsNext: true },
+  failures: [],
+  votes: [[5, "failed"]],
+  digests: [],
+};
+
+/** Whether the transports also exchange the reports of replicas. */
+type Mode = "plain" | "with reports";
 
 /** One connection: each turn has the bytes sent and the bytes of the reply, as Latin-1. */
 type Connection = { sent: string; reply: string }[];
@@ -75,14 +88,21 @@ export async function shellOf(checkout: Checkout) {
   };
 }
 
-async function startTransport(checkout: Checkout, id: string, deliver: (it: unknown) => void) {
+async function startTransport(
+  checkout: Checkout,
+  id: string,
+  mode: Mode,
+  deliver: (it: unknown) => void,
+) {
   const { Effect, ManagedRuntime, tcpTransport, Transport } = await shellOf(checkout);
   const listen = { host: "127.0.0.1", port: await freePort() };
   const runtime = ManagedRuntime.make(
     tcpTransport({ id, cluster: "quorate", listen, tls: null, insecure: "loopback" }),
   );
   const transport = await runtime.runPromise(Effect.service(Transport));
+  const reported = (_: string, report: unknown): void => deliver(report);
   const starting = transport.start({
+    ...(mode === "with reports" && { reported }),
     receive: (arrival) => {
       if (arrival.kind === "message") deliver(arrival.message);
       return true;
@@ -96,10 +116,10 @@ async function startTransport(checkout: Checkout, id: string, deliver: (it: unkn
   return { transport, runtime, port: listen.port, [Symbol.asyncDispose]: () => runtime.dispose() };
 }
 
-export async function recordPeers(checkout: Checkout): Promise<Recording> {
+export async function recordPeers(checkout: Checkout, mode: Mode = "plain"): Promise<Recording> {
   const { connections, delivered }: Recording = { connections: [], delivered: [] };
   const all = Promise.withResolvers<void>();
-  await using receiver = await startTransport(checkout, "n2", (it) => {
+  await using receiver = await startTransport(checkout, "n2", mode, (it) => {
     delivered.push(it);
     if (isDeepStrictEqual(it, MESSAGES.at(-1))) all.resolve();
   });
@@ -117,7 +137,7 @@ export async function recordPeers(checkout: Checkout): Promise<Recording> {
     near.pipe(far).pipe(near);
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
-  await using sender = await startTransport(checkout, "n1", () => {});
+  await using sender = await startTransport(checkout, "n1", mode, () => {});
   const { transport, runtime } = sender;
   transport.setPeers(new Map([["n2", `127.0.0.1:${(proxy.address() as AddressInfo).port}`]]));
   // A transport drops messages until it is connected.
@@ -125,6 +145,7 @@ export async function recordPeers(checkout: Checkout): Promise<Recording> {
     transport.send(MESSAGES[0]!);
     await setImmediate();
   }
+  if (mode === "with reports") transport.report!("n2", REPORT);
   for (const message of MESSAGES) transport.send(message);
   await all.promise;
   await runtime.runPromise(transport.sendSnapshot(INSTALL, Uint8Array.of(0, 1, 254, 255)));
@@ -132,9 +153,13 @@ export async function recordPeers(checkout: Checkout): Promise<Recording> {
 }
 
 /** Sends the recorded bytes to a transport of `checkout`, and records its part anew. */
-export async function playPeers(checkout: Checkout, recorded: Recording): Promise<Recording> {
+export async function playPeers(
+  checkout: Checkout,
+  recorded: Recording,
+  mode: Mode = "plain",
+): Promise<Recording> {
   const { connections, delivered }: Recording = { connections: [], delivered: [] };
-  await using receiver = await startTransport(checkout, "n2", (it) => delivered.push(it));
+  await using receiver = await startTransport(checkout, "n2", mode, (it) => delivered.push(it));
   for (const turns of recorded.connections) {
     const socket = connect(receiver.port, "127.0.0.1").setEncoding("latin1");
     const replies = socket[Symbol.asyncIterator]();

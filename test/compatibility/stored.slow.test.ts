@@ -33,7 +33,7 @@ import {
   unpack,
 } from "./fixtures.ts";
 import { playPeers } from "./peer-protocol.ts";
-import { knownBreaks, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+import { BEFORE_THE_LEDGER, knownBreaks, RELEASES, RELEASES_FOLDER } from "./releases.ts";
 import { today } from "./today.ts";
 
 /** The path of a fixture, in a copy that the test may change. */
@@ -71,12 +71,12 @@ async function expectReplayed(at: At, trace: string): Promise<void> {
   expect(replayed).toMatchObject({ violation, property, steps: actions });
 }
 
-const FORMATS: Record<string, (at: At) => Promise<void>> = {
+const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   database: async (at) => {
     await using storage = await storageAt(today, at("stopped"));
     expect(await storage.run(storage.load)).toMatchObject(read(at("durable.json")));
   },
-  "database in a migration and back": async (at) => {
+  "database in a migration and back": async (at, release) => {
     const logs = globSync("*/log.sqlite", { cwd: at(".") }).map((it) => at(dirname(it)));
     expect(logs).toEqual(expect.arrayContaining([at("stopped"), at("crashed")]));
     for (const directory of logs) {
@@ -85,7 +85,8 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
         return [format, rest, await readStored(directory)];
       };
       const [first, ...before] = await contents();
-      expect(first).toBe(1);
+      const isFormat1 = BEFORE_THE_LEDGER.includes(release) || directory === at("migrated-back");
+      expect(first).toBe(isFormat1 ? 1 : 2);
       for (const format of [2, 1, 2] as const) {
         migrateStorage(directory, format);
         expect(await contents(), directory).toEqual([format, ...before]);
@@ -146,6 +147,15 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
     const replayed = await json(["replay", at("adapter-trace")], 1);
     expect(replayed).toMatchObject(read(at("adapter-trace.json")));
   },
+  "adapter's trace with an ending": async (at) => {
+    expect(readFileSync(at("progress-trace"), "utf8")).toContain('"version":2');
+    const replayed = await json(["replay", at("progress-trace")], 1);
+    expect(replayed).toMatchObject(read(at("progress-trace.json")));
+  },
+  "database that the release migrated back": async (at) => {
+    await using storage = await storageAt(today, at("migrated-back"));
+    expect(await storage.run(storage.load)).toMatchObject(read(at("durable.json")));
+  },
   certificate: async (at) => {
     const { boxes } = read(at("certificate-search.json"));
     const checked = await json([...REGISTER, "--verify-certificate", at("certificate")]);
@@ -173,6 +183,11 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
   "peer protocol": async (at) => {
     const recorded = read(at("peer-protocol.json"));
     expect(await playPeers(today, recorded)).toEqual(recorded);
+  },
+  "report of a replica": async (at) => {
+    const recorded = read(at("reports.json"));
+    expect(recorded.delivered).toContainEqual(expect.objectContaining({ health: "sound" }));
+    expect(await playPeers(today, recorded, "with reports")).toEqual(recorded);
   },
   checkpoint: async (at) => {
     // A checkpoint holds a hash of the sources. One more comment makes them a later release.
@@ -207,7 +222,14 @@ const FORMATS: Record<string, (at: At) => Promise<void>> = {
   },
 };
 
+const SINCE_9B76834 = [
+  "adapter's trace with an ending",
+  "database that the release migrated back",
+  "report of a replica",
+];
+
 const SINCE_BA2E03A = [
+  ...SINCE_9B76834,
   "end-to-end trace",
   "adapter's trace",
   "certificate",
@@ -227,6 +249,7 @@ const ABSENT: Record<string, string[]> = {
     ...SINCE_BA2E03A,
   ],
   "1d4cac2": SINCE_BA2E03A,
+  ba2e03a: SINCE_9B76834,
 };
 
 describe.each(RELEASES)("of release %s", (release) => {
@@ -238,7 +261,7 @@ describe.each(RELEASES)("of release %s", (release) => {
     it(`the ${format} ${symptom ? "fails as known-breaks.txt says" : "opens whole"}`, async () => {
       using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
       unpack(join(RELEASES_FOLDER, release, "stored"), folder.path);
-      const opened = FORMATS[format]!((name) => join(folder.path, name));
+      const opened = FORMATS[format]!((name) => join(folder.path, name), release);
       await (symptom ? expect(opened).rejects.toThrow(symptom) : opened);
     });
   }

@@ -8,7 +8,7 @@ import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
 import { cloneAndBuild } from "./clone.ts";
-import { RELEASES } from "./releases.ts";
+import { BEFORE_THE_LEDGER, RELEASES } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const WITHOUT_IDENTITY = ["beb1454", "1d4cac2"];
@@ -71,8 +71,19 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
   await running.get("n2")?.end("SIGTERM");
   expect(await quorate(["migrate", join(folder, "n2")])).toMatchObject({ code: 0 });
   await run("n2", earlier);
-  expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
-  expect(running.get("n2")?.said.join()).toMatch(/its format is 2(58)?, not 1/);
+  if (BEFORE_THE_LEDGER.includes(release)) {
+    expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
+    expect(running.get("n2")?.said.join()).toMatch(/its format is 2(58)?, not 1/);
+  } else {
+    await isWell(IDS);
+    // A rollback of all servers, so that the release leads on today's log.
+    for (const program of [earlier, undefined]) {
+      for (const id of ["n1", "n3"]) {
+        await run(id, program);
+        await isWell(IDS);
+      }
+    }
+  }
   await run("n2");
   await isWell(IDS);
   await running.get("n2")?.end("SIGTERM");

@@ -186,7 +186,7 @@ export class Cluster {
     const process = new ServerProcess([
       ...this.network.prefix(host),
       ...["env", `${RELEASE}=${server.release}`],
-      ...serve(flags, this.#program),
+      ...serve(flags, server.earlierQuorate === null ? this.#program : [server.earlierQuorate]),
     ]);
     this.runs.push({ process, release: server.release });
     return await this.soon(`${id} starts`, server.runs(process, isJournaled));

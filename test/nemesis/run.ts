@@ -17,7 +17,7 @@ import { Cluster, type LoadSettings } from "./cluster.ts";
 import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
 import { releaseFaults } from "./faults/releases.ts";
-import { bundleReleases, bundleStored, LEDGER_BUGS } from "./releases/bundle.ts";
+import { bundlePinned, bundleReleases, bundleStored, LEDGER_BUGS } from "./releases/bundle.ts";
 import { Operator } from "./releases/operator.ts";
 import { type Report, reportOf, textOf } from "./report.ts";
 import { Violation } from "./violation.ts";
@@ -27,7 +27,8 @@ const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases | --stored
 
   --minutes N   go on for N minutes, and until every kind of fault came (5)
   --seed S      which faults, in which order, and to whom (1)
-  --releases    also upgrade and roll back the state machine, which throws at some commands
+  --releases    also upgrade and roll back the state machine, which throws at some commands,
+                and quorate itself, to its latest pinned release in git's history
   --stored      keep the state in SQLite, by sqliteMachine; without restores
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
@@ -188,10 +189,11 @@ async function finish({ cluster, operator }: Bench): Promise<void> {
 
 async function run(options: Options): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-nemesis-"));
+  const pinned = options.releases ? await bundlePinned(join(directory, "pinned")) : null;
   const cluster = await found(directory, options);
   const counts = new Map(chosenBy(options).map(({ name }) => [name, 0]));
   await cluster.isWell();
-  const operator = options.releases ? new Operator(cluster) : undefined;
+  const operator = pinned === null ? undefined : new Operator(cluster, pinned);
   const bench = { cluster, operator, availability: new Availability(cluster) };
   let error = await attack(bench, options, counts).catch((it: unknown) => it);
   cluster.isOver = true;

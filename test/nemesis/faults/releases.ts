@@ -1,9 +1,9 @@
-/** Upgrades and rollbacks of the state machine, half of them around another fault. */
+/** Upgrades and rollbacks of the state machine and of quorate, half of them around another fault. */
 import { setTimeout as wait } from "node:timers/promises";
 import type { Cluster } from "../cluster.ts";
 import type { Fault, Prng } from "../fault.ts";
 import { versionOfRelease } from "../releases/machine.ts";
-import type { Operator } from "../releases/operator.ts";
+import type { Operator, Quorate } from "../releases/operator.ts";
 import type { Server } from "../server.ts";
 import { diskFaults } from "./disks.ts";
 import { networkFaults } from "./networks.ts";
@@ -47,6 +47,19 @@ class Rollout {
       if (server.release === release) continue;
       this.steps.push(`${server.id} to ${release}`);
       await this.#operator.deploy(server, release, this.#random.oneOf(["SIGTERM", "SIGKILL"]));
+      if (at === disturbedAt) await this.#disturb();
+      await wait(this.#random.below(1_000));
+      await this.#operator.mendAll();
+    }
+  }
+
+  /** The same with a release of quorate. */
+  async rollQuorate(servers: readonly Server[], quorate: Quorate): Promise<void> {
+    const disturbedAt = this.#random.below(2 * servers.length);
+    for (const [at, server] of servers.entries()) {
+      this.steps.push(`${server.id} to the ${quorate} quorate`);
+      const signal = this.#random.oneOf(["SIGTERM", "SIGKILL"] as const);
+      await this.#operator.deployQuorate(server, quorate, signal);
       if (at === disturbedAt) await this.#disturb();
       await wait(this.#random.below(1_000));
       await this.#operator.mendAll();
@@ -114,5 +127,10 @@ export const releaseFaults: readonly Fault[] = [
   releaseFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
     await rollout.allAtOnce(rollout.next);
     await rollout.allAtOnce(rollout.oldest);
+  }),
+  releaseFault("quorate is rolled back, and upgraded again", async (rollout, random) => {
+    const earlier = rollout.servers.slice(0, 1 + random.below(3));
+    await rollout.rollQuorate(earlier, "pinned");
+    await rollout.rollQuorate(earlier, "current");
   }),
 ];

@@ -3,9 +3,10 @@ import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
+import { exportPinned } from "./pinned.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const MACHINE = fileURLToPath(new URL("machine.ts", import.meta.url));
+const MACHINE = "test/nemesis/releases/machine.ts";
 const STORED = fileURLToPath(new URL("stored-machine.ts", import.meta.url));
 
 type Edit = readonly [file: string, from: string, to: string];
@@ -28,15 +29,17 @@ const ON_DISK: Edit = [
   `    stateMachine: require(${JSON.stringify(STORED)}).storedMachine(options.dataDir),`,
 ];
 
-function substitutions(edit: Edit | undefined): Plugin {
+function substitutions(edit: Edit | undefined, root: string): Plugin {
   return {
     name: "releases",
     setup: ({ onLoad }) =>
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        if (edit !== ON_DISK && path === join(ROOT, "service/machine.ts")) {
-          return { contents: `export { serviceMachine } from ${JSON.stringify(MACHINE)};` };
+        if (edit !== ON_DISK && path === join(root, "service/machine.ts")) {
+          return {
+            contents: `export { serviceMachine } from ${JSON.stringify(join(root, MACHINE))};`,
+          };
         }
-        if (edit === undefined || path !== join(ROOT, edit[0])) return undefined;
+        if (edit === undefined || path !== join(root, edit[0])) return undefined;
         const [[file, from, to], text] = [edit, readFileSync(path, "utf8")];
         if (!text.includes(from)) throw new Error(`${file} no longer has ${from}`);
         return { contents: text.replace(from, to), loader: "ts" };
@@ -47,14 +50,16 @@ function substitutions(edit: Edit | undefined): Plugin {
 /** Each returns the main file, which is below `directory`. */
 export const bundleReleases = (directory: string, bug = "") => bundle(directory, LEDGER_BUGS[bug]);
 export const bundleStored = (directory: string) => bundle(directory, ON_DISK);
+export const bundlePinned = (directory: string) =>
+  bundle(directory, undefined, exportPinned(directory));
 
-async function bundle(directory: string, edit: Edit | undefined): Promise<string> {
+async function bundle(directory: string, edit: Edit | undefined, root = ROOT): Promise<string> {
   const outdir = join(directory, "program");
   // The command looks for its own package.
   mkdirSync(join(outdir, "node_modules"), { recursive: true });
-  symlinkSync(ROOT, join(outdir, "node_modules", "quorate"));
+  symlinkSync(root, join(outdir, "node_modules", "quorate"));
   await build({
-    entryPoints: [join(ROOT, "cli/main.ts")],
+    entryPoints: [join(root, "cli/main.ts")],
     outdir,
     outExtension: { ".js": ".mjs" },
     bundle: true,
@@ -62,7 +67,7 @@ async function bundle(directory: string, edit: Edit | undefined): Promise<string
     format: "esm",
     platform: "node",
     external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver", "fast-check"],
-    plugins: [substitutions(edit)],
+    plugins: [substitutions(edit, root)],
     logLevel: "error",
   });
   return join(outdir, "main.mjs");

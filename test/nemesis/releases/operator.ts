@@ -5,13 +5,19 @@ import { Violation } from "../violation.ts";
 import { versionOfRelease } from "./machine.ts";
 import { Payments } from "./payments.ts";
 
+/** The latest pinned release of quorate, or the working tree. */
+export type Quorate = "pinned" | "current";
+
 export class Operator {
   readonly #cluster: Cluster;
+  /** The main file of the latest pinned release of quorate. */
+  readonly #pinned: string;
   readonly payments: Payments;
   /** Restarts of single servers, by their reason. */
   readonly counts = { upgrades: 0, rollbacks: 0, stoppedAtCommand: 0, stoppedAtVersion: 0 };
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, pinned: string) {
+    this.#pinned = pinned;
     this.#cluster = cluster;
     this.payments = new Payments(cluster);
     cluster.mend = () => this.mendAll();
@@ -21,6 +27,17 @@ export class Operator {
   async deploy(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.counts[release > server.release ? "upgrades" : "rollbacks"]++;
     await this.#restart(server, release, signal);
+  }
+
+  /** Restarts `server` with another release of quorate, and the same machine. */
+  async deployQuorate(
+    server: Server,
+    quorate: Quorate,
+    signal: "SIGTERM" | "SIGKILL",
+  ): Promise<void> {
+    this.counts[quorate === "pinned" ? "rollbacks" : "upgrades"]++;
+    server.earlierQuorate = quorate === "pinned" ? this.#pinned : null;
+    await this.#restart(server, server.release, signal);
   }
 
   async #restart(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {

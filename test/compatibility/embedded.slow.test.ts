@@ -1,0 +1,151 @@
+/** The files that the embedded servers of a release stored open whole in the working tree. */
+import { cpSync, mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as shell from "quorate/shell";
+import { describe, expect, test } from "vitest";
+import { BYTES, backUpDirectory, EARLY_NOTES, NOTES } from "./embedded-fixtures.ts";
+import {
+  bytesOptions,
+  type Code,
+  MACHINE_KINDS,
+  notesOf,
+  notesOptions,
+  sessionOptions,
+} from "./embedded-machines.ts";
+import { unpack } from "./fixtures.ts";
+import { BEFORE_THE_LEDGER, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+
+const releases = RELEASES.filter((it) => !BEFORE_THE_LEDGER.includes(it));
+
+/** The path of a fixture, in a copy that the test may change. */
+type At = (name: string) => string;
+
+/** Gives each test its own copy of the fixtures in `name`. */
+function testsOn(release: string, name: string) {
+  return test.extend<{ at: At }>({
+    at: async ({ task: _ }, use) => {
+      using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
+      unpack(join(RELEASES_FOLDER, release, "stored/embedded", name), folder.path);
+      await use((path) => join(folder.path, path));
+    },
+  });
+}
+
+/** The server has `notes`, and takes one more under version 1. */
+async function expectNotes(options: ReturnType<typeof notesOptions>, notes: readonly string[]) {
+  await using server = await shell.startServer(options);
+  await server.ready();
+  expect(notesOf(await server.read())).toEqual(notes);
+  await server.propose("new");
+  expect(notesOf(await server.read())).toEqual([...notes, "new@1"]);
+}
+
+// Concurrent, because each test mostly waits for an election.
+describe.concurrent.each(releases)("of release %s", (release) => {
+  describe.each(MACHINE_KINDS)("with a machine of the kind %s", (kind) => {
+    const it = testsOn(release, kind);
+    const options = (folder: string, code?: Code) => notesOptions(shell, kind, folder, code);
+    const next = (folder: string, code?: Code) => ({ ...options(folder, code), cluster: "next" });
+
+    it("a log with a failed command and a raised version opens whole", async ({ at }) => {
+      await expectNotes(options(at("log")), EARLY_NOTES);
+    });
+
+    it("a snapshot and a log that ends in a failed command open whole, twice", async ({ at }) => {
+      await expectNotes(options(at("snapshot")), NOTES);
+      await expectNotes(options(at("snapshot")), [...NOTES, "new@1"]);
+    });
+
+    it("a snapshot and a backup keep the version in force", async ({ at }) => {
+      const asked = "version 1 or a later one";
+      await expect(shell.startServer(options(at("snapshot"), { version: 0 }))).rejects.toThrow(
+        asked,
+      );
+      const older = next(at("next"), { version: 0 });
+      await expect(shell.restoreDirectory(at("running.backup"), older)).rejects.toThrow(asked);
+    });
+
+    it.for(["running", "stopped"])(
+      "the backup of a %s server is restored",
+      async (name, { at }) => {
+        await shell.restoreDirectory(at(`${name}.backup`), next(at("next")));
+        await expectNotes(next(at("next")), NOTES);
+      },
+    );
+
+    it("a restored directory opens whole", ({ at }) => expectNotes(next(at("restored")), NOTES));
+
+    it("a data directory is backed up and restored", async ({ at }) => {
+      await backUpDirectory(shell, kind, at("snapshot"), at("new.backup"));
+      await shell.restoreDirectory(at("new.backup"), next(at("next")));
+      await expectNotes(next(at("next")), NOTES);
+    });
+  });
+
+  describe("with a machine in memory", () => {
+    const it = testsOn(release, "memory");
+    const options = (folder: string, code: Code) => notesOptions(shell, "memory", folder, code);
+
+    it("the log has every kind of ledger record", async ({ at }) => {
+      const log = JSON.stringify((await shell.readStored(at("log/data"))).durable.entries);
+      for (const kind of ["opening", "failure", "checkpoint"]) expect(log).toContain(kind);
+    });
+
+    it("a failure stays one when the throw is mended", async ({ at }) => {
+      await expectNotes(options(at("log"), { throwsAt: null }), EARLY_NOTES);
+      await expectNotes(options(at("snapshot"), { throwsAt: null }), NOTES);
+    });
+
+    it.for([
+      { name: "log", throwsAt: "c" },
+      { name: "snapshot", throwsAt: "e" },
+    ])("a success stays one by the opening in the $name", async ({ name, throwsAt }, { at }) => {
+      await using server = await shell.startServer(options(at(name), { throwsAt }));
+      await expect(server.ready()).rejects.toThrow(`${throwsAt} is no note`);
+    });
+  });
+
+  describe.each(["marks", "images"] as const)("a stored machine with %s", (kind) => {
+    const it = testsOn(release, kind);
+
+    it("replays the whole log, with its failed command", async ({ at }) => {
+      rmSync(at("log/machine"), { recursive: true });
+      await expectNotes(notesOptions(shell, kind, at("log")), EARLY_NOTES);
+    });
+
+    it("replays the commands that it had not made durable", async ({ at }) => {
+      rmSync(at("snapshot/machine"), { recursive: true });
+      cpSync(at("synced"), at("snapshot/machine"), { recursive: true });
+      await expectNotes(notesOptions(shell, kind, at("snapshot")), NOTES);
+    });
+
+    it("gets lost files back from an image, but not from a mark", async ({ at }) => {
+      rmSync(at("snapshot/machine"), { recursive: true });
+      const opened = expectNotes(notesOptions(shell, kind, at("snapshot")), NOTES);
+      await (kind === "images" ? opened : expect(opened).rejects.toThrow(/made entry \d+ durable/));
+    });
+  });
+
+  describe("a session of sqliteMachine", () => {
+    const it = testsOn(release, "sessions");
+
+    it("answers a retry, and does not apply it", async ({ at }) => {
+      const { command, response } = JSON.parse(readFileSync(at("retry.json"), "utf8"));
+      await using server = await shell.startServer(sessionOptions(shell, at(".")));
+      await server.ready();
+      expect(await server.propose(command)).toEqual(response);
+      expect(notesOf(await server.read())).toEqual(["once@0"]);
+    });
+  });
+
+  describe("a log of commands that are bytes", () => {
+    const it = testsOn(release, "bytes");
+
+    it("opens whole", async ({ at }) => {
+      await using server = await shell.startServer(bytesOptions(at(".")));
+      await server.ready();
+      expect(await server.read()).toEqual(BYTES);
+    });
+  });
+});
