@@ -1,0 +1,132 @@
+/** The life of a snapshot on real directories, for machines in memory and on disk. */
+import { cpSync } from "node:fs";
+import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
+import { describe, expect, it } from "vitest";
+import {
+  LocalNetwork,
+  memoryStorage,
+  type Receiver,
+  sqliteMachine,
+  startServer,
+  Transport,
+} from "../../../shell/index.ts";
+import { listSnapshots, snapshotPath } from "../../../shell/storage/snapshot-file.ts";
+import { until } from "../../tools/until.ts";
+import { owned, sum } from "../embed/servers.ts";
+import { hosts } from "./hosts.ts";
+
+const storedSum = (file: string) =>
+  sqliteMachine({
+    file,
+    schema: "CREATE TABLE t (n); INSERT INTO t VALUES (0)",
+    apply: (db, n) =>
+      Number(db.prepare("UPDATE t SET n = n + ? RETURNING n").get(Number(n))?.["n"]),
+  });
+
+const ONE = "1".padEnd(1_000);
+const timing = { electionTimeout: 30 };
+
+describe.each([
+  { kind: "in memory", options: { timing, machine: sum } },
+  { kind: "on disk", options: { timing } },
+])("a machine $kind", ({ options }) => {
+  it.each([
+    { limit: "entries", end: "stop", snapshots: { every: 5, trailing: 15 } },
+    { limit: "characters", end: "crash", snapshots: { maxLogChars: 20_000 } },
+  ] as const)(
+    "keeps the limit of $limit with a $end every few commands",
+    async ({ end, snapshots }) => {
+      const shop = await hosts(storedSum);
+      for (let run = 1; run <= 12; run++) {
+        let saved = 0;
+        const info = (text: string): void => {
+          if (text.includes("stored a snapshot")) saved++;
+        };
+        const server = await shop.found({
+          ...options,
+          snapshots,
+          logger: { info, warn() {}, error() {} },
+        });
+        for (let i = 0; i < 4; i++) await server.propose(ONE);
+        await until(() => saved === (server.counters()["snapshots_taken"] ?? 0));
+        expect(await server.propose("0")).toBe(4 * run);
+        const { lastIndex, snapshotIndex } = server.status();
+        expect(lastIndex - snapshotIndex).toBeLessThan(55);
+        await server[end]();
+        expect(listSnapshots(shop.optionsOf("n1").dataDir).length).toBeLessThanOrEqual(2);
+      }
+    },
+  );
+
+  it.each(["stop", "crash"] as const)(
+    "begins at the snapshot taken just before a %s, and deletes any other",
+    async (end) => {
+      const shop = await hosts(storedSum);
+      const { dataDir } = shop.optionsOf("n1");
+      const server = await shop.found(options);
+      await server.propose(ONE);
+      const taken = await server.takeSnapshot();
+      await server[end]();
+      cpSync(snapshotPath(dataDir, taken), snapshotPath(dataDir, { ...taken, lastIndex: 99 }));
+      const next = await shop.found(options);
+      expect(next.status().snapshotIndex).toBe(taken.lastIndex);
+      expect(await next.propose(ONE)).toBe(2);
+      expect(listSnapshots(dataDir).map((it) => it.lastIndex)).toEqual([taken.lastIndex]);
+    },
+  );
+});
+
+const alone = { voters: ["n1"], outgoingVoters: [], learners: ["n2"] };
+const inMemory = { id: "n1", peers: new Map<string, string>(), stateMachine: sum, timing };
+
+it("a failed snapshot is soon tried again, also on a storage that lists no files", async () => {
+  let isBroken = true;
+  const snapshot = (total: number): string => {
+    if (isBroken && total > 0) throw new Error("not now");
+    return String(total);
+  };
+  const { snapshotFiles: _, ...storage } = memoryStorage(alone);
+  const server = owned(
+    await startServer({
+      ...inMemory,
+      stateMachine: { ...sum, snapshot },
+      storage,
+      transport: new LocalNetwork().transport("n1"),
+      snapshots: { every: 10, trailing: 2 },
+      logger: { info() {}, warn() {}, error() {} },
+    }),
+  );
+  await server.ready();
+  while (!server.counters()["snapshots_failed"]) await server.propose("1");
+  isBroken = false;
+  for (let i = 0; i < 40; i++) await server.propose("1");
+  expect(server.status().snapshotIndex).toBeGreaterThan(0);
+});
+
+it("a received snapshot that the kernel does not install is deleted", async () => {
+  const storage = memoryStorage(alone);
+  const receiver = Promise.withResolvers<Receiver>();
+  const transport = Layer.succeed(Transport, {
+    start: (given) => Effect.sync(() => receiver.resolve(given)),
+    sendSnapshot: () => Effect.void,
+    send() {},
+    setPeers() {},
+  });
+  const server = owned(await startServer({ ...inMemory, id: "n2", storage, transport }));
+  const { receiveSnapshot } = await receiver.promise;
+  const receive = (term: number, lastIndex: number) => {
+    const snapshot = { lastIndex, lastTerm: 1, configuration: alone };
+    const message = {
+      kind: "install-snapshot-request",
+      from: "n1",
+      to: "n2",
+      term,
+      snapshot,
+    } as const;
+    return Effect.runPromise(receiveSnapshot(message, Buffer.from(`${lastIndex}`)));
+  };
+  await Promise.all([receive(2, 5), receive(1, 9), receive(1, 3)]);
+  await until(() => server.stale() === 5 && storage.snapshotFiles?.list().length === 1);
+  expect(storage.snapshotFiles?.list()).toEqual([5]);
+});
