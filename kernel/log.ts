@@ -21,6 +21,7 @@ export interface Log {
 
 /** An empty log whose base is (`index`, `term`). */
 export function logAfter(index: LogIndex, term: Term): Log {
+  assert(Number.isSafeInteger(term), "a term is an integer");
   return { baseTerm: term, entries: emptyVector<Entry>(index) };
 }
 
@@ -56,6 +57,7 @@ export function appendEntries(log: Log, entries: readonly Entry[]): Log {
   for (const entry of entries) {
     index += 1;
     assert(entry.index === index, "appended entries continue the log (L1)");
+    assert(Number.isSafeInteger(entry.term), "a term is an integer");
     assert(entry.term >= previousTerm && entry.term >= 1, "terms never decrease (L2)");
     previousTerm = entry.term;
   }

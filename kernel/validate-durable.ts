@@ -41,7 +41,7 @@ function validateEntries({ currentTerm, snapshot, entries }: Durable): string | 
 
 function validateEntry(entry: unknown, index: number, least: number, most: number): string | null {
   if (!isRecord(entry)) return " is not a record";
-  if (entry["index"] !== index)
+  if (entry["index"] !== index || !Number.isSafeInteger(index))
     return `.index is not ${index}: appended entries continue the log (L1)`;
   const { term, payload } = entry;
   if (!isCount(term) || term < least) return ".term: terms never decrease (L2)";

@@ -68,7 +68,8 @@ export function validateMessage(value: unknown): string | null {
       return validateSnapshot(value);
     case "heartbeat-request":
     case "heartbeat-response":
-      return (value["context"] as readonly unknown[]).every(isRead)
+      // `every` would skip a hole.
+      return (value["context"] as readonly unknown[]).findIndex((it) => !isRead(it)) === -1
         ? null
         : "context holds something that is not a read";
     default:
@@ -135,7 +136,8 @@ function validateEntries(message: Fields): string | null {
   for (const entry of message["entries"] as readonly unknown[]) {
     if (!isRecord(entry)) return "an entry is not a record";
     index += 1;
-    if (entry["index"] !== index) return `entry ${index} is missing`;
+    if (entry["index"] !== index || !Number.isSafeInteger(index))
+      return `entry ${index} is missing`;
     const entryTerm = entry["term"];
     if (!isCount(entryTerm) || entryTerm < Math.max(1, previousTerm) || entryTerm > term) {
       return `entry ${index} has an impossible term`;

@@ -44,8 +44,14 @@ export interface Vector<T> {
   readonly tail: readonly (T | Dropped)[];
 }
 
+/** The bit operations would round any other number, and find the wrong element. */
+function assertPosition(position: number): void {
+  assert(Number.isSafeInteger(position), "a position in a vector is an integer");
+}
+
 /** An empty vector. Its first element will have position `start`. O(log32 start). */
 export function emptyVector<T>(start = 0): Vector<T> {
+  assertPosition(start);
   const tail = new Array<Dropped>(start - tailStart(start)).fill(null);
   return { start, length: start, shift: shiftFor(start), root: [], tail };
 }
@@ -78,6 +84,7 @@ export function at<T>(vector: Vector<T>, position: number): T {
     position >= vector.start && position < vector.length,
     "a vector is read inside its bounds",
   );
+  assertPosition(position);
   return leafAt(vector, position)[position & MASK] as T;
 }
 
@@ -140,6 +147,7 @@ function cut<T>(node: Node<T>, shift: number, position: number): Node<T> {
 export function truncate<T>(vector: Vector<T>, length: number): Vector<T> {
   const { start } = vector;
   assert(length >= start && length <= vector.length, "a vector is cut inside its bounds");
+  assertPosition(length);
   if (length === vector.length) return vector;
   if (length === start) return emptyVector(start);
   const tail = leafAt(vector, length - 1).slice(0, ((length - 1) & MASK) + 1);
@@ -167,6 +175,7 @@ function prune<T>(node: Node<T>, shift: number, start: number): Node<T> {
 /** The vector without its elements before position `start`. O(log32 length). */
 export function dropBefore<T>(vector: Vector<T>, start: number): Vector<T> {
   assert(start >= vector.start && start <= vector.length, "a vector is cut inside its bounds");
+  assertPosition(start);
   const { length, shift } = vector;
   const end = tailStart(length);
   if (end > start) return { ...vector, start, root: prune(vector.root, shift, start) };
@@ -177,6 +186,8 @@ export function dropBefore<T>(vector: Vector<T>, start: number): Vector<T> {
 /** The elements from position `from` up to but not including `to`. O(to - from). */
 export function slice<T>(vector: Vector<T>, from: number, to: number): readonly T[] {
   assert(from >= vector.start && to <= vector.length, "a vector is sliced inside its bounds");
+  assertPosition(from);
+  assertPosition(to);
   const result: T[] = [];
   for (let position = from; position < to; ) {
     const leaf = leafAt(vector, position);

@@ -32,6 +32,8 @@ export const TRUSTED: readonly string[] = [
   "The induction that joins the conditions is argued, and tested: spec/cluster/README.md.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
-  "Arguments have their declared types, and integers stay below 2^53.",
+  "Arguments have their declared types, numbers are integers, and no list has a hole.",
+  "That step and recover refuse other events, settings and disks is tested, not proved.",
+  "Terms and indexes stay below 2^53.",
   "Every call ends, within Node's stack and memory. That is not proved.",
 ];
