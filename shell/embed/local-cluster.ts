@@ -46,7 +46,8 @@ export class LocalCluster<S, R> {
     const storage = this.storages.get(id);
     if (storage === undefined) throw new RangeError(`${id} is not a server of this cluster`);
     if (this.running.has(id)) throw new RangeError(`${id} runs already`);
-    const { ids, stateMachine, timing = {}, forwardProposals = false, digest } = this.options;
+    const ids = [...this.storages.keys()];
+    const { stateMachine, timing = {}, forwardProposals = false, digest } = this.options;
     const server = await startServer({
       id,
       stateMachine,
@@ -63,7 +64,7 @@ export class LocalCluster<S, R> {
 
   /** Starts every server that does not run. */
   async startAll(): Promise<void> {
-    for (const id of this.options.ids) if (!this.running.has(id)) await this.start(id);
+    for (const id of this.storages.keys()) if (!this.running.has(id)) await this.start(id);
   }
 
   /** Stops a server at once, as a crash would. Does nothing if it does not run. */
@@ -75,7 +76,7 @@ export class LocalCluster<S, R> {
 
   /** Stops every server. */
   async stop(): Promise<void> {
-    await Promise.all(this.options.ids.map((id) => this.crash(id)));
+    await Promise.all([...this.storages.keys()].map((id) => this.crash(id)));
   }
 
   /** Waits for a leader, and returns the one of the highest term. Rejects if no server runs. */

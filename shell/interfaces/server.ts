@@ -18,6 +18,7 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "./applied-event.ts";
+import { copyOfConfiguration } from "./copies.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
@@ -190,7 +191,7 @@ export function statusOf(
     appliedIndex,
     lastIndex: lastIndex(log),
     snapshotIndex: baseIndex(log),
-    configuration: configurationOf(state),
+    configuration: copyOfConfiguration(configurationOf(state)),
     removedAt,
     peers: peers.map(({ id, matchIndex, mode }) => ({ id, matchIndex, mode })),
   };

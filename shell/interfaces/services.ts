@@ -265,7 +265,10 @@ export class Transport extends Context.Service<
   }
 >()("quorate/shell/driver/services/Transport") {}
 
-/** Records what a kernel does, for an audit. Plain functions, because they run at every step. */
+/**
+ * Records what a kernel does, for an audit. Plain functions, because they run at every step. Unlike
+ * a storage or a transport, a journal gets the kernel's own objects, and must not change them.
+ */
 export class Journal extends Context.Service<
   Journal,
   {

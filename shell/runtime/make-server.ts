@@ -23,6 +23,7 @@ import { Subscriptions } from "../driver/subscriptions.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { type AdmissionOptions, setUpAdmission } from "../identity/admission-setup.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
+import { copyOfDurable } from "../interfaces/copies.ts";
 import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
@@ -221,8 +222,9 @@ const load = Effect.fnUntraced(function* <S>(
   open: ServerMachine<S, unknown>["open"],
   admission: Omit<AdmissionOptions, "durable" | "data"> | undefined,
 ) {
-  const durable = yield* storage.load;
-  const { at: snapshotState, data, bytes: snapshotBytes } = yield* open(durable);
+  const loaded = yield* storage.load;
+  const durable = copyOfDurable(loaded);
+  const { at: snapshotState, data, bytes: snapshotBytes } = yield* open(loaded);
   const identity = yield* Effect.try({
     try: () => admission && setUpAdmission({ ...admission, durable, data }),
     catch: (error) => new StorageError({ message: messageOf(error) }),

@@ -6,9 +6,15 @@ import type { StateMachine } from "../../state-machine/index.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
+import { copyOf, copyOfMessage } from "../interfaces/copies.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import { type Receiver, type Storage, TransportError } from "../interfaces/services.ts";
+import {
+  type Received,
+  type Receiver,
+  type Storage,
+  TransportError,
+} from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../replica/apply-entry.ts";
@@ -61,7 +67,8 @@ export function receiverOf<S, R>(
       yield* handOver(driver, inbox, { message, restored: null, saved });
     });
   return {
-    receive: (event) => hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event }),
+    receive: (event) =>
+      hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event: copyOfReceived(event) }),
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
       if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });
@@ -83,6 +90,11 @@ export function receiverOf<S, R>(
   };
 }
 
+function copyOfReceived(event: Received): Received {
+  if (event.kind !== "message") return { ...event };
+  return { kind: "message", message: copyOfMessage(event.message) };
+}
+
 interface Arrival<S> {
   readonly message: InstallSnapshotRequest;
   readonly restored: Restored<S> | null;
@@ -94,8 +106,9 @@ interface Arrival<S> {
 function handOver<S, R>(
   driver: Driver<S, R>,
   inbox: Queue.Queue<Input<S, R>>,
-  { message, restored, saved }: Arrival<S>,
+  { message: given, restored, saved }: Arrival<S>,
 ): Effect.Effect<number, TransportError> {
+  const message = copyOf(given);
   const { snapshot } = message;
   const inputOf = (exit: Exit.Exit<number, TransportError>): Input<S, R> =>
     Exit.isSuccess(exit)

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect";
 import { type InstallSnapshotRequest, transferOf } from "../../kernel/index.ts";
 import type { Host } from "../driver/host.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
+import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { nextTurn } from "../interfaces/next-turn.ts";
@@ -37,17 +38,19 @@ export function hostOf<S, R>(
     snapshotFiles: storage.snapshotFiles,
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => {
-      if (admission?.isOpen !== false) transport.send(message);
+      if (admission?.isOpen !== false) transport.send(copyOfMessage(message));
     },
     // After the sends of this turn: followers should write to their disks meanwhile (thesis
     // §10.2.1).
     write: (write) =>
-      whenStored(Effect.andThen(nextTurn, storage.write(write)), () => ({ kind: "written" })),
+      whenStored(Effect.andThen(nextTurn, storage.write(copyOfWrite(write))), () => ({
+        kind: "written",
+      })),
     saveSnapshot: (snapshot, parts, preamble) => {
       const made = new SnapshotEncoder(parts, preamble);
       // If the machine gives no snapshot, the log stays and nothing is lost.
       const saved = storage
-        .saveSnapshot(snapshot, made.chunks())
+        .saveSnapshot(copyOf(snapshot), made.chunks())
         .pipe(
           Effect.catchCause((cause) =>
             made.failure === null ? Effect.failCause(cause) : Effect.void,
@@ -61,7 +64,7 @@ export function hostOf<S, R>(
     },
     sendSnapshot: (message) =>
       fork(
-        (stored?.send(transport, message) ?? sendWhole(message)).pipe(
+        (stored?.send(transport, copyOf(message)) ?? sendWhole(copyOf(message))).pipe(
           Effect.tapError((error) => (error === null ? Effect.void : logFailure(message, error))),
           Effect.tap(() =>
             Effect.sync(() => {

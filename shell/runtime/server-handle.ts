@@ -1,11 +1,12 @@
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Queue from "effect/Queue";
-import type { ServerId } from "../../kernel/index.ts";
+import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
+import { copyOf } from "../interfaces/copies.ts";
 import { Refused, type RequestError, type Server, type Stopped } from "../interfaces/server.ts";
 import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
@@ -56,7 +57,10 @@ export function serverOf<S, R>(
         return force ? change : Effect.andThen(identified(wanted.voters), change);
       }),
     transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
-    takeSnapshot: ask((answer) => ({ kind: "take-snapshot", answer })),
+    takeSnapshot: Effect.map(
+      ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer })),
+      (snapshot) => copyOf(snapshot),
+    ),
     status: Effect.sync(() => driver.status),
     counters: Effect.sync(() => driver.counters),
     failed: Deferred.await(failed),

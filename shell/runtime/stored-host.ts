@@ -9,6 +9,7 @@ import type { Durable, InstallSnapshotRequest, Snapshot } from "../../kernel/ind
 import type { StoredMachine } from "../../state-machine/index.ts";
 import type { MachineDisk } from "../driver/host.ts";
 import { abortable } from "../interfaces/abortable.ts";
+import { copyOf } from "../interfaces/copies.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import {
@@ -99,8 +100,8 @@ export class StoredHost<V, R> {
     return {
       canSkipImage,
       view: () => this.replica.view,
-      save: (snapshot, ledger, hasImage) => this.#save(snapshot, ledger, hasImage),
-      install: (snapshot) => this.#runtime.fork(this.#install(snapshot)),
+      save: (snapshot, ledger, hasImage) => this.#save(copyOf(snapshot), ledger, hasImage),
+      install: (snapshot) => this.#runtime.fork(this.#install(copyOf(snapshot))),
       stopwatch: () => performance.now(),
       wake: () => void setImmediate(() => this.#runtime.offer({ kind: "wake" })),
     };

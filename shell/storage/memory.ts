@@ -8,6 +8,7 @@ import {
   promiseOf,
   type Snapshot,
 } from "../../kernel/index.ts";
+import { copyOf } from "../interfaces/copies.ts";
 import { nextTurn } from "../interfaces/next-turn.ts";
 import { type Storage, StorageError } from "../interfaces/services.ts";
 
@@ -17,7 +18,7 @@ function nameOf({ lastIndex, lastTerm }: Snapshot): string {
 
 /** A storage that begins with `bootstrap`. It forgets snapshots from before its log. */
 export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
-  let { currentTerm, votedFor, snapshot: base } = initialDurable(bootstrap);
+  let { currentTerm, votedFor, snapshot: base } = initialDurable(copyOf(bootstrap));
   let promise = promiseOf({});
   // Changed in place: `durableAfter` would copy the whole log at each write.
   const entries: Entry[] = [];
