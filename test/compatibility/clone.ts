@@ -1,5 +1,6 @@
 /** Builds a commit of this repository in another folder. It needs git's history, and a registry. */
 import { execFileSync } from "node:child_process";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
 export const REPOSITORY = join(import.meta.dirname, "../..");
@@ -20,4 +21,12 @@ export function cloneAndBuild(
     stdio: ["ignore", output, "inherit"],
   });
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", output, "inherit"] });
+}
+
+/** Puts the sources of `commit` into the folder `root`, with today's dependencies. It is quick. */
+export function exportSources(commit: string, root: string): void {
+  mkdirSync(root, { recursive: true });
+  git(root, "clone", "--quiet", "--shared", "--no-checkout", REPOSITORY, ".");
+  git(root, "checkout", "--quiet", commit);
+  symlinkSync(join(REPOSITORY, "node_modules"), join(root, "node_modules"));
 }

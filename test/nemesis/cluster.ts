@@ -10,6 +10,7 @@ import { CLUSTER, type Link } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
 import { type ExitStatus, ServerProcess, serve } from "../e2e/server-process.ts";
 import { Disk } from "./disk.ts";
+import type { Programs } from "./programs.ts";
 import { RELEASE, versionOfRelease } from "./releases/machine.ts";
 import { Server } from "./server.ts";
 import { Violation } from "./violation.ts";
@@ -51,7 +52,7 @@ export class Cluster {
   readonly client: PromiseClient;
   readonly load: Load;
   readonly #tokens: readonly string[];
-  readonly #program: readonly string[];
+  readonly #programs: Programs;
   readonly #servers = new Set<Server>();
   /** The name of the cluster, and the journals of its servers. A restore begins another one. */
   readonly generations: { readonly name: string; readonly journals: string[] }[] = [
@@ -74,10 +75,9 @@ export class Cluster {
   /** Clients begin no more requests. */
   isOver = false;
 
-  /** `program` is what Node.js is given for every server. */
-  private constructor(directory: string, program: readonly string[], load: LoadSettings) {
+  private constructor(directory: string, programs: Programs, load: LoadSettings) {
     this.directory = directory;
-    this.#program = program;
+    this.#programs = programs;
     this.#tokens = tokenFlags(directory);
     const { urls } = this.network;
     this.client = this.newClient();
@@ -85,12 +85,8 @@ export class Cluster {
     this.load = new Load(urls, 8, { staying: urls.length, token: TOKEN, ...rests, ...load });
   }
 
-  static async found(
-    directory: string,
-    program: readonly string[],
-    load: LoadSettings,
-  ): Promise<Cluster> {
-    const cluster = new Cluster(directory, program, load);
+  static async found(directory: string, programs: Programs, load: LoadSettings): Promise<Cluster> {
+    const cluster = new Cluster(directory, programs, load);
     for (let at = 0; at < BOOTSTRAP_MEMBERS; at++) cluster.#add(true);
     cluster.voters = cluster.servers.map(({ id }) => id);
     await cluster.startAll();
@@ -145,8 +141,15 @@ export class Cluster {
     if (host === undefined) throw new Error("no host is left");
     const server = new Server(id, host, new Disk(this.directory, id), isBootstrapMember);
     server.release = Math.max(0, ...this.servers.map(({ release }) => release));
+    server.runsEarlier =
+      this.#programs.earlier !== null && this.servers.every((it) => it.runsEarlier);
     this.#servers.add(server);
     return server;
+  }
+
+  #programOf({ runsEarlier }: Server): readonly string[] {
+    const { today, earlier } = this.#programs;
+    return runsEarlier && earlier !== null ? earlier : today;
   }
 
   #noteVersions(): void {
@@ -186,7 +189,7 @@ export class Cluster {
     const process = new ServerProcess([
       ...this.network.prefix(host),
       ...["env", `${RELEASE}=${server.release}`],
-      ...serve(flags, server.earlierQuorate === null ? this.#program : [server.earlierQuorate]),
+      ...serve(flags, this.#programOf(server)),
     ]);
     this.runs.push({ process, release: server.release });
     return await this.soon(`${id} starts`, server.runs(process, isJournaled));
@@ -231,6 +234,7 @@ export class Cluster {
     let isLate = false;
     const asking = async (): Promise<T> => {
       for (;;) {
+        this.#assertNoneHasDiverged();
         const answer = await ask();
         if (answer !== null || isLate) return answer as T;
         await wait(50);
@@ -239,6 +243,14 @@ export class Cluster {
     return await this.soon(what, asking()).finally(() => {
       isLate = true;
     });
+  }
+
+  /** While all have run one machine, no replica has a reason to stop. @throws Violation */
+  #assertNoneHasDiverged(): void {
+    if (this.runs.some(({ release }) => release > 0)) return;
+    const stopped = this.servers.find((it) => it.hasOwnData && it.disk.isSound && it.complaint);
+    if (stopped === undefined) return;
+    throw new Violation(`${stopped.id} stops, although release 0 should do: ${stopped.complaint}`);
   }
 
   /** A server stores a snapshot, and deletes what its log has before that. */
@@ -347,7 +359,7 @@ export class Cluster {
     for (const server of this.servers) {
       rmSync(server.disk.data, { recursive: true });
       const words = ["restore", file, ...this.#placeFlags(server, server.disk.data)];
-      await promisify(execFile)(process.execPath, [...this.#program, ...words]);
+      await promisify(execFile)(process.execPath, [...this.#programOf(server), ...words]);
     }
     await this.startAll();
   }

@@ -33,10 +33,35 @@ describe.skipIf(!isAble)("the nemesis", () => {
   });
 
   it("finds no violation while the machine is upgraded and rolled back", () => {
-    const { code, said: output } = attack("--minutes", "3", "--releases", "--only", "release:");
+    const { code, said: output } = attack(
+      "--minutes",
+      "3",
+      "--releases",
+      "--earlier",
+      "--only",
+      "release:",
+    );
     expect(output).toMatch(/mended [1-9]\d* replicas that stopped at a command, and [1-9]/);
     expect(output).toContain("Everything held");
     expect(code).toBe(0);
+  });
+
+  it.each([
+    ["--earlier --in-place", "quorate"],
+    ["--earlier --stored", "quorate"],
+    ["--in-place", "kill -9"],
+  ])("finds no violation with %s", (flags, only) => {
+    const { code, said: output } = attack("--minutes", "1", ...flags.split(" "), "--only", only);
+    expect(output).toMatch(/ [1-9][\d,]* failed in the machine/);
+    expect(output).toContain("Everything held");
+    expect(code).toBe(0);
+  });
+
+  it("finds that 0.2.0 is unsafe for a machine that changes in place", () => {
+    const flags = ["--in-place", "--plant", "early-apply", "--only", "kill -9 of all"];
+    const { code, said: output } = attack("--minutes", "2", ...flags);
+    expect(output).toMatch(/was acknowledged as|more than once|different states|stops, although/);
+    expect(code).toBe(1);
   });
 
   it.each([

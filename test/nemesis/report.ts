@@ -8,7 +8,7 @@ export interface Report {
   readonly operations: Readonly<Record<"succeeded" | "refused" | "unknown", number>>;
   readonly starts: number;
   readonly availability: AvailabilityReport;
-  /** Null without `--releases`. */
+  /** Null if clients sent no payments. */
   readonly releases:
     | (Operator["counts"] & {
         readonly version: number;
@@ -64,6 +64,7 @@ function releaseLines({ payments, ...it }: NonNullable<Report["releases"]>): rea
     `${it.upgrades} upgrades and ${it.rollbacks} rollbacks of a server led to version ` +
       `${it.version}; the operator mended ${it.stoppedAtCommand} replicas that stopped at a ` +
       `command, and ${it.stoppedAtVersion} that stopped at a version`,
+    `quorate itself was upgraded ${it.quorateUpgrades} times, and rolled back ${it.quorateRollbacks} times`,
     `${number(payments.acknowledged)} payments were acknowledged, ${number(payments.failed)} ` +
       `failed in the machine, ${number(payments.refused)} were refused, and of ` +
       `${number(payments.unknown)} nobody knows`,

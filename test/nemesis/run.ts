@@ -8,7 +8,6 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { randomNumbers } from "../../tables/random-numbers.ts";
 import { UNSHARE } from "../e2e/partitions/namespaces.ts";
@@ -16,43 +15,42 @@ import { Availability } from "./availability.ts";
 import { Cluster, type LoadSettings } from "./cluster.ts";
 import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
-import { releaseFaults } from "./faults/releases.ts";
-import { bundlePinned, bundleReleases, bundleStored, LEDGER_BUGS } from "./releases/bundle.ts";
+import { earlierFaults, releaseFaults } from "./faults/releases.ts";
+import { hasPayments, MAIN, programsOf, type Workload } from "./programs.ts";
+import { LEDGER_BUGS } from "./releases/bundle.ts";
 import { Operator } from "./releases/operator.ts";
 import { type Report, reportOf, textOf } from "./report.ts";
 import { Violation } from "./violation.ts";
 
-const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases | --stored] [--only TEXT]
-                   [--plant BUG] [--json FILE] [--keep]
+const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-place] [--stored]
+                   [--earlier] [--only TEXT] [--plant BUG] [--json FILE] [--keep]
 
   --minutes N   go on for N minutes, and until every kind of fault came (5)
   --seed S      which faults, in which order, and to whom (1)
-  --releases    also upgrade and roll back the state machine, which throws at some commands,
-                and quorate itself, to its latest pinned release in git's history
-  --stored      keep the state in SQLite, by sqliteMachine; without restores
+  --releases    also upgrade and roll back the state machine, which throws at some commands
+  --stored      keep the state in SQLite, by sqliteMachine; without restores, and not with
+                --releases or --in-place
+  --in-place    the machine changes a Map in place, and servers take snapshots often. Without
+                --earlier it also changes the Map before it throws
+  --earlier     also move servers between the latest pinned release of quorate and this tree
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
                 for done that they never sent; stale-reads: clients ask for old values.
-                With --releases also failures-appended, failures-unrecorded and version-ignored
+                With --releases also failures-appended, failures-unrecorded and version-ignored.
+                With --in-place also early-apply: all servers run 0.2.0
   --json FILE   write the verdict and the figures to FILE
   --keep        keep journals and the history, also if all is well
 
 It needs Linux and root: servers get network namespaces and disks of their own.
 `;
 
-/** The command as it is built: it starts faster than from its sources. */
-const MAIN = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
-
 const CLIENT_BUGS: readonly string[] = ["lost-writes", "stale-reads"];
 
-interface Options {
+interface Options extends Workload {
   readonly minutes: number;
   readonly seed: number;
-  readonly releases: boolean;
-  readonly stored: boolean;
   readonly only: string;
   readonly json?: string;
-  readonly plant: string | undefined;
   readonly keep: boolean;
 }
 
@@ -73,15 +71,13 @@ function say(text: string): void {
 }
 
 /** The faults of one round. Each change of releases comes three times, as there are few kinds. */
-function chosenBy({
-  only,
-  releases,
-  stored,
-}: Pick<Options, "only" | "releases" | "stored">): readonly Fault[] {
-  const changes = releases ? [...releaseFaults, ...releaseFaults, ...releaseFaults] : [];
+function chosenBy({ only, releases, stored, earlier }: Options): readonly Fault[] {
+  const changes: Fault[] = [];
+  if (releases) changes.push(...releaseFaults);
+  if (earlier) changes.push(...earlierFaults);
   // `quorate restore` makes directories for a machine in memory.
   const faults = FAULTS.filter(({ name }) => !(stored && name.includes("restored")));
-  return [...faults, ...changes].filter(({ name }) => name.includes(only));
+  return [...faults, ...changes, ...changes, ...changes].filter(({ name }) => name.includes(only));
 }
 
 /** The faults in the order that the seed draws: each kind once, then each once more. */
@@ -166,16 +162,10 @@ async function audit(given: readonly string[]): Promise<number> {
   return 70;
 }
 
-async function found(directory: string, { plant, releases, stored }: Options): Promise<Cluster> {
-  const withoutFsync = ["--import", new URL("no-sync.mjs", import.meta.url).href];
-  const main = releases
-    ? await bundleReleases(directory, plant)
-    : stored
-      ? await bundleStored(directory)
-      : MAIN;
-  const program = [...(plant === "no-sync" ? withoutFsync : []), main];
+async function found(directory: string, options: Options): Promise<Cluster> {
+  const { plant } = options;
   const load = CLIENT_BUGS.includes(plant ?? "") ? ({ plant } as LoadSettings) : {};
-  return await Cluster.found(directory, program, load);
+  return await Cluster.found(directory, await programsOf(directory, options), load);
 }
 
 /** Ends the clients, reads what is left of their writes, and ends the servers. */
@@ -184,16 +174,16 @@ async function finish({ cluster, operator }: Bench): Promise<void> {
   say("clients read all keys once more");
   await cluster.soon("all keys are read", cluster.load.readAll());
   await operator?.payments.check();
+  await operator?.payments.checkReplicas();
   await cluster.stop();
 }
 
 async function run(options: Options): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-nemesis-"));
-  const pinned = options.releases ? await bundlePinned(join(directory, "pinned")) : null;
   const cluster = await found(directory, options);
   const counts = new Map(chosenBy(options).map(({ name }) => [name, 0]));
   await cluster.isWell();
-  const operator = pinned === null ? undefined : new Operator(cluster, pinned);
+  const operator = hasPayments(options) ? new Operator(cluster) : undefined;
   const bench = { cluster, operator, availability: new Availability(cluster) };
   let error = await attack(bench, options, counts).catch((it: unknown) => it);
   cluster.isOver = true;
@@ -214,11 +204,12 @@ async function run(options: Options): Promise<number> {
 }
 
 function conclude(options: Options, code: number, report: Report): void {
-  const { minutes, seed, releases, stored, only, plant, json } = options;
+  const { minutes, seed, releases, stored, inPlace, earlier, only, plant, json } = options;
   const again = [
     `npm run nemesis -- --minutes ${minutes} --seed ${seed}`,
-    ...(releases ? ["--releases"] : []),
-    ...(stored ? ["--stored"] : []),
+    ...Object.entries({ releases, stored, "in-place": inPlace, earlier })
+      .filter(([, isGiven]) => isGiven)
+      .map(([flag]) => `--${flag}`),
     ...(only ? [`--only "${only}"`] : []),
     ...(plant ? [`--plant ${plant}`] : []),
   ].join(" ");
@@ -237,6 +228,8 @@ function parse(): Options | null {
       seed: { type: "string", default: "1" },
       releases: { type: "boolean", default: false },
       stored: { type: "boolean", default: false },
+      "in-place": { type: "boolean", default: false },
+      earlier: { type: "boolean", default: false },
       json: { type: "string" },
       only: { type: "string", default: "" },
       plant: { type: "string" },
@@ -245,11 +238,14 @@ function parse(): Options | null {
     },
   });
   const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
-  const ledgerBugs = values.releases ? Object.keys(LEDGER_BUGS) : [];
-  const isPlant = [undefined, "no-sync", ...CLIENT_BUGS, ...ledgerBugs].includes(values.plant);
+  const options = { ...values, minutes, seed, inPlace: values["in-place"], plant: values.plant };
+  const bugs = [undefined, "no-sync", ...CLIENT_BUGS];
+  if (options.releases) bugs.push(...Object.keys(LEDGER_BUGS));
+  if (options.inPlace && !options.earlier) bugs.push("early-apply");
+  const isPlant = bugs.includes(options.plant);
   if (values.help || !(minutes >= 0) || !Number.isSafeInteger(seed) || !isPlant) return null;
-  if (chosenBy(values).length === 0 || (values.releases && values.stored)) return null;
-  return { ...values, minutes, seed, plant: values.plant };
+  if (options.stored && (options.releases || options.inPlace)) return null;
+  return chosenBy(options).length === 0 ? null : options;
 }
 
 /** The command that gives another one namespaces of its own, and ends all with it. */

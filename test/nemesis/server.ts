@@ -17,8 +17,8 @@ export class Server {
   isUnresponsive = false;
   /** The release of the machine that it runs, or will run after its next start. */
   release = 0;
-  /** The main file of the earlier release of quorate that it runs; null for the working tree. */
-  earlierQuorate: string | null = null;
+  /** The same for quorate itself: whether it is the earlier release. */
+  runsEarlier = false;
   /** It was started on its own, sound data directory. */
   hasOwnData = true;
   #isListening = false;

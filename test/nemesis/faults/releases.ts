@@ -3,7 +3,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Cluster } from "../cluster.ts";
 import type { Fault, Prng } from "../fault.ts";
 import { versionOfRelease } from "../releases/machine.ts";
-import type { Operator, Quorate } from "../releases/operator.ts";
+import type { Operator } from "../releases/operator.ts";
 import type { Server } from "../server.ts";
 import { diskFaults } from "./disks.ts";
 import { networkFaults } from "./networks.ts";
@@ -54,16 +54,23 @@ class Rollout {
   }
 
   /** The same with a release of quorate. */
-  async rollQuorate(servers: readonly Server[], quorate: Quorate): Promise<void> {
+  async rollQuorate(servers: readonly Server[], quorate: "earlier" | "current"): Promise<void> {
     const disturbedAt = this.#random.below(2 * servers.length);
     for (const [at, server] of servers.entries()) {
+      if (server.runsEarlier === (quorate === "earlier")) continue;
       this.steps.push(`${server.id} to the ${quorate} quorate`);
       const signal = this.#random.oneOf(["SIGTERM", "SIGKILL"] as const);
-      await this.#operator.deployQuorate(server, quorate, signal);
+      await this.#operator.switchQuorate(server, signal);
       if (at === disturbedAt) await this.#disturb();
       await wait(this.#random.below(1_000));
       await this.#operator.mendAll();
     }
+  }
+
+  /** Kills `servers` at once, and starts each with the other release of quorate. */
+  async switchQuorate(servers: readonly Server[]): Promise<void> {
+    this.steps.push(`${servers.map(({ id }) => id).join(" and ")} to the other quorate`);
+    await Promise.all(servers.map((server) => this.#operator.switchQuorate(server, "SIGKILL")));
   }
 
   async allAtOnce(release: number): Promise<void> {
@@ -128,9 +135,17 @@ export const releaseFaults: readonly Fault[] = [
     await rollout.allAtOnce(rollout.next);
     await rollout.allAtOnce(rollout.oldest);
   }),
+];
+
+/** Later faults meet the mixture of releases that these leave. */
+export const earlierFaults: readonly Fault[] = [
+  releaseFault("quorate is upgraded", (rollout) => rollout.rollQuorate(rollout.servers, "current")),
   releaseFault("quorate is rolled back, and upgraded again", async (rollout, random) => {
     const earlier = rollout.servers.slice(0, 1 + random.below(3));
-    await rollout.rollQuorate(earlier, "pinned");
+    await rollout.rollQuorate(earlier, "earlier");
     await rollout.rollQuorate(earlier, "current");
   }),
+  releaseFault("servers crash, and start with the other quorate", (rollout, random) =>
+    rollout.switchQuorate(rollout.servers.slice(0, 1 + random.below(3))),
+  ),
 ];

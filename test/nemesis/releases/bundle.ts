@@ -1,13 +1,16 @@
 /** Builds the command `quorate` with the machine of `machine.ts`, and perhaps with a seeded bug. */
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild";
-import { exportPinned } from "./pinned.ts";
+import { exportSources, REPOSITORY } from "../../compatibility/clone.ts";
+import type { Style } from "./machine.ts";
 
-const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const MACHINE = "test/nemesis/releases/machine.ts";
-const STORED = fileURLToPath(new URL("stored-machine.ts", import.meta.url));
+const MACHINES = "test/nemesis/releases";
+
+export interface Variant {
+  readonly isStored: boolean;
+  readonly style: Style;
+}
 
 type Edit = readonly [file: string, from: string, to: string];
 
@@ -26,35 +29,57 @@ export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
 const ON_DISK: Edit = [
   "service/service.ts",
   "    stateMachine,\n    digest: (state) => snapshotParts(stateMachine, state),",
-  `    stateMachine: require(${JSON.stringify(STORED)}).storedMachine(options.dataDir),`,
+  `    stateMachine: require("../${MACHINES}/stored-machine.ts").storedMachine(options.dataDir),`,
 ];
 
-function substitutions(edit: Edit | undefined, root: string): Plugin {
+const FREQUENT_SNAPSHOTS: Edit = [
+  "service/service.ts",
+  "onApplied: updatePeers,",
+  "onApplied: updatePeers, snapshots: { every: 100, trailing: 20, expansion: 0 },",
+];
+
+function substitutions(root: string, style: Style, edits: readonly Edit[]): Plugin {
+  const machine = `import { machineOf } from "../${MACHINES}/machine.ts";
+    export const serviceMachine = () => machineOf("${style}");`;
   return {
     name: "releases",
     setup: ({ onLoad }) =>
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        if (edit !== ON_DISK && path === join(root, "service/machine.ts")) {
-          return {
-            contents: `export { serviceMachine } from ${JSON.stringify(join(root, MACHINE))};`,
-          };
+        if (path === join(root, "service/machine.ts")) return { contents: machine };
+        let contents = readFileSync(path, "utf8");
+        for (const [file, from, to] of edits) {
+          if (path !== join(root, file)) continue;
+          if (!contents.includes(from)) throw new Error(`${file} no longer has ${from}`);
+          contents = contents.replace(from, to);
         }
-        if (edit === undefined || path !== join(root, edit[0])) return undefined;
-        const [[file, from, to], text] = [edit, readFileSync(path, "utf8")];
-        if (!text.includes(from)) throw new Error(`${file} no longer has ${from}`);
-        return { contents: text.replace(from, to), loader: "ts" };
+        return { contents, loader: "ts" };
       }),
   };
 }
 
-/** Each returns the main file, which is below `directory`. */
-export const bundleReleases = (directory: string, bug = "") => bundle(directory, LEDGER_BUGS[bug]);
-export const bundleStored = (directory: string) => bundle(directory, ON_DISK);
-export const bundlePinned = (directory: string) =>
-  bundle(directory, undefined, exportPinned(directory));
+/** As `bundle`, with today's machines on the quorate of `commit`. */
+export function bundleEarlier(
+  directory: string,
+  commit: string,
+  variant: Variant,
+): Promise<string> {
+  const root = join(directory, commit);
+  exportSources(commit, root);
+  cpSync(join(REPOSITORY, MACHINES), join(root, MACHINES), { recursive: true });
+  return bundle(join(directory, `program-${commit}`), variant, "", realpathSync(root));
+}
 
-async function bundle(directory: string, edit: Edit | undefined, root = ROOT): Promise<string> {
-  const outdir = join(directory, "program");
+/** Returns the main file, which is in `outdir`. */
+export async function bundle(
+  outdir: string,
+  { isStored, style }: Variant,
+  bug = "",
+  root = REPOSITORY,
+): Promise<string> {
+  const edits: Edit[] = [];
+  if (isStored) edits.push(ON_DISK);
+  if (style !== "immutable") edits.push(FREQUENT_SNAPSHOTS);
+  if (LEDGER_BUGS[bug]) edits.push(LEDGER_BUGS[bug]);
   // The command looks for its own package.
   mkdirSync(join(outdir, "node_modules"), { recursive: true });
   symlinkSync(root, join(outdir, "node_modules", "quorate"));
@@ -67,7 +92,7 @@ async function bundle(directory: string, edit: Edit | undefined, root = ROOT): P
     format: "esm",
     platform: "node",
     external: ["#tree-sitter", "*/explorer/build.ts", "esbuild", "z3-solver", "fast-check"],
-    plugins: [substitutions(edit, root)],
+    plugins: [substitutions(root, style, edits)],
     logLevel: "error",
   });
   return join(outdir, "main.mjs");

@@ -8,6 +8,7 @@
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { inPlaceMachine } from "./in-place.ts";
 
 /** The environment variable that holds the release of a server. */
 export const RELEASE = "NEMESIS_RELEASE";
@@ -16,15 +17,24 @@ export const PAYMENTS = "payment.";
 /** What each version adds to a payment. So a value shows its version, and whether it doubled. */
 export const BONUS = 1000;
 
+/** With this prefix, the style `change-then-throw` counts a payment before it may throw. */
+export const ATTEMPTS = "attempt.";
+
+/** How `apply` treats the state that it is given. */
+export type Style = "immutable" | "in-place" | "change-then-throw";
+
 export const versionOfRelease = (release: number): number => Math.floor(release / 2);
 
-export function serviceMachine(): StateMachine<unknown, unknown> {
+export function machineOf(style: Style): StateMachine<unknown, unknown> {
   const release = Number(process.env[RELEASE] ?? 0);
-  const keys = keyValueMachine();
+  const keys = style === "immutable" ? keyValueMachine() : inPlaceMachine();
   const apply: typeof keys.apply = (state, text, index, version = 0) => {
     const command = JSON.parse(text) as { readonly op: string; readonly key: string };
     if (command.op !== "increment" || !command.key.startsWith(PAYMENTS)) {
       return keys.apply(state, text, index);
+    }
+    if (style === "change-then-throw") {
+      keys.apply(state, JSON.stringify({ ...command, key: ATTEMPTS + command.key }), index);
     }
     if (Number(command.key.split(".")[1]) > release) {
       throw new Error(`${command.key} is too new for release ${release}`);

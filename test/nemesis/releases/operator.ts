@@ -5,19 +5,20 @@ import { Violation } from "../violation.ts";
 import { versionOfRelease } from "./machine.ts";
 import { Payments } from "./payments.ts";
 
-/** The latest pinned release of quorate, or the working tree. */
-export type Quorate = "pinned" | "current";
-
 export class Operator {
   readonly #cluster: Cluster;
-  /** The main file of the latest pinned release of quorate. */
-  readonly #pinned: string;
   readonly payments: Payments;
   /** Restarts of single servers, by their reason. */
-  readonly counts = { upgrades: 0, rollbacks: 0, stoppedAtCommand: 0, stoppedAtVersion: 0 };
+  readonly counts = {
+    upgrades: 0,
+    rollbacks: 0,
+    quorateUpgrades: 0,
+    quorateRollbacks: 0,
+    stoppedAtCommand: 0,
+    stoppedAtVersion: 0,
+  };
 
-  constructor(cluster: Cluster, pinned: string) {
-    this.#pinned = pinned;
+  constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.payments = new Payments(cluster);
     cluster.mend = () => this.mendAll();
@@ -29,14 +30,10 @@ export class Operator {
     await this.#restart(server, release, signal);
   }
 
-  /** Restarts `server` with another release of quorate, and the same machine. */
-  async deployQuorate(
-    server: Server,
-    quorate: Quorate,
-    signal: "SIGTERM" | "SIGKILL",
-  ): Promise<void> {
-    this.counts[quorate === "pinned" ? "rollbacks" : "upgrades"]++;
-    server.earlierQuorate = quorate === "pinned" ? this.#pinned : null;
+  /** Restarts `server` with the other release of quorate, and the same machine. */
+  async switchQuorate(server: Server, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    this.counts[server.runsEarlier ? "quorateUpgrades" : "quorateRollbacks"]++;
+    server.runsEarlier = !server.runsEarlier;
     await this.#restart(server, server.release, signal);
   }
 
@@ -50,7 +47,13 @@ export class Operator {
   async mendAll(): Promise<void> {
     await this.#cluster.until("all servers follow the log", async () => {
       for (const server of this.#cluster.servers) {
-        const { complaint } = server;
+        const ending = server.process?.isRunning === false ? await server.process.ended : null;
+        const { id, complaint, process: own } = server;
+        if (ending !== null && complaint === undefined) {
+          throw new Violation(
+            `${id} ended with ${JSON.stringify(ending)}: ${own?.said.join("\n")}`,
+          );
+        }
         if (complaint !== undefined) {
           await this.#restart(server, this.#releaseFor(server, complaint), "SIGTERM");
         }

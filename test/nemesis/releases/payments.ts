@@ -1,16 +1,22 @@
 /** Clients that send each payment once, and the check that its outcome never changes. */
 import { setTimeout as wait } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { request } from "../../e2e/load.ts";
 import { TOKEN } from "../../e2e/partitions/servers.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Server } from "../server.ts";
 import { Violation } from "../violation.ts";
-import { BONUS, PAYMENTS } from "./machine.ts";
+import { ATTEMPTS, BONUS, PAYMENTS } from "./machine.ts";
 
 const REST_MS = 80;
 
 /** What a client was told: the value of its key, `MachineFailed`, a refusal, or nothing. */
 type Told = number | "failed" | "refused" | "unknown";
+
+interface Page {
+  readonly items: { readonly key: string; readonly value: string }[];
+  readonly next: string | null;
+}
 
 export class Payments {
   readonly #cluster: Cluster;
@@ -82,19 +88,43 @@ export class Payments {
     return isEarly ? "was applied under a version that not all members had" : null;
   }
 
-  async #read({ id, place }: Server): Promise<ReadonlyMap<string, number>> {
-    type Page = { items: { key: string; value: string }[]; next: string | null };
-    const values = new Map<string, number>();
-    for (let after: string | null = PAYMENTS; after !== null; ) {
-      const url = `${place.client}/v1/kv?prefix=${PAYMENTS}&limit=1000&after=${after}`;
-      const page: Page = await this.#cluster.until(`${id} lists the payments`, async () => {
+  /** Compares all keys of all servers, once clients have stopped. @throws Violation */
+  async checkReplicas(): Promise<void> {
+    const [first, ...others] = this.#cluster.servers as [Server, ...Server[]];
+    const expected = await this.#list(first, "");
+    for (const { key, value } of expected) {
+      if (key.startsWith(ATTEMPTS) && value !== "1")
+        throw new Violation(`${key} took effect more than once`);
+    }
+    for (const server of others) {
+      const found = await this.#list(server, "");
+      if (isDeepStrictEqual(found, expected)) continue;
+      // A request that its client gave up may have taken effect meanwhile.
+      if (!isDeepStrictEqual(await this.#list(first, ""), expected)) return this.checkReplicas();
+      const odd = expected.find((it, at) => !isDeepStrictEqual(it, found[at])) ?? found.at(-1);
+      throw new Violation(`${first.id} and ${server.id} end with different states, at ${odd?.key}`);
+    }
+  }
+
+  async #read(server: Server): Promise<ReadonlyMap<string, number>> {
+    const items = await this.#list(server, PAYMENTS);
+    return new Map(items.map(({ key, value }) => [key, Number(value)]));
+  }
+
+  async #list({ id, place }: Server, prefix: string): Promise<Page["items"]> {
+    const items: Page["items"] = [];
+    for (let after: string | null = ""; after !== null; ) {
+      const query = new URLSearchParams({ prefix, limit: "1000" });
+      if (after !== "") query.set("after", after);
+      const url = `${place.client}/v1/kv?${query}`;
+      const page: Page = await this.#cluster.until(`${id} lists its keys`, async () => {
         const reply = await request("GET", url, undefined, TOKEN);
-        return reply.status === 200 ? (reply.body as Page) : null;
+        return reply.status === 200 ? (reply.body as unknown as Page) : null;
       });
-      for (const { key, value } of page.items) values.set(key, Number(value));
+      items.push(...page.items);
       after = page.next;
     }
-    return values;
+    return items;
   }
 
   get counts(): Readonly<Record<"acknowledged" | Exclude<Told, number>, number>> {
