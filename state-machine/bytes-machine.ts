@@ -4,6 +4,7 @@
  */
 import type { LogIndex } from "../kernel/types.ts";
 import { fromBase64, toBase64 } from "./base64.ts";
+import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { isStoredMachine, type StoredMachine } from "./stored-machine.ts";
 import type { TypedMachine } from "./typed-machine.ts";
@@ -23,10 +24,10 @@ export interface StoredBytesMachine<R, V = null>
   apply(command: Uint8Array, index: LogIndex, version: number): R;
 }
 
-/** The functions that take no command. */
+/** The members that take no command. */
 const PASSED_ON = [
-  ...["snapshot", "snapshotParts", "restore", "afterRestore"],
-  ...["open", "capture", "install", "sync", "view", "close"],
+  ...["snapshot", "snapshotParts", "restore", "afterRestore", "isImmutable"],
+  ...["open", "capture", "install", "sync", "view", "close", "storesOnlySuccesses"],
 ];
 const NOT_BYTES = "the command is not base64, so it is not one of a machine of bytes";
 
@@ -47,7 +48,7 @@ export function bytesMachine(own: object): object {
     const bytes = fromBase64(text);
     return bytes === null ? NOT_BYTES : (check?.(bytes) ?? null);
   };
-  return {
+  const machine = {
     ...Object.fromEntries(passed),
     ...("initial" in own && { initial: own.initial }),
     version: parts["version"],
@@ -55,6 +56,7 @@ export function bytesMachine(own: object): object {
     check: checkText,
     encode: encodeBytes,
   };
+  return inheritSource(machine, { apply: parts["apply"] });
 }
 
 /** `apply`, whose argument number `at` is decoded. What is invalid stays, to be refused later. */

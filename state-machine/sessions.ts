@@ -33,6 +33,7 @@ import {
   withoutSession,
 } from "./session-table.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
+import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 
 /** The response to a command of a session. `R` is the response of the machine inside. */
@@ -72,7 +73,8 @@ export function withSessions<S, R extends Json>(
     const command = parseSessionCommand(text);
     return command.kind === "command" ? (machine.check?.(command.command) ?? null) : null;
   };
-  return {
+  const sessions: StateMachine<Sessions<S>, SessionResponse<R>> = {
+    isImmutable: machine.isImmutable,
     initial: { machine: machine.initial, opened: 0, table: emptySessionTable },
     ...(machine.check && { check }),
     ...(machine.version !== undefined && { version: machine.version }),
@@ -93,6 +95,7 @@ export function withSessions<S, R extends Json>(
     snapshotParts: parts,
     restore: (text) => readSessions(text, maxSessions, (inner) => machine.restore(inner)),
   };
+  return inheritSource(sessions, machine);
 }
 
 function refused<S, R>(state: Sessions<S>, reason: Refusal, detail: string): Step<S, R> {

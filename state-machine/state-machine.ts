@@ -6,13 +6,18 @@
 import type { LogIndex } from "../kernel/types.ts";
 
 /**
- * A state machine with states `S` and responses `R`. Its functions must be pure: they read no
- * clock, no random numbers and no other memory, and never change a state in place.
- * `checkDeterminism` tests your machine for this.
+ * A state machine with states `S` and responses `R`. Its functions must be deterministic: they read
+ * no clock, no random numbers and no other memory. On a server, `apply` may change its state in
+ * place. `checkDeterminism` and the simulator need one that does not.
  */
 export interface StateMachine<S, R> {
   /** The state before the first command. */
   readonly initial: S;
+  /**
+   * A promise that `apply` never changes the state that it is given. Commands then go on while a
+   * snapshot or a digest is made, and a failed command runs only on the leader.
+   */
+  readonly isImmutable?: boolean | undefined;
   /**
    * A whole number, which you raise when `apply` is to behave otherwise. A record in the log puts
    * it in force once all members have it. Keep the behaviour of lower ones: the log is replayed.
@@ -39,8 +44,7 @@ export interface StateMachine<S, R> {
   snapshot(state: S): string;
   /**
    * The text of `snapshot` in parts, for machines with much state. The host asks for one part at a
-   * time and does other work in between, while the machine goes on. Keep each part below some
-   * thousand characters.
+   * time and does other work in between. Keep each part below some thousand characters.
    */
   snapshotParts?(state: S): Iterable<string>;
   /** The state of a snapshot. Throws `SnapshotError` for any text that `snapshot` cannot return. */

@@ -3,7 +3,7 @@ import type { LogIndex } from "../kernel/types.ts";
 
 /**
  * A deterministic machine with responses `R`, which changes its own files. Reads give a `V`. It is
- * given only committed commands, each once, unless a crash has lost it.
+ * given only committed commands, each once, unless a crash has lost it or its failure.
  */
 export interface StoredMachine<R, V = null> {
   /** As `StateMachine.version`. */
@@ -21,6 +21,11 @@ export interface StoredMachine<R, V = null> {
    * need not be durable yet. If it throws, it must have changed nothing but the index.
    */
   apply(command: string, index: LogIndex, version: number): R;
+  /**
+   * A promise that a throw leaves the index as it was, too. After a crash the server then knows the
+   * outcomes of the last commands, and notices if a later leader contradicts them.
+   */
+  readonly storesOnlySuccesses?: boolean | undefined;
   /**
    * An image of the state and its index. Commands go on while it is read, so the machine must fix
    * the image before its first `await`.

@@ -5,6 +5,7 @@
 import type { LogIndex } from "../kernel/types.ts";
 import { isOfEffect3 } from "./effect-3.ts";
 import { type Json, validateJson } from "./json.ts";
+import { inheritSource } from "./source.ts";
 import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
@@ -30,6 +31,8 @@ export interface SchemaIssue {
 export interface TypedMachineOptions<S, R, I, O extends Json> {
   readonly command: CommandSchema<I, O>;
   readonly initial: S;
+  /** As `StateMachine.isImmutable`. */
+  readonly isImmutable?: boolean | undefined;
   /** As `StateMachine.version`. */
   readonly version?: number | undefined;
   /** As `StateMachine.apply`, with what the schema made of the command. */
@@ -70,7 +73,7 @@ export function typedMachine<S, R, I, O extends Json>(
   assertSchema(schema);
   const whole = (state: S): string =>
     snapshotParts ? [...snapshotParts.call(options, state)].join("") : plainText(state);
-  return {
+  const machine: TypedMachine<S, R, I> = {
     ...rest,
     initial,
     encode: (command) => encoded(schema, command),
@@ -82,6 +85,7 @@ export function typedMachine<S, R, I, O extends Json>(
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
     restore: restore?.bind(options) ?? ((text) => parsed(text) as S),
   };
+  return inheritSource(machine, options);
 }
 
 function assertSchema(schema: unknown): void {

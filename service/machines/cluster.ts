@@ -11,6 +11,7 @@
  * A bare command has no session: sent twice, it takes effect twice. An address with only an id
  * removes the server from the book.
  */
+
 import type { ServerId } from "../../kernel/index.ts";
 import {
   type Json,
@@ -22,6 +23,7 @@ import {
   snapshotParts,
   withSessions,
 } from "../../state-machine/index.ts";
+import { inheritSource } from "../../state-machine/source.ts";
 
 /** The addresses of a server. */
 export interface Address {
@@ -65,8 +67,9 @@ export function clusterMachine<S, R extends Json>(
     yield `${JSON.stringify(bookOf(state.addresses))}\n`;
     yield* snapshotParts(sessions, state.sessions);
   };
-  return {
+  const machine: StateMachine<ClusterState<S>, ClusterResponse<R>> = {
     initial: { addresses: new Map(), sessions: sessions.initial },
+    isImmutable: inner.isImmutable,
     ...(inner.version !== undefined && { version: inner.version }),
     apply: (state, text, index, version) => {
       if (text.startsWith("bare ")) {
@@ -94,6 +97,7 @@ export function clusterMachine<S, R extends Json>(
       return { addresses, sessions: sessions.restore(text.slice(end + 1)) };
     },
   };
+  return inheritSource(machine, inner);
 }
 
 interface Entry extends Partial<Address> {

@@ -75,6 +75,7 @@ export function keyValueMachine(
   const allLimits = { ...keyValueLimits, ...limits };
   return {
     initial: { revision: 0, items: new sorted.default([], compare) },
+    isImmutable: true,
     apply: (state, text) => {
       const parsed = parseKeyValueCommand(text, allLimits);
       if (parsed.command !== null) return applyCommand(state, parsed.command);

@@ -12,6 +12,7 @@ import {
   storedSessions,
 } from "../../state-machine/index.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
+import { inheritSource } from "../../state-machine/source.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { SqliteFile } from "../storage/sqlite-file.ts";
 
@@ -88,8 +89,9 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     const parsed = parseSessionCommand(text);
     return parsed.kind === "command" ? (check?.(parsed.command) ?? null) : null;
   };
-  return {
+  const machine: StoredMachine<unknown, DatabaseSync> = {
     version,
+    storesOnlySuccesses: true,
     ...(check && { check: sessions ? checkInSession : check }),
     open: async (owner) => file.open(owner),
     apply: (command, index, inForce) =>
@@ -105,6 +107,7 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     view: () => file.reader,
     close: () => file.close(),
   };
+  return inheritSource(machine, options);
 }
 
 /** A session keeps only plain JSON, and the rows of `node:sqlite` have no prototype. */
