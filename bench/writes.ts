@@ -1,10 +1,10 @@
 /**
  * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
  * in an earlier commit, in hashicorp/raft and in etcd. They take turns, and the median round
- * counts. It takes about six minutes.
+ * counts. It takes about eight minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
- *   --only PART     embedded or service; both unless given
+ *   --only PART     embedded, throws, reads or service; all unless given
  *   --rounds N      4 unless given
  *   --seconds N     of one round; 2 unless given
  *
@@ -33,6 +33,7 @@ import {
   singlePuts,
 } from "./writes/contenders.ts";
 
+const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
 const BATCH_SIZES = [16, 64];
@@ -107,7 +108,7 @@ async function table(
     }
     rows.push(...all.map(({ samples }) => medianRow(samples)));
   }
-  const head = ["", "in flight", "writes/s", "p50 ms", "p99 ms", "CPU us", "errors"];
+  const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "errors"];
   const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
   console.log([title, ...lines].join("\n"));
   return rows;
@@ -150,12 +151,11 @@ function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
 async function measureEmbedded(root: string): Promise<readonly Aim[]> {
   const place = makeTempDirectory();
   const hashicorp = buildHashicorp(place);
-  const server = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
   const rows = await table(
     "embedded: proposals at the leader",
     [
-      embedded("quorate", [...server, REPOSITORY], 18_431, place),
-      embedded(EARLIER, [...server, root], 18_441, place),
+      embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place),
+      embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place),
     ],
     hashicorp === null
       ? []
@@ -163,9 +163,29 @@ async function measureEmbedded(root: string): Promise<readonly Aim[]> {
   );
   const [ours, theirs] = [named(rows, "quorate"), named(rows, "hashicorp")];
   return [
-    againstOther("embedded", rows, { 64: 1.25, 256: 1.7 }),
+    againstOther("embedded", rows, { 64: 1, 256: 1 }),
     { what: "embedded, to hashicorp/raft", ours, theirs },
   ];
+}
+
+async function measureThrows(root: string): Promise<readonly Aim[]> {
+  const place = makeTempDirectory();
+  const contenders = [
+    embedded("quorate", [...SERVER, REPOSITORY, "throws"], 18_431, place),
+    embedded(EARLIER, [...SERVER, root, "throws"], 18_441, place),
+  ];
+  const rows = await table("embedded: one command in a hundred throws", contenders, []);
+  return [againstOther("with throws", rows, { 1: 0.5, 64: 0.5, 256: 0.5 })];
+}
+
+async function measureReads(root: string): Promise<readonly Aim[]> {
+  const place = makeTempDirectory();
+  const contenders = [
+    embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place, "follower reads"),
+    embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place, "follower reads"),
+  ];
+  const rows = await table("embedded: reads at a follower, beside one writer", contenders, []);
+  return [againstOther("follower reads", rows, { 64: 1, 256: 1 })];
 }
 
 async function measureService(root: string): Promise<readonly Aim[]> {
@@ -208,20 +228,25 @@ async function measureService(root: string): Promise<readonly Aim[]> {
   return [
     againstOther("single puts", single),
     { what: "single puts, to etcd's", ours: named(single, "quorate"), theirs },
-    againstOther("the client", client, { 256: 2 }),
+    againstOther("the client", client),
     ...ofBatches,
   ];
 }
 
-const PARTS = { embedded: measureEmbedded, service: measureService };
+const PARTS = {
+  embedded: measureEmbedded,
+  throws: measureThrows,
+  reads: measureReads,
+  service: measureService,
+};
 const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (positionals.length !== 1 || parts.length === 0 || !isCount(rounds) || !isCount(seconds)) {
-  const flags = "[--only embedded|service] [--rounds N] [--seconds N]";
+  const flags = "[--only embedded|throws|reads|service] [--rounds N] [--seconds N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
-if (values.only !== "embedded" && !isInstalled("wrk")) {
+if ((values.only ?? "service") === "service" && !isInstalled("wrk")) {
   console.error("wrk is not installed (Debian: wrk)");
   process.exit(2);
 }

@@ -29,6 +29,7 @@ export function embedded(
   [program = "", ...words]: readonly string[],
   port: number,
   place: string,
+  measures: "writes" | "follower reads" = "writes",
 ): Contender {
   const servers = SERVERS.map((at) => {
     const directory = join(place, `${port}-${at}`);
@@ -39,7 +40,7 @@ export function embedded(
     child.once("close", (code) => code && giveUp(`${name}: server ${at} ended with code ${code}`));
     const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
     const answers = lines[Symbol.asyncIterator]();
-    const ask = async (run: Run | null): Promise<unknown> => {
+    const ask = async (run: (Run & { readonly reads?: true }) | null): Promise<unknown> => {
       child.stdin?.write(`${JSON.stringify(run)}\n`);
       return JSON.parse(`${(await answers.next()).value}`);
     };
@@ -52,8 +53,15 @@ export function embedded(
   return {
     name,
     pids: () => servers.map(({ pid }) => pid),
-    load: async (run) =>
-      (await until(`a leader of ${name}`, 50, leader)).ask(run) as Promise<Point>,
+    load: async (run) => {
+      const leading = await until(`a leader of ${name}`, 50, leader);
+      if (measures === "writes") return leading.ask(run) as Promise<Point>;
+      // A read waits for notices only while somebody writes.
+      const writing = leading.ask({ ...run, inFlight: 1 });
+      const point = await servers.find((it) => it !== leading)?.ask({ ...run, reads: true });
+      await writing;
+      return point as Point;
+    },
   };
 }
 

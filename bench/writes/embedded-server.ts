@@ -1,13 +1,14 @@
 /**
- * One of three embedded servers that count commands: `CHECKOUT INDEX FIRST_PORT DIRECTORY`. Each
- * line of its input is JSON, and gets a line: null asks whether it leads, and a `Run` for a load.
+ * One of three embedded servers that count commands: `CHECKOUT LOAD INDEX FIRST_PORT DIRECTORY`.
+ * Each line of its input is JSON, and gets a line: null asks whether it leads, a `Run` for the
+ * load, and one with `reads` for reads.
  */
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import { closedLoop } from "./closed-loop.ts";
 
-const [root = "", index, firstPort, dataDir = ""] = process.argv.slice(2);
+const [root = "", load, index, firstPort, dataDir = ""] = process.argv.slice(2);
 const { startServer }: typeof import("../../shell/index.ts") = await import(
   pathToFileURL(join(root, "dist/compat/shell.js")).href
 );
@@ -20,7 +21,10 @@ const server = await startServer({
   dataDir,
   machine: {
     initial: 0,
-    apply: (count: number) => ({ state: count + 1, response: count + 1 }),
+    apply: (count: number, command: string) => {
+      if (command.startsWith("!")) throw new Error("it is refused");
+      return { state: count + 1, response: count + 1 };
+    },
     snapshot: String,
     restore: Number,
   },
@@ -32,12 +36,20 @@ const server = await startServer({
 const FILL = "v".repeat(244);
 let next = 1e11;
 
+function write(): Promise<unknown> {
+  const throws = ++next % 100 === 0 && load === "throws";
+  if (!throws) return server.propose(`${next}${FILL}`);
+  return server.propose(`!${next}${FILL}`).catch((error) => {
+    if (error._tag !== "MachineFailed") throw error;
+  });
+}
+
 for await (const line of createInterface({ input: process.stdin })) {
   const run = JSON.parse(line);
   const answer =
     run === null
       ? server.status().role === "leader"
-      : await closedLoop(run, () => server.propose(`${next++}${FILL}`));
+      : await closedLoop(run, run.reads ? () => server.read() : write);
   console.log(JSON.stringify(answer));
 }
 await server.crash();
