@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import type { Configuration, ServerId } from "../kernel/index.ts";
-import { transferLeadership } from "../shell/driver/leadership-transfer.ts";
+import { settleAndTransfer } from "../shell/driver/leadership-transfer.ts";
 import { memberOf } from "../shell/interfaces/deprecated-members.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
 import type { Stopped } from "../shell/interfaces/server.ts";
@@ -154,7 +154,7 @@ export const runService = Effect.fnUntraced(function* (
       writes,
       expiry,
     });
-    yield* Effect.addFinalizer(() => transferLeadership(server));
+    yield* Effect.addFinalizer(() => settleAndTransfer(server));
     const replace = replacing(yield* TransportCertificates, api);
     const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
       Effect.map(replace({ peer, client }), () => {

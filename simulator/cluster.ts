@@ -27,6 +27,7 @@ import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/inter
 import type { Restored } from "../shell/replica/apply-entry.ts";
 import { restored } from "../shell/replica/snapshot-contents.ts";
 import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
+import { inheritSource } from "../state-machine/source.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
@@ -127,16 +128,22 @@ const CACHED_WRITES = 8;
 
 const keyOf = ({ lastIndex, lastTerm }: Snapshot): string => `${lastIndex}-${lastTerm}`;
 
-/** The schedule decides which commands are proposed. */
+/** The schedule decides which commands are proposed, and a change in place is a violation. */
 function withoutCheck<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
   return {
     initial: machine.initial,
     version: versionOf(machine),
+    isImmutable: true,
     apply: (state, command, index, version) => machine.apply(state, command, index, version),
     snapshot: (state) => machine.snapshot(state),
     snapshotParts: (state) => snapshotParts(machine, state),
     restore: (text) => machine.restore(text),
   };
+}
+
+/** Its servers see that they run other code than those of the latest release. */
+function asEarlier<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
+  return inheritSource(withoutCheck(machine), { apply: "the earlier release" });
 }
 
 /** Servers of machines with states `S` and responses `R`, their disks, and the network. */
@@ -165,7 +172,8 @@ export class Cluster<S, R> {
     const bootstrap = { voters, outgoingVoters: [], learners: [] };
     this.agreement = new Agreement((it) => this.findings.push(it), options.show ?? textOf);
     this.#machines = new Map(ids.map((id) => [id, withoutCheck(options.machineOf(id))]));
-    this.#earlierMachines = new Map(ids.map((id) => [id, options.earlierMachineOf?.(id)]));
+    const { earlierMachineOf: earlier } = options;
+    this.#earlierMachines = new Map(ids.map((id) => [id, earlier && asEarlier(earlier(id))]));
     this.servers = ids.map((id) => {
       const durable = initialDurable(voters.includes(id) ? bootstrap : noConfiguration);
       return {
@@ -266,10 +274,9 @@ export class Cluster<S, R> {
     return at;
   }
 
-  #reportingOf(server: Server<S, R>): Reporting<S, R> {
+  #reportingOf(server: Server<S, R>): Reporting<S> {
     return {
       send: (to, report) => this.reports.push({ from: server.id, to, report }),
-      isPure: () => true,
       mayMeetEarlierReleases: false,
       keepsPlainSnapshots: false,
       digesting: {

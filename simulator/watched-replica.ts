@@ -1,6 +1,6 @@
 /**
  * Tells `Agreement` what one run of a server has applied. It listens to the driver, not to the
- * machine, because a leader also gives its machine commands that are never committed.
+ * machine, because the outcome of a command is final only when the replica releases it.
  */
 import type { ServerId } from "../kernel/index.ts";
 import type { DriverOptions } from "../shell/driver/host.ts";

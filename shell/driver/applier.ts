@@ -6,17 +6,24 @@ import type { Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { StorageError } from "../interfaces/services.ts";
-import type { Restored } from "../replica/apply-entry.ts";
+import { beginningOf, type Outcome, type Restored } from "../replica/apply-entry.ts";
 import { Monitor } from "../replica/monitor.ts";
+import type { Leadership } from "../replica/outcome-rule.ts";
 import { Replica } from "../replica/replica.ts";
+import { resumeStored, settingsOf, type Tried } from "../replica/replica-state.ts";
 import { preambleOf } from "../replica/snapshot-contents.ts";
-import { ApplyQueue } from "./apply-queue.ts";
-import type { Boot, DriverOptions, Host, MachineInput } from "./host.ts";
+import { StateReaders } from "../replica/state-readers.ts";
+import { ApplyLoop } from "./apply-loop.ts";
+import type { Boot, DriverOptions, Host, MachineInput, Pacing } from "./host.ts";
+import { Rebuild, type RebuildHost } from "./rebuild.ts";
 import type { Requests } from "./requests.ts";
 import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
 
-export interface ApplierHost<S, R> extends SnapshotsHost, Pick<Host, "saveSnapshot"> {
+export interface ApplierHost<S, R> extends SnapshotsHost, RebuildHost, Pick<Host, "saveSnapshot"> {
   readonly requests: Requests<S, R>;
+  readonly pacing: Pacing | undefined;
+  readonly now: () => number;
+  readonly canJudge: () => boolean;
   readonly onApplied: (state: S) => void;
 }
 
@@ -26,25 +33,45 @@ export class Applier<S, R> {
   readonly snapshots: Snapshots;
   readonly #options: DriverOptions<S, R>;
   readonly #host: ApplierHost<S, R>;
-  /** Null if the machine is in memory: it takes entries and snapshots at once. */
-  readonly #queue: ApplyQueue | null;
+  readonly #loop: ApplyLoop<S, R>;
+  readonly #rebuild: Rebuild<S, R>;
+  readonly #readers = new StateReaders();
+  /** The last snapshot that the kernel has accepted, while a machine on disk installs one. */
+  #installing: Snapshot | null = null;
+  /** The released entries whose proposals are not answered yet. */
+  #unanswered: { readonly entry: Entry; readonly outcome: Outcome<R> | undefined }[] = [];
   /** Received snapshots that the kernel will install, in that order. */
   readonly #received: Restored<S>[] = [];
   /** The replica's index when `serve` last ran. */
   #served: LogIndex;
+  #isLeading = false;
 
   constructor(options: DriverOptions<S, R>, host: ApplierHost<S, R>, boot: Boot<S>) {
     const { restored, run } = boot;
     const { config, machine, timing, reporting, disk } = options;
     this.#options = options;
     this.#host = host;
-    this.replica = new Replica(reporting?.machine ?? machine, restored, reporting);
+    const mayLackLedger = Boolean(
+      reporting?.keepsPlainSnapshots || reporting?.mayMeetEarlierReleases,
+    );
+    const settings = { ...settingsOf(machine, disk !== undefined), mayLackLedger };
+    this.replica = new Replica(machine, settings, restored ?? beginningOf(machine));
+    if (disk?.storesOnlySuccesses)
+      resumeStored(this.replica.state, config.id, boot.durable.entries);
     this.monitor = new Monitor(this.replica, {
       ...{ id: config.id, run, version: versionOf(machine), timing, log: host.log },
       send: reporting?.send ?? (() => {}),
       digesting: reporting?.digesting ?? null,
+      canJudge: host.canJudge,
     });
-    this.#queue = disk ? new ApplyQueue(disk) : null;
+    this.#rebuild = new Rebuild(this.replica, machine, host);
+    this.#loop = new ApplyLoop(this.replica, {
+      pacing: host.pacing,
+      rebuild: this.#rebuild,
+      freeState: (hasTime) => this.monitor.freeState(host.now()) && this.#readers.detach(hasTime),
+      released: (tried) => this.#released(tried),
+      resumed: () => this.#serveState(),
+    });
     this.#served = this.replica.at.index;
     this.snapshots = new Snapshots(
       {
@@ -65,11 +92,13 @@ export class Applier<S, R> {
   take(input: MachineInput<S>, now: number): void {
     switch (input.kind) {
       case "installed":
-        if (!this.#queue?.installEnded()) return;
-        if (input.result instanceof StorageError) throw input.result;
-        return this.#installed(input.snapshot, input.result);
+        return this.#installEnded(input.snapshot, input.result);
+      case "snapshot-read":
+        return this.#rebuild.read(input.snapshot, input.result);
+      case "slice":
+        return this.#loop.nextSlice();
       case "report":
-        return this.monitor.reported(input.from, input.report, now);
+        return this.monitor.reported(this.#host.state(), input.from, input.report, now);
       case "digested":
         this.#host.count("digests");
         return this.monitor.digested(input.digested, now);
@@ -80,9 +109,12 @@ export class Applier<S, R> {
 
   /** Takes the next committed entry. */
   apply(entry: Entry): void {
-    if (this.#queue === null) this.#apply(entry);
+    const { at } = this.replica;
+    this.#host.requests.committed(entry);
     // After a restart, a machine on disk has some entries already.
-    else if (entry.index > this.replica.at.index) this.#queue.push(entry);
+    if (this.#options.disk && entry.index <= at.index) return;
+    this.#loop.queue.push(entry, this.#installing?.lastIndex ?? at.index);
+    if (this.#installing === null) this.replica.committed(entry);
   }
 
   /** The kernel has accepted the snapshot that gave this state, and will ask to `install` it. */
@@ -90,8 +122,16 @@ export class Applier<S, R> {
     this.#received.push(restored);
   }
 
-  install(snapshot: Snapshot): void {
-    if (this.#queue !== null) return this.#queue.install(snapshot);
+  install(snapshot: Snapshot, leadership: Leadership): void {
+    const { disk } = this.#options;
+    if (this.#installing === null) this.#loop.run(leadership);
+    this.#answer();
+    this.#loop.queue.clear();
+    if (disk) {
+      if (this.#installing === null) disk.install(snapshot);
+      this.#installing = snapshot;
+      return;
+    }
     const [{ lastIndex, lastTerm }, restored] = [snapshot, this.#received.shift()];
     if (restored?.index !== lastIndex || restored.term !== lastTerm) {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
@@ -100,20 +140,21 @@ export class Applier<S, R> {
   }
 
   /** Applies what waits, serves reads, and takes a snapshot if one is due. */
-  serve(): void {
-    this.#queue?.drain((entry) => this.#apply(entry));
-    if (!this.#isUsable) return;
-    const at = this.#at;
-    this.#host.requests.serveReads(at.index, at.state);
-    if (at.index !== this.#served) {
-      this.#served = at.index;
-      this.#host.onApplied(at.state);
-    }
-    this.snapshots.consider(at.index);
+  serve(leadership: Leadership): void {
+    if (this.#installing !== null) return;
+    this.#isLeading = leadership.isOwn;
+    this.#loop.run(leadership);
+    this.#serveState();
+  }
+
+  /** Keeps lazy `parts` of the state as they are now. */
+  pin(parts: Iterable<string>): Iterable<string> {
+    return this.replica.settings.kind === "immutable" ? parts : this.#readers.pin(parts);
   }
 
   /** Fails those who wait for a snapshot. */
   abandon(reason: string): void {
+    this.#answer();
     this.snapshots.stop(reason);
   }
 
@@ -123,22 +164,53 @@ export class Applier<S, R> {
     return disk ? { ...at, state: disk.view() } : at;
   }
 
-  get #isUsable(): boolean {
-    return this.monitor.divergence === null && !this.#queue?.isInstalling;
+  /** Gives the state to all who wait for it. Returns whether a read was among them. */
+  #serveState(): boolean {
+    this.#answer();
+    if (this.replica.isPaused || this.monitor.divergence !== null) return false;
+    const at = this.#at;
+    const hasRead = this.#host.requests.serveReads(at.index, at.state);
+    if (at.index !== this.#served) {
+      this.#served = at.index;
+      this.#host.onApplied(at.state);
+    }
+    this.snapshots.consider(at.index);
+    return hasRead;
   }
 
-  #apply(entry: Entry): void {
-    const step = this.replica.apply(entry);
-    if (step === null) return;
+  #released({ entry, step }: Tried<S, R>): void {
     const { outcome } = step;
     this.monitor.applied(step);
     if (outcome?.failure) this.#host.count("commands_failed");
     this.#options.subscriptions?.applied(entry, outcome, this.#at);
     this.#host.count("entries_applied");
-    this.#host.requests.applied(entry, outcome);
+    this.#unanswered.push({ entry, outcome });
+  }
+
+  /** The transport gets a notice before the answers that it covers. */
+  #answer(): void {
+    const released = this.#unanswered;
+    if (released.length === 0) return;
+    this.#unanswered = [];
+    const isNews = this.#isLeading && released.some(({ outcome }) => outcome !== undefined);
+    if (isNews) this.monitor.sendNotice(this.#host.state());
+    for (const { entry, outcome } of released) this.#host.requests.applied(entry, outcome);
+  }
+
+  #installEnded(snapshot: Snapshot, result: Restored<S> | StorageError): void {
+    const latest = this.#installing as Snapshot;
+    if (latest.lastIndex !== snapshot.lastIndex) return this.#options.disk?.install(latest);
+    if (result instanceof StorageError) throw result;
+    this.#installing = null;
+    this.#installed(snapshot, result);
+    const { queue } = this.#loop;
+    for (let entry = queue.at(result.index + 1); entry; entry = queue.at(entry.index + 1)) {
+      this.replica.committed(entry);
+    }
   }
 
   #installed(snapshot: Snapshot, restored: Restored<S>): void {
+    this.#rebuild.cancel();
     this.replica.install(restored);
     this.monitor.installed();
     this.#options.subscriptions?.installed(restored);
@@ -156,7 +228,7 @@ export class Applier<S, R> {
       yield* snapshotParts(machine, state);
     };
     if (disk) disk.save(snapshot, ledger, isForPeer || !disk.canSkipImage);
-    else this.#host.saveSnapshot(snapshot, parts(), preambleOf(ledger));
+    else this.#host.saveSnapshot(snapshot, this.pin(parts()), preambleOf(ledger));
     this.#host.count("snapshots_taken");
   }
 }

@@ -24,7 +24,6 @@ import {
   step,
   transferOf,
 } from "../../kernel/index.ts";
-import { versionOf } from "../../state-machine/version.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
 import { replaceAdvice } from "../interfaces/advice.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -38,13 +37,13 @@ import {
 } from "../interfaces/server.ts";
 import type { Journal } from "../interfaces/services.ts";
 import { Timers } from "../interfaces/timers.ts";
-import { Recorder } from "../replica/recorder.ts";
 import { Announcements } from "./announcements.ts";
 import { Applier, type ApplierHost } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
-import type { Boot, DriverOptions, Host, Input, KernelCode, Reporting } from "./host.ts";
+import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
+import { Judge } from "./judge.ts";
 import { LastHeard } from "./last-heard.ts";
 import { successorOf } from "./leadership-transfer.ts";
 import { Members } from "./members.ts";
@@ -71,7 +70,7 @@ export class Driver<S, R> {
   readonly #requests = new Requests<S, R>();
   readonly #batcher: RequestBatcher<S, R>;
   readonly #applier: Applier<S, R>;
-  readonly #recorder: Recorder<S, R> | null;
+  readonly #judge: Judge<S, R>;
   readonly #identityProposer: IdentityProposer | null;
   readonly #members: Members;
   readonly #log: LogFunction;
@@ -119,7 +118,7 @@ export class Driver<S, R> {
     this.#batcher = this.#newBatcher(run);
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
     this.#applier = this.#newApplier(boot);
-    this.#recorder = options.reporting ? this.#newRecorder(options.reporting) : null;
+    this.#judge = this.#newJudge();
     this.#now = now;
     this.#code = options.code ?? { step, recover };
     this.#state = this.#startKernel(durable);
@@ -166,8 +165,7 @@ export class Driver<S, R> {
           this.#members.validate(request, configurationOf(this.#state)),
         takeSnapshot: (answer) => this.#applier.snapshots.request(answer),
         beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
-        textsFor: (proposals) =>
-          this.#recorder?.textsFor(proposals, this.#now) ?? proposals.map((it) => it.command),
+        admit: (proposals) => this.#judge.admit(proposals, this.#now),
         count: (name, by) => this.#count(name, by),
       },
       this.#requests,
@@ -182,6 +180,10 @@ export class Driver<S, R> {
       saveSnapshot: (...given) => this.#host.saveSnapshot(...given),
       snapshotFiles: this.#host.snapshotFiles,
       compact: (lastIndex) => void this.#step({ kind: "snapshot-taken", lastIndex }),
+      readSnapshot: (snapshot) => this.#host.readSnapshot?.(snapshot),
+      pacing: this.#host.pacing,
+      now: () => this.#now,
+      canJudge: () => this.#judge.recorder.canJudge,
       hears: this.#hears,
       count: (name) => this.#count(name),
       onApplied: (state) => this.#notifyApplied(state),
@@ -189,11 +191,12 @@ export class Driver<S, R> {
     return new Applier(this.#options, host, boot);
   }
 
-  #newRecorder(reporting: Reporting<S, R>): Recorder<S, R> {
-    const { config, machine, admission } = this.#options;
-    const noId = admission && reporting.mayMeetEarlierReleases ? null : undefined;
-    return new Recorder(this.#applier.replica, this.#applier.monitor, {
-      ...{ ...reporting, config, version: versionOf(machine), propose: this.#proposeRecord },
+  #newJudge(): Judge<S, R> {
+    const { config, admission, reporting } = this.#options;
+    const noId = admission && reporting?.mayMeetEarlierReleases ? null : undefined;
+    return new Judge(this.#options, this.#applier, {
+      propose: this.#proposeRecord,
+      log: this.#log,
       state: () => this.#state,
       canCarry: (text) => text.length <= config.maxCommandChars && !this.#oversizeReason(text),
       clusterId: () => this.#identityProposer?.clusterIdIn(this.#state.currentTerm) ?? noId,
@@ -256,6 +259,7 @@ export class Driver<S, R> {
     if (this.#batcher.hasWaitingProposals) this.#batcher.propose();
     // Reads that came while the last one was open have waited for this.
     if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
+    this.#judge.finishBatch(this.#batcher.pending);
     this.#noticeRemoval();
     this.#expireRequests();
     const write = this.#stream.takeWrite();
@@ -283,6 +287,11 @@ export class Driver<S, R> {
     return this.#applier.machineState;
   }
 
+  /** Keeps lazy `parts` of the machine's state as they are now. */
+  pin(parts: Iterable<string>): Iterable<string> {
+    return this.#applier.pin(parts);
+  }
+
   get status(): Status {
     const progress = { appliedIndex: this.#applier.replica.at.index, removedAt: this.#removedAt };
     const plain = statusOf(this.#options.config.id, this.#state, progress);
@@ -291,7 +300,7 @@ export class Driver<S, R> {
       this.#options.admission?.status,
       this.#applier.replica.at.ledger,
     ];
-    const alarms = [...(identity?.alarms ?? []), this.#applier.monitor.alarm ?? []].flat();
+    const alarms = [...(identity?.alarms ?? []), ...this.#applier.monitor.alarms];
     const status = {
       ...{ ...plain, peers, ...identity },
       ...(alarms.length > 0 && { alarms }),
@@ -336,6 +345,7 @@ export class Driver<S, R> {
     const failure = Effect.fail(new Stopped({ message }));
     for (const input of inputs) {
       if (input.kind === "request") input.request.answer(failure);
+      if (input.kind === "stopping") input.done();
     }
   }
 
@@ -403,6 +413,9 @@ export class Driver<S, R> {
         return this.#written();
       case "excluded":
         return this.#withdraw(input.why);
+      case "stopping":
+        this.#batcher.propose();
+        return this.#judge.stop(input.done);
       case "wake":
         return;
       default:
@@ -413,6 +426,7 @@ export class Driver<S, R> {
   /** Steps the kernel, and sorts its effects: now, at the end of the batch, or after a write. */
   #step(event: Event, request: ServerRequest<S, R> | null = null): readonly KernelEffect[] {
     if (this.#health.isQuarantined) return [];
+    if (event.kind === "transfer-leadership") this.#judge.record("periodic");
     const { state, effects } = this.#code.step(this.#options.config, this.#state, event);
     this.#state = state;
     this.#identityProposer?.stepped(state);
@@ -430,6 +444,7 @@ export class Driver<S, R> {
         if (overtakes(effect) || this.#stream.mayPass(item)) this.#ready.push(item);
       }
     }
+    this.#judge.stepped(state);
     const leads = state.role.kind === "leader" ? this.#options.config.id : state.leaderId;
     // Only a message from a leader shows that the server was added again.
     if (leads !== null) this.#removedAt = null;
@@ -453,11 +468,15 @@ export class Driver<S, R> {
   /** Lets the replica compare and report, and acts if it has diverged. */
   #monitorReplica(now: number): void {
     const { monitor } = this.#applier;
-    if (monitor.settle(this.#state, now)) this.#recorder?.tick(now);
+    if (monitor.settle(this.#state, now)) this.#judge.recorder.tick(now);
+    this.#judge.recordSuccesses(now);
     const why = this.#health.diverges(monitor.divergence);
     if (why !== undefined) {
       this.#options.subscriptions?.suspend(why === null ? null : new Stopped({ message: why }));
       if (why !== null) this.#abandon(why);
+      // A restart would forget that the machine's files have a command that has failed.
+      const { contradiction } = this.#applier.replica.state;
+      if (contradiction !== null && this.#options.disk) this.#host.quarantine?.(contradiction);
     }
     if (monitor.divergence === null && monitor.takeSealing())
       this.#applier.snapshots.request(() => {});
@@ -498,7 +517,9 @@ export class Driver<S, R> {
       this.#ready = [];
       for (const { effect, request } of items) this.#perform(effect, request);
     }
-    this.#applier.serve();
+    this.#applier.serve(this.#judge.leadership);
+    if (this.#applier.replica.isPaused) this.#judge.record("paused");
+    if (this.#ready.length > 0) this.#carryOut();
   }
 
   readonly #hears = (peer: ServerId): boolean =>
@@ -525,7 +546,7 @@ export class Driver<S, R> {
         return;
       case "install-snapshot":
         this.#configured(effect.snapshot.lastIndex, effect.snapshot.configuration);
-        return this.#applier.install(effect.snapshot);
+        return this.#applier.install(effect.snapshot, this.#judge.leadership);
       case "read-ready":
         return this.#requests.readReady(effect.read, effect.index);
       case "reject":

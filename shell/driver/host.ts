@@ -25,7 +25,6 @@ import type { Digested } from "../replica/checkpoints.ts";
 import type { Ledger } from "../replica/ledger.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
-import type { RehearsalChecks } from "../replica/replica.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -45,6 +44,8 @@ export type Input<S, R> =
   | { readonly kind: "written" }
   /** This server has learnt that it must not participate. */
   | { readonly kind: "excluded"; readonly why: string }
+  /** The server is about to stop. `done` is called when a successor needs nothing more of it. */
+  | { readonly kind: "stopping"; readonly done: () => void }
   /** A timer may have run out. */
   | { readonly kind: "wake" }
   | MachineInput<S>;
@@ -58,6 +59,14 @@ export type MachineInput<S> =
       readonly result: Restored<S> | StorageError;
     }
   | SnapshotInput
+  /** `Host.readSnapshot` has ended. */
+  | {
+      readonly kind: "snapshot-read";
+      readonly snapshot: Snapshot;
+      readonly result: Uint8Array | StorageError;
+    }
+  /** The answer to `Pacing.nextSlice`. */
+  | { readonly kind: "slice" }
   /** A peer's replica reports; null if it runs a release that sends no reports. */
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
   /** The digest that `Digesting.begin` has begun is made. */
@@ -85,6 +94,10 @@ export interface Host {
     preamble: Uint8Array,
   ) => void;
   readonly snapshotFiles?: SnapshotFiles | undefined;
+  /** Needed for a machine in memory that is not immutable. */
+  readonly readSnapshot?: (snapshot: Snapshot) => void;
+  /** Without it, as in virtual time, each batch applies all that it can. */
+  readonly pacing?: Pacing;
   readonly log?: LogFunction;
   /** Keeps any server from starting on this storage until an operator has examined it. */
   readonly quarantine?: (why: string) => void;
@@ -99,24 +112,25 @@ export interface KernelCode {
 export interface MachineDisk<S> {
   /** The log may be compacted behind a snapshot without an image. */
   readonly canSkipImage: boolean;
+  /** As `StoredMachine.storesOnlySuccesses`. */
+  readonly storesOnlySuccesses: boolean;
   readonly view: () => S;
   /** In the place of `Host.saveSnapshot`. */
   readonly save: (snapshot: Snapshot, ledger: Ledger, hasImage: boolean) => void;
   readonly install: (snapshot: Snapshot) => void;
+}
+
+export interface Pacing {
   /** Milliseconds of a clock that also runs during a batch. */
   readonly stopwatch: () => number;
   /** Begins another batch, after the event loop has had its turn. */
-  readonly wake: () => void;
+  readonly nextSlice: () => void;
 }
 
 /** What a replica needs to keep a ledger with the others. */
-export interface Reporting<S, R>
-  extends RehearsalChecks,
-    Pick<MonitorHost<S>, "send" | "digesting">,
-    Pick<RecorderHost, "isPure" | "mayMeetEarlierReleases" | "keepsPlainSnapshots"> {
-  /** Applies the commands in the place of the driver's machine. */
-  readonly machine?: StateMachine<S, R>;
-}
+export interface Reporting<S>
+  extends Pick<MonitorHost<S>, "send" | "digesting">,
+    Pick<RecorderHost, "mayMeetEarlierReleases" | "keepsPlainSnapshots"> {}
 
 export interface DriverOptions<S, R> {
   readonly config: KernelConfig;
@@ -133,8 +147,8 @@ export interface DriverOptions<S, R> {
   readonly oversizeReason?: (command: string) => string | null;
   readonly peerRegistry?: PeerRegistry;
   readonly admission?: AdmissionController;
-  /** Without it, this server proposes no ledger records, and is not compared with others. */
-  readonly reporting?: Reporting<S, R>;
+  /** Without it, this server records no outcomes, and is not compared with others. */
+  readonly reporting?: Reporting<S>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;

@@ -1,9 +1,11 @@
 /** Leadership transfer before a leader stops (thesis §3.10). */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
+import { internals } from "../interfaces/internals.ts";
 import type { PeerStatus, Server, Status } from "../interfaces/server.ts";
 
 const TRANSFER_TIMEOUT = "2 seconds";
+const SETTLE_TIMEOUT = "500 millis";
 
 /**
  * The voter that should lead next: the most up-to-date one that answers, or else the one that was
@@ -32,4 +34,10 @@ export function transferLeadership<S, R>(server: Server<S, R>): Effect.Effect<vo
     const successor = successorOf(yield* server.status);
     if (successor !== null) yield* server.transfer(successor);
   }).pipe(Effect.timeoutOption(TRANSFER_TIMEOUT), Effect.ignore);
+}
+
+/** For a server that will stop: it first puts the outcomes of its last commands into the log. */
+export function settleAndTransfer<S, R>(server: Server<S, R>): Effect.Effect<void> {
+  const settle = internals.get(server.read)?.settle ?? Effect.void;
+  return Effect.andThen(Effect.timeoutOption(settle, SETTLE_TIMEOUT), transferLeadership(server));
 }

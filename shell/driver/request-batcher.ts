@@ -34,8 +34,8 @@ export interface BatcherHost<S, R> {
   readonly takeSnapshot: (answer: RequestOf<S, R, "take-snapshot">["answer"]) => void;
   /** Called before requests reach the log. */
   readonly beforeProposing: () => void;
-  /** The texts to append for the first so many proposals. The others wait. */
-  readonly textsFor: (proposals: readonly { readonly command: string }[]) => readonly string[];
+  /** How many of the proposals may be appended now. The others wait. */
+  readonly admit: (proposals: readonly { readonly command: string }[]) => number;
   readonly count: (name: string, by: number) => void;
 }
 
@@ -132,9 +132,9 @@ export class RequestBatcher<S, R> {
   propose(): void {
     this.#host.beforeProposing();
     while (this.#proposals.length > 0) {
-      const texts = this.#host.textsFor(this.#proposals);
-      if (texts.length === 0) return;
-      this.#append(this.#proposals.splice(0, texts.length), texts);
+      const count = this.#host.admit(this.#proposals);
+      if (count === 0) return;
+      this.#append(this.#proposals.splice(0, count));
     }
   }
 
@@ -142,9 +142,10 @@ export class RequestBatcher<S, R> {
     return this.#proposals.length > 0;
   }
 
-  #append(proposals: readonly RequestOf<S, R, "propose">[], commands: readonly string[]): void {
+  #append(proposals: readonly RequestOf<S, R, "propose">[]): void {
     const host = this.#host;
     if (proposals.length > 1 && host.state().role.kind === "leader") {
+      const commands = proposals.map(({ command }) => command);
       if (!isRejected(host.step({ kind: "propose-batch", commands }), "propose-batch")) {
         const { log, currentTerm } = host.state();
         let index = lastIndex(log) - proposals.length;
@@ -153,9 +154,7 @@ export class RequestBatcher<S, R> {
       }
     }
     // One by one, so that a command that does not fit fails alone.
-    for (const [at, request] of proposals.entries()) {
-      this.#submit({ ...request, command: commands[at] as string });
-    }
+    for (const request of proposals) this.#submit(request);
   }
 
   /** Starts one ReadIndex round for all waiting reads, unless a round is in progress. */

@@ -112,7 +112,6 @@ export class Requests<S, R> {
         else answer(Effect.succeed(outcome.response));
       }
     }
-    if (this.#change !== null) this.#proceed(entry);
     this.outdate(entry.term);
   }
 
@@ -132,8 +131,9 @@ export class Requests<S, R> {
   }
 
   /** A change is complete when a configuration that is not joint is committed. */
-  #proceed(entry: Entry): void {
-    const { index, term, answer } = this.#change as Change;
+  committed(entry: Entry): void {
+    if (this.#change === null) return;
+    const { index, term, answer } = this.#change;
     const isReplaced =
       entry.index === index ? entry.term !== term : entry.index < index && entry.term > term;
     if (isReplaced) {
@@ -174,14 +174,15 @@ export class Requests<S, R> {
     if (answers !== undefined) this.#waiting.push({ index, answers });
   }
 
-  /** Answers the reads that waited for entry `index` or an earlier one, with `state`. */
-  serveReads(index: LogIndex, state: S): void {
-    if (this.#waiting.length === 0) return;
+  /** Gives `state` to the reads that waited for entries up to `index`. True if there were any. */
+  serveReads(index: LogIndex, state: S): boolean {
+    if (this.#waiting.length === 0) return false;
     const ready = this.#waiting.filter((read) => read.index <= index);
     this.#waiting = this.#waiting.filter((read) => read.index > index);
     for (const { answers } of ready) {
       for (const answer of answers) answer(Effect.succeed(state));
     }
+    return ready.length > 0;
   }
 
   /** Frees the waiting reads that are all `answered`: this server may never catch up. */

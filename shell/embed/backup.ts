@@ -3,6 +3,7 @@
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
 
+import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
   type BytesMachine,
@@ -15,10 +16,11 @@ import {
 } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { internals, type Pin } from "../interfaces/internals.ts";
 import { StorageError } from "../interfaces/services.ts";
-import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
+import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import { emptyLedger } from "../replica/ledger.ts";
-import { type Replayed, replay } from "../replica/replay.ts";
+import { pristine, type Replayed, replay } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
@@ -71,23 +73,40 @@ function rethrown(where: string, what: string): (error: unknown) => never {
   };
 }
 
-/** Writes no file that the machine cannot read again. */
+/**
+ * Streams the state to `file`. `restore` takes one turn of the event loop for the whole text, so it
+ * is tried only on a text below `checkedBytes`: no file is written that fails there.
+ */
 async function save<S, R>(
   file: string,
   cluster: string,
   machine: StateMachine<S, R>,
   { state, ledger: { version }, snapshot }: Pick<Replayed<S>, "state" | "ledger" | "snapshot">,
+  { pin, checkedBytes }: { readonly pin: Pin; readonly checkedBytes: number },
 ): Promise<Omit<BackupSummary, "failedCommands">> {
-  const data = withMachine(file, "the machine gives no snapshot that it can restore", () => {
-    const preamble = preambleOf({ ...emptyLedger, version });
-    const bytes = Buffer.concat([
-      ...new SnapshotEncoder(snapshotParts(machine, state), preamble).chunks(),
-    ]);
-    restored(machine, snapshot, bytes);
-    return bytes;
-  });
-  await saveBackup(file, cluster, snapshot, data);
-  return { lastIndex: snapshot.lastIndex, bytes: data.length };
+  const calling = <A>(work: () => A): A =>
+    withMachine(file, "the machine gives no snapshot that it can restore", work);
+  const parts = calling(() => pin(snapshotParts(machine, state)));
+  const encoder = new SnapshotEncoder(parts, preambleOf({ ...emptyLedger, version }));
+  const chunks = encoder.chunks();
+  const next = (): Uint8Array | undefined => calling(() => chunks.next().value);
+  const first: Uint8Array[] = [];
+  for (let chunk = next(); chunk !== undefined; chunk = next()) {
+    first.push(chunk);
+    if (encoder.bytes >= checkedBytes) break;
+  }
+  if (encoder.bytes < checkedBytes)
+    calling(() => restored(machine, snapshot, Buffer.concat(first)));
+  const all = async function* (): AsyncGenerator<Uint8Array> {
+    yield* first;
+    for (let chunk = next(); chunk !== undefined; chunk = next()) yield chunk;
+  };
+  try {
+    await saveBackup(file, cluster, snapshot, all());
+  } finally {
+    chunks.return(undefined);
+  }
+  return { lastIndex: snapshot.lastIndex, bytes: encoder.bytes };
 }
 
 /**
@@ -102,18 +121,21 @@ export async function backupServer<S, R, I, O extends Json>(
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
   const machine = overText<S, R>(given);
+  // It fixes the state before its first `await`, so that the index is that of the state.
+  const begin = async (pin: Pin): Promise<BackupSummary> => {
+    const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();
+    const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
+    const at = { state: server.stale(), ledger: { ...emptyLedger, version }, snapshot };
+    const saved = isStoredMachine(machine)
+      ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
+      : save(file, cluster, machine, at, { pin, checkedBytes: CHUNK });
+    return { ...(await saved), failedCommands: 0 };
+  };
+  const own = internals.get(server.read);
+  if (own !== undefined) return Effect.runPromise(own.whileRead(begin));
+  // Nothing holds back the commands of a server that a program has wrapped.
   await server.read();
-  // In one turn of the event loop, so that the index is that of the state.
-  const [state, status] = [server.stale(), server.status()];
-  const { appliedIndex, term, configuration, machineVersion: version = 0 } = status;
-  const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-  const at = { state, ledger: { ...emptyLedger, version }, snapshot };
-  const saved = isStoredMachine(machine)
-    ? await saveImage(file, cluster, machine, at).catch(
-        rethrown(file, "the machine gives no image"),
-      )
-    : await save(file, cluster, machine, at);
-  return { ...saved, failedCommands: 0 };
+  return begin((parts) => (!isStoredMachine(machine) && machine.isImmutable ? parts : [...parts]));
 }
 
 /**
@@ -124,13 +146,15 @@ export async function backupServer<S, R, I, O extends Json>(
 export async function backupDirectory<S, R, I, O extends Json>(
   file: string,
   options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
+    /** Leave out each command at which `machine` throws, even an acknowledged one. */
+    readonly skipThrowing?: boolean;
     /** Also take a directory that is known to have lost writes, is quarantined or seems foreign. */
     readonly force?: boolean;
     /** With a stored `machine`: a second, empty one, in which the backup is put together. */
     readonly scratch?: StoredMachine<R, S> | StoredBytesMachine<R, S>;
   },
 ): Promise<BackupSummary> {
-  const { dataDir } = options;
+  const { dataDir, skipThrowing = false } = options;
   const machine = overText<S, R>(options.machine);
   const scratch = options.scratch && overText<S, R>(options.scratch);
   const trust = (warnings: readonly string[] | undefined): void => {
@@ -142,13 +166,14 @@ export async function backupDirectory<S, R, I, O extends Json>(
     if (!isStoredMachine(scratch) || scratch === machine) {
       throw new TypeError("scratch: expected a second stored machine, with files of its own");
     }
-    const saved = backupStoredDirectory(file, dataDir, { machine, scratch }, trust);
+    const saved = backupStoredDirectory(file, dataDir, { machine, scratch }, trust, skipThrowing);
     return saved.catch(rethrown(dataDir, "it cannot be replayed"));
   }
   const { cluster, durable, data, warnings } = await readStored(dataDir);
   trust(warnings);
+  const initial = pristine(machine);
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
-    replay(machine, durable, data),
+    replay(machine, durable, data, skipThrowing),
   );
   const { snapshot, commands, failures } = replayed;
   if (snapshot.lastIndex === 0) fail(dataDir, "its log is empty", "use that of another server");
@@ -156,11 +181,12 @@ export async function backupDirectory<S, R, I, O extends Json>(
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
   const mismatch = withMachine(dataDir, "it cannot be replayed", () =>
-    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
+    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed, initial),
   );
   if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
   const failedCommands = failures.length + replayed.recorded;
-  return { ...(await save(file, cluster, machine, replayed)), failedCommands };
+  const whole = { pin: (parts: Iterable<string>) => parts, checkedBytes: Number.POSITIVE_INFINITY };
+  return { ...(await save(file, cluster, machine, replayed, whole)), failedCommands };
 }
 
 /**

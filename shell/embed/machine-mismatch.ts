@@ -18,6 +18,7 @@ export function machineMismatch<S, R>(
   machine: StateMachine<S, R>,
   { durable, data }: Pick<Stored, "durable" | "data">,
   { state, commands, failures }: Replayed<S>,
+  initial: () => { readonly state: S },
 ): string | null {
   const textOf = (it: S): string => [...snapshotParts(machine, it)].join("");
   let isChanged = false;
@@ -29,6 +30,6 @@ export function machineMismatch<S, R>(
   replay({ ...machine, restore }, { ...durable, entries: [] }, data);
   if (isChanged) return "the machine makes another snapshot of the stored one";
   if (failures.length * 2 > commands) return `${failures.length} of ${commands} commands fail`;
-  const isUntouched = data === null && commands > 0 && textOf(state) === textOf(machine.initial);
+  const isUntouched = data === null && commands > 0 && textOf(state) === textOf(initial().state);
   return isUntouched ? `its ${commands} commands leave the machine in its initial state` : null;
 }

@@ -18,6 +18,7 @@ import type {
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
+import { type Internals, internals } from "../interfaces/internals.ts";
 import type { Counters, MembersWanted, Server, Status, Stopped } from "../interfaces/server.ts";
 import {
   Storage,
@@ -184,6 +185,7 @@ async function start<S, R, A = string>(
       stepDown(server, options),
     );
     const promises = withPromises(server, setPeers, leave, close, decode);
+    internals.set(promises.read, internals.get(server.read) as Internals);
     const catchUp = (signal: AbortSignal): Promise<void> => promises.ready({ signal });
     return { ...promises, whileLeader: (work) => leadership.add(work, catchUp) };
   } catch (error) {

@@ -1,6 +1,6 @@
 /** What an embedded server does before it stops. */
 import * as Effect from "effect/Effect";
-import { successorOf, transferLeadership } from "../driver/leadership-transfer.ts";
+import { settleAndTransfer, successorOf } from "../driver/leadership-transfer.ts";
 import type { Server } from "../interfaces/server.ts";
 import { timingOf } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
@@ -17,7 +17,7 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
   { forwardProposals, timing }: Pick<ServerOptions<S, R>, "forwardProposals" | "timing">,
 ): Effect.fn.Return<void> {
   const hasSuccessor = successorOf(yield* server.status) !== null;
-  yield* transferLeadership(server);
+  yield* settleAndTransfer(server);
   if (!hasSuccessor || forwardProposals !== true) return;
   for (let left = MOST_INTERVALS; left > 0; left--) {
     const [{ role }, counters] = [yield* server.status, yield* server.counters];

@@ -2,7 +2,8 @@
 
 import type { StoredMachine } from "../../state-machine/index.ts";
 import { emptyLedger } from "../replica/ledger.ts";
-import { type Replayed, replayFrom } from "../replica/replay.ts";
+import { type Replayed, replayLog } from "../replica/replay.ts";
+import { settingsOf } from "../replica/replica-state.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { readStoredWith } from "../storage/inspect.ts";
@@ -45,6 +46,7 @@ export async function backupStoredDirectory(
   dataDir: string,
   { machine, scratch }: { readonly machine: Machine; readonly scratch: Machine },
   trust: (warnings: readonly string[] | undefined) => void,
+  skipsThrowing: boolean,
 ): Promise<Saved & { readonly failedCommands: number }> {
   const { cluster, server, durable, data, warnings } = await readStoredWith(dataDir, openSnapshot);
   const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
@@ -58,7 +60,11 @@ export async function backupStoredDirectory(
       null,
     );
     await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
-    const replayed = replayFrom(copy.machine, at, durable);
+    const settings = settingsOf(copy.machine, true);
+    const replayed = replayLog(
+      { machine: copy.machine, settings, begin: () => at, skipsThrowing },
+      durable,
+    );
     if (replayed.snapshot.lastIndex === 0) throw new Error("its log is empty");
     const failedCommands = replayed.failures.length + replayed.recorded;
     return { ...(await saveImage(file, cluster, scratch, replayed)), failedCommands };

@@ -25,7 +25,8 @@ export function recordCommand(record: IdentityRecord): string {
 
 /** Whether only the server itself may propose this text. */
 export function isReserved(command: string): boolean {
-  return command.startsWith(PREFIX);
+  // Several times faster for the commands of clients, which are tested at each stage.
+  return command[0] === "q" && command.startsWith(PREFIX);
 }
 
 /** The record that `command` is; null if it is for the state machine. */

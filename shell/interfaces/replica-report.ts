@@ -16,12 +16,30 @@ export interface ReplicaReport {
   readonly version?: number;
   /** Absent if it takes no digests. */
   readonly checkpoints?: CheckpointReport;
+  /** Absent if its release is 0.2.0 or earlier. */
+  readonly outcomes?: OutcomeReport;
   /** Only an earlier release asks for votes on the entries at which it threw. */
   readonly failures: readonly LogIndex[];
   /** On the receiver's `failures`. */
   readonly votes: readonly (readonly [LogIndex, FailureVote])[];
   /** Only an earlier release sends these. They have no scheme, and are not compared. */
   readonly digests: readonly (readonly [LogIndex, string])[];
+}
+
+/** Each command in (`after`, `upTo`] has succeeded, unless the log up to `needs` says no. */
+export interface Notice {
+  readonly after: LogIndex;
+  readonly upTo: LogIndex;
+  readonly needs: LogIndex;
+}
+
+export interface OutcomeReport extends Notice {
+  /** A hash of the text of its `apply`. */
+  readonly source: string;
+  /** False if it may append no records: under its leadership each replica decides for itself. */
+  readonly canJudge: boolean;
+  /** A leader sends such reports between the periodic ones. Only their notice counts. */
+  readonly isBrief: boolean;
 }
 
 /** The digests that a replica has taken at the checkpoints of the log. */

@@ -1,17 +1,14 @@
-/**
- * What one entry does to a replica, as pure functions. `test/shell/replica/model.ts` model-checks
- * them, and `docs/embedding.md` explains the rules.
- */
+/** What one entry does to a machine. `replica.ts` decides when, and whether the result stands. */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";
-import type { Applied, StateMachine } from "../../state-machine/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
-import { afterOpening, emptyLedger, isRehearsedIn, type Ledger, ledgerRecordOf } from "./ledger.ts";
-import { sharedFailure } from "./shared-failure.ts";
+import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
+import { isExhaustion, isLocal } from "./shared-failure.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
 export interface Restored<S> {
@@ -29,8 +26,10 @@ export type Outcome<R> =
 export interface Step<S, R> {
   readonly at: Restored<S>;
   readonly outcome?: Outcome<R>;
-  /** The entry is a checkpoint, or a command that failed without a record. */
+  /** The entry asks for a digest, or is a command that failed without a record. */
   readonly mark?: "checkpoint" | "unrecorded";
+  /** The command has failed for lack of stack or memory. */
+  readonly isExhausted?: boolean;
   readonly halt?: Halt;
 }
 
@@ -65,30 +64,44 @@ export function applyEntry<S, R>(
     return { at: { ...at, state: machine.afterRestore(at.state, record.floor, index) } };
   }
   if (record !== null) return applyRecord(versionOf(machine), at, entry);
-  const step = applyCommand(machine, before, term, payload.command);
-  if (!step.outcome?.failure) return step;
-  // The leaders of earlier releases append commands that fail.
-  if (!isRehearsedIn(at.ledger, term)) return { ...step, mark: "unrecorded" };
-  const { by, code } = at.ledger;
-  const what = `${step.outcome.failure.message}, but the log has that command as a success`;
-  const declared = code === 0 ? "" : ` (version ${code} of the machine)`;
-  return { ...step, halt: { what, needs: `the code that ${by} ran in term ${term}${declared}` } };
+  return applyCommand(machine, at, payload.command);
 }
 
-/** Gives the machine `command` as the next entry. If it throws, the state stays. */
+/** The command of a client that `entry` holds; null if it is one of Raft or of the server. */
+export function commandOf({ payload }: Entry): string | null {
+  return payload.kind === "command" && recordOf(payload.command) === null ? payload.command : null;
+}
+
+/** Gives the machine `command` as the entry `at.index`. If it throws, the state stays. */
 export function applyCommand<S, R>(
   machine: StateMachine<S, R>,
-  before: Restored<S>,
-  term: Term,
+  at: Restored<S>,
   command: string,
 ): Step<S, R> {
-  const [index, { ledger }] = [before.index + 1, before];
-  const applied = attempt(machine, before, command);
-  if (applied instanceof MachineFailed) {
-    return { at: { ...before, index, term }, outcome: { failure: applied, command } };
+  const { index, term, ledger } = at;
+  try {
+    const applied = machine.apply(at.state, command, index, ledger.version);
+    const error = validateResult(applied);
+    if (error !== null)
+      return failedStep(at, command, `at entry ${index}: apply returned ${error}`);
+    const { state, response } = applied;
+    // An unhandled rejection must not end the process.
+    silenceIfPromise(response);
+    return { at: { index, term, state, ledger }, outcome: { failure: null, response } };
+  } catch (error) {
+    const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
+    if (isLocal(error)) throw new Error(message, { cause: error });
+    return { ...failedStep(at, command, message), isExhausted: isExhaustion(error) };
   }
-  const { state, response } = applied;
-  return { at: { index, term, state, ledger }, outcome: { failure: null, response } };
+}
+
+export function failedStep<S>(at: Restored<S>, command: string, message: string): Step<S, never> {
+  // A stack trace would show only the server, and costs as much as a hundred commands.
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, "stackTraceLimit", 0);
+  const failure = new MachineFailed({ message });
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  return { at, outcome: { failure, command } };
 }
 
 /** Why a machine of version `own` cannot follow `ledger`; null if it can. */
@@ -105,36 +118,9 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
     const what = `entry ${at.index} is a record of a later release`;
     return { at, halt: { what, needs: "the release of quorate that the others run" } };
   }
-  if (record.kind === "checkpoint") return { at, mark: "checkpoint" };
-  if (record.kind === "failure") {
-    const { command, message } = record;
-    return { at, outcome: { failure: new MachineFailed({ message }), command } };
-  }
+  if (record.kind === "checkpoint") return record.verdict ? { at } : { at, mark: "checkpoint" };
+  if (record.kind === "failure") return failedStep(at, record.command, record.message);
   const ledger = afterOpening(at.ledger, record, entry);
   const halt = versionShortfall(own, ledger);
   return { at: { ...at, ledger }, ...(halt && { halt }) };
-}
-
-function attempt<S, R>(
-  machine: StateMachine<S, R>,
-  before: Restored<S>,
-  command: string,
-): Applied<S, R> | MachineFailed {
-  const index = before.index + 1;
-  try {
-    const applied = machine.apply(before.state, command, index, before.ledger.version);
-    const error = validateResult(applied);
-    if (error !== null) {
-      return new MachineFailed({ message: `at entry ${index}: apply returned ${error}` });
-    }
-    const { state, response } = applied;
-    // An unhandled rejection must not end the process.
-    silenceIfPromise(response);
-    return { state, response };
-  } catch (error) {
-    const failure = sharedFailure(error, `entry ${index}`);
-    if (failure !== null) return failure;
-    const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
-    throw new Error(message, { cause: error });
-  }
 }

@@ -27,6 +27,8 @@ export interface Digesting<S> {
 export class Checkpoints<S> {
   readonly #digesting: Digesting<S> | null;
   readonly #leastRest: number;
+  /** Whether a state stays as it is while later commands are applied. */
+  readonly #keepsStates: boolean;
   #own: DigestList = [];
   /** The latest checkpoint, until its digest begins. A replica that is short of time skips some. */
   #due: Restored<S> | null = null;
@@ -36,7 +38,13 @@ export class Checkpoints<S> {
   /** The last checkpoint that was applied. */
   last: LogIndex = 0;
 
-  constructor(digesting: Digesting<S> | null, leastRest: number, start: LogIndex) {
+  constructor(
+    digesting: Digesting<S> | null,
+    leastRest: number,
+    start: LogIndex,
+    keepsStates = true,
+  ) {
+    this.#keepsStates = keepsStates;
     this.#digesting = digesting;
     this.#leastRest = leastRest;
     this.#hasChanged = start > 0;
@@ -55,6 +63,18 @@ export class Checkpoints<S> {
     this.#own = [];
     this.#due = null;
     this.#hasChanged = true;
+  }
+
+  /**
+   * Called before the machine gets a command. Returns false if that must wait for a digest, which
+   * reads the state.
+   */
+  freeState(now: number): boolean {
+    if (this.#keepsStates) return true;
+    // It is now or never, and the leader's rest has ended a little earlier than this one.
+    this.work(now + this.#leastRest / 2);
+    this.#due = null;
+    return this.#restsUntil !== Number.POSITIVE_INFINITY;
   }
 
   isRested(now: number): boolean {

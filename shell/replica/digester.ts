@@ -19,13 +19,20 @@ export interface DigesterOptions<S> {
 
 export class Digester<S> {
   readonly #options: DigesterOptions<S>;
-  /** The scheme, and the digest of the initial state, which must never change. */
-  #known: { readonly scheme: string; readonly initial: string | null } | undefined;
+  readonly #scheme: string;
+  /** The initial state, or a copy that `apply` never gets. Its digest must never change. */
+  readonly #control: { readonly state: S; readonly digest: string | null };
   #isUnstable = false;
   #hasWarned = false;
 
   constructor(options: DigesterOptions<S>) {
     this.#options = options;
+    const { method, initial } = options;
+    const digest = this.#digestOf(initial);
+    const name = JSON.stringify("digest" in method ? [method, digest] : method);
+    this.#scheme = firstSliceDigest(() => [name]) as string;
+    const copy = copyOf(initial);
+    this.#control = { state: this.#digestOf(copy) === digest ? copy : initial, digest };
   }
 
   /**
@@ -33,12 +40,7 @@ export class Digester<S> {
    * stop a replica by a program's own digest, so any sign of another function makes a new scheme.
    */
   get scheme(): string | null {
-    if (this.#known === undefined) {
-      const [{ method }, initial] = [this.#options, this.#initialDigest()];
-      const name = JSON.stringify("digest" in method ? [method, initial] : method);
-      this.#known = { scheme: firstSliceDigest(() => [name]) as string, initial };
-    }
-    return this.#isUnstable ? null : this.#known.scheme;
+    return this.#isUnstable ? null : this.#scheme;
   }
 
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
@@ -60,7 +62,7 @@ export class Digester<S> {
   #takeSlice(text: TextHash): string | null | undefined {
     try {
       if (!text.takeSlice()) return undefined;
-      this.#isUnstable = this.#initialDigest() !== this.#known?.initial;
+      this.#isUnstable = this.#digestOf(this.#control.state) !== this.#control.digest;
       if (!this.#isUnstable) return text.digest();
       this.#warn("one state gives different texts, as with a timestamp or a mutated state");
     } catch (error) {
@@ -69,8 +71,8 @@ export class Digester<S> {
     return null;
   }
 
-  #initialDigest(): string | null {
-    return firstSliceDigest(() => this.#options.textOf(this.#options.initial));
+  #digestOf(state: S): string | null {
+    return firstSliceDigest(() => this.#options.textOf(state));
   }
 
   #warn(why: string): void {
@@ -81,8 +83,17 @@ export class Digester<S> {
   }
 }
 
+/** A copy that keeps the class of the state itself; the state if it cannot be cloned. */
+function copyOf<S>(state: S): S {
+  try {
+    return Object.setPrototypeOf(structuredClone(state), Object.getPrototypeOf(state));
+  } catch {
+    return state;
+  }
+}
+
 /** The digest of the beginning of a text; null if there is no text. */
-export function firstSliceDigest(textOf: () => Iterable<string>): string | null {
+function firstSliceDigest(textOf: () => Iterable<string>): string | null {
   try {
     const text = new TextHash(textOf);
     text.takeSlice();

@@ -7,6 +7,34 @@ import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
 
 const FORMAT = 1;
+/** Of the fields `judge` and `verdict`. 0.2.0 stops at another `FORMAT`, but ignores these. */
+const REVISION = 2;
+
+/** The leader that decides the outcomes of commands once they are committed. */
+export interface Judge {
+  /** A hash of the text of its `apply`. */
+  readonly source: string;
+  /** It reveals a success at once. If not, only after a verdict on it is committed. */
+  readonly isPrompt: boolean;
+}
+
+/** How a command has failed. */
+export interface Failure {
+  readonly message: string;
+  /** It ran out of stack or memory, so no other replica can repeat how far it got. */
+  readonly isExhausted: boolean;
+}
+
+/** A leader has applied the entries `upTo` an index, so no later leader decides any of them. */
+export interface Verdict {
+  /** Each command after this entry has succeeded, unless a verdict has its failure. */
+  readonly after: LogIndex;
+  readonly upTo: LogIndex;
+  /** Of the command `upTo`. */
+  readonly failure?: Failure | undefined;
+  /** The leader stops: it reveals no further success of its term at once. */
+  readonly isLast?: boolean | undefined;
+}
 
 /** The rules for the commands that follow in the same term. */
 export interface Opening {
@@ -16,18 +44,20 @@ export interface Opening {
   /** The leader, and the version that its own machine declares. */
   readonly by: ServerId;
   readonly code: number;
-  /** The leader applies each command before it appends it, so each has succeeded there. */
+  /** Only in logs of 0.2.0: the leader applied each command first, and appended only successes. */
   readonly isRehearsed: boolean;
+  /** Absent in logs of 0.2.0. */
+  readonly judge?: Judge | undefined;
   /** Every member can read a snapshot that begins with the ledger. */
   readonly isInSnapshots: boolean;
 }
 
 export type LedgerRecord =
   | Opening
-  /** Stands in the place of a command at which the leader's machine threw. */
+  /** Only in logs of 0.2.0: stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
-  /** Each replica takes a digest of its state here. */
-  | { readonly kind: "checkpoint" };
+  /** Without a verdict, each replica takes a digest of its state here. */
+  | { readonly kind: "checkpoint"; readonly verdict?: Verdict };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
 export interface Ledger extends Omit<Opening, "kind"> {
@@ -47,10 +77,10 @@ export const emptyLedger: Ledger = {
 };
 
 export function afterOpening(ledger: Ledger, opening: Opening, { index, term }: Entry): Ledger {
-  const { by, code, isRehearsed } = opening;
+  const { by, code, isRehearsed, judge } = opening;
   const version = Math.max(ledger.version, opening.version);
   const isInSnapshots = ledger.isInSnapshots || opening.isInSnapshots;
-  return { version, by, code, isRehearsed, isInSnapshots, index, term };
+  return { version, by, code, isRehearsed, judge, isInSnapshots, index, term };
 }
 
 /** Whether the next command is known to be a success, if it is of `term`. */
@@ -58,20 +88,34 @@ export function isRehearsedIn(ledger: Ledger, term: Term): boolean {
   return ledger.isRehearsed && ledger.term === term;
 }
 
+/** The judge of the next command, if that is of `term`. */
+export function judgeIn(ledger: Ledger, term: Term): Judge | undefined {
+  return ledger.term === term ? ledger.judge : undefined;
+}
+
 export function ledgerCommand(clusterId: string, record: LedgerRecord): string {
-  return recordCommand({ id: clusterId, incarnations: {}, ledger: { format: FORMAT, ...record } });
+  const ledger = { format: FORMAT, revision: REVISION, ...record };
+  return recordCommand({ id: clusterId, incarnations: {}, ledger });
 }
 
 /** The record in an entry; null if there is none, and "unknown" if this release cannot read it. */
-export function ledgerRecordOf({ payload }: Entry): LedgerRecord | "unknown" | null {
+export function ledgerRecordOf({ index, payload }: Entry): LedgerRecord | "unknown" | null {
   const found = payload.kind === "command" ? recordOf(payload.command)?.ledger : undefined;
   if (found === undefined) return null;
-  const { format, kind, command, message } = Object(found) as Record<string, unknown>;
+  const fields = Object(found) as Record<string, unknown>;
+  const { format, revision = REVISION, kind, command, message, verdict } = fields;
   const isKnown =
-    kind === "checkpoint" ||
+    (kind === "checkpoint" && (verdict === undefined || isVerdict(verdict, index))) ||
     (kind === "opening" && hasRules(found)) ||
     (kind === "failure" && typeof command === "string" && typeof message === "string");
-  return format === FORMAT && isKnown ? (found as LedgerRecord) : "unknown";
+  return format === FORMAT && revision === REVISION && isKnown
+    ? (found as LedgerRecord)
+    : "unknown";
+}
+
+export function verdictOf(entry: Entry): Verdict | undefined {
+  const record = ledgerRecordOf(entry);
+  return record !== "unknown" && record?.kind === "checkpoint" ? record.verdict : undefined;
 }
 
 export function isLedger(value: unknown): value is Ledger {
@@ -79,9 +123,21 @@ export function isLedger(value: unknown): value is Ledger {
 }
 
 function hasRules(value: unknown): boolean {
-  const { version, by, code, isRehearsed, isInSnapshots } = Object(value) as Partial<Opening>;
+  const { version, by, code, isRehearsed, isInSnapshots, judge } = Object(value) as Opening;
+  if (judge !== undefined && !isJudge(judge)) return false;
   const hasFlags = typeof isRehearsed === "boolean" && typeof isInSnapshots === "boolean";
   return isCount(version) && isCount(code) && typeof by === "string" && hasFlags;
+}
+
+function isJudge(value: unknown): boolean {
+  const { source, isPrompt } = Object(value) as Judge;
+  return typeof source === "string" && typeof isPrompt === "boolean";
+}
+
+function isVerdict(value: unknown, index: LogIndex): boolean {
+  const { after, upTo, failure } = Object(value) as Verdict;
+  if (!isCount(after) || !isCount(upTo) || after > upTo || upTo >= index) return false;
+  return failure === undefined || typeof Object(failure).message === "string";
 }
 
 function isCount(value: unknown): boolean {

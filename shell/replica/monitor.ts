@@ -4,18 +4,18 @@
  */
 import {
   configurationOf,
+  isMember,
   type LogIndex,
   otherMembers,
   type ServerId,
   type State,
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import type { CheckpointReport, ReplicaReport } from "../interfaces/replica-report.ts";
+import type { CheckpointReport, FailureVote, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Step } from "./apply-entry.ts";
 import { Checkpoints, type Digested, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
-import { isRehearsedIn } from "./ledger.ts";
 import type { Replica } from "./replica.ts";
 
 /** The most failures that an earlier release puts into one report. */
@@ -30,6 +30,8 @@ export interface MonitorHost<S> {
   readonly log: LogFunction;
   readonly send: (peer: ServerId, report: ReplicaReport) => void;
   readonly digesting: Digesting<S> | null;
+  /** Whether this server may append records. */
+  readonly canJudge: () => boolean;
 }
 
 export interface Heard {
@@ -44,12 +46,16 @@ export class Monitor<S, R> {
   readonly #checkpoints: Checkpoints<S>;
   readonly #heard = new Map<ServerId, Heard>();
   #reportedAt = Number.NEGATIVE_INFINITY;
+  #reportedHalt: string | null = null;
   /** The checkpoint at which a quorum had another state, until it has this one again. */
   #outvotedAt: LogIndex | null = null;
   /** The last checkpoint at which a quorum had this state; infinite if nobody can compare it. */
   #agreedAt: LogIndex = 0;
   /** The last command that failed here without a record. */
   #unrecordedAt: LogIndex = 0;
+  /** The latest failed commands after `#start`, for the questions of an earlier release. */
+  readonly #failed: LogIndex[] = [];
+  #start: LogIndex;
   #alarm: string | null = null;
   #differing = "";
   #incomparable = "";
@@ -57,8 +63,15 @@ export class Monitor<S, R> {
   constructor(replica: Replica<S, R>, host: MonitorHost<S>) {
     this.#replica = replica;
     this.#host = host;
+    this.#start = replica.at.index;
     const { digesting, timing } = host;
-    this.#checkpoints = new Checkpoints(digesting, timing.electionTimeout, replica.at.index);
+    const keepsStates = replica.settings.kind === "immutable";
+    this.#checkpoints = new Checkpoints(
+      digesting,
+      timing.electionTimeout,
+      replica.at.index,
+      keepsStates,
+    );
   }
 
   /** Why this replica must serve nobody; null if it may. */
@@ -67,9 +80,22 @@ export class Monitor<S, R> {
     return how === null ? null : `its state machine has diverged: ${how}`;
   }
 
-  /** What is wrong, although this replica may serve; null if nothing is. */
-  get alarm(): string | null {
-    return this.#alarm;
+  /** What is wrong, although this replica may serve. */
+  get alarms(): readonly string[] {
+    return [this.#alarm, this.#replica.state.alarm].filter((it) => it !== null);
+  }
+
+  /** The last entry that a peer has said it has applied. */
+  get appliedByPeers(): LogIndex {
+    let most = 0;
+    for (const { report } of this.#heard.values()) most = Math.max(most, report?.confirmed ?? 0);
+    return most;
+  }
+
+  /** False if `peer` is known to record no outcomes as a leader. */
+  canJudge(peer: ServerId): boolean {
+    const heard = this.#heard.get(peer);
+    return heard === undefined || heard.report?.outcomes?.canJudge === true;
   }
 
   heard(peer: ServerId): Heard | undefined {
@@ -82,18 +108,38 @@ export class Monitor<S, R> {
     return heard && now - heard.at < this.#host.timing.electionTimeout ? heard.report : null;
   }
 
-  reported(peer: ServerId, report: ReplicaReport | null, now: number): void {
+  reported(state: State, peer: ServerId, report: ReplicaReport | null, now: number): void {
+    const isTrusted = peer === state.leaderId || isMember(configurationOf(state), peer);
+    if (report?.outcomes && isTrusted) this.#replica.noticed(report.outcomes);
+    if (report?.outcomes?.isBrief) return;
     this.#heard.set(peer, { report, at: now });
     if (report?.failures.length) this.#host.send(peer, this.#report(now, report.failures));
   }
 
+  /** Tells the followers how far they may apply. */
+  sendNotice(state: State): void {
+    const report = this.#briefReport(true);
+    for (const peer of this.#members(state)) {
+      const heard = this.#heard.get(peer);
+      if (heard === undefined || heard.report?.outcomes) this.#host.send(peer, report);
+    }
+  }
+
+  /** As `Checkpoints.freeState`. */
+  freeState(now: number): boolean {
+    return this.#checkpoints.freeState(now);
+  }
+
   applied(step: Step<S, R>): void {
     this.#checkpoints.applied(step);
+    if (!step.outcome?.failure) return;
+    if (this.#failed.push(step.at.index) > MAX_REPORTED) this.#failed.shift();
     if (step.mark === "unrecorded") this.#unrecordedAt = step.at.index;
   }
 
   installed(): void {
     this.#checkpoints.installed();
+    this.#start = this.#replica.at.index;
     this.#outvotedAt = null;
     this.#unrecordedAt = 0;
   }
@@ -109,7 +155,8 @@ export class Monitor<S, R> {
   takeSealing(): boolean {
     const { ledger } = this.#replica.at;
     const isDue = this.#unrecordedAt > 0 && this.#agreedAt >= this.#unrecordedAt;
-    if (!isDue || !ledger.isRehearsed || ledger.index < this.#unrecordedAt) return false;
+    const recordsOutcomes = ledger.isRehearsed || ledger.judge !== undefined;
+    if (!isDue || !recordsOutcomes || ledger.index < this.#unrecordedAt) return false;
     this.#unrecordedAt = 0;
     return true;
   }
@@ -133,7 +180,11 @@ export class Monitor<S, R> {
   /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
   settle(state: State, now: number): boolean {
     this.#checkpoints.work(now);
-    if (now - this.#reportedAt < this.#host.timing.heartbeatInterval) return false;
+    // A halt is reported at once, so that nobody hands leadership back to this server.
+    const { halt } = this.#replica;
+    const isDue = now - this.#reportedAt >= this.#host.timing.heartbeatInterval;
+    if (!isDue && halt === this.#reportedHalt) return false;
+    this.#reportedHalt = halt;
     this.#reportedAt = now;
     const members = this.#members(state);
     const own = members.length === 0 ? null : this.#checkpoints.report(now);
@@ -147,12 +198,26 @@ export class Monitor<S, R> {
     return otherMembers(configurationOf(state), this.#host.id);
   }
 
+  #briefReport(isBrief: boolean): ReplicaReport {
+    const { run, version, canJudge } = this.#host;
+    const { at, halt, notice, settings } = this.#replica;
+    return {
+      run,
+      version,
+      confirmed: at.index,
+      health: halt !== null ? "stopped" : this.#outvotedAt !== null ? "diverged" : "sound",
+      outcomes: { ...notice, source: settings.source, canJudge: canJudge(), isBrief },
+      failures: [],
+      digests: [],
+      votes: [],
+    };
+  }
+
   #report(now: number, asked: readonly LogIndex[] = []): ReplicaReport {
-    const [{ run, version }, { at, halt }] = [this.#host, this.#replica];
+    const { at, halt } = this.#replica;
     const checkpoints = this.#checkpoints.report(now);
     return {
-      ...{ run, version, confirmed: at.index, failures: [], digests: [] },
-      health: halt !== null ? "stopped" : this.#outvotedAt !== null ? "diverged" : "sound",
+      ...this.#briefReport(false),
       ...(checkpoints && { checkpoints }),
       // Without an answer, a replica of an earlier release would wait for ever.
       votes: asked.flatMap((index) =>
@@ -161,10 +226,13 @@ export class Monitor<S, R> {
     };
   }
 
-  #voteOn(index: LogIndex): "acknowledged" | "unknown" {
-    const { ledger, term, index: applied } = this.#replica.at;
-    const isSuccess = isRehearsedIn(ledger, term) && index > ledger.index && index <= applied;
-    return isSuccess ? "acknowledged" : "unknown";
+  #voteOn(index: LogIndex): FailureVote {
+    if (this.#failed.includes(index)) return "failed";
+    const { after, upTo } = this.#replica.notice;
+    const forgotten = this.#failed.length < MAX_REPORTED ? 0 : (this.#failed[0] as LogIndex);
+    return index > Math.max(after, forgotten, this.#start) && index <= upTo
+      ? "acknowledged"
+      : "unknown";
   }
 
   #compare(state: State, members: readonly ServerId[], own: CheckpointReport | null): void {

@@ -1,4 +1,4 @@
-/** A leader's part of the ledger: it rehearses commands, and proposes the records that are due. */
+/** A leader's part of the ledger: it proposes the records that are due. */
 import {
   configurationOf,
   type KernelConfig,
@@ -9,11 +9,12 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
-import { type LedgerRecord, ledgerCommand, type Opening } from "./ledger.ts";
+import { type LedgerRecord, ledgerCommand, type Opening, type Verdict } from "./ledger.ts";
 import type { Monitor } from "./monitor.ts";
-import type { Replica } from "./replica.ts";
+import { isJudge, type Leadership } from "./outcome-rule.ts";
+import type { Occasion, Replica } from "./replica.ts";
 
-/** What remains of a command and its error, if their record would be too large. */
+/** What remains of an error, if its record would be too large. */
 const EXCERPT_CHARS = 100;
 /** In the place of the cluster's id, if its servers keep none. */
 const NO_ID = "none";
@@ -32,8 +33,8 @@ export interface RecorderHost {
   readonly mayMeetEarlierReleases: boolean;
   /** Earlier releases must be able to read the snapshots, unless a version is in force. */
   readonly keepsPlainSnapshots: boolean;
-  /** False once `apply` was seen to change its state, which a rehearsal cannot undo. */
-  readonly isPure: () => boolean;
+  /** Without reports, nothing is known of the members. */
+  readonly hasReports: boolean;
 }
 
 export class Recorder<S, R> {
@@ -42,6 +43,9 @@ export class Recorder<S, R> {
   readonly #host: RecorderHost;
   /** What this server has proposed in the last term that it led. */
   #led: { term: Term; opening: Opening | null; checkpoint: LogIndex; record: LogIndex };
+  /** While the kernel has no room for a verdict: the commit index at which it refused one. */
+  #refusedAt: LogIndex | null = null;
+  #carriesOpenings = false;
 
   constructor(replica: Replica<S, R>, monitor: Monitor<S, R>, host: RecorderHost) {
     this.#replica = replica;
@@ -50,29 +54,60 @@ export class Recorder<S, R> {
     this.#led = { term: 0, opening: null, checkpoint: 0, record: 0 };
   }
 
-  /**
-   * The texts to propose at once for the first so many `proposals`. The others must wait until
-   * entries are committed.
-   */
-  textsFor(proposals: readonly { readonly command: string }[], now: number): readonly string[] {
-    const plain = (): readonly string[] => proposals.map(({ command }) => command);
-    if (!this.#leads()) return plain();
-    if (this.#led.opening?.isRehearsed !== this.#host.isPure()) {
-      const opening = this.#opening(now);
-      if (opening === null) return plain();
-      if (!this.#open(opening)) return [];
-    }
-    if (!this.#led.opening?.isRehearsed) return plain();
-    return this.#replica.catchUp(this.#host.state().log) ? this.#rehearsed(proposals) : [];
+  /** Whether this server would record outcomes as the leader. */
+  get canJudge(): boolean {
+    const { term, opening } = this.#led;
+    if (opening !== null && term === this.#host.state().currentTerm) return true;
+    return this.#mayOpen();
   }
 
-  /** Raises the version, and adds a checkpoint, if that is due. */
+  /** How many of `proposals` to propose now. The others must wait until entries are committed. */
+  admit(proposals: readonly { readonly command: string }[], now: number): number {
+    if (!this.#leads()) return proposals.length;
+    // No proposal may take the room that becomes free.
+    if (this.#refusedAt !== null && this.#replica.isPaused) return 0;
+    if (this.#led.opening === null && this.#mayOpen() && !this.#open(this.#opening(now))) return 0;
+    const { role, commitIndex } = this.#host.state();
+    if (role.kind !== "leader" || this.#led.record <= commitIndex) return proposals.length;
+    // Nobody is refused for the room that a record takes.
+    let room = this.#host.config.maxUncommittedChars - role.uncommittedChars;
+    for (const [count, { command }] of proposals.entries()) {
+      room -= command.length;
+      if (room < 0) return count;
+    }
+    return proposals.length;
+  }
+
+  /** Appends the verdict that is due on this occasion, and returns it. */
+  record(leadership: Leadership, occasion: Occasion): Verdict | null {
+    const { commitIndex } = this.#host.state();
+    if (this.#refusedAt === commitIndex) return null;
+    this.#refusedAt = null;
+    if (!isJudge(this.#replica.state, leadership) || !this.#leads()) return null;
+    // An exhausted stack is recorded in any case: it would stop a server that knows no records.
+    if (occasion !== "paused" && !leadership.canJudge) return null;
+    if (occasion === "last" && this.#led.opening === null) return null;
+    const due = this.#replica.dueVerdict(leadership, occasion);
+    if (due === null) return null;
+    const verdict = this.#fitted(due);
+    if (!this.#propose({ kind: "checkpoint", verdict })) {
+      this.#refusedAt = commitIndex;
+      return null;
+    }
+    this.#replica.appended(verdict, leadership.term);
+    return verdict;
+  }
+
+  /** Opens the term anew if its rules have changed, and adds a checkpoint if one is due. */
   tick(now: number): void {
-    const wanted = this.#leads() && this.#replica.halt === null ? this.#opening(now) : null;
-    if (wanted === null) return;
+    if (!this.#leads() || this.#replica.halt !== null || !this.canJudge) return;
+    const wanted = this.#opening(now);
     const { opening, checkpoint } = this.#led;
-    const isRaised = wanted.version > (opening ?? this.#replica.at.ledger).version;
-    if (isRaised || (wanted.isInSnapshots && opening?.isInSnapshots === false)) this.#open(wanted);
+    const isChanged =
+      wanted.version > (opening ?? this.#replica.at.ledger).version ||
+      (wanted.isInSnapshots && opening?.isInSnapshots === false) ||
+      (opening !== null && wanted.judge?.isPrompt !== opening.judge?.isPrompt);
+    if (isChanged) this.#open(wanted);
     if (!this.#monitor.wantsCheckpoint(this.#host.state(), checkpoint, now)) return;
     if (this.#propose({ kind: "checkpoint" })) this.#led.checkpoint = this.#led.record;
   }
@@ -84,61 +119,53 @@ export class Recorder<S, R> {
     return true;
   }
 
-  #rehearsed(proposals: readonly { readonly command: string }[]): readonly string[] {
-    const { role, currentTerm, commitIndex } = this.#host.state();
-    const texts: string[] = [];
-    let waiting = role.kind === "leader" ? role.uncommittedChars : 0;
-    // The kernel's rule. A command that it would refuse is not rehearsed.
-    const fits = ({ length }: string): boolean =>
-      waiting === 0 || waiting + length <= this.#host.config.maxUncommittedChars;
-    // Nobody is refused for the room that a record takes.
-    const overload = (text: string): readonly string[] =>
-      texts.length > 0 || this.#led.record > commitIndex ? texts : [text];
-    for (const { command } of proposals) {
-      if (!fits(command)) return overload(command);
-      if (!this.#replica.hasRoom || !this.#host.isPure()) break;
-      const text = this.#replica.rehearse(command, currentTerm, (it) => this.#failure(command, it));
-      if (!fits(text)) {
-        this.#replica.takeBack();
-        return overload(text);
-      }
-      texts.push(text);
-      waiting += text.length;
-    }
-    return texts;
+  #fitted(verdict: Verdict): Verdict {
+    const { failure } = verdict;
+    if (failure === undefined) return verdict;
+    const saying = (message: string): Verdict => ({ ...verdict, failure: { ...failure, message } });
+    const candidates = [verdict, saying(failure.message.slice(0, EXCERPT_CHARS))];
+    const found = candidates.find((it) => this.#canCarry({ kind: "checkpoint", verdict: it }));
+    return found ?? saying("the state machine threw");
   }
 
-  #failure(command: string, message: string): string {
-    const [shortCommand, shortMessage] = [command, message].map((it) => it.slice(0, EXCERPT_CHARS));
-    const candidates = [
-      [command, message],
-      [shortCommand, message],
-      [shortCommand, shortMessage],
-    ] as const;
-    for (const [command = "", message = ""] of candidates) {
-      const text = this.#textOf({ kind: "failure", command, message });
-      if (this.#host.canCarry(text)) return text;
-    }
-    return this.#textOf({ kind: "failure", command: "", message: "the state machine threw" });
+  #canCarry(record: LedgerRecord): boolean {
+    return this.#host.canCarry(this.#textOf(record));
   }
 
-  /** The opening that is right now; null if a member may take records for commands. */
-  #opening(now: number): Opening | null {
-    const { config, version: code, state, keepsPlainSnapshots, isPure } = this.#host;
-    const members = otherMembers(configurationOf(state()), config.id);
+  #members(): readonly ServerId[] {
+    return otherMembers(configurationOf(this.#host.state()), this.#host.config.id);
+  }
+
+  /** False if a member may take records for commands, or if no message can carry one. */
+  #mayOpen(): boolean {
+    if (!this.#host.hasReports || !this.#allSkipRecords(this.#members())) return false;
+    this.#carriesOpenings ||= this.#canCarry(this.#opening(0));
+    return this.#carriesOpenings;
+  }
+
+  /** The opening that is right now. */
+  #opening(now: number): Opening {
+    const { config, version: code, keepsPlainSnapshots } = this.#host;
+    const members = this.#members();
     const { opening } = this.#led;
-    if (opening === null && !this.#allSkipRecords(members)) return null;
+    const { source } = this.#replica.settings;
+    const sources = members.map(
+      (id) => this.#monitor.heard(id)?.report?.outcomes?.source ?? source,
+    );
     const versions = members.map((id) => this.#monitor.recent(id, now)?.version ?? 0);
     const readsLedger = (id: ServerId): boolean => {
       const heard = this.#monitor.heard(id);
       return heard ? heard.report?.version !== undefined : !this.#host.mayMeetEarlierReleases;
     };
-    const wanted: Opening = {
-      ...{ kind: "opening", by: config.id, code, isRehearsed: isPure() },
+    return {
+      kind: "opening",
+      by: config.id,
+      code,
+      isRehearsed: false,
+      judge: { source, isPrompt: sources.every((it) => it === source) },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
       isInSnapshots: !keepsPlainSnapshots && members.every(readsLedger),
     };
-    return opening !== null || this.#host.canCarry(this.#textOf(wanted)) ? wanted : null;
   }
 
   /** A cluster gets its id only once all members run a release that knows records. */

@@ -1,23 +1,39 @@
-/** The state of a server that does not run, from all that it has stored. */
+/** Makes a state from a snapshot and a log: for a server that does not run, and for a rebuild. */
 
-import type { Durable, Snapshot } from "../../kernel/index.ts";
-import type { StateMachine } from "../../state-machine/index.ts";
+import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { applyEntry, beginningOf, haltText, type Restored } from "./apply-entry.ts";
+import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
+import { beginningOf, type Restored } from "./apply-entry.ts";
 import type { Ledger } from "./ledger.ts";
+import { Replica } from "./replica.ts";
+import { type ReplicaSettings, replicaStateAt, settingsOf } from "./replica-state.ts";
+import { noReruns, type Reruns } from "./reruns.ts";
 import { restored } from "./snapshot-contents.ts";
 
-export interface Replayed<S> {
+interface Counts {
+  /** How many commands the machine was given, and why those failed that did. */
+  commands: number;
+  readonly failures: MachineFailed[];
+  /** How many more the log has as failures. */
+  recorded: number;
+}
+
+export interface Replayed<S> extends Readonly<Counts> {
   readonly state: S;
   /** What the records have fixed at the end. */
   readonly ledger: Ledger;
   /** The end of the log, with the configuration in force there. */
   readonly snapshot: Snapshot;
-  /** How many commands the machine was given, and why those failed that did. */
-  readonly commands: number;
-  readonly failures: readonly MachineFailed[];
-  /** How many more the log has as failures. */
-  readonly recorded: number;
+}
+
+export interface ReplayPlan<S, R> {
+  readonly machine: StateMachine<S, R>;
+  readonly settings: ReplicaSettings;
+  /** Makes the state from which to begin, each time anew. */
+  readonly begin: () => Restored<S>;
+  /** Takes each throw for a failure, also if the log has a success. */
+  readonly skipsThrowing: boolean;
 }
 
 /**
@@ -29,31 +45,81 @@ export function replay<S, R>(
   machine: StateMachine<S, R>,
   durable: Durable,
   data: Uint8Array | null,
+  skipsThrowing = false,
 ): Replayed<S> {
-  const from = data === null ? beginningOf(machine) : restored(machine, durable.snapshot, data);
-  return replayFrom(machine, from, durable);
+  const begin = data === null ? pristine(machine) : () => restored(machine, durable.snapshot, data);
+  return replayLog(
+    { machine, settings: settingsOf(machine, false), begin, skipsThrowing },
+    durable,
+  );
 }
 
-/** Applies the entries after `from`. Throws if the machine cannot follow them. */
-export function replayFrom<S, R>(
-  machine: StateMachine<S, R>,
-  from: Restored<S>,
+/** Applies the entries after the plan's beginning. Throws if the machine cannot follow them. */
+export function replayLog<S, R>(
+  plan: ReplayPlan<S, R>,
   { snapshot, entries }: Pick<Durable, "snapshot" | "entries">,
 ): Replayed<S> {
-  let at = from;
-  const failures: MachineFailed[] = [];
-  let [{ configuration }, commands, recorded] = [snapshot, 0, 0];
-  for (const entry of entries) {
-    if (entry.payload.kind === "configuration") configuration = entry.payload.configuration;
-    if (entry.index <= from.index) continue;
-    const { outcome, halt, ...step } = applyEntry(machine, at, entry);
-    if (halt !== undefined) throw new Error(haltText(halt));
-    at = step.at;
-    if (outcome?.failure && step.mark !== "unrecorded") recorded += 1;
-    else if (outcome !== undefined) commands += 1;
-    if (outcome?.failure && step.mark === "unrecorded") failures.push(outcome.failure);
+  const steps = replaying(plan, entries, entries.at(-1)?.index ?? 0, noReruns());
+  let next = steps.next();
+  while (!next.done) next = steps.next();
+  if (typeof next.value === "string") throw new Error(next.value);
+  let { configuration } = snapshot;
+  for (const { payload } of entries) {
+    if (payload.kind === "configuration") configuration = payload.configuration;
   }
-  const { index: lastIndex, term: lastTerm, state, ledger } = at;
-  const end = { lastIndex, lastTerm, configuration };
-  return { state, ledger, snapshot: end, commands, failures, recorded };
+  const { index: lastIndex, term: lastTerm, ...rest } = next.value;
+  return { ...rest, snapshot: { lastIndex, lastTerm, configuration } };
+}
+
+/**
+ * Applies `entries` up to `end`, and yields after each. The later ones may have their verdicts.
+ * Returns a text if the machine cannot follow them.
+ */
+export function* replaying<S, R>(
+  plan: ReplayPlan<S, R>,
+  entries: readonly Entry[],
+  end: LogIndex,
+  reruns: Reruns,
+): Generator<void, (Restored<S> & Counts) | string> {
+  const from = plan.begin();
+  const replica = new Replica(plan.machine, plan.settings, from);
+  replica.state = replicaStateAt(plan.settings, from, reruns);
+  const rest = entries.filter(({ index }) => index > from.index);
+  for (const entry of rest) replica.committed(entry);
+  // Nobody will decide the commands that are still open.
+  replica.state.verdicts.closedUpTo = end;
+  const nobody = { term: 0, isOwn: false, canJudge: false, appliedByPeers: 0 };
+  const counts: Counts = { commands: 0, failures: [], recorded: 0 };
+  for (const entry of rest) {
+    if (entry.index > end) break;
+    replica.tries(entry, nobody);
+    if (replica.state.needsRebuild) return yield* replaying(plan, entries, end, reruns);
+    const passed =
+      replica.release(nobody) ?? (plan.skipsThrowing ? replica.releaseFailure() : null);
+    if (passed === null) return replica.halt as string;
+    const { outcome, mark } = passed.step;
+    if (outcome?.failure && mark !== "unrecorded") counts.recorded += 1;
+    else if (outcome !== undefined) counts.commands += 1;
+    if (outcome?.failure && mark === "unrecorded") counts.failures.push(outcome.failure);
+    yield;
+  }
+  return { ...replica.at, ...counts };
+}
+
+/** Gives the machine's first state as it is now, also after commands have changed it in place. */
+export function pristine<S, R>(machine: StateMachine<S, R>): () => Restored<S> {
+  const beginning = beginningOf(machine);
+  const bytesNow = (): Buffer | null => {
+    try {
+      const parts = snapshotParts(machine, beginning.state);
+      return Buffer.concat([...new SnapshotEncoder(parts, new Uint8Array()).chunks()]);
+    } catch {
+      return null;
+    }
+  };
+  const bytes = machine.isImmutable === true ? null : bytesNow();
+  return () => {
+    if (bytes === null || bytesNow()?.equals(bytes)) return beginning;
+    return { ...beginning, state: machine.restore(bytes.toString()) };
+  };
 }

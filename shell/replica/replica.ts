@@ -1,182 +1,295 @@
 /**
- * The state machine of one server. A leader *rehearses*: it applies entries before they are
- * committed, and keeps the results apart until they are. So it knows the outcome of a command
- * before it appends it, and each entry is still applied once.
+ * The state machine of one server, under `outcome-rule.ts`. Its host shows it each committed entry
+ * at once, lets it try them in order, and reveals only what it releases. It does no I/O.
  */
-import {
-  baseIndex,
-  type Entry,
-  entriesBetween,
-  hasEntry,
-  type Log,
-  type LogIndex,
-  lastIndex,
-  type Term,
-} from "../../kernel/index.ts";
+import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { applyCommand, applyEntry, beginningOf, type Restored, type Step } from "./apply-entry.ts";
-
-/**
- * Each rehearsed entry keeps a state alive. A machine may copy all of its state for a command, so
- * the time that the entries took is limited too: it bounds the memory.
- */
-const MAX_REHEARSED = { entries: 2048, ms: 100 };
+import type { Notice } from "../interfaces/replica-report.ts";
+import {
+  applyEntry,
+  commandOf,
+  failedStep,
+  type Halt,
+  type Restored,
+  type Step,
+} from "./apply-entry.ts";
+import { isRehearsedIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
+import {
+  isJudge,
+  isPrompt,
+  type Leadership,
+  type Ruling,
+  rulingOn,
+  type Standing,
+  standingOf,
+} from "./outcome-rule.ts";
+import {
+  type ReplicaSettings,
+  type ReplicaState,
+  replicaStateAt,
+  type Tried,
+} from "./replica-state.ts";
+import { beginsRerunsOf, meetsFailureOf, rerun } from "./reruns.ts";
+import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
 /** No code helps a replica whose snapshot has another state than the leader had. */
-const OTHER_STATE = "if it stops again, replace it under a new name";
+const OTHER_STATE =
+  "if it stops again, replace it under a new name; " +
+  "if all do, restore a backup that `backupDirectory` makes with `skipThrowing`";
 
-interface Rehearsed<S, R> {
-  /** The text of the entry, if it is a command. */
-  readonly text: string | null;
-  readonly step: Step<S, R>;
-  readonly ms: number;
-}
-
-export interface RehearsalChecks {
-  /** Milliseconds of a clock that also runs during a batch. */
-  readonly stopwatch?: () => number;
-  /** Whether the machine is known to change its state in place. It may be slow. */
-  readonly hasMutated?: () => boolean;
-}
+/** When a judge appends a verdict: if it is paused, also if any success lacks one, or to stop. */
+export type Occasion = "paused" | "periodic" | "last";
 
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
-  readonly #stopwatch: () => number;
-  readonly #hasMutated: () => boolean;
-  /** The entries that follow `#at` without a gap. */
-  readonly #rehearsed = new Map<LogIndex, Rehearsed<S, R>>();
-  #rehearsedMs = 0;
-  #at: Restored<S>;
-  #halt: string | null = null;
+  readonly settings: ReplicaSettings;
+  state: ReplicaState<S, R>;
 
-  constructor(machine: StateMachine<S, R>, at: Restored<S> | null, checks: RehearsalChecks = {}) {
+  constructor(machine: StateMachine<S, R>, settings: ReplicaSettings, at: Restored<S>) {
     this.#machine = machine;
-    this.#stopwatch = checks.stopwatch ?? (() => 0);
-    this.#hasMutated = checks.hasMutated ?? (() => false);
-    this.#at = at ?? beginningOf(machine);
+    this.settings = settings;
+    this.state = replicaStateAt(settings, at);
   }
 
-  /** The state after the last committed entry that was applied. */
+  /** The state after the last entry whose outcome is final. */
   get at(): Restored<S> {
-    return this.#at;
+    return this.state.at;
   }
 
   /** Why it applies no more entries; null if it does. */
   get halt(): string | null {
-    return this.#halt;
+    return this.state.contradiction ?? this.state.halt;
   }
 
-  /** Applies the next committed entry; null if the replica has halted. Throws as `applyEntry`. */
-  apply(entry: Entry): Step<S, R> | null {
-    if (this.#halt !== null) return null;
-    const rehearsed = this.#takeRehearsed(entry);
-    if (this.#halt !== null) return null;
-    const step = rehearsed ?? applyEntry(this.#machine, this.#at, entry);
-    if (step.halt !== undefined) {
-      const otherwise = step.outcome ? `; ${OTHER_STATE}` : "";
-      this.#halt = `${step.halt.what}; restart this server with ${step.halt.needs}${otherwise}`;
-      return null;
+  /** Whether the machine may have more than `at` says. Nobody may read it then. */
+  get isPaused(): boolean {
+    return this.state.held.length > 0 || this.state.needsRebuild;
+  }
+
+  /** The index of the entry to try next. */
+  get next(): LogIndex {
+    return this.state.at.index + this.state.held.length + 1;
+  }
+
+  /** The outcomes that this replica can vouch for. */
+  get notice(): Notice {
+    const { at, judgedAfter, verdicts } = this.state;
+    const after = rangeOf(verdicts, judgedAfter)?.after ?? judgedAfter;
+    return { after, upTo: at.index, needs: verdicts.lastFailureRecord };
+  }
+
+  committed(entry: Entry): void {
+    const { verdicts, at, judgedAfter } = this.state;
+    const verdict = readEntry(verdicts, entry);
+    if (verdict === undefined) return;
+    forgetBefore(verdicts, judgedAfter, at.term);
+    if (verdict.failure && verdict.upTo <= at.index) this.#failedEarlier(verdict.upTo, entry.term);
+  }
+
+  noticed(notice: Notice): void {
+    readNotice(this.state.verdicts, notice);
+  }
+
+  /** Runs the entry `next`, if it may. Throws if the machine's error is local to this server. */
+  tries(entry: Entry, leadership: Leadership): boolean {
+    const { state } = this;
+    if (state.needsRebuild || state.contradiction !== null) return false;
+    const { index, term } = entry;
+    const before = state.held.at(-1)?.step.at ?? state.at;
+    const command = commandOf(entry);
+    const place = { index, term, state: before.state, ledger: before.ledger };
+    const standing = command === null ? null : standingOf(state, leadership, place);
+    if (standing === "open" && !isJudge(state, leadership)) return false;
+    if (state.held.length > 0 && !this.#joinsHeld(entry, standing, leadership)) return false;
+    const isFailed = command !== null && standing === "failed";
+    const step = isFailed ? this.#repeatFailure(place, command) : this.#apply(before, entry);
+    if (!state.needsRebuild) state.held.push({ entry, step, isKnownFailure: isFailed });
+    return true;
+  }
+
+  /** The next entry whose outcome is final; null if there is none yet. */
+  release(leadership: Leadership): Tried<S, R> | null {
+    const { state } = this;
+    const first = state.held[0];
+    if (first === undefined || state.contradiction !== null) return null;
+    const { entry, step } = first;
+    state.halt = null;
+    if (step.halt !== undefined) return this.#halt(step.halt, step);
+    const command = commandOf(entry);
+    if (command === null) return this.#pass(first);
+    const standing = standingOf(state, leadership, step.at);
+    const ruling = rulingOn(state, leadership, standing, step);
+    if (ruling === "wait" || ruling === "record") return null;
+    if (ruling === "overruled") return this.#undo();
+    if (ruling !== "stands") return this.#halt(ruling, step);
+    if (standing === "failed") return this.#passFailure(first, command);
+    return standing === "unjudged" ? this.#passUnjudged(first) : this.#pass(first);
+  }
+
+  /** Takes the throw at which it waits or has halted for the outcome. Only a backup may do that. */
+  releaseFailure(): Tried<S, R> | null {
+    const first = this.state.held[0];
+    if (!first?.step.outcome?.failure) return null;
+    this.state.halt = null;
+    return this.#passUnjudged(first);
+  }
+
+  /** The verdict that this server must append now; null if there is none. */
+  dueVerdict(leadership: Leadership, occasion: Occasion): Verdict | null {
+    const { state } = this;
+    if (!isJudge(state, leadership) || state.contradiction !== null) return null;
+    const { at, held, recorded, verdicts, lastCommand } = state;
+    const isOfTerm = recorded.term === leadership.term;
+    const covered = Math.max(verdicts.closedUpTo, isOfTerm ? recorded.upTo : 0);
+    const { after } = this.notice;
+    if (occasion === "last") {
+      return isOfTerm && recorded.isLast ? null : { after, upTo: at.index, isLast: true };
     }
-    this.#at = step.at;
-    return step;
+    const last =
+      covered > at.index
+        ? undefined
+        : held.findLast((it) => this.#ruling(it, leadership) === "record");
+    if (last === undefined) {
+      return occasion === "periodic" && lastCommand > covered ? { after, upTo: at.index } : null;
+    }
+    const { outcome, isExhausted = false } = last.step;
+    const failure = outcome?.failure
+      ? { message: outcome.failure.message, isExhausted }
+      : undefined;
+    return { after, upTo: last.entry.index, failure };
+  }
+
+  /** This server has appended `verdict` as the leader of `term`. */
+  appended({ upTo, isLast = false }: Verdict, term: Term): void {
+    const { recorded, verdicts } = this.state;
+    const before = recorded.term === term ? recorded : { upTo: 0, isLast: false };
+    this.state.recorded = {
+      term,
+      upTo: Math.max(upTo, before.upTo),
+      isLast: isLast || before.isLast,
+    };
+    if (isLast) verdicts.endedTerms = [...verdicts.endedTerms, term];
   }
 
   /** Goes on from a snapshot, also after a halt. */
   install(at: Restored<S>): void {
-    this.#at = at;
-    this.#halt = null;
-    this.#forgetAll();
+    this.state = replicaStateAt(this.settings, at, this.state.reruns);
   }
 
-  /** Rehearses the rest of a leader's log. Returns whether `rehearse` may follow. */
-  catchUp(log: Log): boolean {
-    // A received snapshot may still wait for the disk.
-    if (this.#halt !== null || this.#at.index < baseIndex(log)) return false;
-    let hasLostCommand = false;
-    while (this.#rehearsed.size > 0 && !hasEntry(log, this.#tip.index, this.#tip.term)) {
-      hasLostCommand ||= this.#rehearsed.get(this.#tip.index)?.step.outcome !== undefined;
-      this.takeBack();
+  /** Takes the state up to `at` that was made anew, or the reason why that has failed. */
+  rebuilt(result: { readonly state: S } | string): void {
+    this.state.needsRebuild = false;
+    if (typeof result === "string") this.state.contradiction = result;
+    else this.state.at = { ...this.state.at, state: result.state };
+  }
+
+  /** A judge runs many commands for one verdict, but none after a throw. */
+  #joinsHeld(entry: Entry, standing: Standing | null, leadership: Leadership): boolean {
+    const { held, recorded, at } = this.state;
+    const { step } = held.at(-1) as Tried<S, R>;
+    if (step.outcome?.failure || step.halt !== undefined) return false;
+    if (recorded.term === leadership.term && recorded.upTo > at.index) return false;
+    if (standing !== null) return standing === "open";
+    // A digest needs the state as it is at its checkpoint.
+    return ledgerRecordOf(entry) === null || verdictOf(entry) !== undefined;
+  }
+
+  #apply(before: Restored<S>, entry: Entry): Step<S, R> {
+    const step = applyEntry(this.#machine, before, entry);
+    if (!step.outcome?.failure || this.settings.kind !== "in-place") return step;
+    const { ledger, term } = step.at;
+    const { reruns } = this.state;
+    if (!isRehearsedIn(ledger, term)) return step;
+    if (commandOf(entry) !== null) this.state.needsRebuild = beginsRerunsOf(reruns, ledger.by);
+    else if (meetsFailureOf(reruns, ledger.by)) {
+      this.state.needsRebuild = !rerun(reruns, this.#machine, step.at, step.outcome.command);
     }
-    if (hasLostCommand) this.#noteLoss();
-    if (this.#halt !== null) return false;
-    while (this.hasRoom && this.#tip.index < lastIndex(log)) {
-      const [tip, began] = [this.#tip, this.#stopwatch()];
-      const entry = entriesBetween(log, tip.index + 1, tip.index + 1)[0] as Entry;
-      this.#keep(textOf(entry), applyEntry(this.#machine, tip, entry), began);
+    return step;
+  }
+
+  #repeatFailure(at: Restored<S>, command: string): Step<S, R> {
+    const { state } = this;
+    const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
+    if (this.settings.kind === "in-place" && !isExhausted) {
+      state.needsRebuild = !rerun(state.reruns, this.#machine, at, command);
+      const mayBeRevoked = term > at.term && isPrompt(state, at);
+      const hasItsText = at.ledger.judge?.source === state.source;
+      if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);
     }
-    return this.hasRoom;
+    return failedStep(at, command, message);
   }
 
-  get hasRoom(): boolean {
-    const { size } = this.#rehearsed;
-    if (this.#rehearsed.get(this.#at.index + size)?.step.halt !== undefined) return false;
-    return size === 0 || (size < MAX_REHEARSED.entries && this.#rehearsedMs < MAX_REHEARSED.ms);
+  #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {
+    if (commandOf(entry) === null) return "stands";
+    return rulingOn(this.state, leadership, standingOf(this.state, leadership, step.at), step);
   }
 
-  /**
-   * Rehearses `command` as the next entry, and returns the text to append: the command, or the
-   * record that `recordOf` makes of its failure.
-   */
-  rehearse(command: string, term: Term, recordOf: (message: string) => string): string {
-    const [tip, began] = [this.#tip, this.#stopwatch()];
-    const step = applyCommand(this.#machine, tip, term, command);
-    if (!step.outcome?.failure) {
-      this.#keep(command, step, began);
-      return command;
-    }
-    const text = recordOf(step.outcome.failure.message);
-    const entry = {
-      index: step.at.index,
-      term,
-      payload: { kind: "command", command: text },
-    } as const;
-    this.#keep(text, applyEntry(this.#machine, tip, entry), began);
-    return text;
+  #pass(tried: Tried<S, R>): Tried<S, R> {
+    this.state.held.shift();
+    this.state.at = tried.step.at;
+    if (tried.step.outcome !== undefined) this.state.lastCommand = tried.entry.index;
+    return tried;
   }
 
-  /** Forgets the last rehearsed entry. */
-  takeBack(): void {
-    const { index } = this.#tip;
-    this.#rehearsedMs -= this.#rehearsed.get(index)?.ms ?? 0;
-    this.#rehearsed.delete(index);
+  #passFailure(tried: Tried<S, R>, command: string): Tried<S, R> | null {
+    const { entry, step, isKnownFailure } = tried;
+    const { failures } = this.state.verdicts;
+    const { message, isExhausted } = failures[entry.index] as RecordedFailure;
+    const isUnrepeatable = !isKnownFailure && (isExhausted || step.isExhausted);
+    if (isUnrepeatable && this.settings.kind === "in-place") return this.#undo();
+    delete failures[entry.index];
+    if (step.outcome?.failure?.message === message) return this.#pass(tried);
+    return this.#pass({ ...tried, step: failedStep(step.at, command, message) });
   }
 
-  get #tip(): Restored<S> {
-    return this.#rehearsed.get(this.#at.index + this.#rehearsed.size)?.step.at ?? this.#at;
+  #passUnjudged(tried: Tried<S, R>): Tried<S, R> {
+    const { entry, step } = tried;
+    this.state.judgedAfter = entry.index;
+    if (!step.outcome?.failure) return this.#pass(tried);
+    this.state.succeededAfter = entry.index;
+    return this.#pass({ ...tried, step: { ...step, mark: "unrecorded" } });
   }
 
-  #keep(text: string | null, step: Step<S, R>, began: number): void {
-    const ms = this.#stopwatch() - began;
-    this.#rehearsed.set(step.at.index, { text, step, ms });
-    this.#rehearsedMs += ms;
+  /** Takes back all that is held. */
+  #undo(): null {
+    const { kind } = this.settings;
+    if (kind === "stored") return this.#contradict(this.state.at.index + 1);
+    this.state.held = [];
+    this.state.needsRebuild = kind === "in-place";
+    return null;
   }
 
-  #takeRehearsed(entry: Entry): Step<S, R> | null {
-    const found = this.#rehearsed.get(entry.index);
-    if (found?.step.at.term !== entry.term || found.text !== textOf(entry)) {
-      if (this.#rehearsed.size === 0) return null;
-      if ([...this.#rehearsed.values()].some(({ step }) => step.outcome)) this.#noteLoss();
-      this.#forgetAll();
-      return null;
-    }
-    this.#rehearsed.delete(entry.index);
-    this.#rehearsedMs -= found.ms;
-    return found.step;
+  #halt({ what, needs }: Halt, step: Step<S, R>): null {
+    const otherwise = step.outcome ? `; ${OTHER_STATE}` : "";
+    this.state.halt = `${what}; restart this server with ${needs}${otherwise}`;
+    return null;
   }
 
-  /** A rehearsed command will never be committed. */
-  #noteLoss(): void {
-    if (this.#halt !== null || !this.#hasMutated()) return;
-    const what = "`apply` has changed its state in place, for a command that was not committed";
-    this.#halt = `${what}; restart this server's process, and let \`apply\` return a new state`;
+  /** The leader of `term` has recorded the failure of a command that this replica is past. */
+  #failedEarlier(index: LogIndex, term: Term): void {
+    const { verdicts, resumed, succeededAfter } = this.state;
+    delete verdicts.failures[index];
+    if (resumed?.failed.includes(index)) return;
+    if (index > succeededAfter) return void this.#contradict(index);
+    if (resumed === null || term <= resumed.term) return;
+    if (resumed.after < index && index <= resumed.upTo) this.#doubt(index);
   }
 
-  #forgetAll(): void {
-    if (this.#rehearsed.size > 0) this.#rehearsed.clear();
-    this.#rehearsedMs = 0;
+  #contradict(index: LogIndex): null {
+    const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
+    const wayOut =
+      this.settings.kind === "stored"
+        ? "replace this server under a new name"
+        : "restart this server";
+    const advice = `see whether a client relies on that command; then ${wayOut}`;
+    this.state.contradiction ??= `${what}: ${advice}`;
+    return null;
   }
-}
 
-function textOf({ payload }: Entry): string | null {
-  return payload.kind === "command" ? payload.command : null;
+  #doubt(index: LogIndex): void {
+    const what = `entry ${index} may have succeeded before a later leader recorded its failure`;
+    const stored = "replace this server under a new name if its machine has that command";
+    const advice = this.settings.kind === "stored" ? stored : "see whether a client relies on it";
+    this.state.alarm ??= `${what}: ${advice}`;
+  }
 }

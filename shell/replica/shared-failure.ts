@@ -4,7 +4,6 @@
  */
 
 import { messageOf } from "../interfaces/error-message.ts";
-import { MachineFailed } from "../interfaces/server.ts";
 
 /** Node's messages for exhausted memory or stack. */
 const EXHAUSTED =
@@ -25,27 +24,31 @@ function isLocalToSqlite(error: Error): boolean {
   return LOCAL_RESULTS.has(errcode & 0xff) && !OWN_STATEMENTS.test(error.message);
 }
 
-/** Whether an error may be local to this server: a failed system call or disk, or exhaustion. */
+/** Whether an error may be local to this server: a failed system call or disk. */
 export function isLocal(error: unknown): boolean {
   return localCauseOf(error) !== null;
 }
 
 /** The first of `error` and its causes that may be local; null if none is. */
 export function localCauseOf(error: unknown): Error | null {
+  return findCause(error, (cause) => "syscall" in cause || isLocalToSqlite(cause));
+}
+
+/** A command can cause this, but not on all servers alike. So only a leader decides its outcome. */
+export function isExhaustion(error: unknown): boolean {
+  return (
+    findCause(error, (it) => it instanceof RangeError && EXHAUSTED.test(messageOf(it))) !== null
+  );
+}
+
+function findCause(error: unknown, matches: (cause: Error) => boolean): Error | null {
   try {
     let cause: unknown = error;
     for (let depth = 0; depth < 10 && cause instanceof Error; depth++, cause = cause.cause) {
-      if ("syscall" in cause || isLocalToSqlite(cause)) return cause;
-      if (cause instanceof RangeError && EXHAUSTED.test(messageOf(cause))) return cause;
+      if (matches(cause)) return cause;
     }
   } catch {
     // An error whose getters throw does so on every server.
   }
   return null;
-}
-
-/** The deterministic failure for `error`; null if it may be local to this server. */
-export function sharedFailure(error: unknown, where: string): MachineFailed | null {
-  if (isLocal(error)) return null;
-  return new MachineFailed({ message: `the state machine threw at ${where}: ${messageOf(error)}` });
 }

@@ -1,12 +1,12 @@
 /** A machine on disk as a replica sees it: where it resumes, and the bytes of its snapshots. */
 
 import { randomUUID } from "node:crypto";
-import type { Durable, LogIndex, Snapshot } from "../../kernel/index.ts";
+import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine, type StoredMachine } from "../../state-machine/index.ts";
+import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import type { Restored } from "./apply-entry.ts";
+import { applyEntry, haltText, type Restored } from "./apply-entry.ts";
 import { emptyLedger, type Ledger } from "./ledger.ts";
-import { replayFrom } from "./replay.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
 /** A snapshot of a stored machine, of which only the first line was read. */
@@ -60,6 +60,7 @@ export class StoredReplica<V, R> {
       snapshot: inMemory,
       restore: inMemory,
     };
+    inheritSource(this.machine, own);
   }
 
   get view(): V {
@@ -97,13 +98,21 @@ export class StoredReplica<V, R> {
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
       );
     }
-    const from = this.#at(snapshot, base?.ledger ?? emptyLedger);
-    // Only for the ledger.
+    const applied = entries.slice(0, Math.max(0, index - snapshot.lastIndex));
+    return this.#skip(this.#at(snapshot, base?.ledger ?? emptyLedger), applied);
+  }
+
+  /** Passes `entries`, which the machine has applied already, for their ledger. */
+  #skip(from: Restored<V>, entries: readonly Entry[]): Restored<V> {
     const { afterRestore: _, ...machine } = this.machine;
     const skipping = { ...machine, apply: (state: V) => ({ state, response: null }) };
-    const applied = entries.slice(0, Math.max(0, index - snapshot.lastIndex));
-    const end = replayFrom(skipping, from, { snapshot, entries: applied });
-    return this.#at(end.snapshot, end.ledger);
+    let at = from;
+    for (const entry of entries) {
+      const step = applyEntry(skipping, at, entry);
+      if (step.halt !== undefined) throw new Error(haltText(step.halt));
+      at = step.at;
+    }
+    return at;
   }
 
   async install(snapshot: Snapshot, { ledger, image, rest }: OpenedImage): Promise<Restored<V>> {

@@ -162,7 +162,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const subscriptions = new Subscriptions<S, R>(applied);
   const driver: Driver<S, R> = new Driver(
     {
-      ...settingsOf(options, timing, (admission ?? reporting) !== undefined, transport, log),
+      ...settingsOf(options, timing, transport, log),
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
@@ -236,7 +236,6 @@ const load = Effect.fnUntraced(function* <S>(
 function settingsOf<S, R>(
   options: ServerOptions<S, R>,
   timing: Timing,
-  hasRecords: boolean,
   transport: typeof Transport.Service,
   log: LogFunction,
 ) {
@@ -246,7 +245,7 @@ function settingsOf<S, R>(
   return {
     // The user's limit is for commands. A record must always fit.
     config:
-      hasRecords && maxCommandChars > 0
+      maxCommandChars > 0
         ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
         : config,
     maxCommandChars,

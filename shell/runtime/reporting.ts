@@ -6,7 +6,6 @@ import type { LogFunction } from "../interfaces/log.ts";
 import type { Transport } from "../interfaces/services.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
-import { MutationWatch } from "../replica/mutation-watch.ts";
 
 interface Options<S, R> {
   readonly stateMachine: StateMachine<S, R>;
@@ -18,7 +17,7 @@ interface Wiring<S, R> {
   readonly offer: (input: Input<S, R>) => boolean;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
-  /** A machine on disk changes its state in place, as its contract says. */
+  /** A machine on disk takes no digests. */
   readonly isStored: boolean;
 }
 
@@ -27,7 +26,7 @@ export function reportingOf<S, R>(
   options: Options<S, R>,
   { report, introduces }: typeof Transport.Service,
   wiring: Wiring<S, R>,
-): Reporting<S, R> | undefined {
+): Reporting<S> | undefined {
   const [{ stateMachine }, { log }] = [options, wiring];
   const { version } = stateMachine;
   if (version !== undefined && (version !== versionOf(stateMachine) || report === undefined)) {
@@ -35,18 +34,9 @@ export function reportingOf<S, R>(
     log("error", "machine-version", `ignores the \`version\` of its machine: ${why}`);
   }
   if (report === undefined) return undefined;
-  const watch = new MutationWatch(stateMachine, () => {
-    const what = "cannot compare its state with other servers, nor commit failures";
-    log("error", "digest", `${what}: \`apply\` changes the state that it is given`);
-  });
-  const isPure = (): boolean => !wiring.isStored && watch.isPure;
   return {
     send: report,
-    machine: wiring.isStored ? stateMachine : watch.machine,
-    isPure,
-    hasMutated: () => watch.hasMutated(),
-    stopwatch: () => performance.now(),
-    digesting: digestingOf(options, wiring, isPure),
+    digesting: digestingOf(options, wiring),
     mayMeetEarlierReleases: introduces === true,
     keepsPlainSnapshots: options.ignoresUnknownCommands === true,
   };
@@ -55,7 +45,6 @@ export function reportingOf<S, R>(
 function digestingOf<S, R>(
   { stateMachine, digest }: Options<S, R>,
   { offer, log, isCancelled, isStored }: Wiring<S, R>,
-  isPure: () => boolean,
 ): Digesting<S> | null {
   if (digest === false || isStored) return null;
   const textOf = (state: S): Iterable<string> => {
@@ -72,7 +61,7 @@ function digestingOf<S, R>(
     isCancelled,
   });
   return {
-    scheme: () => (isPure() ? digester.scheme : null),
+    scheme: () => digester.scheme,
     isBinding: digest !== undefined,
     begin: ({ index, state }) =>
       digester.digest(state, (made) => offer({ kind: "digested", digested: { index, ...made } })),

@@ -36,6 +36,14 @@ export function hostOf<S, R>(
   return {
     log,
     snapshotFiles: storage.snapshotFiles,
+    pacing: {
+      stopwatch: () => performance.now(),
+      nextSlice: () => void setImmediate(() => offer({ kind: "slice" })),
+    },
+    readSnapshot: (snapshot) => {
+      const read = Effect.catch(storage.readSnapshot(copyOf(snapshot)), Effect.succeed);
+      fork(Effect.map(read, (result) => offer({ kind: "snapshot-read", snapshot, result })));
+    },
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => {
       if (admission?.isOpen !== false) transport.send(copyOfMessage(message));

@@ -7,6 +7,7 @@ import type { Input } from "../driver/host.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
+import { internals } from "../interfaces/internals.ts";
 import { Refused, type RequestError, type Server, type Stopped } from "../interfaces/server.ts";
 import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
@@ -40,10 +41,24 @@ export function serverOf<S, R>(
       if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
       return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
     });
+  const read = ask<S>((answer) => ({ kind: "read", answer }));
+  internals.set(read, {
+    whileRead: (use) =>
+      ask((answer) => {
+        const used = (outcome: Effect.Effect<S, RequestError>): void =>
+          answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
+        return { kind: "read", answer: used };
+      }),
+    settle: Effect.callback((resume) => {
+      const done = (): void => resume(Effect.void);
+      if (driver.hasStopped) done();
+      else Queue.offerUnsafe(inbox, { kind: "stopping", done });
+    }),
+  });
   return {
     id,
     propose: proposeBy<R>((command, answer) => enqueue({ kind: "propose", command, answer })),
-    read: ask((answer) => ({ kind: "read", answer })),
+    read,
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: ({ voters, learners, force = false }) =>

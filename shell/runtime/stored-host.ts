@@ -102,8 +102,7 @@ export class StoredHost<V, R> {
       view: () => this.replica.view,
       save: (snapshot, ledger, hasImage) => this.#save(copyOf(snapshot), ledger, hasImage),
       install: (snapshot) => this.#runtime.fork(this.#install(copyOf(snapshot))),
-      stopwatch: () => performance.now(),
-      wake: () => void setImmediate(() => this.#runtime.offer({ kind: "wake" })),
+      storesOnlySuccesses: this.#own.storesOnlySuccesses === true,
     };
   }
 

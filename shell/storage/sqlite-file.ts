@@ -124,10 +124,9 @@ export class SqliteFile {
     writer.exec("COMMIT");
   }
 
-  /** Runs `work` and stores `index`, both or neither. If it throws, only the index is stored. */
+  /** Runs `work` and stores `index`, both or neither. */
   transaction<A>(index: LogIndex, work: () => A): A {
     const store = this.prepared("UPDATE quorate_machine SET applied = ?");
-    this.#opened.unseen = index;
     this.prepared("BEGIN IMMEDIATE").run();
     try {
       this.#resetCounters();
@@ -135,14 +134,12 @@ export class SqliteFile {
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
       this.prepared("COMMIT").run();
+      this.#opened.unseen = index;
       return result;
     } catch (thrown) {
       if (this.#writer.isTransaction) this.prepared("ROLLBACK").run();
       const isOwn = isFull(thrown) && this.#isFullWithoutDisk(work);
-      const error = isOwn ? new Error("a table has used up its AUTOINCREMENT keys") : thrown;
-      // After a fault of this server the command is tried again. Any other stays failed.
-      if (!isLocal(error)) store.run(index);
-      throw error;
+      throw isOwn ? new Error("a table has used up its AUTOINCREMENT keys") : thrown;
     }
   }
 

@@ -14,18 +14,12 @@ import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { messageInBlock } from "./message-frame.ts";
 import { answerPings } from "./pings.ts";
-import {
-  CredentialsSchema,
-  type Greeting,
-  type Hello,
-  HelloSchema,
-  ReportSchema,
-} from "./schema.ts";
+import { reportIn } from "./report-frame.ts";
+import { CredentialsSchema, type Greeting, type Hello, HelloSchema } from "./schema.ts";
 import { contextOptions, type Settings } from "./settings.ts";
 
 const readHello = decoderOf(HelloSchema);
 const readCredentials = decoderOf(CredentialsSchema);
-const readReport = decoderOf(ReportSchema);
 
 /** Handles the frames after the handshake. To stop, it closes the socket and returns false. */
 export type FrameHandler = (type: number, body: Buffer) => boolean;
@@ -269,9 +263,9 @@ export function messagesTo(
     if (hello.reports !== true) receiver.reported?.(peer, null);
     return (type, body) => {
       if (type === FRAME.report) {
-        const report = readReport(body);
-        if (Result.isFailure(report)) counts.add("refused_malformed");
-        else receiver.reported?.(peer, report.success);
+        const report = reportIn(body);
+        if (report === null) counts.add("refused_malformed");
+        else receiver.reported?.(peer, report);
         return true;
       }
       const isBlock = type === FRAME.block && hello.blocks === true;

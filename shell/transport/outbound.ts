@@ -20,6 +20,8 @@ import type { Settings } from "./settings.ts";
 
 /** An attempt hangs if it has taken this part of the time for a handshake. */
 const HANGING = 0.1;
+/** A notice waits so long for a message: a write of its own would slow a commit by a fifth. */
+const NOTICE_MS = 5;
 
 /** Exponential backoff with jitter, after `failures` failed attempts. */
 export function backoff(settings: Settings, failures: number): Effect.Effect<void> {
@@ -45,6 +47,9 @@ export class Outbound {
   private attachedAt = 0;
   private pending: Buffer[] = [];
   private pendingBytes = 0;
+  /** The latest notice that is not written yet. It goes ahead of the pending messages. */
+  private notice: ReplicaReport | null = null;
+  private noticeTimer: NodeJS.Timeout | undefined;
   /** When the present attempt to connect began; null if there is none. */
   private dialledAt: number | null = null;
   /** Ends the present attempt, or the wait before the next. */
@@ -89,12 +94,15 @@ export class Outbound {
     log("error", "message-too-large", text, { peer: this.peer, bytes: length });
   }
 
-  /** Sends a report at once, if the peer takes reports and keeps up. */
+  /** Sends a report, if the peer takes reports and keeps up. */
   report(report: ReplicaReport): void {
     const { socket } = this;
     if (socket === null || this.welcome.reports !== true) return;
     if (socket.writableLength > this.settings.limits.maxQueuedBytes) return;
-    socket.write(frame(FRAME.report, encode(report)));
+    if (!report.outcomes?.isBrief) return void socket.write(frame(FRAME.report, encode(report)));
+    this.noticeTimer ??= setTimeout(() => this.flush(), NOTICE_MS).unref();
+    if (this.notice === null) this.noticeTimer.refresh();
+    this.notice = report;
   }
 
   /**
@@ -219,6 +227,8 @@ export class Outbound {
   }
 
   private detach(): void {
+    if (this.notice !== null && this.socket?.writable) this.flush();
+    this.notice = null;
     this.socket = null;
     if (this.pending.length > 0) {
       this.settings.counts.add("dropped_not_connected", this.pending.length / 2);
@@ -228,13 +238,15 @@ export class Outbound {
   }
 
   private flush(): void {
-    const { socket, pending, pendingBytes } = this;
-    if (socket === null || pending.length === 0) return;
+    const { socket, pending, pendingBytes, notice } = this;
+    if (socket === null || (pending.length === 0 && notice === null)) return;
+    this.notice = null;
     this.pending = [];
     this.pendingBytes = 0;
     this.settings.counts.add("messages_sent", pending.length / 2);
     this.settings.counts.add("bytes_sent", pendingBytes);
     this.settings.counts.add("writes");
-    socket.write(Buffer.concat(pending, pendingBytes));
+    if (notice !== null) pending.unshift(frame(FRAME.report, encode(notice)));
+    socket.write(Buffer.concat(pending));
   }
 }

@@ -122,6 +122,16 @@ export const ReportSchema = Schema.Struct({
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
   ),
+  outcomes: Schema.optionalKey(
+    Schema.Struct({
+      after: Count,
+      upTo: Count,
+      needs: Count,
+      source: Short,
+      canJudge: Schema.Boolean,
+      isBrief: Schema.Boolean,
+    }),
+  ),
   health: Schema.Literals(["sound", "diverged", "stopped"]),
 });
 

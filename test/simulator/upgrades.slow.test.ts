@@ -166,14 +166,14 @@ describe("replicas of a machine that throws", () => {
     }
   });
 
-  it("stop if a leader appends a command at which it threw", () => {
-    const { rehearse } = Replica.prototype;
-    vi.spyOn(Replica.prototype, "rehearse").mockImplementation(function (
+  it("stop if a leader's verdict leaves out the failure", () => {
+    const { dueVerdict } = Replica.prototype;
+    vi.spyOn(Replica.prototype, "dueVerdict").mockImplementation(function (
       this: Replica<unknown, unknown>,
-      command,
-      term,
+      ...given
     ) {
-      return rehearse.call(this, command, term, () => command);
+      const verdict = dueVerdict.apply(this, given);
+      return verdict && { ...verdict, failure: undefined };
     });
     const { report } = failureOf(first, { ...options, seed: 1, length: 4, faults: [] });
     expect(report).toMatch(/^Servers Run.*the log has that command as a success/);

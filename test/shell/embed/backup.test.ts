@@ -52,8 +52,10 @@ async function shop<S, R>(machine: StateMachine<S, R>, ...commands: string[]) {
 
 it("a backup of a running server has what was answered before", async () => {
   const { server, file, options, restored } = await shop(sum, "5", "7");
+  const { appliedIndex } = server.status();
   const { lastIndex } = await backupServer(file, server, options);
-  expect(lastIndex).toBe(server.status().appliedIndex);
+  // A verdict may follow the last command at any time.
+  expect([appliedIndex, server.status().appliedIndex]).toContain(lastIndex);
   await server.propose("100");
   expect(await restored()).toBe(12);
 });
@@ -140,6 +142,19 @@ describe("another machine", () => {
     await server.stop();
     const forced = backupDirectory(file, { ...options, machine: picky, force: true });
     await expect(forced).rejects.toThrow("the log has that command as a success");
+  });
+
+  it("gets one without the commands at which it throws, if it asks for that", async () => {
+    const { server, file, options, restored } = await shop(sum, "5", "6", "7");
+    await server.stop();
+    const apply: typeof sum.apply = (total, it, index) =>
+      it === "6" ? expect.fail() : sum.apply(total, it, index);
+    const made = await backupDirectory(file, {
+      ...options,
+      machine: { ...sum, apply },
+      skipThrowing: true,
+    });
+    expect([made.failedCommands, await restored()]).toEqual([1, 12]);
   });
 
   it("is not suspected where the log itself has only failures", async () => {

@@ -215,11 +215,12 @@ describe("startServer", () => {
     );
   });
 
-  test("continues while a snapshot is made, which is of the state when it began", async () => {
+  test("continues with an immutable state while a snapshot is made of the earlier one", async () => {
     const madeAfter: number[] = [];
     let answered = 0;
     const stateMachine: typeof list = {
       ...list,
+      isImmutable: true,
       snapshotParts: function* (all) {
         for (let i = 0; i < 100; i++) {
           madeAfter.push(answered);
@@ -256,8 +257,8 @@ describe("startServer", () => {
     let made = 0;
     const stateMachine: typeof list = {
       ...list,
-      snapshotParts: function* () {
-        for (;;) {
+      snapshotParts: function* (all) {
+        while (all.length > 0) {
           made++;
           yield " ".repeat(1 << 18);
         }

@@ -181,11 +181,10 @@ describe("a machine", () => {
     expect(await server.read()).toBeTypeOf("number");
   });
 
-  test("that runs out of stack stops its server, because others may have more", async () => {
+  test("that runs out of stack fails the command, and goes on", async () => {
     const server = await single();
-    void failureOf(server.propose("endless"));
-    expect((await server.failed).message).toContain("threw at entry 3: Maximum call stack");
-    expect(server.status()).toMatchObject({ role: "stopped", leaderId: null });
+    await expect(server.propose("endless")).rejects.toThrow("threw at entry 3: Maximum call stack");
+    expect(await server.propose("a")).toBe(1);
   });
 
   test("that checks commands is never given a bad one", async () => {
@@ -414,5 +413,6 @@ test("a server keeps the log where a snapshot would be longer than any server co
   expect(server.status().snapshotIndex).toBe(0);
   expect(server.counters()["snapshots_too_large"]).toBe(1);
   isLong = false;
-  expect((await server.takeSnapshot()).lastIndex).toBe(4);
+  const { appliedIndex } = server.status();
+  expect((await server.takeSnapshot()).lastIndex).toBeGreaterThanOrEqual(appliedIndex);
 });

@@ -41,7 +41,8 @@ it("a subscriber gets what was applied since its call, and an end at the stop", 
   expect(await allOf(events)).toEqual([
     { kind: "applied", index: index + 1, term: 1, command: "2", result: 3 },
     { kind: "failed", index: index + 2, term: 1, command: "x", error: expect.any(MachineFailed) },
-    { kind: "applied", index: index + 3, term: 1, command: "3", result: 6 },
+    // The verdict on that failure lies between.
+    { kind: "applied", index: index + 4, term: 1, command: "3", result: 6 },
   ]);
   expect(await allOf(server.subscribe())).toEqual([]);
 });

@@ -1,6 +1,8 @@
 /** Embedded servers whose state machines differ, as during the upgrade of a program. */
 
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import * as Effect from "effect/Effect";
+import type { PersistEffect } from "../../../kernel/index.ts";
 import {
   LocalNetwork,
   memoryStorage,
@@ -8,6 +10,8 @@ import {
   type ServerOptions,
   startServer,
 } from "../../../shell/index.ts";
+import { commandOf } from "../../../shell/replica/apply-entry.ts";
+import { ledgerCommand, verdictOf } from "../../../shell/replica/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
@@ -57,6 +61,15 @@ export async function cluster<S, R>(
     all: all as Record<`n${1 | 2 | 3 | 4 | 9}`, PromiseServer<S, R>>,
     troubled: () => Object.keys(all).filter((id) => all[id]!.status().trouble !== undefined),
     alarmed: () => Object.keys(all).filter((id) => all[id]!.status().alarms !== undefined),
+    /** Ends when each disk has a verdict on its last command. */
+    settled: () =>
+      until(() =>
+        [...disks.values()].every((disk) => {
+          const { entries } = Effect.runSync(disk.load);
+          const last = entries.findLast((it) => commandOf(it) !== null)?.index ?? 0;
+          return entries.some((it) => (verdictOf(it)?.upTo ?? -1) >= last);
+        }),
+      ),
     /** Asks whoever leads, until something else than "nothing happened" comes back. */
     async atLeader<A>(ask: (server: PromiseServer<S, R>) => Promise<A>): Promise<A> {
       for (;;) {
@@ -71,4 +84,25 @@ export async function cluster<S, R>(
       }
     },
   };
+}
+
+/** As a leader of 0.2.0 begins its term. */
+export const rehearsedOpening = ledgerCommand("none", {
+  kind: "opening",
+  version: 0,
+  by: "n1",
+  code: 0,
+  isRehearsed: true,
+  isInSnapshots: true,
+});
+
+/** Appends to a log that has only the no-op of term 1. */
+export function writeOf(commands: readonly string[]): PersistEffect {
+  const entries = commands.map((command, at) => ({
+    index: at + 2,
+    term: 1,
+    payload: { kind: "command", command } as const,
+  }));
+  const ends = { replaceFrom: 2, lastIndex: commands.length + 1, lastTerm: 1 };
+  return { kind: "persist", currentTerm: 1, votedFor: "n1", snapshot: null, entries, ...ends };
 }

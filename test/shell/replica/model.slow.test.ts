@@ -1,34 +1,24 @@
-/** The ledger, model-checked. Each planted bug must show in the same bounds. */
+/** Outcomes and digests, model-checked. Each planted bug must show in the same bounds. */
+import { readFileSync } from "node:fs";
+import { build } from "esbuild";
 import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
-import { type Code, digests, outcomes, rightCode } from "./model.ts";
+import { digests } from "./digest-model.ts";
+import { outcomes } from "./model.ts";
+import { HEALTHY, NOTICED, PAST, SCOPES } from "./scopes.ts";
 
-const { applyEntry, applyCommand, compareDigests } = rightCode;
-const CHECKS = {
-  "a mended throw, with a change of leader": (code: Code) =>
-    outcomes(code, {
-      ...{ first: ["buggy", "fixed"], releases: ["buggy", "fixed"] },
-      left: { terms: 2, commands: 2, restarts: 1, snapshots: 0 },
-      witnesses: ["a replica cannot reproduce a success", "fixed code replays a failure"],
-    }),
-  "a rollback, with a snapshot": (code: Code) =>
-    outcomes(code, {
-      ...{ first: ["fixed", "buggy"], releases: ["buggy", "fixed"] },
-      left: { terms: 1, commands: 2, restarts: 1, snapshots: 1 },
-      witnesses: ["a replica cannot reproduce a success"],
-    }),
-  "a new version": (code: Code) =>
-    outcomes(code, {
-      ...{ first: ["next", "fixed"], releases: ["fixed", "next"] },
-      left: { terms: 1, commands: 2, restarts: 2, snapshots: 1 },
-      witnesses: ["a replica lacks the version", "the version rises between two commands"],
-    }),
-  "three voters": (code: Code) => digests(code, ["a", "b", "c"], []),
-  "two voters and a learner": (code: Code) => digests(code, ["a", "b"], ["c"]),
+const DIGESTS = {
+  "three voters": { voters: ["a", "b", "c"], learners: [] },
+  "two voters and a learner": { voters: ["a", "b"], learners: ["c"] },
 };
+const CHECKS = { ...SCOPES, ...DIGESTS };
+type Name = keyof typeof CHECKS;
 
-async function check(name: keyof typeof CHECKS, code: Code) {
-  const protocol = CHECKS[name](code) as Parameters<typeof checkProtocol>[0];
+async function check(name: Name, models = { outcomes, digests }) {
+  const scope = CHECKS[name];
+  const protocol = (
+    "voters" in scope ? models.digests(scope.voters, scope.learners) : models.outcomes(scope)
+  ) as Parameters<typeof checkProtocol>[0];
   const result = await checkProtocol(protocol, { network: "unordered-duplicating" });
   const { violation } = result;
   return {
@@ -37,8 +27,8 @@ async function check(name: keyof typeof CHECKS, code: Code) {
   };
 }
 
-it.each(Object.keys(CHECKS) as (keyof typeof CHECKS)[])("all holds of %s", async (name) => {
-  const { story, verdict, unreached, gaps } = await check(name, rightCode);
+it.each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
+  const { story, verdict, unreached, gaps } = await check(name);
   expect({ story, verdict, unreached, gaps }).toEqual({
     story: null,
     verdict: "exhausted",
@@ -47,85 +37,183 @@ it.each(Object.keys(CHECKS) as (keyof typeof CHECKS)[])("all holds of %s", async
   });
 });
 
-const PAST = "the past never changes";
-const bugs: readonly (readonly [string, keyof typeof CHECKS, string, Partial<Code>])[] = [
-  [
-    "a command that fails is appended as it is",
-    "a mended throw, with a change of leader",
-    "no replica has the code that it asks for",
-    { applyCommand: (...given) => ({ at: applyCommand(...given).at }) },
-  ],
-  [
-    "a replica goes on where it should halt",
-    "a mended throw, with a change of leader",
-    PAST,
-    {
-      applyEntry: (...given) => {
-        const { halt: _, ...step } = applyEntry(...given);
-        return step;
-      },
+interface Bug {
+  readonly what: string;
+  /** In `shell/replica/`. */
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+  readonly scope: Name;
+  readonly breaks: string;
+}
+
+/** The models around a copy of the source that has the bug. */
+async function planted({ file, from, to }: Bug) {
+  const edit = ({ path }: { path: string }) => {
+    const text = readFileSync(path, "utf8");
+    expect(text).toContain(from);
+    return { contents: text.replace(from, to), loader: "ts" as const };
+  };
+  const { outputFiles } = await build({
+    stdin: {
+      contents: 'export * from "./model.ts"; export * from "./digest-model.ts";',
+      resolveDir: import.meta.dirname,
     },
-  ],
-  [
-    "a snapshot lacks the ledger",
-    "a rollback, with a snapshot",
-    PAST,
-    { preambleOf: () => new Uint8Array() },
-  ],
-  [
-    "a machine is told its own version",
-    "a new version",
-    PAST,
-    {
-      applyEntry: (machine, ...rest) =>
-        applyEntry(
-          { ...machine, apply: (s, c, i) => machine.apply(s, c, i, machine.version) },
-          ...rest,
-        ),
-    },
-  ],
-  [
-    "one peer's word stops a replica",
-    "three voters",
-    "no right replica stops",
-    {
-      compareDigests: (...given) => {
-        const found = compareDigests(...given);
-        return {
-          ...found,
-          decided: found.decided ?? (found.differing[0] ? { index: 1, agrees: false } : null),
-        };
-      },
-    },
-  ],
-  [
-    "schemes are ignored",
-    "three voters",
-    "an alarm has a cause",
-    {
-      compareDigests: (id, own, reports, members) =>
-        compareDigests(
-          id,
-          own,
-          reports.map(([peer, it]) => [peer, { ...it, scheme: own.scheme }]),
-          members,
-        ),
-    },
-  ],
-  [
-    "learners vote",
-    "two voters and a learner",
-    "no right replica stops",
-    {
-      compareDigests: (id, own, reports, members) =>
-        compareDigests(id, own, reports, {
-          ...members,
-          voters: [...members.voters, ...members.learners],
-        }),
-    },
-  ],
+    ...{ bundle: true, write: false, format: "esm", platform: "node" },
+    plugins: [
+      { name: "bug", setup: (it) => it.onLoad({ filter: new RegExp(`replica/${file}$`) }, edit) },
+    ],
+  });
+  return import(`data:text/javascript,${encodeURIComponent(outputFiles![0]!.text)}`);
+}
+
+const bugs: readonly Bug[] = [
+  {
+    what: "a leader does not pause at a throw",
+    file: "outcome-rule.ts",
+    from: 'if (standing === "open") return undecided;',
+    to: "",
+    scope: "a server of 0.2.0, on disk",
+    breaks: HEALTHY,
+  },
+  {
+    what: "a follower does not wait for its leader",
+    file: "outcome-rule.ts",
+    from: '(term === leadership.term) return "open"',
+    to: '(term === leadership.term) return leadership.isOwn ? "open" : "unjudged"',
+    scope: "an upgrade that mends a throw",
+    breaks: PAST,
+  },
+  {
+    what: "a replica does not look ahead for failures",
+    file: "outcome-rule.ts",
+    from: "(verdicts.failures[index] !== undefined)",
+    to: "(verdicts.failures[index] && leadership.isOwn)",
+    scope: "an upgrade that mends a throw",
+    breaks: PAST,
+  },
+  {
+    what: "a notice counts before the log that it needs",
+    file: "verdicts.ts",
+    from: "if (needs <= known.index) return",
+    to: "return",
+    scope: "an upgrade that mends a throw",
+    breaks: PAST,
+  },
+  {
+    what: "a leader judges before it has committed an entry",
+    file: "outcome-rule.ts",
+    from: "leadership.isOwn && verdicts.term === leadership.term",
+    to: "leadership.isOwn",
+    scope: "a rollback on disk",
+    breaks: PAST,
+  },
+  {
+    what: "a successor reveals an inherited success at once",
+    file: "outcome-rule.ts",
+    from: " && at.term === leadership.term",
+    to: "",
+    scope: "three leaders",
+    breaks: PAST,
+  },
+  {
+    what: "a success does not wait for its verdict",
+    file: "outcome-rule.ts",
+    from: "isOwn && isPrompt(own, at) ?",
+    to: "isOwn ?",
+    scope: "a rollback on disk",
+    breaks: PAST,
+  },
+  {
+    what: "a successor overrules other code",
+    file: "outcome-rule.ts",
+    from: "at.ledger.judge?.source !== own.source",
+    to: "false",
+    scope: "a rollback on disk",
+    breaks: PAST,
+  },
+  {
+    what: "a replica goes on where it should halt",
+    file: "outcome-rule.ts",
+    from: 'haltAt(step, "the log has that command as a success")',
+    to: '"stands"',
+    scope: "a rollback on disk",
+    breaks: PAST,
+  },
+  {
+    what: "a stored machine forgets at a restart what it had judged",
+    file: "replica-state.ts",
+    from: "judge === undefined || log[0] === undefined",
+    to: "true",
+    scope: "a hidden change on disk",
+    breaks: NOTICED,
+  },
+  {
+    what: "followers skip a command that changed the state before it threw",
+    file: "reruns.ts",
+    from: "?? Number.POSITIVE_INFINITY",
+    to: "?? 0",
+    scope: "a change in place before a throw",
+    breaks: PAST,
+  },
+  {
+    what: "mended code keeps what a failed command has changed",
+    file: "reruns.ts",
+    from: "outcome?.failure && !isExhausted",
+    to: "true",
+    scope: "an upgrade that mends a throw",
+    breaks: PAST,
+  },
+  {
+    what: "a replica vouches for what a leader of 0.2.0 has left unrecorded",
+    file: "replica.ts",
+    from: "this.state.judgedAfter = entry.index;",
+    to: "",
+    scope: "a server of 0.2.0",
+    breaks: HEALTHY,
+  },
+  {
+    what: "a snapshot lacks the ledger",
+    file: "snapshot-contents.ts",
+    from: "!ledger.isInSnapshots && ledger.version === 0 && !image",
+    to: "true",
+    scope: "a rollback, with a snapshot",
+    breaks: PAST,
+  },
+  {
+    what: "a machine is told its own version",
+    file: "apply-entry.ts",
+    from: "index, ledger.version)",
+    to: "index, machine.version)",
+    scope: "a new version",
+    breaks: PAST,
+  },
+  {
+    what: "one peer's word stops a replica",
+    file: "digests.ts",
+    from: "differing, decided: null }",
+    to: "differing, decided: differing[0] ? { index: 1, agrees: false } : null }",
+    scope: "three voters",
+    breaks: "no right replica stops",
+  },
+  {
+    what: "schemes are ignored",
+    file: "digests.ts",
+    from: "it.scheme === scheme ? [[id",
+    to: "true ? [[id",
+    scope: "three voters",
+    breaks: "an alarm has a cause",
+  },
+  {
+    what: "learners vote",
+    file: "digests.ts",
+    from: "!isQuorum(configuration, ids)",
+    to: "ids.length < 2",
+    scope: "two voters and a learner",
+    breaks: "no right replica stops",
+  },
 ];
 
-it.each(bugs)("the check finds that %s", async (_, name, property, bug) => {
-  expect((await check(name, { ...rightCode, ...bug })).violation?.property).toBe(property);
+it.each(bugs)("the check finds that $what", async (bug) => {
+  expect((await check(bug.scope, await planted(bug))).violation?.property).toBe(bug.breaks);
 });

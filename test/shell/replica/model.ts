@@ -1,328 +1,434 @@
 /**
- * Two models of the ledger, around the code that servers run. Raft is a given in the first: one
- * log, of which an election may drop what is not committed. The second has the reports of digests.
+ * A model of the rule of outcomes, around the `Replica` that servers run. Raft is a given: one log,
+ * of which an election may drop what is not committed. Each server learns of commits by itself,
+ * any number at a time, and then goes as far as it can, as the driver does.
  */
 import type { Entry, Payload } from "../../../kernel/index.ts";
-import { type Protocol, toAll } from "../../../model-checker/index.ts";
+import type { Protocol } from "../../../model-checker/index.ts";
+import { applyEntry, type Restored, type Step } from "../../../shell/replica/apply-entry.ts";
 import {
-  applyCommand,
-  applyEntry,
-  beginningOf,
-  type Restored,
-} from "../../../shell/replica/apply-entry.ts";
-import { compareDigests, type DigestList } from "../../../shell/replica/digests.ts";
-import { type LedgerRecord, ledgerCommand } from "../../../shell/replica/ledger.ts";
+  emptyLedger,
+  isRehearsedIn,
+  type LedgerRecord,
+  ledgerCommand,
+  ledgerRecordOf,
+  verdictOf,
+} from "../../../shell/replica/ledger.ts";
+import { replaying } from "../../../shell/replica/replay.ts";
+import { type Occasion, Replica } from "../../../shell/replica/replica.ts";
+import {
+  type MachineKind,
+  type ReplicaState,
+  replicaStateAt,
+  resumeStored,
+} from "../../../shell/replica/replica-state.ts";
 import { preambleOf, restored } from "../../../shell/replica/snapshot-contents.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
-export const rightCode = { applyEntry, applyCommand, preambleOf, compareDigests };
-export type Code = typeof rightCode;
+type Text = { text: string };
 
-const machineOf = (version: number, throws: boolean): StateMachine<string, string> => ({
-  initial: "",
-  version,
-  apply: (state, command, _, inForce = 0) => {
-    if (throws && command === "b") throw new Error("a bug");
-    const next = state + (version > 0 && inForce > 0 ? command.toUpperCase() : command);
-    return { state: next, response: next };
-  },
-  snapshot: String,
-  restore: String,
-});
-/** `fixed` no longer throws, and does not say so. `next` also behaves otherwise in version 1. */
-const MACHINES = {
-  buggy: machineOf(0, true),
-  fixed: machineOf(0, false),
-  next: machineOf(1, false),
+/** What each code does at the command "b". Every other command succeeds. */
+const CODES = {
+  buggy: { throws: true, source: "buggy", version: 0 },
+  fixed: { throws: false, source: "fixed", version: 0 },
+  /** The fix is outside the text of `apply`. */
+  hidden: { throws: false, source: "buggy", version: 0 },
+  /** It behaves otherwise in version 1. */
+  next: { throws: false, source: "next", version: 1 },
+  /** It changes its state before it throws. */
+  careless: { throws: true, source: "careless", version: 0 },
+  /** `buggy` on that release of quorate. */
+  "0.2.0": { throws: true, source: "buggy", version: 0 },
 };
-type Release = keyof typeof MACHINES;
+type Code = keyof typeof CODES;
 
-interface Replica {
-  readonly release: Release;
-  readonly at: Restored<string>;
-  readonly snapshot: { index: number; term: number; bytes: readonly number[] } | null;
-  /** Why it applies nothing, or does not start. */
-  readonly halt: string | null;
+const machineOf = (code: Code, kind: MachineKind): StateMachine<Text, null> => ({
+  initial: { text: "" },
+  version: CODES[code].version,
+  apply: (given, command, _, inForce = 0) => {
+    const state = kind === "immutable" ? { ...given } : given;
+    if (code === "careless") state.text += "?";
+    if (CODES[code].throws && command === "b") throw new Error("a bug");
+    state.text += CODES[code].version > 0 && inForce > 0 ? command.toUpperCase() : command;
+    return { state, response: null };
+  },
+  snapshot: ({ text }) => text,
+  restore: (text) => ({ text }),
+});
+
+interface Server {
+  code: Code;
+  state: ReplicaState<Text, null>;
+  snapshot: { index: number; term: number; bytes: string } | null;
+  /** What a stored machine has on its disk. */
+  disk: Restored<Text> | null;
 }
 
-export interface World {
-  readonly log: readonly Entry[];
-  readonly commit: number;
-  readonly term: number;
+interface World {
+  log: Entry[];
+  commit: number;
+  term: number;
   /** Null after the leader's restart. */
-  readonly leader: number | null;
+  leader: number | null;
+  canJudge: boolean;
   /** The version of its opening; null before that. */
-  readonly opened: number | null;
-  readonly replicas: readonly Replica[];
-  /** For each index, the state and the outcome that a client may have been told first. */
-  readonly past: readonly string[];
-  readonly isContradicted: boolean;
-  readonly left: { terms: number; commands: number; restarts: number; snapshots: number };
+  opened: number | null;
+  servers: Server[];
+  /** For each command, the state and the outcome that a client may have been told first. */
+  past: Record<number, string>;
+  isContradicted: boolean;
+  left: { terms: number; restarts: number; snapshots: number; verdicts: number; commands: string };
 }
 
-type Input = { readonly kind: string; readonly on: number; readonly what?: string | number };
+type Input = { readonly kind: keyof Actions; readonly on: number; readonly what: string | number };
 
-/** Two replicas begin with the releases `first`, and restart with any of `releases`. */
+/** Two servers begin with the codes `first`, and restart with any of `codes`. */
 export interface Scope {
-  readonly first: readonly Release[];
-  readonly releases: readonly Release[];
+  readonly kind: MachineKind;
+  readonly first: readonly Code[];
+  readonly codes: readonly Code[];
+  /** How a leader may open its term. Safety must not depend on what it has heard of other code. */
+  readonly modes: readonly ("prompt" | "deferred")[];
+  /** The verdicts that a leader may append without being paused. */
+  readonly occasions: readonly Occasion[];
   readonly left: World["left"];
+  readonly always: readonly (keyof typeof PROPERTIES)[];
   readonly witnesses: readonly (keyof typeof WITNESSES)[];
 }
 
-const isHalted = (text: string) => (it: World) =>
-  it.replicas.some(({ halt }) => halt?.includes(text));
-const WITNESSES = {
-  "a replica cannot reproduce a success": isHalted("as a success"),
-  "a replica lacks the version": isHalted("is in force"),
-  "fixed code replays a failure": ({ replicas, past }: World) =>
-    replicas.some(
-      ({ release, at }) => release !== "buggy" && past[at.index - 1]?.endsWith("failed"),
+const troubleOf = ({ state }: Server) => state.contradiction ?? state.halt;
+const says = (text: string) => (it: World) => it.servers.some((s) => troubleOf(s)?.includes(text));
+const failures = ({ log, commit }: World) =>
+  log.slice(0, commit).flatMap((entry) => {
+    const verdict = verdictOf(entry);
+    return verdict?.failure ? [{ command: log[verdict.upTo - 1]!, record: entry }] : [];
+  });
+
+const PROPERTIES = {
+  "the past never changes": (it: World) => !it.isContradicted,
+  "no server stops or raises an alarm": (it: World) =>
+    it.servers.every((server) => troubleOf(server) === null && server.state.alarm === null),
+  "no replica has the code that it asks for": (it: World) =>
+    it.servers.every((server) => {
+      const { judge } = server.state.at.ledger;
+      return (
+        !server.state.halt ||
+        !judge?.isPrompt ||
+        judge.source !== CODES[server.code].source ||
+        it.term > 1
+      );
+    }),
+  "code that never throws follows every log": (it: World) =>
+    it.servers.every(
+      (server) => CODES[server.code].throws || !server.state.halt?.includes("threw"),
     ),
-  "the version rises between two commands": ({ past }: World) =>
-    past.some((it) => it.includes("bB")),
+  "a replica that has a failed command says so": (it: World) =>
+    it.servers.every(
+      (server) =>
+        !server.state.at.state.text.includes("b") ||
+        server.state.held.length > 0 ||
+        failures(it).every(({ record }) => record.index > server.state.verdicts.index) ||
+        (troubleOf(server) ?? server.state.alarm) !== null,
+    ),
 };
 
-export function outcomes(code: Code, scope: Scope): Protocol<World, never, Input> {
-  const replicas = scope.first.map((release) => ({
-    release,
-    at: beginningOf(MACHINES[release]),
-    snapshot: null,
-    halt: null,
-  }));
-  const world: World = {
-    ...{ log: [], commit: 0, term: 0, leader: null, opened: null, replicas },
-    ...{ past: [], isContradicted: false, left: scope.left },
-  };
-  const latest = scope.releases.at(-1);
-  return {
-    processes: { world },
-    inputs: (_, it) => it.replicas.flatMap((_, on) => inputsOf(it, on, scope.releases)),
-    step: (_, it, event) => {
-      const next = event.kind === "input" ? after(code, it, event.input) : null;
-      return next && { next };
-    },
-    always: {
-      "the past never changes": { over: "process", holds: (it) => !it.isContradicted },
-      "no replica has the code that it asks for": {
-        over: "process",
-        holds: (it) =>
-          it.replicas.every(({ release, halt }) => !halt?.includes(`that ${release} ran`)),
-      },
-      "the latest code follows every log": {
-        over: "process",
-        holds: (it) =>
-          it.replicas.every(({ release, halt }) => release !== latest || halt === null),
-      },
-    },
-    sometimes: Object.fromEntries(
-      scope.witnesses.map((name) => [name, { over: "process", holds: WITNESSES[name] }]),
+const WITNESSES = {
+  "a replica cannot reproduce a success": says("the log has that command as a success"),
+  "a successor does not overrule": says("may have answered"),
+  "a replica is overruled": says("has recorded its failure"),
+  "a replica lacks the version": says("is in force"),
+  "a successor records a failure": (it: World) =>
+    failures(it).some(({ command, record }) => command.term < record.term),
+  "a snapshot lies between a command and its failure": (it: World) =>
+    failures(it).some(({ command, record }) =>
+      it.servers.some(
+        ({ snapshot }) =>
+          snapshot && snapshot.index >= command.index && snapshot.index < record.index,
+      ),
     ),
+  "fixed code replays a failure": ({ servers, past }: World) =>
+    servers.some(
+      ({ code, state }) => !CODES[code].throws && past[state.lastCommand]?.endsWith("failed"),
+    ),
+  "a replica has rebuilt its state": ({ servers }: World) =>
+    servers.some(({ state }) => Object.keys(state.reruns.skippedFrom).length > 0),
+  "0.2.0 leaves a failure unrecorded": ({ servers }: World) =>
+    servers.some(({ state, snapshot }) => state.succeededAfter > (snapshot?.index ?? 0)),
+  "the version rises between two commands": ({ past }: World) =>
+    Object.values(past).some((it) => it.includes("aA")),
+};
+
+/** A state is JSON text, so each step works on a copy of its own. */
+const textOf = (world: World) =>
+  JSON.stringify(world, function (name, value) {
+    return name === "failure" && value ? { message: this[name].message } : value;
+  });
+
+export function outcomes(scope: Scope): Protocol<string, never, Input> {
+  const servers = scope.first.map((code) => ({ code, snapshot: null, disk: null }) as Server);
+  const world: World = {
+    ...{ log: [], commit: 0, term: 0, leader: null, canJudge: true, opened: null, servers },
+    ...{ past: {}, isContradicted: false, left: { ...scope.left } },
+  };
+  for (const on of servers.keys()) new Actions(scope, world, on).starts();
+  new Actions(scope, world, 0).isElected(0);
+  const over = (holds: (it: World) => boolean) =>
+    ({ over: "process", holds: (text: string) => holds(JSON.parse(text)) }) as const;
+  return {
+    processes: { world: textOf(world) },
+    inputs: (_, text) => [0, 1].flatMap((on) => inputsOf(scope, JSON.parse(text), on)),
+    step: (_, text, event) => {
+      if (event.kind !== "input") return null;
+      const next = JSON.parse(text);
+      const actions = new Actions(scope, next, event.input.on);
+      actions[event.input.kind](event.input.what as never);
+      actions.runs();
+      return { next: textOf(next) };
+    },
+    always: Object.fromEntries(scope.always.map((name) => [name, over(PROPERTIES[name])])),
+    sometimes: Object.fromEntries(scope.witnesses.map((name) => [name, over(WITNESSES[name])])),
   };
 }
 
-function inputsOf(
-  { left, leader, log, commit, replicas }: World,
-  on: number,
-  releases: readonly Release[],
-): readonly Input[] {
-  const { at, halt, release } = replicas[on]!;
-  const offered = (isEnabled: boolean, kind: string, all: readonly (string | number)[] = [""]) =>
-    isEnabled ? all.map((what) => ({ kind, on, what })) : [];
+function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
+  const { left, leader, log, commit, servers } = world;
+  const [self, other] = [servers[on]!, servers[1 - on]!];
+  const { at, held, verdicts } = self.state;
+  const offered = (
+    kind: Input["kind"],
+    isEnabled: boolean,
+    all: readonly Input["what"][] = [""],
+  ) => (isEnabled ? all.map((what) => ({ kind, on, what })) : []);
   const survivors = Array.from({ length: log.length - commit + 1 }, (_, more) => commit + more);
-  const ahead = replicas[1 - on]!.snapshot;
+  const [isSound, isCurrent] = [troubleOf(self) === null, self.code !== "0.2.0"];
+  // The first no-op and the openings decide nothing, so they come with a later entry.
+  const news = log
+    .slice(Math.max(1, verdicts.index), leader === on ? log.length : commit)
+    .filter((entry) => Object(ledgerRecordOf(entry)).kind !== "opening")
+    .map(({ index }) => index);
   return [
-    ...offered(
-      left.terms > 0 && (on === 0 || log.length > 0),
-      "is elected with entries",
-      survivors,
-    ),
-    ...offered(leader === on && halt === null && left.commands > 0, "rehearses", ["b"]),
-    ...offered(halt === null && at.index < log.length, "applies"),
-    ...offered(halt === null && at.index > 0 && left.snapshots > 0, "takes a snapshot"),
-    ...offered(leader === 1 - on && (ahead?.index ?? 0) > at.index, "installs"),
-    ...offered(
-      left.restarts > 0,
-      "restarts as",
-      releases.filter((it) => it !== release),
-    ),
+    ...offered("isElected", left.terms > 0 && commit > 0, survivors),
+    ...offered("proposes", leader === on && isSound && left.commands !== "", scope.modes),
+    ...offered("learns", true, news),
+    ...offered("learnsWithSnapshot", left.snapshots > 0, news),
+    ...offered("records", leader === on && isCurrent && left.verdicts > 0, scope.occasions),
+    ...offered("hears", isCurrent && other.code !== "0.2.0" && other.state.lastCommand > at.index),
+    ...offered("takesSnapshot", isSound && held.length === 0 && at.index > 0 && left.snapshots > 0),
+    ...offered("installs", leader === 1 - on && (other.snapshot?.index ?? 0) > verdicts.index),
+    ...offered("restarts", left.restarts > 0 && commit > 0, scope.codes),
   ];
 }
 
-function after(code: Code, world: World, { kind, on, what }: Input): World | null {
-  const self = world.replicas[on]!;
-  const machine = MACHINES[self.release];
-  const spend = (name: keyof World["left"]) => ({ ...world.left, [name]: world.left[name] - 1 });
-  const becomes = (next: Replica): World => ({ ...world, replicas: world.replicas.with(on, next) });
-  switch (kind) {
-    case "is elected with entries": {
-      const next = { ...world, log: world.log.slice(0, Number(what)), term: world.term + 1 };
-      return appended(
-        { ...next, leader: on, opened: null, left: spend("terms") },
-        { kind: "no-op" },
-      );
-    }
-    case "rehearses":
-      return rehearsed(code, { ...world, left: spend("commands") }, self, String(what));
-    case "applies": {
-      const { at, outcome, halt } = code.applyEntry(machine, self.at, world.log[self.at.index]!);
-      // An entry counts as committed from the moment when a replica is given it.
-      const commit = Math.max(world.commit, at.index);
-      if (halt) return { ...becomes({ ...self, halt: `${halt.what}; ${halt.needs}` }), commit };
-      const told = `${at.state} ${outcome?.failure ? "failed" : ""}`;
-      const past = at.index > world.past.length ? [...world.past, told] : world.past;
-      const isContradicted = world.isContradicted || past[at.index - 1] !== told;
-      return { ...becomes({ ...self, at }), commit, past, isContradicted };
-    }
-    case "takes a snapshot": {
-      const { index, term, state, ledger } = self.at;
-      const bytes = [...code.preambleOf(ledger), ...Buffer.from(state)];
-      return {
-        ...becomes({ ...self, snapshot: { index, term, bytes } }),
-        left: spend("snapshots"),
-      };
-    }
-    case "installs": {
-      const next = started({ ...self, snapshot: world.replicas[1 - on]!.snapshot });
-      return next.halt === null ? becomes(next) : null;
-    }
-    default: {
-      const next = becomes(started({ ...self, release: what as Release }));
-      return {
-        ...next,
-        leader: world.leader === on ? null : world.leader,
-        left: spend("restarts"),
-      };
+/** What the server `on` can do. Each method changes the world. */
+class Actions {
+  readonly #kind: MachineKind;
+  readonly #world: World;
+  readonly #on: number;
+  readonly #self: Server;
+
+  constructor({ kind }: Scope, world: World, on: number) {
+    this.#kind = kind;
+    this.#world = world;
+    this.#on = on;
+    this.#self = world.servers[on]!;
+    const { state } = this.#self;
+    // JSON has made several objects of one.
+    if (state && kind !== "immutable") {
+      for (const { step } of state.held) Object.assign(step.at, { state: state.at.state });
     }
   }
-}
 
-function started(self: Replica): Replica {
-  const machine = MACHINES[self.release];
-  if (self.snapshot === null) return { ...self, at: beginningOf(machine), halt: null };
-  const { index: lastIndex, term: lastTerm, bytes } = self.snapshot;
-  const configuration = { voters: [], outgoingVoters: [], learners: [] };
-  try {
-    const at = restored(machine, { lastIndex, lastTerm, configuration }, Uint8Array.from(bytes));
-    return { ...self, at, halt: null };
-  } catch (error) {
-    return { ...self, halt: (error as Error).message };
+  isElected(kept: number) {
+    const world = this.#world;
+    const canJudge = this.#self.code !== "0.2.0";
+    Object.assign(world, {
+      log: world.log.slice(0, kept),
+      leader: this.#on,
+      opened: null,
+      canJudge,
+    });
+    world.term++;
+    world.left.terms--;
+    this.#append({ kind: "no-op" });
   }
-}
 
-function appended(world: World, payload: Payload): World {
-  const entry = { index: world.log.length + 1, term: world.term, payload };
-  return { ...world, log: [...world.log, entry] };
-}
-
-function recorded(world: World, record: LedgerRecord): World {
-  return appended(world, { kind: "command", command: ledgerCommand("id", record) });
-}
-
-/** The leader's part, which `Recorder` plays in a server. */
-function rehearsed(code: Code, before: World, self: Replica, command: string): World | null {
-  const machine = MACHINES[self.release];
-  const version = Math.min(...before.replicas.map(({ release }) => MACHINES[release].version ?? 0));
-  const rules = { version, by: self.release, code: 0, isRehearsed: true, isInSnapshots: true };
-  const isOpen = before.opened !== null && before.opened >= version;
-  const world = isOpen
-    ? before
-    : recorded({ ...before, opened: version }, { kind: "opening", ...rules });
-  let tip = self.at;
-  for (const entry of world.log.slice(tip.index)) {
-    const { at, halt } = code.applyEntry(machine, tip, entry);
-    if (halt) return null;
-    tip = at;
+  proposes(mode: string) {
+    const world = this.#world;
+    const command = world.left.commands[0]!;
+    world.left.commands = world.left.commands.slice(1);
+    const version = Math.min(...world.servers.map(({ code }) => CODES[code].version));
+    const isRehearsed = !world.canJudge && this.#kind !== "stored";
+    if (world.opened === null || world.opened < version) {
+      const { source } = this.#settings();
+      const judge = world.canJudge ? { source, isPrompt: mode === "prompt" } : undefined;
+      const rules = { version, by: `n${this.#on}`, code: 0, isInSnapshots: true };
+      this.#record({ kind: "opening", ...rules, isRehearsed, judge });
+      world.opened = version;
+    }
+    if (isRehearsed && command === "b") this.#record({ kind: "failure", command, message: "" });
+    else this.#append({ kind: "command", command });
   }
-  const failure = code.applyCommand(machine, tip, world.term, command).outcome?.failure;
-  if (!failure) return appended(world, { kind: "command", command });
-  return recorded(world, { kind: "failure", command, message: "it threw" });
-}
 
-interface Taken {
-  readonly scheme: string;
-  readonly digests: DigestList;
-}
+  learns(end: number) {
+    const world = this.#world;
+    world.commit = Math.max(world.commit, end);
+    for (const entry of world.log.slice(this.#self.state.verdicts.index, end)) {
+      if (this.#self.code === "0.2.0") this.#self.state.verdicts.index++;
+      else this.#replica().committed(entry);
+    }
+  }
 
-export interface Voter extends Taken {
-  /** What its state is; "right" unless its code is wrong. */
-  readonly state: string;
-  readonly heard: Readonly<Record<string, Taken>>;
-  readonly isStopped: boolean;
-  readonly hasAlarm: boolean;
-}
+  /** It takes the snapshot after the first command, before the entries that follow. */
+  learnsWithSnapshot(end: number) {
+    this.learns(end);
+    if (this.#appliesCommand()) this.takesSnapshot();
+  }
 
-/**
- * The last of `voters` has wrong code, and so has the learner. Each may restart once with another
- * `digest`, and may skip a checkpoint. Reports arrive late, again, or never.
- */
-export function digests(
-  code: Code,
-  voters: readonly string[],
-  learners: readonly string[],
-): Protocol<Voter, Taken> {
-  const configuration = { voters, outgoingVoters: [], learners };
-  const ids = [...voters, ...learners];
-  const blank = { scheme: "old", digests: [], heard: {}, isStopped: false, hasAlarm: false };
-  const stateOf = (at: number) => (at < voters.length - 1 ? "right" : "wrong");
-  const last = learners.length > 0 ? 1 : 2;
-  const compared = (id: string, self: Voter): Voter => {
-    const { decided, differing } = code.compareDigests(
-      id,
-      self,
-      Object.entries(self.heard).sort(),
-      configuration,
-    );
-    return {
-      ...self,
-      isStopped: decided ? !decided.agrees : self.isStopped,
-      hasAlarm: differing.length > 0,
-    };
-  };
-  return {
-    processes: Object.fromEntries(ids.map((id, at) => [id, { ...blank, state: stateOf(at) }])),
-    inputs: (id, { scheme, digests }) => [
-      ...[1, 2].filter((at) => at <= last && at > (digests.at(-1)?.[0] ?? 0)).map(String),
-      ...(scheme === "old" && learners.length === 0 && id !== voters.at(-1) ? ["upgrade"] : []),
-    ],
-    step(id, self, event) {
-      if (event.kind === "message") {
-        return {
-          next: compared(id, { ...self, heard: { ...self.heard, [event.from]: event.message } }),
-        };
+  runs() {
+    while (this.#appliesCommand());
+    if (this.#self.code !== "0.2.0") this.records("paused");
+  }
+
+  /** Returns true when it has released a command and is not paused; false if it cannot go on. */
+  #appliesCommand(): boolean {
+    if (this.#self.code === "0.2.0") return this.#appliesAsEarlierRelease();
+    const replica = this.#replica();
+    const leadership = this.#leadership();
+    for (;;) {
+      const released = replica.release(leadership);
+      if (released?.step.outcome) {
+        this.#reveal(released.step, replica.isPaused);
+        if (!replica.isPaused) return true;
       }
-      if (event.input === "upgrade") return { next: { ...self, ...blank, scheme: "new" } };
-      const { scheme, state } = self;
-      const digests = [
-        ...self.digests,
-        [Number(event.input), `${scheme} ${state} ${event.input}`] as const,
-      ];
-      const others = ids.filter((it) => it !== id);
-      return { next: compared(id, { ...self, digests }), sent: toAll(others, { scheme, digests }) };
-    },
-    always: {
-      "no right replica stops": {
-        over: "process",
-        holds: (it) => !it.isStopped || it.state !== "right",
-      },
-      "an alarm has a cause": {
-        over: "process",
-        holds: ({ hasAlarm, state, scheme, heard }) =>
-          !hasAlarm ||
-          state !== "right" ||
-          Object.values(heard).some(
-            (it) => it.scheme === scheme && it.digests[0]?.[1].includes("wrong"),
-          ),
-      },
-    },
-    sometimes: {
-      "a right replica raises an alarm": {
-        over: "process",
-        holds: (it) => it.hasAlarm && it.state === "right",
-      },
-      ...(voters.length > 2 && {
-        "a wrong replica stops": { over: "process", holds: (it: Voter) => it.isStopped },
-      }),
-    },
-  };
+      if (released !== null) continue;
+      if (replica.state.needsRebuild) this.#rebuild(replica);
+      if (replica.next > replica.state.verdicts.index) return false;
+      if (!replica.tries(this.#world.log[replica.next - 1]!, leadership)) return false;
+      const step = replica.state.held.at(-1)?.step;
+      if (step?.outcome?.failure === null) this.#store(step.at);
+    }
+  }
+
+  records(occasion: Occasion) {
+    const verdict = this.#replica().dueVerdict(this.#leadership(), occasion);
+    if (verdict === null) return;
+    if (occasion !== "paused") this.#world.left.verdicts--;
+    this.#record({ kind: "checkpoint", verdict });
+    this.#replica().appended(verdict, this.#world.term);
+  }
+
+  hears() {
+    this.#replica().noticed(this.#replica(this.#world.servers[1 - this.#on]).notice);
+  }
+
+  takesSnapshot() {
+    const { index, term, state, ledger } = this.#self.state.at;
+    const bytes = Buffer.from(preambleOf(ledger)).toString("latin1") + state.text;
+    this.#self.snapshot = { index, term, bytes };
+    this.#self.disk = null;
+    this.#world.left.snapshots--;
+  }
+
+  installs() {
+    this.#self.snapshot = this.#world.servers[1 - this.#on]!.snapshot;
+    this.#self.disk = null;
+    this.starts();
+  }
+
+  restarts(code: Code) {
+    const world = this.#world;
+    // A stored machine that is overruled quarantines its directory.
+    if (this.#kind === "stored" && this.#self.state.contradiction !== null) return;
+    world.left.restarts--;
+    this.#self.code = code;
+    const held = world.leader === this.#on ? world.log.length : this.#self.state.verdicts.index;
+    if (world.leader === this.#on) world.leader = null;
+    this.starts();
+    if (this.#kind !== "stored" || code === "0.2.0") return;
+    const log = world.log.slice(this.#self.snapshot?.index, held);
+    resumeStored(this.#self.state, `n${this.#on}`, log);
+  }
+
+  starts() {
+    try {
+      this.#self.state = replicaStateAt(this.#settings(), this.#self.disk ?? this.#beginning());
+    } catch (error) {
+      this.#self.state.contradiction = (error as Error).message;
+    }
+  }
+
+  /** 0.2.0 applies whatever is committed, knows no judge, and stores the index of a failure. */
+  #appliesAsEarlierRelease() {
+    const { state } = this.#self;
+    for (const entry of this.#world.log.slice(state.at.index, state.verdicts.index)) {
+      const step = applyEntry(this.#machine(), state.at, entry);
+      state.at = { ...step.at, ledger: { ...step.at.ledger, judge: undefined } };
+      if (step.outcome === undefined) continue;
+      const isCommand = entry.payload.kind === "command" && entry.payload.command === "b";
+      if (isCommand && isRehearsedIn(step.at.ledger, entry.term)) state.halt = "0.2.0 stops";
+      this.#store(state.at);
+      this.#reveal(step, false);
+      return true;
+    }
+    return false;
+  }
+
+  /** A machine that is paused has later commands too, and nobody reads it. */
+  #reveal({ at, outcome }: Step<Text, null>, isPaused: boolean) {
+    const world = this.#world;
+    const told = `${isPaused ? "" : `=${at.state.text}`}:${outcome?.failure ? "failed" : "done"}`;
+    const before = world.past[at.index] ?? told;
+    const isPartial = isPaused || before.startsWith(":");
+    const isSame = isPartial ? before.split(":")[1] === told.split(":")[1] : before === told;
+    world.isContradicted ||= !isSame;
+    world.past[at.index] = isPaused ? before : told;
+  }
+
+  #rebuild(replica: Replica<Text, null>) {
+    const { at, verdicts, reruns } = replica.state;
+    const plan = { machine: this.#machine(), settings: this.#settings(), skipsThrowing: false };
+    const entries = this.#world.log.slice(0, verdicts.index);
+    const steps = replaying({ ...plan, begin: () => this.#beginning() }, entries, at.index, reruns);
+    let next = steps.next();
+    while (!next.done) next = steps.next();
+    replica.rebuilt(next.value);
+  }
+
+  #store(at: Restored<Text>) {
+    if (this.#kind === "stored") this.#self.disk = structuredClone(at);
+  }
+
+  #beginning(): Restored<Text> {
+    const { snapshot } = this.#self;
+    if (snapshot === null) return { index: 0, term: 0, state: { text: "" }, ledger: emptyLedger };
+    const configuration = { voters: [], outgoingVoters: [], learners: [] };
+    const head = { lastIndex: snapshot.index, lastTerm: snapshot.term, configuration };
+    return restored(this.#machine(), head, Buffer.from(snapshot.bytes, "latin1"));
+  }
+
+  #leadership() {
+    const { term, leader, canJudge } = this.#world;
+    return { term, isOwn: leader === this.#on, canJudge, appliedByPeers: 0 };
+  }
+
+  #machine() {
+    return machineOf(this.#self.code, this.#kind);
+  }
+
+  #settings() {
+    return { kind: this.#kind, source: CODES[this.#self.code].source, mayLackLedger: false };
+  }
+
+  #replica({ state } = this.#self) {
+    return Object.assign(new Replica(this.#machine(), this.#settings(), state.at), { state });
+  }
+
+  #record(record: LedgerRecord) {
+    this.#append({ kind: "command", command: ledgerCommand("id", record) });
+  }
+
+  #append(payload: Payload) {
+    const { log, term } = this.#world;
+    log.push({ index: log.length + 1, term, payload });
+  }
 }

@@ -2,13 +2,12 @@
 
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
-import type { PersistEffect } from "../../../kernel/index.ts";
 import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/replica/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
-import { cluster } from "./cluster.ts";
+import { cluster, rehearsedOpening as opening, writeOf } from "./cluster.ts";
 
 type Bank = StateMachine<{ balance: number; paid: string[] }, string>;
 
@@ -29,9 +28,9 @@ const bank = (amountOf: (text: string) => number): Bank => ({
 /** It throws at an amount with a point. */
 const buggy = bank((text) => Number(BigInt(text)));
 const fixed = bank(Number);
+/** As `buggy`, but the text of its `apply` shows that it is not `fixed`. */
+const plainlyBuggy: Bank = { ...buggy, apply: (...given) => buggy.apply(...given) };
 const ids = ["n1", "n2", "n3"] as const;
-const rules = { version: 0, by: "n1", code: 0, isRehearsed: true, isInSnapshots: true };
-const opening = ledgerCommand("none", { kind: "opening", ...rules });
 
 describe("a failure stays one", () => {
   it("after an upgrade that mends the throw, and on a new server", async () => {
@@ -59,12 +58,16 @@ describe("a failure stays one", () => {
     expect([(await all.n2.read()).paid, troubled()]).toEqual([[], []]);
   });
 
-  it("if its record cannot hold the command", async () => {
-    const { all } = await cluster([buggy], { kernel: { maxCommandChars: 200_000 } });
+  it("if its record cannot hold the message", async () => {
+    const quoting = bank((text) => expect.fail(text));
+    const { all } = await cluster([quoting], { kernel: { maxCommandChars: 200_000 } });
     const events = all.n1.subscribe()[Symbol.asyncIterator]();
     const command = `ann ${'"'.repeat(199_000)}`;
     await expect(all.n1.propose(command)).rejects.toThrow(MachineFailed);
-    expect((await events.next()).value).toMatchObject({ command: command.slice(0, 100) });
+    expect((await events.next()).value).toMatchObject({
+      command,
+      error: { message: expect.stringMatching(/^.{100}$/) },
+    });
   });
 
   it("without a word from any follower's machine", async () => {
@@ -98,17 +101,6 @@ describe("a failure stays one", () => {
   });
 });
 
-/** Appends to a log that has only the no-op of term 1. */
-function writeOf(commands: readonly string[]): PersistEffect {
-  const entries = commands.map((command, at) => ({
-    index: at + 2,
-    term: 1,
-    payload: { kind: "command", command } as const,
-  }));
-  const ends = { replaceFrom: 2, lastIndex: commands.length + 1, lastTerm: 1 };
-  return { kind: "persist", currentTerm: 1, votedFor: "n1", snapshot: null, entries, ...ends };
-}
-
 describe("a replica that cannot reproduce a success", () => {
   const why =
     /threw at entry \d+: .*as a success; restart this server with the code that n1 ran in term 1; if it stops again, replace it/;
@@ -132,21 +124,34 @@ describe("a replica that cannot reproduce a success", () => {
     expect((await all.n3.read()).paid).toEqual(["ann", "bob"]);
   });
 
-  it.each([false, true])(
-    "stops, even if all are rolled back at once (snapshots: %s)",
-    async (hasSnapshots) => {
-      const { all, start, troubled, atLeader } = await cluster([fixed, fixed, fixed]);
+  it.each([
+    { end: "a crash", back: plainlyBuggy, hasSnapshots: false },
+    { end: "a crash", back: plainlyBuggy, hasSnapshots: true },
+    { end: "a verdict", back: buggy, hasSnapshots: false },
+    { end: "a verdict", back: buggy, hasSnapshots: true },
+  ])(
+    "stops, even if all are rolled back at once after $end (snapshots: $hasSnapshots)",
+    async ({ end, back, hasSnapshots }) => {
+      const { all, settled, start, troubled, atLeader } = await cluster([fixed, fixed, fixed]);
       await all.n1.propose("bob 1");
       if (hasSnapshots)
         for (const id of ids) await all[id].read().then(() => all[id].takeSnapshot());
       await all.n1.propose("ann 1.0");
+      if (end === "a verdict") await settled();
       await Promise.all(ids.map((id) => all[id].crash()));
-      for (const id of ids) await start(id, buggy);
+      for (const id of ids) await start(id, back);
       await until(() => troubled().length === 3);
       for (const id of ids) await start(id, fixed);
       expect((await atLeader((it) => it.read())).paid).toEqual(["bob", "ann"]);
     },
   );
+
+  it("stops after a `stop` and a hidden change", async () => {
+    const { all, start } = await cluster([fixed]);
+    await all.n1.propose("ann 1.0");
+    await all.n1.stop();
+    await expect((await start("n1", buggy)).ready()).rejects.toThrow(why);
+  });
 
   it("outvotes no replica that can", async () => {
     const digest = (state: { balance: number }): string => String(state.balance);
@@ -174,7 +179,7 @@ describe("a replica that cannot reproduce a success", () => {
     await all.n1.crash();
     const lively = { timing: { electionTimeout: 600_000, heartbeatInterval: 20 } };
     for (const id of ["n2", "n3"]) await start(id, fixed, lively);
-    await start("n1", buggy);
+    await start("n1", plainlyBuggy);
     await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
     expect(await atLeader((it) => it.propose("bob 1"))).toBe("paid");
   });
@@ -190,7 +195,7 @@ describe("a replica that cannot reproduce a success", () => {
   });
 });
 
-describe("a rehearsal", () => {
+describe("a leader", () => {
   const list = (applied: string[] = []): StateMachine<readonly string[], number> => ({
     initial: [],
     apply: (all, command) => {
@@ -201,7 +206,7 @@ describe("a rehearsal", () => {
     restore: JSON.parse,
   });
 
-  it("applies each command once, also of more than it can hold", async () => {
+  it("applies each command once, also in a burst", async () => {
     const applied: string[] = [];
     const { all } = await cluster([list(applied), list(), list()], { digest: false });
     const commands = Array.from({ length: 5000 }, (_, at) => String(at));
@@ -211,7 +216,7 @@ describe("a rehearsal", () => {
     expect(applied).toEqual(commands);
   });
 
-  it("leaves no trace if its command is not committed", async () => {
+  it("keeps no trace of a command that is not committed", async () => {
     const { all, network, start } = await cluster([list(), list(), list()]);
     await all.n1.propose("kept");
     await Promise.all([all.n2.read(), all.n3.read()]);
@@ -239,7 +244,7 @@ describe("a rehearsal", () => {
   });
 
   it.each([0, 70])(
-    "that changed the state in place after %i commands is not served",
+    "whose machine changes in place after %i commands serves no lost one",
     async (count) => {
       const careless = (): StateMachine<{ all: string[] }, number> => ({
         initial: { all: [] },
@@ -259,16 +264,14 @@ describe("a rehearsal", () => {
       for (const id of ["n2", "n3"]) await start(id, careless(), { timing });
       await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
       network.reconnect("n1");
-      await until(() => all.n1.status().trouble);
-      expect(all.n1.status().trouble).toContain(
-        "in place, for a command that was not committed; restart",
-      );
-      await start("n1", careless());
+      await until(() => all.n1.status().role === "follower");
+      await all.n1.ready();
+      expect(all.n1.stale()).toEqual({ all: [] });
       expect(await atLeader((it) => it.read())).toEqual({ all: [] });
     },
   );
 
-  it("that is lost does not stop a pure machine whose snapshots tell the day", async () => {
+  it("that loses a command goes on, also if its snapshots tell the day", async () => {
     let day = 1;
     const dated = (): StateMachine<number, number> => ({
       initial: 0,
@@ -291,7 +294,7 @@ describe("a rehearsal", () => {
     expect(all.n1.status().trouble ?? null).toBe(null);
   });
 
-  it("is left out for a machine that changes its state in place", async () => {
+  it("gives its machine no command before the commit", async () => {
     const inPlace = (): StateMachine<string[], number> => ({
       initial: [],
       apply: (all, command) => ({ state: all, response: all.push(command) }),
@@ -306,6 +309,6 @@ describe("a rehearsal", () => {
     void all.n1.propose("not committed").catch(() => {});
     await until(() => all.n1.status().lastIndex > lastIndex);
     expect(all.n1.stale()).toEqual(["kept", "kept too"]);
-    expect(errors[0]).toContain("`apply` changes the state that it is given");
+    expect(errors).toEqual([]);
   });
 });

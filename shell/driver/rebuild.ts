@@ -1,0 +1,94 @@
+/** Makes the state of a machine in memory anew, from the stored snapshot and the log, in slices. */
+import {
+  baseIndex,
+  configurationAt,
+  entriesBetween,
+  type Snapshot,
+  type State,
+  termAt,
+} from "../../kernel/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { StorageError } from "../interfaces/services.ts";
+import type { Restored } from "../replica/apply-entry.ts";
+import { pristine, replaying } from "../replica/replay.ts";
+import type { Replica } from "../replica/replica.ts";
+import { restored } from "../replica/snapshot-contents.ts";
+
+export interface RebuildHost {
+  readonly state: () => State;
+  readonly readSnapshot: (snapshot: Snapshot) => void;
+  readonly log: LogFunction;
+}
+
+export class Rebuild<S, R> {
+  readonly #replica: Replica<S, R>;
+  readonly #machine: StateMachine<S, R>;
+  readonly #host: RebuildHost;
+  /** Null if this run began with a snapshot. */
+  readonly #initial: (() => Restored<S>) | null;
+  #reading: Snapshot | null = null;
+  #steps: ReturnType<typeof replaying<S, R>> | null = null;
+
+  constructor(replica: Replica<S, R>, machine: StateMachine<S, R>, host: RebuildHost) {
+    this.#replica = replica;
+    this.#machine = machine;
+    this.#host = host;
+    const mayNeed = replica.at.index === 0 && replica.settings.kind === "in-place";
+    this.#initial = mayNeed ? pristine(machine) : null;
+  }
+
+  /** Works while there is time. Returns whether the replica has its state again. */
+  work(hasTime: () => boolean): boolean {
+    if (this.#steps === null && this.#reading === null) this.#begin();
+    while (this.#steps !== null && hasTime()) {
+      const next = this.#steps.next();
+      if (!next.done) continue;
+      this.#steps = null;
+      this.#replica.rebuilt(next.value);
+      return true;
+    }
+    return false;
+  }
+
+  /** Throws `StorageError` if the snapshot at which the log begins cannot be read. */
+  read(snapshot: Snapshot, data: Uint8Array | StorageError): void {
+    if (snapshot !== this.#reading) return;
+    this.#reading = null;
+    if (snapshot.lastIndex !== baseIndex(this.#host.state().log)) return;
+    if (data instanceof StorageError) throw data;
+    this.#replayFrom(() => restored(this.#machine, snapshot, data));
+  }
+
+  /** A leader's snapshot has replaced the state. */
+  cancel(): void {
+    this.#reading = null;
+    this.#steps = null;
+  }
+
+  #begin(): void {
+    const { log, configurations } = this.#host.state();
+    const lastIndex = baseIndex(log);
+    // The kernel has accepted a snapshot, which still waits for the disk.
+    if (lastIndex > this.#replica.at.index) return;
+    if (lastIndex === 0 && this.#initial !== null) return this.#replayFrom(this.#initial);
+    const { configuration } = configurationAt(configurations, lastIndex);
+    this.#reading = { lastIndex, lastTerm: termAt(log, lastIndex), configuration };
+    this.#host.readSnapshot(this.#reading);
+  }
+
+  #replayFrom(begin: () => Restored<S>): void {
+    const { log } = this.#host.state();
+    const { at, verdicts, reruns } = this.#replica.state;
+    const why = `entry ${at.index + 1} may have changed it in place, unlike on other servers`;
+    this.#host.log("warn", "rebuild", `rebuilds its state from its log: ${why}`);
+    const plan = {
+      machine: this.#machine,
+      settings: this.#replica.settings,
+      begin,
+      skipsThrowing: false,
+    };
+    const entries = entriesBetween(log, baseIndex(log) + 1, verdicts.index);
+    this.#steps = replaying(plan, entries, at.index, reruns);
+  }
+}

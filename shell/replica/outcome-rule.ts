@@ -1,0 +1,116 @@
+/**
+ * The rule of outcomes, for machines in memory and on disk. Machines get only committed commands.
+ *
+ * 1. The leader is the *judge*. It applies a command first, and reveals a success at once.
+ * 2. At a throw it pauses until a verdict with that failure is committed.
+ * 3. Any other replica waits until the command is settled, by a notice or a verdict. It stops if
+ *    it throws at a success.
+ * 4. A successor never overrules other code that may have revealed a success. So that it seldom
+ *    has to stop for that, a success waits for its verdict while members run different code.
+ *
+ * `test/shell/replica/model.ts` model-checks it.
+ */
+import type { LogIndex, Term } from "../../kernel/index.ts";
+import type { Halt, Restored, Step } from "./apply-entry.ts";
+import { isRehearsedIn, judgeIn, type Ledger } from "./ledger.ts";
+import { rangeOf, type Verdicts } from "./verdicts.ts";
+
+/** What a server knows of the leader of its current `term`. */
+export interface Leadership {
+  readonly term: Term;
+  readonly isOwn: boolean;
+  /** False if that leader is known to record no outcomes, as one of an earlier release. */
+  readonly canJudge: boolean;
+  /** The last entry that a peer is known to have applied. */
+  readonly appliedByPeers: LogIndex;
+}
+
+/** What the rule reads of a replica. */
+export interface Knowledge {
+  /** A hash of the text of its `apply`. */
+  readonly source: string;
+  readonly verdicts: Verdicts;
+  /** Its snapshot does not say whether this term has a judge. */
+  readonly unknownTerm: Term | null;
+}
+
+/** A command's entry, and the ledger there. */
+export type Place = Omit<Restored<unknown>, "state">;
+
+/** `open`: a judge will decide it. `unjudged`: none has or will, so each replica does. */
+export type Standing = "succeeded" | "failed" | "open" | "unjudged";
+
+/** What becomes of a command that the machine has tried. */
+export type Ruling =
+  /** Its outcome is final, and may be revealed. */
+  | "stands"
+  /** This server must commit a verdict on it. */
+  | "record"
+  | "wait"
+  /** It has succeeded here, but its failure is committed. */
+  | "overruled"
+  | Halt;
+
+/** A leader knows all verdicts of its predecessors once it has committed an entry of its term. */
+export function isJudge({ verdicts }: Knowledge, leadership: Leadership): boolean {
+  return leadership.isOwn && verdicts.term === leadership.term;
+}
+
+export function standingOf(own: Knowledge, leadership: Leadership, place: Place): Standing {
+  const { index, term, ledger } = place;
+  const { verdicts } = own;
+  if (isRehearsedIn(ledger, term)) return "succeeded";
+  if (verdicts.failures[index] !== undefined) return "failed";
+  if (rangeOf(verdicts, index) !== undefined) return "succeeded";
+  if (index <= verdicts.closedUpTo) return "unjudged";
+  if (judgeIn(ledger, term) === undefined) {
+    if (term !== own.unknownTerm) return "unjudged";
+    if (isJudge(own, leadership) && index <= leadership.appliedByPeers) return "unjudged";
+  } else if (term === leadership.term) return "open";
+  return !leadership.canJudge && verdicts.term === leadership.term ? "unjudged" : "open";
+}
+
+export function rulingOn(
+  own: Knowledge,
+  leadership: Leadership,
+  standing: Standing,
+  step: Step<unknown, unknown>,
+): Ruling {
+  const { at, outcome } = step;
+  const undecided = isJudge(own, leadership) ? "record" : "wait";
+  if (!outcome?.failure) {
+    if (standing === "failed") return "overruled";
+    if (standing !== "open") return "stands";
+    const isOwn = undecided === "record" && at.term === leadership.term;
+    return isOwn && isPrompt(own, at) ? "stands" : undecided;
+  }
+  if (standing === "failed") return "stands";
+  if (standing === "succeeded") return haltAt(step, "the log has that command as a success");
+  if (isPrompt(own, at) && at.ledger.judge?.source !== own.source) {
+    return haltAt(step, "a leader with other code may have answered that command as a success");
+  }
+  if (standing === "open") return undecided;
+  if (!step.isExhausted) return "stands";
+  // A follower cannot tell: that peer may have had a verdict which is still on its way.
+  const expectsVerdict = undecided === "wait" && leadership.canJudge;
+  const passed = expectsVerdict ? 0 : leadership.appliedByPeers;
+  const isPassed = at.index <= Math.max(own.verdicts.closedUpTo, passed);
+  return isPassed ? haltAt(step, "another server has applied that command") : undecided;
+}
+
+/** Whether the command's own leader reveals its success without a verdict. */
+export function isPrompt({ verdicts }: Knowledge, { term, ledger }: Place): boolean {
+  return judgeIn(ledger, term)?.isPrompt === true && !verdicts.endedTerms.includes(term);
+}
+
+function haltAt({ at, outcome, isExhausted }: Step<unknown, unknown>, but: string): Halt {
+  const what = `${outcome?.failure?.message}, but ${but}`;
+  const code = codeOf(at.ledger, at.term);
+  return { what, needs: isExhausted ? `more memory or \`node --stack-size\`, and ${code}` : code };
+}
+
+function codeOf(ledger: Ledger, term: Term): string {
+  if (ledger.term !== term) return `the code that the leader ran in term ${term}`;
+  const declared = ledger.code === 0 ? "" : ` (version ${ledger.code} of the machine)`;
+  return `the code that ${ledger.by} ran in term ${term}${declared}`;
+}

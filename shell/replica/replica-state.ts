@@ -1,0 +1,123 @@
+/** The data of a replica, and what it knows when it begins. */
+import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { sourceOf } from "../../state-machine/source.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
+import type { Restored, Step } from "./apply-entry.ts";
+import { judgeIn, verdictOf } from "./ledger.ts";
+import type { Knowledge } from "./outcome-rule.ts";
+import { noReruns, type Reruns } from "./reruns.ts";
+import { noVerdicts } from "./verdicts.ts";
+
+/** What a command that is tried can do to the state before it. */
+export type MachineKind = "immutable" | "in-place" | "stored";
+
+export interface ReplicaSettings {
+  readonly kind: MachineKind;
+  /** A hash of the text of `apply`. */
+  readonly source: string;
+  /** A snapshot without a ledger may be of a term that has a judge. */
+  readonly mayLackLedger: boolean;
+}
+
+export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
+  const inMemory = machine.isImmutable === true ? "immutable" : "in-place";
+  const source = checksumOf(sourceOf(machine));
+  return { kind: isStored ? "stored" : inMemory, source, mayLackLedger: false };
+}
+
+export interface Tried<S, R> {
+  readonly entry: Entry;
+  readonly step: Step<S, R>;
+  /** Its failure was committed before it was tried. */
+  readonly isKnownFailure: boolean;
+}
+
+export interface ReplicaState<S, R> extends Knowledge {
+  /** After the last entry whose outcome is final. */
+  at: Restored<S>;
+  /** The entries after `at` that the machine has run. Nobody may see their results yet. */
+  held: Tried<S, R>[];
+  /** The commands after this entry, up to `at`, have the outcomes that a judge gave them. */
+  judgedAfter: LogIndex;
+  /** The commands after this entry, up to `at`, have succeeded here unless a verdict said no. */
+  succeededAfter: LogIndex;
+  /** The last entry up to `at` that may be a command. */
+  lastCommand: LogIndex;
+  /** The last verdict that this server has appended. */
+  recorded: { readonly term: Term; readonly upTo: LogIndex; readonly isLast: boolean };
+  /** What a machine on disk had applied at the start. */
+  resumed: Resumed | null;
+  readonly reruns: Reruns;
+  /** The machine has changes that it must not have. Its state up to `at` must be made anew. */
+  needsRebuild: boolean;
+  /** Why it does not go on. A verdict may end that. */
+  halt: string | null;
+  /** The same, until a restart or a snapshot. */
+  contradiction: string | null;
+  alarm: string | null;
+}
+
+interface Resumed {
+  readonly after: LogIndex;
+  readonly upTo: LogIndex;
+  readonly term: Term;
+  /** The commands in that range whose failures were in the log. */
+  readonly failed: readonly LogIndex[];
+}
+
+export function replicaStateAt<S, R>(
+  { source, mayLackLedger }: ReplicaSettings,
+  at: Restored<S>,
+  reruns: Reruns = noReruns(),
+): ReplicaState<S, R> {
+  const { index, term, ledger } = at;
+  // 0.2.0 drops the judge from the ledger of its snapshots.
+  const isUnknown = index > 0 && (ledger.term === term || (mayLackLedger && ledger.index === 0));
+  return {
+    source,
+    verdicts: noVerdicts(index, term),
+    unknownTerm: isUnknown ? term : null,
+    at,
+    held: [],
+    judgedAfter: index,
+    succeededAfter: index,
+    lastCommand: index,
+    recorded: { term: 0, upTo: 0, isLast: false },
+    resumed: null,
+    reruns,
+    needsRebuild: false,
+    halt: null,
+    contradiction: null,
+    alarm: null,
+  };
+}
+
+/**
+ * For a machine on disk that stores only the indexes of successes. It keeps what its server `id`
+ * had applied without a verdict, so it is a witness of that. `log` is what the server has stored.
+ */
+export function resumeStored<S, R>(
+  state: ReplicaState<S, R>,
+  id: ServerId,
+  log: readonly Entry[],
+): void {
+  const { index, term, ledger } = state.at;
+  const judge = judgeIn(ledger, term);
+  if (judge === undefined || log[0] === undefined) return;
+  const after = log[0].index - 1;
+  const failed: LogIndex[] = [];
+  let isPrompt = judge.isPrompt;
+  for (const entry of log) {
+    const verdict = verdictOf(entry);
+    if (verdict?.isLast && entry.term === term) isPrompt = false;
+    if (!verdict?.failure || verdict.upTo > index) continue;
+    failed.push(verdict.upTo);
+    state.verdicts.lastFailureRecord = Math.max(index, entry.index);
+  }
+  state.resumed = { after, upTo: index, term, failed };
+  // Otherwise it may have followed a leader of an earlier release, and decided for itself.
+  if (ledger.by !== id || log.at(-1)?.term !== term) return;
+  state.succeededAfter = Math.max(after, ledger.index);
+  if (isPrompt) state.judgedAfter = state.succeededAfter;
+}

@@ -1,0 +1,51 @@
+/**
+ * A machine in memory may change its state in place and then throw. Its leader cannot undo that,
+ * so the other replicas run the failed command too, and drop the result. If it does not throw
+ * there, as after a fix, the replica rebuilds its state without that command.
+ */
+import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
+import { applyCommand, type Restored } from "./apply-entry.ts";
+
+/** What a replica has learnt of its code. It outlives a rebuild, so no cause leads to two. */
+export interface Reruns {
+  /** For a term, the first failure that this code did not repeat. It skips the later ones too. */
+  readonly skippedFrom: Record<Term, LogIndex>;
+  /**
+   * The leaders of 0.2.0 whose failures were met, and whether to run those. No follower did, so it
+   * is done only if a success of that leader cannot be reproduced otherwise.
+   */
+  rehearsers: readonly { readonly id: ServerId; readonly isRerun: boolean }[];
+}
+
+export function noReruns(): Reruns {
+  return { skippedFrom: {}, rehearsers: [] };
+}
+
+/** Runs the failed command of entry `at.index`. Returns false if the state must be rebuilt. */
+export function rerun<S, R>(
+  reruns: Reruns,
+  machine: StateMachine<S, R>,
+  at: Restored<S>,
+  command: string,
+): boolean {
+  if (at.index >= (reruns.skippedFrom[at.term] ?? Number.POSITIVE_INFINITY)) return true;
+  const { outcome, isExhausted } = applyCommand(machine, at, command);
+  if (outcome?.failure && !isExhausted) return true;
+  reruns.skippedFrom[at.term] = at.index;
+  return false;
+}
+
+/** Notes a failure of the leader `id` of 0.2.0, and returns whether to run it. */
+export function meetsFailureOf(reruns: Reruns, id: ServerId): boolean {
+  const found = reruns.rehearsers.find((it) => it.id === id);
+  if (found === undefined) reruns.rehearsers = [...reruns.rehearsers, { id, isRerun: false }];
+  return found?.isRerun === true;
+}
+
+/** Runs the failures of that leader from now on. Returns whether a rebuild would differ by it. */
+export function beginsRerunsOf(reruns: Reruns, id: ServerId): boolean {
+  if (!reruns.rehearsers.some((it) => it.id === id && !it.isRerun)) return false;
+  reruns.rehearsers = reruns.rehearsers.map((it) => (it.id === id ? { id, isRerun: true } : it));
+  return true;
+}

@@ -1,0 +1,103 @@
+/**
+ * What a replica knows of the outcomes that leaders have decided: from the committed log, which it
+ * reads ahead of its machine, and from notices. It is plain data, which these functions update.
+ */
+import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
+import type { Notice } from "../interfaces/replica-report.ts";
+import { type Failure, type Verdict, verdictOf } from "./ledger.ts";
+
+/** Notices that may wait for the log. The verdicts in the log replace those that are dropped. */
+const MAX_WAITING = 64;
+
+type Range = Pick<Notice, "after" | "upTo">;
+
+export interface RecordedFailure extends Failure {
+  /** The term of the leader that recorded it. */
+  readonly term: Term;
+}
+
+export interface Verdicts {
+  /** The last committed entry that was read. */
+  index: LogIndex;
+  term: Term;
+  /** No leader decides a command up to here any more. */
+  closedUpTo: LogIndex;
+  /** By the index of the command, until that is applied. */
+  readonly failures: Record<LogIndex, RecordedFailure>;
+  /** No entry after this one that was read has a failure. */
+  lastFailureRecord: LogIndex;
+  /** Their commands have succeeded, but for `failures`. They are sorted, and none touch. */
+  settled: readonly Range[];
+  waiting: readonly Notice[];
+  /** The terms whose leaders have given their last verdict. */
+  endedTerms: readonly Term[];
+}
+
+/** For a replica that begins after the entry (`index`, `term`). */
+export function noVerdicts(index: LogIndex, term: Term): Verdicts {
+  return {
+    index,
+    term,
+    closedUpTo: 0,
+    failures: {},
+    lastFailureRecord: index,
+    settled: [],
+    waiting: [],
+    endedTerms: [],
+  };
+}
+
+/** Reads the next committed entry, and returns its verdict. */
+export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
+  const { index, term } = entry;
+  known.index = index;
+  known.term = term;
+  const verdict = verdictOf(entry);
+  if (verdict !== undefined) {
+    known.closedUpTo = Math.max(known.closedUpTo, verdict.upTo);
+    settle(known, verdict);
+  }
+  if (verdict?.isLast) known.endedTerms = [...known.endedTerms, term];
+  if (verdict?.failure) {
+    known.failures[verdict.upTo] = { ...verdict.failure, term };
+    known.lastFailureRecord = Math.max(known.lastFailureRecord, index);
+  }
+  if (known.waiting.length > 0) takeWaiting(known);
+  return verdict;
+}
+
+export function readNotice(known: Verdicts, { after, upTo, needs }: Notice): void {
+  if (needs <= known.index) return settle(known, { after, upTo });
+  const others = known.waiting.filter((it) => it.needs !== needs || it.upTo > upTo);
+  known.waiting = [...others.slice(0, MAX_WAITING - 1), { after, upTo, needs }];
+}
+
+/** The settled range that has `index`. */
+export function rangeOf(known: Verdicts, index: LogIndex): Range | undefined {
+  return known.settled.find(({ after, upTo }) => after < index && index <= upTo);
+}
+
+export function settle(known: Verdicts, { after, upTo }: Range): void {
+  if (after >= upTo) return;
+  const below = known.settled.filter((it) => it.upTo < after);
+  const above = known.settled.filter((it) => it.after > upTo);
+  const touching = known.settled.slice(below.length, known.settled.length - above.length);
+  const joined = {
+    after: Math.min(after, touching[0]?.after ?? after),
+    upTo: Math.max(upTo, touching.at(-1)?.upTo ?? upTo),
+  };
+  known.settled = [...below, joined, ...above];
+}
+
+/** Frees what concerns only the entries before (`index`, `term`). */
+export function forgetBefore(known: Verdicts, index: LogIndex, term: Term): void {
+  known.settled = known.settled.filter(({ upTo }) => upTo >= index);
+  known.endedTerms = known.endedTerms.filter((it) => it >= term);
+}
+
+function takeWaiting(known: Verdicts): void {
+  const isReady = ({ needs }: Notice): boolean => needs <= known.index;
+  if (!known.waiting.some(isReady)) return;
+  for (const notice of known.waiting.filter(isReady)) settle(known, notice);
+  known.waiting = known.waiting.filter((it) => !isReady(it));
+}

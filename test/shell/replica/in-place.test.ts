@@ -1,0 +1,187 @@
+/** A machine may change its state in place, as those of hashicorp/raft and dragonboat do. */
+
+import { join } from "node:path";
+import * as Effect from "effect/Effect";
+import { describe, expect, it } from "vitest";
+import { backupServer, MachineFailed } from "../../../shell/index.ts";
+import { ledgerCommand } from "../../../shell/replica/ledger.ts";
+import { restored } from "../../../shell/replica/snapshot-contents.ts";
+import { readBackup } from "../../../shell/storage/backup.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { until } from "../../tools/until.ts";
+import { cluster, rehearsedOpening, writeOf } from "./cluster.ts";
+
+type Accounts = Map<string, number>;
+
+const ids = ["n1", "n2", "n3"] as const;
+const whole = (text: string) => Number(BigInt(text));
+
+/** "open" makes the account before it reads the amount. "sink" counts until the stack ends. */
+function bank(amountOf = whole, size = 0): StateMachine<Accounts, number> {
+  const parts = function* (all: Accounts) {
+    for (const it of all) yield `${it.join(" ").padEnd(100)}\n`;
+  };
+  return {
+    initial: new Map(Array.from({ length: size }, (_, at) => [`a${at}`, 0])),
+    apply(state, command) {
+      const [verb, name = "", amount = ""] = command.split(" ");
+      const sink = (): number => state.set(name, state.get(name)! + 1).size + sink();
+      if (verb === "sink") sink();
+      if (verb === "open") state.set(name, 0);
+      if (!state.has(name)) throw new Error(`${name} has no account`);
+      state.set(name, state.get(name)! + amountOf(amount));
+      return { state, response: state.get(name)! };
+    },
+    snapshotParts: parts,
+    snapshot: (all) => [...parts(all)].join(""),
+    restore: (text) =>
+      new Map([...text.matchAll(/(\w+) (\d+)/g)].map((it) => [it[1]!, Number(it[2])])),
+  };
+}
+
+describe("a change before a throw", () => {
+  it("is the same on all replicas, also after a restart of all", async () => {
+    const { all, start, errors } = await cluster(ids.map(() => bank()));
+    await expect(all.n1.propose("open ann 12.50")).rejects.toThrow(MachineFailed);
+    expect(await all.n1.propose("pay ann 30")).toBe(30);
+    for (const id of ids) expect([...(await all[id].read())]).toEqual([["ann", 30]]);
+    for (const id of ids) await all[id].crash();
+    for (const id of ids) await start(id, bank());
+    for (const id of ids) await all[id].ready();
+    for (const id of ids) expect([...all[id].stale()]).toEqual([["ann", 30]]);
+    expect(errors).toEqual([]);
+  });
+
+  it("that has stopped a cluster of 0.2.0 is made good", async () => {
+    const { all, start, disks, errors } = await cluster([bank()]);
+    await all.n1.crash();
+    const failure = ledgerCommand("none", {
+      kind: "failure",
+      command: "open ann 1.5",
+      message: "",
+    });
+    await Effect.runPromise(
+      disks.get("n1")!.write(writeOf([rehearsedOpening, "open bob 1", failure, "pay ann 30"])),
+    );
+    await (await start("n1", bank())).ready();
+    expect([Object.fromEntries(all.n1.stale()), errors]).toEqual([{ bob: 1, ann: 30 }, []]);
+  });
+
+  it.each([false, true])("is undone if the stack ran out (snapshot: %s)", async (hasSnapshot) => {
+    const { all, errors } = await cluster(ids.map(() => bank()));
+    await all.n1.propose("open ann 1");
+    if (hasSnapshot) await all.n1.takeSnapshot();
+    const told = ["pay ann 1", "sink ann", "pay ann 1"].map((it) =>
+      all.n1.propose(it).catch((error) => error._tag),
+    );
+    expect(await Promise.all(told)).toEqual([2, "MachineFailed", 3]);
+    for (const id of ids) expect([...(await all[id].read())]).toEqual([["ann", 3]]);
+    expect(errors).toEqual([]);
+  });
+});
+
+it.each([false, true])(
+  "a failure stays one under mended code (snapshot: %s)",
+  async (hasSnapshot) => {
+    const { all, start, errors } = await cluster([bank(), bank(), bank(Number)]);
+    await all.n1.propose("open ann 1");
+    if (hasSnapshot) for (const id of ids) await all[id].read().then(() => all[id].takeSnapshot());
+    await Promise.allSettled(
+      ["1", "10.0", "1", "100.0"].map((it) => all.n1.propose(`pay ann ${it}`)),
+    );
+    await (await start("n2", bank(Number))).ready();
+    for (const id of ids) expect([...(await all[id].read())]).toEqual([["ann", 3]]);
+    expect(errors).toEqual([]);
+  },
+);
+
+describe("while commands go on", () => {
+  const SIZE = 8000;
+  const [FIRST, LAST] = ["a0", `a${SIZE - 1}`];
+  const large = () => bank(whole, SIZE);
+
+  /** Pays into both ends of the map in turn, until `work` has ended. */
+  async function during(
+    propose: (command: string) => Promise<number>,
+    work: () => Promise<unknown>,
+  ) {
+    let isBusy = true;
+    const working = work().finally(() => {
+      isBusy = false;
+    });
+    let paid = 0;
+    while (isBusy) paid = await propose(`pay ${FIRST} 1`).then(() => propose(`pay ${LAST} 1`));
+    await working;
+    return paid;
+  }
+
+  it("a snapshot has none of them", async () => {
+    const { all, start, disks } = await cluster([large()]);
+    const disk = disks.get("n1")!;
+    const saveSnapshot: typeof disk.saveSnapshot = (snapshot, chunks) =>
+      Effect.gen(function* () {
+        const taken = [];
+        for (const chunk of chunks) {
+          taken.push(chunk);
+          yield* Effect.promise(() => all.n1.propose(`pay ${LAST} 1`));
+        }
+        yield* disk.saveSnapshot(snapshot, taken);
+      });
+    await (await start("n1", large(), { storage: { ...disk, saveSnapshot } } as object)).ready();
+    await all.n1.takeSnapshot();
+    const paid = await all.n1.propose(`pay ${LAST} 1`);
+    expect(paid).toBeGreaterThan(3);
+    await (await start("n1", large())).ready();
+    expect(all.n1.stale().get(LAST)).toBe(paid);
+  });
+
+  it("a backup has none of them, and neither reads nor restores its state in one turn", async () => {
+    const machine = large();
+    const { all } = await cluster([machine]);
+    const file = join(newFolder(), "backup");
+    let [read, most] = [0, 0];
+    const watched = {
+      ...machine,
+      restore: () => expect.fail("it blocks the event loop"),
+      *snapshotParts(state: Accounts) {
+        for (const part of machine.snapshotParts!(state)) {
+          if (read === 0)
+            setImmediate(() => {
+              read = 0;
+            });
+          most = Math.max(most, ++read);
+          yield part;
+        }
+      },
+    };
+    await backupServer(`${file}.idle`, all.n1, { cluster: "shop", machine: watched });
+    expect(most).toBeLessThan(SIZE);
+    await during(all.n1.propose, () => backupServer(file, all.n1, { cluster: "shop", machine }));
+    const { header, data } = await readBackup(file);
+    const { state } = restored(machine, header.snapshot, data);
+    expect([0, 1]).toContain(state.get(FIRST)! - state.get(LAST)!);
+  });
+
+  it("digests accuse only a replica that differs", async () => {
+    const generous = bank((text) => whole(text) + 1, SIZE);
+    const { all, alarmed } = await cluster([large(), large(), generous]);
+    await during(all.n1.propose, () => until(() => alarmed().length === 3));
+    await until(() => /that of n1, n2:/.test(String(all.n3.status().alarms)));
+    for (const server of [all.n1, all.n2])
+      expect(server.status().alarms).toEqual([expect.stringContaining("that of n3:")]);
+  });
+});
+
+it("only the leader runs a failed command of a machine that is immutable", async () => {
+  const ran: string[] = [];
+  const machineOf = (id: string) => ({
+    ...bank(),
+    isImmutable: true,
+    apply: () => expect.fail(`${ran.push(id)}`),
+  });
+  const { all } = await cluster(ids.map(machineOf));
+  await expect(all.n1.propose("x")).rejects.toThrow(MachineFailed);
+  for (const id of ids) await all[id].read();
+  expect(ran).toEqual(["n1"]);
+});

@@ -1,0 +1,204 @@
+/** When a leader reveals an outcome, and what it leaves to its successor. */
+
+import * as Effect from "effect/Effect";
+import { describe, expect, it } from "vitest";
+import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
+import { ledgerRecordOf, verdictOf } from "../../../shell/replica/ledger.ts";
+import { withStackMargin } from "../../../shell/replica/stack-margin.ts";
+import {
+  bytesMachine,
+  type StateMachine,
+  typedMachine,
+  withSessions,
+} from "../../../state-machine/index.ts";
+import { sourceOf } from "../../../state-machine/source.ts";
+import { until } from "../../tools/until.ts";
+import { cluster, writeOf } from "./cluster.ts";
+
+const ids = ["n1", "n2", "n3"] as const;
+const depthOf = (levels: number): number => (levels === 0 ? 0 : 1 + depthOf(levels - 1));
+
+/** It counts commands. Each is the depth of a recursion, or throws. */
+const counter = (onApply = (_: string) => {}): StateMachine<number, number> => ({
+  initial: 0,
+  apply(count, command) {
+    onApply(command);
+    depthOf(Number(BigInt(command)));
+    return { state: count + 1, response: count + 1 };
+  },
+  snapshot: String,
+  restore: Number,
+});
+const reworded = (): StateMachine<number, number> => ({
+  ...counter(),
+  apply: (...given) => counter().apply(...given),
+});
+const told = (answer: Promise<unknown>) => answer.catch((error) => error._tag);
+
+it("a leader shows nothing past a throw until the failure is committed", async () => {
+  const seen: string[] = [];
+  const cutOff = counter((command) => {
+    if (seen.push(command) === 2) network.isolate("n1");
+  });
+  const { all, network } = await cluster([cutOff, counter(), counter()]);
+  const answers: unknown[] = [];
+  for (const command of ["1", "bad", "2"])
+    void told(all.n1.propose(command)).then((it) => answers.push(it));
+  await until(() => seen.length === 2);
+  const snapshot = all.n1.takeSnapshot();
+  const steps = all.n1.counters()["kernel_steps"]!;
+  await until(() => all.n1.counters()["kernel_steps"]! > steps + 3);
+  expect([seen, answers, all.n1.stale(), all.n1.status().snapshotIndex]).toEqual([
+    ["1", "bad"],
+    [1],
+    1,
+    0,
+  ]);
+  network.reconnect("n1");
+  await snapshot;
+  expect(await all.n2.read()).toBe(2);
+  expect(answers).toEqual([1, "MachineFailed", 2]);
+});
+
+it("a paused leader finds room for its verdict", async () => {
+  const { all } = await cluster(
+    ids.map(() => counter()),
+    { kernel: { maxUncommittedChars: 40 } },
+  );
+  const client = async () => {
+    for (let left = 10; left > 0; left--) {
+      expect(await told(all.n1.propose("bad"))).toBe("MachineFailed");
+      await all.n1.propose("1");
+    }
+  };
+  await Promise.all(Array.from({ length: 8 }, client));
+  expect(await all.n3.read()).toBe(80);
+});
+
+it("a success waits for its verdict only while members run different code", async () => {
+  const { all, disks, start } = await cluster([counter(), counter(), reworded()]);
+  const committed = () =>
+    Effect.runSync(disks.get("n1")!.load).entries.slice(0, all.n1.status().commitIndex);
+  const isPrompt = () =>
+    committed()
+      .flatMap((it) => Object(ledgerRecordOf(it)).judge ?? [])
+      .at(-1)?.isPrompt;
+  const hasVerdict = async () => {
+    const events = all.n1.subscribe()[Symbol.asyncIterator]();
+    await all.n1.propose("1");
+    const upTo = Math.max(...committed().map((it) => verdictOf(it)?.upTo ?? 0));
+    return upTo >= (await events.next()).value!.index;
+  };
+  await all.n1.propose("1");
+  await until(() => isPrompt() === false);
+  expect(await hasVerdict()).toBe(true);
+  await start("n3", counter());
+  await until(isPrompt);
+  expect(await hasVerdict()).toBe(false);
+});
+
+describe("a throw that a leader has left open", () => {
+  async function leftOpen() {
+    const cutOff = counter((command) => command === "bad" && it.network.isolate("n1"));
+    const it = await cluster([cutOff, counter(), counter()]);
+    await it.all.n1.propose("1");
+    void told(it.all.n1.propose("bad"));
+    await until(() =>
+      Effect.runSync(it.disks.get("n1")!.load).entries.some((entry) => verdictOf(entry)?.failure),
+    );
+    for (const id of ids) await it.all[id].crash();
+    return it;
+  }
+  const timing = { electionTimeout: 100, heartbeatInterval: 20 };
+
+  it("is recorded by a successor with the same code", async () => {
+    const { start, atLeader, errors } = await leftOpen();
+    for (const id of ["n2", "n3"]) await start(id, counter(), { timing });
+    expect([await atLeader((it) => it.read()), errors]).toEqual([1, []]);
+  });
+
+  it("stops other code, until one server has the code that it names", async () => {
+    const { all, start, troubled, atLeader } = await leftOpen();
+    for (const id of ["n2", "n3"]) await start(id, reworded(), { timing });
+    await until(() => troubled().length === 2);
+    expect(all.n2.status().trouble).toMatch(/may have answered.*the code that n1 ran in term 1/);
+    await start("n3", counter(), { timing });
+    await until(() => troubled().length === 0);
+    expect(await atLeader((it) => it.read())).toBe(1);
+  });
+
+  it("at a `stop` without a quorum stops no other code", async () => {
+    const { all, start, errors } = await cluster(ids.map(() => counter()));
+    await all.n1.propose("1");
+    for (const id of ["n2", "n3"] as const) await all[id].stop();
+    void told(all.n1.propose("bad"));
+    await all.n1.stop();
+    for (const id of ids) await start(id, reworded());
+    await all.n1.ready();
+    expect([all.n1.stale(), all.n1.counters()["commands_failed"], errors]).toEqual([1, 1, []]);
+  });
+});
+
+describe("an exhausted stack", () => {
+  it("stops nobody, also at the greatest depth that the leader takes", async () => {
+    const { all, errors } = await cluster(ids.map(() => ({ ...counter(), isImmutable: true })));
+    let [fits, fails] = [0, 1 << 20];
+    while (fails - fits > 1) {
+      const depth = (fits + fails) >> 1;
+      if ((await told(all.n1.propose(String(depth)))) === "MachineFailed") fails = depth;
+      else fits = depth;
+    }
+    expect(fits).toBeGreaterThan(2000);
+    expect(depthOf(Math.floor(1.2 * fits))).toBeGreaterThan(fits);
+    for (const id of ids) expect(await all[id].read()).toBe(all.n1.stale());
+    expect(errors).toEqual([]);
+  });
+
+  it("has its margin also in optimised code", () => {
+    const large = Array(90_000).fill(0);
+    let fits: boolean | undefined;
+    const fill = () => {
+      try {
+        fits = Math.max(...large) === 0;
+      } catch {
+        fits = false;
+      }
+    };
+    fill();
+    expect(fits).toBe(true);
+    for (let left = 10_000; left >= 0; left--) withStackMargin(left === 0 ? fill : () => {});
+    expect(fits).toBe(false);
+  });
+
+  it("in the log of an earlier release is recorded after the upgrade", async () => {
+    const { all, disks, start, errors } = await cluster(ids.map(() => counter()));
+    for (const id of ids) await all[id].crash();
+    for (const disk of disks.values())
+      await Effect.runPromise(disk.write(writeOf(["1", "9999999", "1"])));
+    for (const id of ids) await start(id, counter());
+    for (const id of ids) await all[id].ready();
+    expect([ids.map((id) => all[id].stale()), errors]).toEqual([[2, 2, 2], []]);
+  });
+
+  it("and memory that cannot be had fail only their command", async () => {
+    const greedy = counter((command) => void new ArrayBuffer(Number(command)));
+    const { all } = await cluster([greedy]);
+    await expect(all.n1.propose(String(2 ** 52))).rejects.toThrow(MachineFailed);
+    expect(await all.n1.propose("1")).toBe(1);
+  });
+});
+
+it("the text of `apply` shows through each wrapper", () => {
+  const own = { ...counter(), apply: () => ({ state: 0, response: 0 }) };
+  const schema = {
+    "~standard": { version: 1, vendor: "", validate: () => ({ value: 1 }) },
+  } as const;
+  const wrapped = [
+    withSessions(typedMachine({ initial: 0, apply: own.apply, command: schema }), {
+      maxSessions: 1,
+    }),
+    bytesMachine({ ...own, command: "bytes" } as never),
+    sqliteMachine({ file: "never-opened", apply: own.apply }),
+  ];
+  expect(wrapped.map(sourceOf)).toEqual(Array(3).fill(String(own.apply)));
+});

@@ -1,0 +1,111 @@
+/** The bounds in which the rule of outcomes is checked. */
+import type { Scope } from "./model.ts";
+
+export const PAST = "the past never changes";
+export const HEALTHY = "no server stops or raises an alarm";
+export const NOTICED = "a replica that has a failed command says so";
+
+const left = { terms: 2, restarts: 1, snapshots: 0, verdicts: 0, commands: "b" };
+const oneCode = { modes: ["prompt"], occasions: ["periodic"], always: [PAST, HEALTHY] } as const;
+const twoCodes = {
+  ...oneCode,
+  first: ["fixed", "buggy"],
+  codes: ["buggy", "fixed"],
+  always: [
+    PAST,
+    "no replica has the code that it asks for",
+    "code that never throws follows every log",
+  ],
+} as const;
+
+export const SCOPES = {
+  "a change in place before a throw": {
+    ...oneCode,
+    kind: "in-place",
+    first: ["careless", "careless"],
+    codes: ["careless"],
+    left: { ...left, restarts: 0, snapshots: 1, commands: "ba" },
+    witnesses: [
+      "a successor records a failure",
+      "a snapshot lies between a command and its failure",
+    ],
+  },
+  "one code on disk": {
+    ...oneCode,
+    kind: "stored",
+    first: ["buggy", "buggy"],
+    codes: ["buggy"],
+    left: { ...left, snapshots: 1 },
+    witnesses: ["a successor records a failure"],
+  },
+  "an upgrade that mends a throw": {
+    ...twoCodes,
+    kind: "in-place",
+    first: ["buggy", "fixed"],
+    left,
+    witnesses: ["fixed code replays a failure", "a replica has rebuilt its state"],
+  },
+  "a rollback, with a stop": {
+    ...twoCodes,
+    kind: "immutable",
+    modes: ["prompt", "deferred"],
+    occasions: ["periodic", "last"],
+    left: { ...left, verdicts: 1 },
+    witnesses: ["a replica cannot reproduce a success", "a successor does not overrule"],
+  },
+  "a rollback, with a snapshot": {
+    ...twoCodes,
+    kind: "immutable",
+    left: { ...left, terms: 1, snapshots: 1, verdicts: 1, commands: "ab" },
+    witnesses: ["a replica cannot reproduce a success"],
+  },
+  "three leaders": {
+    ...twoCodes,
+    kind: "immutable",
+    first: ["buggy", "fixed"],
+    left: { ...left, terms: 3, restarts: 0 },
+    witnesses: ["a successor records a failure"],
+  },
+  "a rollback on disk": {
+    ...twoCodes,
+    kind: "stored",
+    modes: ["prompt", "deferred"],
+    left: { ...left, verdicts: 1 },
+    always: [...twoCodes.always, NOTICED],
+    witnesses: ["a replica is overruled", "a successor does not overrule"],
+  },
+  "a hidden change on disk": {
+    ...oneCode,
+    kind: "stored",
+    first: ["hidden", "buggy"],
+    codes: ["hidden", "buggy"],
+    left: { ...left, verdicts: 1 },
+    always: [NOTICED],
+    witnesses: ["a replica is overruled"],
+  },
+  "a server of 0.2.0": {
+    ...oneCode,
+    kind: "in-place",
+    first: ["buggy", "0.2.0"],
+    codes: ["buggy", "0.2.0"],
+    left: { ...left, snapshots: 1, commands: "ab" },
+    witnesses: ["0.2.0 leaves a failure unrecorded"],
+  },
+  "a server of 0.2.0, on disk": {
+    ...oneCode,
+    kind: "stored",
+    first: ["buggy", "0.2.0"],
+    codes: ["buggy", "0.2.0"],
+    left: { ...left, verdicts: 1 },
+    witnesses: ["0.2.0 leaves a failure unrecorded"],
+  },
+  "a new version": {
+    ...twoCodes,
+    kind: "immutable",
+    first: ["next", "fixed"],
+    codes: ["fixed", "next"],
+    left: { ...left, terms: 1, restarts: 2, snapshots: 1, commands: "aa" },
+    always: [PAST],
+    witnesses: ["a replica lacks the version", "the version rises between two commands"],
+  },
+} satisfies Record<string, Scope>;

@@ -1,0 +1,75 @@
+/** A machine on disk has the same rule of outcomes as one in memory. */
+import type { DatabaseSync } from "node:sqlite";
+import { expect, it } from "vitest";
+import { MachineFailed, type PromiseServer, sqliteMachine } from "../../../shell/index.ts";
+import { openSession, sessionCommand } from "../../../state-machine/index.ts";
+import { until } from "../../tools/until.ts";
+import { hosts } from "./hosts.ts";
+
+const schema = "CREATE TABLE users (name TEXT)";
+const insert = (db: DatabaseSync, name: string) =>
+  Number(db.prepare("INSERT INTO users VALUES (?)").run(name).changes);
+const users = (longest: number) => (file: string) =>
+  sqliteMachine({
+    file,
+    schema,
+    apply(db, name) {
+      if (name.length > longest) throw new Error("the name is too long");
+      return insert(db, name);
+    },
+  });
+const [strict, lax] = [users(8), users(100)];
+const nested = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
+
+async function rows(server: PromiseServer<DatabaseSync, unknown>) {
+  await server.ready();
+  return server
+    .stale()
+    .prepare("SELECT name FROM users")
+    .all()
+    .map(({ name }) => name);
+}
+
+it("a success stays one under stricter code, also if its leader has crashed", async () => {
+  const { all, found, start, add, fileOf } = await hosts(lax);
+  await (await found()).propose("bartholomew");
+  await (await start("n1")).ready();
+  await start("n2", {}, strict(fileOf("n2")));
+  await add("n2");
+  await until(() => all.n2.status().trouble);
+  await expect(all.n2.read()).rejects.toThrow(
+    /as a success; restart this server with the code that n1/,
+  );
+  expect(await rows(await start("n2"))).toEqual(["bartholomew"]);
+});
+
+it("a failure stays one under laxer code", async () => {
+  const { all, found, start, add, fileOf, errors } = await hosts(strict);
+  await (await found()).propose("ann");
+  await expect(all.n1.propose("bartholomew")).rejects.toThrow(MachineFailed);
+  for (const id of ["n1", "n2"]) await start(id, {}, lax(fileOf(id)));
+  expect(await rows(all.n1)).toEqual(["ann"]);
+  await add("n2");
+  expect([await rows(all.n2), errors]).toEqual([["ann"], []]);
+});
+
+it.each(["command", "response"])("a %s that is too deep fails, and stops nobody", async (what) => {
+  const { all, found, start, add, errors } = await hosts((file) =>
+    sqliteMachine({
+      file,
+      schema,
+      sessions: { maxSessions: 1 },
+      apply(db, text) {
+        insert(db, what === "command" ? JSON.stringify(JSON.parse(text)) : text);
+        return what === "command" ? null : JSON.parse(text);
+      },
+    }),
+  );
+  await (await found()).propose(openSession);
+  await start("n2");
+  await add("n2");
+  await expect(all.n1.propose(sessionCommand(1, 1, nested(20_000)))).rejects.toThrow(MachineFailed);
+  await (await start("n1")).ready();
+  await all.n1.propose(sessionCommand(1, 2, nested(2)));
+  expect([await rows(all.n1), await rows(all.n2), errors]).toEqual([["[[]]"], ["[[]]"], []]);
+});
