@@ -234,6 +234,7 @@ describe("startServer", () => {
     const server = await single(storage, undefined, stateMachine);
     await until(() => server.status().role === "leader");
     await server.propose("before");
+    const events = server.subscribe();
     const taken = server.takeSnapshot();
     let isTaken = false;
     void taken.then(() => {
@@ -245,8 +246,9 @@ describe("startServer", () => {
     expect(madeAfter.at(-1)).toBeGreaterThan(10);
     const data = await Effect.runPromise(storage.readSnapshot(snapshot));
     const { length } = restored(stateMachine, snapshot, data).state;
-    // Entry 1 is the leader's no-op, and entry 2 its opening.
-    expect(length).toBe(snapshot.lastIndex - 2);
+    let included = 1;
+    for await (const { index } of events) if (index <= snapshot.lastIndex) included++;
+    expect(length).toBe(included);
     const again = await single(storage, undefined, stateMachine);
     closing.push(again.stop);
     await until(() => again.status().role === "leader");
@@ -289,13 +291,15 @@ describe("startServer", () => {
       ...list,
       apply: (all, command, index) => ({ state: [...all, command], response: index }),
     };
-    const server = await single(undefined, undefined, stateMachine);
+    const storage = memoryStorage(alone);
+    const server = await single(storage, undefined, stateMachine);
     closing.push(server.stop);
     await until(() => server.status().role === "leader");
     for (const command of ["a", "b"]) {
-      expect(await server.propose(command)).toBe(server.status().lastIndex);
+      const index = await server.propose(command);
+      const { entries } = await Effect.runPromise(storage.load);
+      expect(entries[index - 1]).toMatchObject({ index, payload: { command } });
     }
-    expect(server.status().lastIndex).toBe(4);
   });
 
   test.each<[string, unknown, string]>([

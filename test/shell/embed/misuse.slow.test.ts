@@ -136,23 +136,26 @@ describe("a caller", () => {
 
 describe("a machine", () => {
   test.each([
-    ["{bad", "the state machine threw at entry 4"],
+    ["{bad", "the state machine threw at entry N"],
     ["later", "apply returned a promise"],
     ["nothing", "apply returned only { response }"],
-    ["nameless", "the state machine threw at entry 4"],
-    ["speechless", "the state machine threw at entry 4"],
+    ["nameless", "the state machine threw at entry N"],
+    ["speechless", "the state machine threw at entry N"],
     ["full", "memory cell 9 is taken"],
-    ["causeless", "the state machine threw at entry 4: why"],
-    ["revoked", "the state machine threw at entry 4"],
-    ["gone", "the state machine threw at entry 4"],
-    ["once", "the state machine threw at entry 4"],
+    ["causeless", "the state machine threw at entry N: why"],
+    ["revoked", "the state machine threw at entry N"],
+    ["gone", "the state machine threw at entry N"],
+    ["once", "the state machine threw at entry N"],
   ])("that cannot take the command %s leaves the state alone", async (command, message) => {
     const storage = memoryStorage(alone);
     const server = await single(counter, {}, storage);
     expect(await server.propose("a")).toBe(1);
     const failure = await failureOf(server.propose(command));
     expect(failure).toBeInstanceOf(MachineFailed);
-    expect(failure).toMatchObject({ message: expect.stringContaining(message) });
+    const { entries } = await Effect.runPromise(storage.load);
+    const { index } = entries.find(({ payload }) => Object(payload).command === command)!;
+    const expected = message.replace("entry N", `entry ${index}`);
+    expect(failure).toMatchObject({ message: expect.stringContaining(expected) });
     expect(await server.propose("b")).toBe(2);
     await server.stop();
     const again = await single(counter, {}, storage);

@@ -33,16 +33,13 @@ it("a subscriber gets what was applied since its call, and an end at the stop", 
   const server = await (await readyCluster(["n1"])).leader();
   await server.propose("1");
   const events = server.subscribe();
-  const index = server.status().appliedIndex;
-  await server.propose("2");
-  await expect(server.propose("x")).rejects.toThrow(MachineFailed);
-  await server.propose("3");
+  const index = server.status().lastIndex;
+  await Promise.allSettled(["2", "x", "3"].map((it) => server.propose(it)));
   await server.stop();
   expect(await allOf(events)).toEqual([
     { kind: "applied", index: index + 1, term: 1, command: "2", result: 3 },
     { kind: "failed", index: index + 2, term: 1, command: "x", error: expect.any(MachineFailed) },
-    // The verdict on that failure lies between.
-    { kind: "applied", index: index + 4, term: 1, command: "3", result: 6 },
+    { kind: "applied", index: index + 3, term: 1, command: "3", result: 6 },
   ]);
   expect(await allOf(server.subscribe())).toEqual([]);
 });
@@ -51,7 +48,8 @@ it("a subscriber that does not read gets a gap, and holds nobody up", async () =
   const server = await (await readyCluster(["n1"])).leader();
   const [slow, other] = [server.subscribe({ capacity: 2 }), server.subscribe()];
   const start = server.status().appliedIndex;
-  for (let i = 0; i < 10; i++) await server.propose("1");
+  // In one batch, so that no verdict lies between them.
+  await Promise.all(Array.from({ length: 10 }, () => server.propose("1")));
   const late = server.subscribe({ after: start });
   await server.stop();
   // The first entry is the leader's opening.

@@ -63,8 +63,9 @@ describe("a restart", () => {
     await (await h.found()).propose(insert(2));
     await h.all.n1.crash();
     cpSync(copies[0]!, h.fileOf("n1"));
+    // A verdict on the first command may lie before the second.
     await expect(h.found()).rejects.toThrow(
-      /is at entry 3, but it had made entry 6 durable: give it/,
+      /is at entry 3, but it had made entry [67] durable: give it/,
     );
     cpSync(copies[1]!, h.fileOf("n1"));
     expect(rows(await (await h.found()).read())).toEqual([0, 1, 2]);
