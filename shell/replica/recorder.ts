@@ -1,6 +1,7 @@
 /** A leader's part of the ledger: it proposes the records that are due. */
 import {
   configurationOf,
+  hasEntry,
   type KernelConfig,
   type LogIndex,
   lastIndex,
@@ -162,10 +163,17 @@ export class Recorder<S, R> {
       by: config.id,
       code,
       isRehearsed: false,
-      judge: { source, isPrompt: sources.every((it) => it === source) },
+      judge: { source, isPrompt: this.#hasCaughtUp() && sources.every((it) => it === source) },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
       isInSnapshots: !keepsPlainSnapshots && members.every(readsLedger),
     };
+  }
+
+  /** Successors may need the code of a prompt leader, so that code must get through the log. */
+  #hasCaughtUp(): boolean {
+    const { log, currentTerm } = this.#host.state();
+    const { index, term } = this.#replica.at;
+    return term === currentTerm || hasEntry(log, index + 1, currentTerm);
   }
 
   /** A cluster gets its id only once all members run a release that knows records. */

@@ -127,6 +127,18 @@ describe("a throw that a leader has left open", () => {
     expect(await atLeader((it) => it.read())).toBe(1);
   });
 
+  it("needs no code that cannot get through the log before it", async () => {
+    const latest = () => ({ ...counter(), version: 1 });
+    const { all, start } = await cluster([latest()]);
+    await all.n1.propose("1");
+    const onLeader = (id: string | null) => id && void told(all.n1.propose("bad"));
+    await start("n1", reworded(), { onLeader });
+    await until(() => all.n1.status().trouble);
+    await until(() => all.n1.status().commitIndex === all.n1.status().lastIndex);
+    await (await start("n1", latest())).ready();
+    expect([all.n1.stale(), all.n1.counters()["commands_failed"]]).toEqual([1, 1]);
+  });
+
   it("at a `stop` without a quorum stops no other code", async () => {
     const { all, start, errors } = await cluster(ids.map(() => counter()));
     await all.n1.propose("1");
