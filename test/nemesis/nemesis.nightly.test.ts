@@ -65,7 +65,7 @@ describe.skipIf(!isAble)("the nemesis", () => {
   });
 
   it.each([
-    ["failures-appended", /stops, although release \d+ should do/],
+    ["failures-settled", /stops, although release \d+ should do/],
     ["failures-unrecorded", /was told MachineFailed|was acknowledged as/],
     ["version-ignored", /was acknowledged as|not all members had|stops, although/],
   ])("finds %s in the ledger", (plant, found) => {

@@ -30,12 +30,13 @@ export function hasPayments({ releases, stored, inPlace, earlier }: Workload): b
 }
 
 export async function programsOf(directory: string, workload: Workload): Promise<Programs> {
-  const { stored, inPlace, earlier, plant } = workload;
+  const { releases, stored, inPlace, earlier, plant } = workload;
   const flags =
     plant === "no-sync" ? ["--import", new URL("no-sync.mjs", import.meta.url).href] : [];
   if (!hasPayments(workload)) return { today: [...flags, MAIN], earlier: null };
   // The earlier release needs an immutable machine, which cannot keep a change before a throw.
-  const changing = earlier ? "in-place" : "change-then-throw";
+  // Nor can a release that has mended the throw repeat that change.
+  const changing = earlier || releases ? "in-place" : "change-then-throw";
   const variant: Variant = { isStored: stored, style: inPlace ? changing : "immutable" };
   if (plant === "early-apply") {
     return { today: [await bundleEarlier(directory, EARLY_APPLY, variant)], earlier: null };

@@ -31,12 +31,12 @@ const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-pla
   --stored      keep the state in SQLite, by sqliteMachine; without restores, and not with
                 --releases or --in-place
   --in-place    the machine changes a Map in place, and servers take snapshots often. Without
-                --earlier it also changes the Map before it throws
+                --earlier and --releases it also changes the Map before it throws
   --earlier     also move servers between the latest pinned release of quorate and this tree
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
                 for done that they never sent; stale-reads: clients ask for old values.
-                With --releases also failures-appended, failures-unrecorded and version-ignored.
+                With --releases also failures-settled, failures-unrecorded and version-ignored.
                 With --in-place also early-apply: all servers run 0.2.0
   --json FILE   write the verdict and the figures to FILE
   --keep        keep journals and the history, also if all is well

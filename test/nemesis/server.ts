@@ -3,7 +3,10 @@ import { addressesOf } from "../e2e/partitions/namespaces.ts";
 import type { ExitStatus, ServerProcess } from "../e2e/server-process.ts";
 import type { Disk } from "./disk.ts";
 
-/** The lines by which a server says that it cannot follow the log, or the snapshot of a leader. */
+/**
+ * The lines by which a server says that it cannot follow the log, or the snapshot of a leader.
+ * Every stop under the rule of outcomes says "has diverged", and then its reason.
+ */
 const COMPLAINT = /has diverged|or a later one/;
 
 /** A server, whether it runs or not. */

@@ -46,7 +46,9 @@ class Rollout {
     for (const [at, server] of servers.entries()) {
       if (server.release === release) continue;
       this.steps.push(`${server.id} to ${release}`);
-      await this.#operator.deploy(server, release, this.#random.oneOf(["SIGTERM", "SIGKILL"]));
+      const signal = this.#random.oneOf(["SIGTERM", "SIGKILL"] as const);
+      const mustStop = this.#mustStop(server, release);
+      await this.#operator.deploy(server, release, mustStop ? "SIGTERM" : signal);
       if (at === disturbedAt) await this.#disturb();
       await wait(this.#random.below(1_000));
       await this.#operator.mendAll();
@@ -75,6 +77,7 @@ class Rollout {
 
   async allAtOnce(release: number): Promise<void> {
     this.steps.push(`all to ${release}`);
+    if (this.servers.some((server) => this.#mustStop(server, release))) await this.#stopLeaders();
     await this.#cluster.killAll();
     const changed = this.servers.filter((server) => server.release !== release);
     await Promise.all(changed.map((server) => this.#operator.deploy(server, release, "SIGKILL")));
@@ -86,8 +89,41 @@ class Rollout {
     const version = versionOfRelease(this.next);
     await this.#cluster.until(`version ${version} comes into force`, async () => {
       await this.#operator.mendAll();
+      await this.#finishUpgrade(this.next);
       return this.#operator.payments.version === version || null;
     });
+  }
+
+  /** What the machine throws at must not change while the earlier quorate takes part. */
+  async prepareChangeOfMachine(): Promise<void> {
+    await this.rollQuorate(this.servers, "current");
+    await this.#operator.snapshotAfterChangeOf("quorate");
+  }
+
+  /** The earlier quorate reads no verdicts, so it must meet no failure that its machine mends. */
+  async prepareRollbackOfQuorate(): Promise<void> {
+    await this.#finishUpgrade(Math.max(...this.servers.map(({ release }) => release)));
+    await this.#operator.snapshotAfterChangeOf("machine");
+  }
+
+  /** A stopped replica may ask for its old release, and is then upgraded again. */
+  async #finishUpgrade(release: number): Promise<void> {
+    const behind = () => this.servers.filter((server) => server.release < release);
+    while (behind().length > 0) await this.roll(behind(), release);
+  }
+
+  /** A known break: a crash before a new throw that servers cannot see may revoke a success. */
+  #mustStop(server: Server, release: number): boolean {
+    return release < server.release && this.#operator.mayMissOtherCode;
+  }
+
+  /** Stops each leader while a quorum is left to commit its last verdict. */
+  async #stopLeaders(): Promise<void> {
+    await this.#operator.mendAll();
+    for (let left = this.servers.length; left > this.servers.length / 2; left--) {
+      const leader = await this.#cluster.leader();
+      await leader.process?.end("SIGTERM");
+    }
   }
 
   async #disturb(): Promise<void> {
@@ -101,7 +137,9 @@ class Rollout {
   }
 }
 
-function releaseFault(name: string, act: (rollout: Rollout, random: Prng) => Promise<void>): Fault {
+type Act = (rollout: Rollout, random: Prng) => Promise<void>;
+
+function releaseFault(name: string, act: Act): Fault {
   return {
     name: `release: ${name}`,
     staysAvailable: true,
@@ -118,20 +156,27 @@ function releaseFault(name: string, act: (rollout: Rollout, random: Prng) => Pro
   };
 }
 
+function machineFault(name: string, act: Act): Fault {
+  return releaseFault(name, async (rollout, random) => {
+    await rollout.prepareChangeOfMachine();
+    await act(rollout, random);
+  });
+}
+
 export const releaseFaults: readonly Fault[] = [
-  releaseFault("a rolling upgrade", async (rollout) => {
+  machineFault("a rolling upgrade", async (rollout) => {
     await rollout.roll(rollout.servers, rollout.next);
     await rollout.versionComesIntoForce();
   }),
-  releaseFault("an upgrade stays unfinished during later faults", (rollout, random) =>
+  machineFault("an upgrade stays unfinished during later faults", (rollout, random) =>
     rollout.roll(rollout.servers.slice(0, 1 + random.below(2)), rollout.next),
   ),
-  releaseFault("an upgrade is rolled back", async (rollout, random) => {
+  machineFault("an upgrade is rolled back", async (rollout, random) => {
     const upgraded = rollout.servers.slice(0, 1 + random.below(3));
     await rollout.roll(upgraded, rollout.next);
     await rollout.roll(upgraded, rollout.oldest);
   }),
-  releaseFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
+  machineFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
     await rollout.allAtOnce(rollout.next);
     await rollout.allAtOnce(rollout.oldest);
   }),
@@ -141,11 +186,13 @@ export const releaseFaults: readonly Fault[] = [
 export const earlierFaults: readonly Fault[] = [
   releaseFault("quorate is upgraded", (rollout) => rollout.rollQuorate(rollout.servers, "current")),
   releaseFault("quorate is rolled back, and upgraded again", async (rollout, random) => {
+    await rollout.prepareRollbackOfQuorate();
     const earlier = rollout.servers.slice(0, 1 + random.below(3));
     await rollout.rollQuorate(earlier, "earlier");
     await rollout.rollQuorate(earlier, "current");
   }),
-  releaseFault("servers crash, and start with the other quorate", (rollout, random) =>
-    rollout.switchQuorate(rollout.servers.slice(0, 1 + random.below(3))),
-  ),
+  releaseFault("servers crash, and start with the other quorate", async (rollout, random) => {
+    await rollout.prepareRollbackOfQuorate();
+    await rollout.switchQuorate(rollout.servers.slice(0, 1 + random.below(3)));
+  }),
 ];

@@ -16,11 +16,15 @@ type Edit = readonly [file: string, from: string, to: string];
 
 /** Seeded bugs of the ledger. */
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
-  "failures-appended": ["shell/replica/replica.ts", "if (!step.outcome?.failure) {", "if (true) {"],
-  "failures-unrecorded": ["shell/runtime/reporting.ts", "&& watch.isPure", "&& false"],
+  "failures-settled": [
+    "shell/replica/replica.ts",
+    "last.entry.index, failure }",
+    "last.entry.index }",
+  ],
+  "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [
     "shell/replica/apply-entry.ts",
-    "index, before.ledger.version)",
+    "index, ledger.version)",
     "index, versionOf(machine))",
   ],
 };

@@ -39,10 +39,11 @@ export function inPlaceMachine(): ReturnType<typeof keyValueMachine> {
   }
   return {
     ...keys,
+    isImmutable: false,
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,
     initial: onMap(keys.initial),
-    restore: (text) => onMap(keys.restore(text.trimStart())),
+    restore: (text) => onMap(keys.restore(text)),
     apply: (state, text, index) => {
       const { state: next, response } = keys.apply(state, text, index);
       return { state: Object.assign(state, next), response };

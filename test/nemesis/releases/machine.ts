@@ -41,6 +41,11 @@ export function machineOf(style: Style): StateMachine<unknown, unknown> {
     }
     return keys.apply(state, JSON.stringify({ ...command, by: 1 + BONUS * version }), index);
   };
+  // Real releases differ in the text of `apply`, which servers compare.
+  const source = `${apply} // release ${release}`;
+  apply.toString = () => source;
+  // The immutable style also meets the padded snapshots of the others, after a rollback of quorate.
+  const restore = (text: string) => keys.restore(text.trimStart());
   const declared = release < 2 ? {} : { version: versionOfRelease(release) };
-  return clusterMachine({ ...keys, ...declared, apply }, { maxSessions: 10_000 });
+  return clusterMachine({ ...keys, ...declared, apply, restore }, { maxSessions: 10_000 });
 }

@@ -5,6 +5,11 @@ import { Violation } from "../violation.ts";
 import { versionOfRelease } from "./machine.ts";
 import { Payments } from "./payments.ts";
 
+const THROW =
+  /(payment\.\d+\.\d+) is too new.*the code that (?:the leader|(\w+)) ran in term (\d+)/;
+const MAY_BE_ANSWERED = "a leader with other code may have answered";
+const OVERRULED = "a later leader has recorded its failure";
+
 export class Operator {
   readonly #cluster: Cluster;
   readonly payments: Payments;
@@ -16,7 +21,11 @@ export class Operator {
     quorateRollbacks: 0,
     stoppedAtCommand: 0,
     stoppedAtVersion: 0,
+    stoppedAtOpenCommand: 0,
+    overruled: 0,
   };
+  /** What has changed since all servers took a snapshot. */
+  #changed: "machine" | "quorate" | null = null;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -24,15 +33,30 @@ export class Operator {
     cluster.mend = () => this.mendAll();
   }
 
+  /** Until a version is in force, the service's snapshots do not say what code a leader ran. */
+  get mayMissOtherCode(): boolean {
+    return this.payments.version === 0;
+  }
+
+  /** Makes all failures final, if `what` has changed since that was last done. */
+  async snapshotAfterChangeOf(what: "machine" | "quorate"): Promise<void> {
+    if (this.#changed !== what) return;
+    await this.mendAll();
+    for (const server of this.#cluster.servers) await this.#cluster.takesSnapshot(server);
+    this.#changed = null;
+  }
+
   /** Restarts `server` with `release`. It may stop again at once. */
   async deploy(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.counts[release > server.release ? "upgrades" : "rollbacks"]++;
+    this.#changed = "machine";
     await this.#restart(server, release, signal);
   }
 
   /** Restarts `server` with the other release of quorate, and the same machine. */
   async switchQuorate(server: Server, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.counts[server.runsEarlier ? "quorateUpgrades" : "quorateRollbacks"]++;
+    this.#changed = "quorate";
     server.runsEarlier = !server.runsEarlier;
     await this.#restart(server, server.release, signal);
   }
@@ -65,8 +89,6 @@ export class Operator {
   /** The release that `complaint` asks for. @throws Violation if the server's own would do. */
   #releaseFor({ id, release }: Server, complaint: string): number {
     const [, version] = /version (\d+) or a later one/.exec(complaint) ?? [];
-    const [, key = "", leader = "", term] =
-      /(payment\.\d+\.\d+) is too new.*the code that (\w+) ran in term (\d+)/.exec(complaint) ?? [];
     if (Number(version) > this.#cluster.commonVersion) {
       throw new Violation(`a version is in force that not all members had: ${complaint}`);
     }
@@ -74,9 +96,21 @@ export class Operator {
       this.counts.stoppedAtVersion++;
       return 2 * Number(version);
     }
+    if (complaint.includes(OVERRULED)) {
+      if (!this.mayMissOtherCode) throw new Violation(`${id} is overruled: ${complaint}`);
+      // `Payments.check` sees whether a client relies on that command.
+      this.counts.overruled++;
+      return release;
+    }
+    const [, key = "", leader = "", term] = THROW.exec(complaint) ?? [];
     const asked = this.#cluster.runs.findLast(({ process }) =>
       process.said.some((line) => line.endsWith(`${leader} leads term ${term}`)),
     );
+    if (complaint.includes(MAY_BE_ANSWERED) && asked !== undefined && asked.release !== release) {
+      // That release may be an older one, and the payment may still fail.
+      this.counts.stoppedAtOpenCommand++;
+      return asked.release;
+    }
     if (asked === undefined || asked.release <= release) {
       throw new Violation(`${id} stops, although release ${release} should do: ${complaint}`);
     }
