@@ -10,8 +10,8 @@ import {
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { StorageError } from "../interfaces/services.ts";
-import type { Restored } from "../replica/apply-entry.ts";
-import { pristine, replaying } from "../replica/replay.ts";
+import { beginningOf, type Restored } from "../replica/apply-entry.ts";
+import { replaying } from "../replica/replay.ts";
 import type { Replica } from "../replica/replica.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 
@@ -25,8 +25,6 @@ export class Rebuild<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #host: RebuildHost;
-  /** Null if this run began with a snapshot. */
-  readonly #initial: (() => Restored<S>) | null;
   #reading: Snapshot | null = null;
   #steps: ReturnType<typeof replaying<S, R>> | null = null;
 
@@ -34,8 +32,6 @@ export class Rebuild<S, R> {
     this.#replica = replica;
     this.#machine = machine;
     this.#host = host;
-    const mayNeed = replica.at.index === 0 && replica.settings.kind === "in-place";
-    this.#initial = mayNeed ? pristine(machine) : null;
   }
 
   /** Works while there is time. Returns whether the replica has its state again. */
@@ -71,7 +67,7 @@ export class Rebuild<S, R> {
     const lastIndex = baseIndex(log);
     // The kernel has accepted a snapshot, which still waits for the disk.
     if (lastIndex > this.#replica.at.index) return;
-    if (lastIndex === 0 && this.#initial !== null) return this.#replayFrom(this.#initial);
+    if (lastIndex === 0) return this.#replayFrom(() => beginningOf(this.#machine));
     const { configuration } = configurationAt(configurations, lastIndex);
     this.#reading = { lastIndex, lastTerm: termAt(log, lastIndex), configuration };
     this.#host.readSnapshot(this.#reading);

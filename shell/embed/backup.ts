@@ -20,7 +20,7 @@ import { internals, type Pin } from "../interfaces/internals.ts";
 import { StorageError } from "../interfaces/services.ts";
 import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import { emptyLedger } from "../replica/ledger.ts";
-import { pristine, type Replayed, replay } from "../replica/replay.ts";
+import { type Replayed, replay } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
@@ -171,7 +171,6 @@ export async function backupDirectory<S, R, I, O extends Json>(
   }
   const { cluster, durable, data, warnings } = await readStored(dataDir);
   trust(warnings);
-  const initial = pristine(machine);
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data, skipThrowing),
   );
@@ -181,7 +180,7 @@ export async function backupDirectory<S, R, I, O extends Json>(
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
   const mismatch = withMachine(dataDir, "it cannot be replayed", () =>
-    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed, initial),
+    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
   );
   if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
   const failedCommands = failures.length + replayed.recorded;

@@ -3,6 +3,7 @@
  * machine, and a wrong one may take every snapshot and command without an error.
  */
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { readInitial } from "../replica/initial-state.ts";
 import { type Replayed, replay } from "../replica/replay.ts";
 import type { Stored } from "../storage/inspect.ts";
 
@@ -18,7 +19,6 @@ export function machineMismatch<S, R>(
   machine: StateMachine<S, R>,
   { durable, data }: Pick<Stored, "durable" | "data">,
   { state, commands, failures }: Replayed<S>,
-  initial: () => { readonly state: S },
 ): string | null {
   const textOf = (it: S): string => [...snapshotParts(machine, it)].join("");
   let isChanged = false;
@@ -27,9 +27,10 @@ export function machineMismatch<S, R>(
     isChanged = histogramOf(textOf(stored)) !== histogramOf(text);
     return stored;
   };
-  replay({ ...machine, restore }, { ...durable, entries: [] }, data);
+  if (data !== null) replay({ ...machine, restore }, { ...durable, entries: [] }, data);
   if (isChanged) return "the machine makes another snapshot of the stored one";
   if (failures.length * 2 > commands) return `${failures.length} of ${commands} commands fail`;
-  const isUntouched = data === null && commands > 0 && textOf(state) === textOf(initial().state);
+  const isUntouched =
+    data === null && commands > 0 && textOf(state) === textOf(readInitial(machine));
   return isUntouched ? `its ${commands} commands leave the machine in its initial state` : null;
 }

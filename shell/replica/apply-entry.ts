@@ -7,6 +7,7 @@ import { versionOf } from "../../state-machine/version.ts";
 import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
+import { takeInitial } from "./initial-state.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
 import { isExhaustion, isLocal } from "./shared-failure.ts";
 
@@ -44,7 +45,7 @@ export function haltText({ what, needs }: Halt): string {
 }
 
 export function beginningOf<S, R>(machine: StateMachine<S, R>): Restored<S> {
-  return { index: 0, term: 0, state: machine.initial, ledger: emptyLedger };
+  return { index: 0, term: 0, state: takeInitial(machine), ledger: emptyLedger };
 }
 
 /** Throws if entries are missing, or if the machine's error may be local to this server. */

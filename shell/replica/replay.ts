@@ -1,9 +1,8 @@
 /** Makes a state from a snapshot and a log: for a server that does not run, and for a rebuild. */
 
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
-import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import type { StateMachine } from "../../state-machine/index.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import { beginningOf, type Restored } from "./apply-entry.ts";
 import type { Ledger } from "./ledger.ts";
 import { Replica } from "./replica.ts";
@@ -47,7 +46,8 @@ export function replay<S, R>(
   data: Uint8Array | null,
   skipsThrowing = false,
 ): Replayed<S> {
-  const begin = data === null ? pristine(machine) : () => restored(machine, durable.snapshot, data);
+  const begin = (): Restored<S> =>
+    data === null ? beginningOf(machine) : restored(machine, durable.snapshot, data);
   return replayLog(
     { machine, settings: settingsOf(machine, false), begin, skipsThrowing },
     durable,
@@ -104,22 +104,4 @@ export function* replaying<S, R>(
     yield;
   }
   return { ...replica.at, ...counts };
-}
-
-/** Gives the machine's first state as it is now, also after commands have changed it in place. */
-export function pristine<S, R>(machine: StateMachine<S, R>): () => Restored<S> {
-  const beginning = beginningOf(machine);
-  const bytesNow = (): Buffer | null => {
-    try {
-      const parts = snapshotParts(machine, beginning.state);
-      return Buffer.concat([...new SnapshotEncoder(parts, new Uint8Array()).chunks()]);
-    } catch {
-      return null;
-    }
-  };
-  const bytes = machine.isImmutable === true ? null : bytesNow();
-  return () => {
-    if (bytes === null || bytesNow()?.equals(bytes)) return beginning;
-    return { ...beginning, state: machine.restore(bytes.toString()) };
-  };
 }

@@ -6,6 +6,7 @@ import type { LogFunction } from "../interfaces/log.ts";
 import type { Transport } from "../interfaces/services.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
+import { readInitial } from "../replica/initial-state.ts";
 
 interface Options<S, R> {
   readonly stateMachine: StateMachine<S, R>;
@@ -56,7 +57,7 @@ function digestingOf<S, R>(
   const digester = new Digester({
     textOf,
     method,
-    initial: stateMachine.initial,
+    initial: readInitial(stateMachine),
     log,
     isCancelled,
   });

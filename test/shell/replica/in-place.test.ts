@@ -96,6 +96,15 @@ it.each([false, true])(
   },
 );
 
+it("servers and restarts that share one machine do not share its state", async () => {
+  const machine = bank(whole, 1);
+  const { all, start, errors } = await cluster([machine, machine, machine]);
+  await all.n1.propose("pay a0 1");
+  await (await start("n2", machine)).ready();
+  for (const id of ids) expect([...(await all[id].read())]).toEqual([["a0", 1]]);
+  expect(errors).toEqual([]);
+});
+
 describe("while commands go on", () => {
   const SIZE = 8000;
   const [FIRST, LAST] = ["a0", `a${SIZE - 1}`];
