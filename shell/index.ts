@@ -38,7 +38,13 @@ export type {
   StoredIdentity,
 } from "./interfaces/identity.ts";
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
-export type { CheckpointReport, FailureVote, ReplicaReport } from "./interfaces/replica-report.ts";
+export type {
+  CheckpointReport,
+  FailureVote,
+  Notice,
+  OutcomeReport,
+  ReplicaReport,
+} from "./interfaces/replica-report.ts";
 export * from "./interfaces/server.ts";
 export * from "./interfaces/services.ts";
 export type { SnapshotSource } from "./interfaces/snapshot-source.ts";

@@ -136,9 +136,17 @@ function applyOnce<S, R extends Json>(
     const response = session.response as R;
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
-  const { state: next, response } = machine.apply(state.machine, command.command, index, version);
-  const error = validateJson(response);
+  const { state: next, response: given } = machine.apply(
+    state.machine,
+    command.command,
+    index,
+    version,
+  );
+  const error = validateJson(given);
   if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
+  // It may be a part of the state, which a later command changes in place.
+  const mayChange = typeof given === "object" && machine.isImmutable !== true;
+  const response = mayChange ? (JSON.parse(JSON.stringify(given)) as R) : given;
   const table = useSession(state.table, { client, sequence, response });
   return {
     state: { ...state, machine: next, table },

@@ -37,6 +37,7 @@ export function storedSessions<R extends Json>(
   const rules = withSessions<null, R>(
     {
       initial: null,
+      isImmutable: true,
       apply: (state, command, index, version = 0) => ({
         state,
         response: apply(command, index, version),

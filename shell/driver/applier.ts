@@ -19,6 +19,9 @@ import { Rebuild, type RebuildHost } from "./rebuild.ts";
 import type { Requests } from "./requests.ts";
 import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
 
+/** Entries. */
+const LONG_REBUILD = 1000;
+
 export interface ApplierHost<S, R> extends SnapshotsHost, RebuildHost, Pick<Host, "saveSnapshot"> {
   readonly requests: Requests<S, R>;
   readonly pacing: Pacing | undefined;
@@ -64,7 +67,11 @@ export class Applier<S, R> {
       digesting: reporting?.digesting ?? null,
       canJudge: host.canJudge,
     });
-    this.#rebuild = new Rebuild(this.replica, machine, host);
+    this.#rebuild = new Rebuild(this.replica, machine, host, (entries) => {
+      // A client can cause one rebuild after another, so the next must not replay as much.
+      if (entries > Math.max(LONG_REBUILD, options.snapshots.trailing))
+        this.snapshots.request(() => {});
+    });
     this.#loop = new ApplyLoop(this.replica, {
       pacing: host.pacing,
       rebuild: this.#rebuild,
@@ -144,7 +151,10 @@ export class Applier<S, R> {
     if (this.#installing !== null) return;
     this.#isLeading = leadership.isOwn;
     this.#loop.run(leadership);
-    this.#serveState();
+    const hasRead = this.#serveState();
+    // Readers use the state later in this turn, and a judge's next command may be taken back.
+    if (hasRead && leadership.isOwn && this.replica.settings.kind !== "immutable")
+      this.#loop.yieldTurn();
   }
 
   /** Keeps lazy `parts` of the state as they are now. */

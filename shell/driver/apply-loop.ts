@@ -49,30 +49,36 @@ export class ApplyLoop<S, R> {
     this.#sliceEnd = (pacing?.stopwatch() ?? 0) + SLICE_MS;
     if (replica.isPaused) {
       this.#release(leadership);
-      if (!replica.isPaused && this.#host.resumed() && pacing) return this.#yield();
+      if (!replica.isPaused && this.#host.resumed() && pacing) return this.yieldTurn();
     }
-    // A command of an earlier leader may have succeeded there, so it gets the whole stack.
-    const isNew = ({ term }: Entry): boolean => leadership.isOwn && term === leadership.term;
-    if (this.#advance(leadership, isNew)) {
-      const judge = (): void => void this.#advance(leadership, () => false);
-      if (pacing) withStackMargin(judge);
-      else judge();
+    for (let entry = this.#next(leadership); entry; entry = this.#next(leadership)) {
+      if (mayChangeState(entry) && !this.#host.freeState(this.#hasTime)) break;
+      const first = entry;
+      if (pacing && replica.needsMargin(first))
+        withStackMargin(() => this.#tryAll(first, leadership));
+      else this.#try(first, leadership);
     }
     this.queue.release(replica.at.index);
-    if (replica.state.needsRebuild && this.#host.rebuild.work(this.#hasTime)) this.#yield();
+    if (replica.state.needsRebuild && this.#host.rebuild.work(this.#hasTime)) this.yieldTurn();
   }
 
-  /** Returns true if it has come to an entry at which it `stops`. */
-  #advance(leadership: Leadership, stops: (entry: Entry) => boolean): boolean {
-    const replica = this.#replica;
-    for (let entry = this.queue.at(replica.next); entry; entry = this.queue.at(replica.next)) {
-      if (stops(entry)) return true;
-      if (!this.#hasTime()) break;
-      if (mayChangeState(entry) && !this.#host.freeState(this.#hasTime)) break;
-      if (!replica.tries(entry, leadership)) break;
-      this.#release(leadership);
+  /** The entry to try now, if there is one. */
+  #next(leadership: Leadership): Entry | undefined {
+    const entry = this.queue.at(this.#replica.next);
+    return entry && this.#replica.mayTry(entry, leadership) && this.#hasTime() ? entry : undefined;
+  }
+
+  /** Tries the commands from `first` on that can share one margin. */
+  #tryAll(first: Entry, leadership: Leadership): void {
+    let entry: Entry | undefined = first;
+    for (; entry && this.#replica.needsMargin(entry); entry = this.#next(leadership)) {
+      this.#try(entry, leadership);
     }
-    return false;
+  }
+
+  #try(entry: Entry, leadership: Leadership): void {
+    this.#replica.try(entry, leadership);
+    this.#release(leadership);
   }
 
   #release(leadership: Leadership): void {
@@ -84,11 +90,12 @@ export class ApplyLoop<S, R> {
 
   /** If there is none, it asks for another slice. */
   readonly #hasTime = (): boolean => {
-    if ((this.#host.pacing?.stopwatch() ?? 0) >= this.#sliceEnd) this.#yield();
+    if ((this.#host.pacing?.stopwatch() ?? 0) >= this.#sliceEnd) this.yieldTurn();
     return !this.#isYielding;
   };
 
-  #yield(): void {
+  /** Applies nothing until the event loop has had a turn. */
+  yieldTurn(): void {
     const { pacing } = this.#host;
     if (this.#isYielding || pacing === undefined) return;
     this.#isYielding = true;

@@ -25,10 +25,17 @@ export class Rebuild<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #host: RebuildHost;
+  readonly #onReplay: (entries: number) => void;
   #reading: Snapshot | null = null;
   #steps: ReturnType<typeof replaying<S, R>> | null = null;
 
-  constructor(replica: Replica<S, R>, machine: StateMachine<S, R>, host: RebuildHost) {
+  constructor(
+    replica: Replica<S, R>,
+    machine: StateMachine<S, R>,
+    host: RebuildHost,
+    onReplay: (entries: number) => void,
+  ) {
+    this.#onReplay = onReplay;
     this.#replica = replica;
     this.#machine = machine;
     this.#host = host;
@@ -85,6 +92,7 @@ export class Rebuild<S, R> {
       skipsThrowing: false,
     };
     const entries = entriesBetween(log, baseIndex(log) + 1, verdicts.index);
+    this.#onReplay(at.index - baseIndex(log));
     this.#steps = replaying(plan, entries, at.index, reruns);
   }
 }

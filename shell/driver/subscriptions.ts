@@ -55,9 +55,11 @@ export class Subscription<S, R> {
   }
 
   /** Adds the event of an entry, after which the machine has `state`. */
-  offer(event: AppliedCommand<R> | FailedCommand, state: S): void {
+  offer(event: AppliedCommand<R> | FailedCommand, state: S, isLive: boolean): void {
     if (event.index <= this.#covered) return;
-    if (this.#isFull) return this.skip("overflow", event.index, state);
+    // The live state of a gap that still waits has this command by now.
+    const isInGap = isLive && (this.#newer.at(-1) ?? this.#older[0])?.kind === "gap";
+    if (this.#isFull || isInGap) return this.skip("overflow", event.index, state);
     this.#push(event);
   }
 
@@ -118,11 +120,13 @@ export class Subscription<S, R> {
 /** All subscriptions of one server. The driver reports to it, and no call runs a subscriber. */
 export class Subscriptions<S, R> {
   readonly #all = new Set<Subscription<S, R>>();
+  readonly #isImmutable: boolean;
   #at: At<S>;
   #stopped: End | null = null;
   #suspended: Stopped | null = null;
 
-  constructor(at: At<S>) {
+  constructor(at: At<S>, isImmutable = true) {
+    this.#isImmutable = isImmutable;
     this.#at = at;
   }
 
@@ -140,7 +144,8 @@ export class Subscriptions<S, R> {
       outcome.failure === null
         ? { kind: "applied", index, term, command, result: outcome.response }
         : { kind: "failed", index, term, command: outcome.command, error: outcome.failure };
-    for (const subscription of this.#all) subscription.offer(event, at.state);
+    const isLive = !this.#isImmutable && typeof at.state === "object" && at.state !== null;
+    for (const subscription of this.#all) subscription.offer(event, at.state, isLive);
   }
 
   installed(at: At<S>): void {

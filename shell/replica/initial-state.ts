@@ -3,27 +3,20 @@
  * machine to several servers, start one again or back it up, and a replica may rebuild its state.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
-import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
-
-interface Original<S> {
-  readonly isIntact: () => boolean;
-  readonly copy: () => S;
-}
+import type { StateMachine } from "../../state-machine/index.ts";
+import { type SavedState, savedState } from "./saved-state.ts";
 
 /** The initial states that a replica has taken, as they were then. */
-const taken = new WeakMap<object, Original<unknown>>();
+const taken = new WeakMap<object, SavedState<unknown>>();
 
 /** An initial state that the caller may change. The first caller gets `initial` itself. */
 export function takeInitial<S, R>(machine: StateMachine<S, R>): S {
   const { initial, isImmutable } = machine;
   if (isImmutable === true || typeof initial !== "object" || initial === null) return initial;
-  const original = taken.get(initial) as Original<S> | undefined;
+  const original = taken.get(initial) as SavedState<S> | undefined;
   if (original === undefined) {
-    const bytes = bytesOf(machine, initial);
-    if (bytes === null) return initial;
-    const isIntact = (): boolean => bytesOf(machine, initial)?.equals(bytes) === true;
-    taken.set(initial, { isIntact, copy: () => machine.restore(bytes.toString()) });
+    const saved = savedState(machine, initial);
+    if (saved !== null) taken.set(initial, saved);
     return initial;
   }
   if (!original.isIntact()) return original.copy();
@@ -38,15 +31,6 @@ export function takeInitial<S, R>(machine: StateMachine<S, R>): S {
 
 /** The initial state as it was before any command, only to be read. */
 export function readInitial<S, R>({ initial }: StateMachine<S, R>): S {
-  const original = taken.get(initial as object) as Original<S> | undefined;
+  const original = taken.get(initial as object) as SavedState<S> | undefined;
   return original === undefined || original.isIntact() ? initial : original.copy();
-}
-
-function bytesOf<S, R>(machine: StateMachine<S, R>, state: S): Buffer | null {
-  try {
-    const encoder = new SnapshotEncoder(snapshotParts(machine, state), new Uint8Array());
-    return Buffer.concat([...encoder.chunks()]);
-  } catch {
-    return null;
-  }
 }

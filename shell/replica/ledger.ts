@@ -16,6 +16,8 @@ export interface Judge {
   readonly source: string;
   /** It reveals a success at once. If not, only after a verdict on it is committed. */
   readonly isPrompt: boolean;
+  /** All replicas run these commands with the margin of `stack-margin.ts`. */
+  readonly hasStackMargin?: boolean;
 }
 
 /** How a command has failed. */
@@ -32,6 +34,8 @@ export interface Verdict {
   readonly upTo: LogIndex;
   /** Of the command `upTo`. */
   readonly failure?: Failure | undefined;
+  /** It decides commands that an earlier leader has left open. */
+  readonly isInherited?: boolean | undefined;
   /** The leader stops: it reveals no further success of its term at once. */
   readonly isLast?: boolean | undefined;
 }

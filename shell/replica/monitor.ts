@@ -92,6 +92,12 @@ export class Monitor<S, R> {
     return most;
   }
 
+  /** False if `peer` is known to run 0.2.0 or an earlier release. */
+  takesNotices(peer: ServerId): boolean {
+    const heard = this.#heard.get(peer);
+    return heard === undefined || heard.report?.outcomes !== undefined;
+  }
+
   /** False if `peer` is known to record no outcomes as a leader. */
   canJudge(peer: ServerId): boolean {
     const heard = this.#heard.get(peer);
@@ -120,8 +126,7 @@ export class Monitor<S, R> {
   sendNotice(state: State): void {
     const report = this.#briefReport(true);
     for (const peer of this.#members(state)) {
-      const heard = this.#heard.get(peer);
-      if (heard === undefined || heard.report?.outcomes) this.#host.send(peer, report);
+      if (this.takesNotices(peer)) this.#host.send(peer, report);
     }
   }
 

@@ -85,9 +85,13 @@ export function rulingOn(
     return isOwn && isPrompt(own, at) ? "stands" : undecided;
   }
   if (standing === "failed") return "stands";
-  if (standing === "succeeded") return haltAt(step, "the log has that command as a success");
+  if (standing === "succeeded") return haltAt(own, step, "the log has that command as a success");
   if (isPrompt(own, at) && at.ledger.judge?.source !== own.source) {
-    return haltAt(step, "a leader with other code may have answered that command as a success");
+    return haltAt(
+      own,
+      step,
+      "a leader with other code may have answered that command as a success",
+    );
   }
   if (standing === "open") return undecided;
   if (!step.isExhausted) return "stands";
@@ -95,7 +99,7 @@ export function rulingOn(
   const expectsVerdict = undecided === "wait" && leadership.canJudge;
   const passed = expectsVerdict ? 0 : leadership.appliedByPeers;
   const isPassed = at.index <= Math.max(own.verdicts.closedUpTo, passed);
-  return isPassed ? haltAt(step, "another server has applied that command") : undecided;
+  return isPassed ? haltAt(own, step, "another server has applied that command") : undecided;
 }
 
 /** Whether the command's own leader reveals its success without a verdict. */
@@ -103,9 +107,11 @@ export function isPrompt({ verdicts }: Knowledge, { term, ledger }: Place): bool
   return judgeIn(ledger, term)?.isPrompt === true && !verdicts.endedTerms.includes(term);
 }
 
-function haltAt({ at, outcome, isExhausted }: Step<unknown, unknown>, but: string): Halt {
+function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {
+  const { at, outcome, isExhausted } = step;
   const what = `${outcome?.failure?.message}, but ${but}`;
-  const code = codeOf(at.ledger, at.term);
+  const heir = verdicts.inherited.find(({ after, upTo }) => after < at.index && at.index <= upTo);
+  const code = codeOf(at.ledger, heir?.term ?? at.term);
   return { what, needs: isExhausted ? `more memory or \`node --stack-size\`, and ${code}` : code };
 }
 

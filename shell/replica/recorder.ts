@@ -107,7 +107,7 @@ export class Recorder<S, R> {
     const isChanged =
       wanted.version > (opening ?? this.#replica.at.ledger).version ||
       (wanted.isInSnapshots && opening?.isInSnapshots === false) ||
-      (opening !== null && wanted.judge?.isPrompt !== opening.judge?.isPrompt);
+      (opening !== null && JSON.stringify(wanted.judge) !== JSON.stringify(opening.judge));
     if (isChanged) this.#open(wanted);
     if (!this.#monitor.wantsCheckpoint(this.#host.state(), checkpoint, now)) return;
     if (this.#propose({ kind: "checkpoint" })) this.#led.checkpoint = this.#led.record;
@@ -158,14 +158,18 @@ export class Recorder<S, R> {
       const heard = this.#monitor.heard(id);
       return heard ? heard.report?.version !== undefined : !this.#host.mayMeetEarlierReleases;
     };
+    const isInSnapshots = !keepsPlainSnapshots && members.every(readsLedger);
+    const isPrompt = this.#hasCaughtUp() && sources.every((it) => it === source);
+    // Each replica must know of the margin: not so one of 0.2.0, or after a plain snapshot.
+    const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
     return {
       kind: "opening",
       by: config.id,
       code,
       isRehearsed: false,
-      judge: { source, isPrompt: this.#hasCaughtUp() && sources.every((it) => it === source) },
+      judge: { source, isPrompt, hasStackMargin },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
-      isInSnapshots: !keepsPlainSnapshots && members.every(readsLedger),
+      isInSnapshots,
     };
   }
 

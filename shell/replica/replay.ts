@@ -3,12 +3,16 @@
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { beginningOf, type Restored } from "./apply-entry.ts";
+import { beginningOf, type Restored, type Step } from "./apply-entry.ts";
 import type { Ledger } from "./ledger.ts";
 import { Replica } from "./replica.ts";
 import { type ReplicaSettings, replicaStateAt, settingsOf } from "./replica-state.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import { restored } from "./snapshot-contents.ts";
+import { withStackMargin } from "./stack-margin.ts";
+
+/** The entries between two yields. */
+const STRIDE = 16;
 
 interface Counts {
   /** How many commands the machine was given, and why those failed that did. */
@@ -72,7 +76,7 @@ export function replayLog<S, R>(
 }
 
 /**
- * Applies `entries` up to `end`, and yields after each. The later ones may have their verdicts.
+ * Applies `entries` up to `end`, and yields now and then. The later ones may have their verdicts.
  * Returns a text if the machine cannot follow them.
  */
 export function* replaying<S, R>(
@@ -90,18 +94,30 @@ export function* replaying<S, R>(
   replica.state.verdicts.closedUpTo = end;
   const nobody = { term: 0, isOwn: false, canJudge: false, appliedByPeers: 0 };
   const counts: Counts = { commands: 0, failures: [], recorded: 0 };
-  for (const entry of rest) {
-    if (entry.index > end) break;
-    replica.tries(entry, nobody);
-    if (replica.state.needsRebuild) return yield* replaying(plan, entries, end, reruns);
-    const passed =
-      replica.release(nobody) ?? (plan.skipsThrowing ? replica.releaseFailure() : null);
-    if (passed === null) return replica.halt as string;
-    const { outcome, mark } = passed.step;
-    if (outcome?.failure && mark !== "unrecorded") counts.recorded += 1;
-    else if (outcome !== undefined) counts.commands += 1;
-    if (outcome?.failure && mark === "unrecorded") counts.failures.push(outcome.failure);
+  const next = (): Entry | undefined => {
+    const entry = rest[replica.next - from.index - 1];
+    return replica.isPaused || replica.next > end ? undefined : entry;
+  };
+  const run = (hasMargin: boolean): void => {
+    for (let left = STRIDE, entry = next(); entry && left > 0; left--, entry = next()) {
+      if (replica.needsMargin(entry) !== hasMargin) return;
+      replica.try(entry, nobody);
+      const passed =
+        replica.release(nobody) ?? (plan.skipsThrowing ? replica.releaseFailure() : null);
+      if (passed !== null) count(counts, passed.step);
+    }
+  };
+  for (let entry = next(); entry !== undefined; entry = next()) {
+    if (replica.needsMargin(entry)) withStackMargin(() => run(true));
+    else run(false);
     yield;
   }
-  return { ...replica.at, ...counts };
+  if (replica.state.needsRebuild) return yield* replaying(plan, entries, end, reruns);
+  return replica.halt ?? { ...replica.at, ...counts };
+}
+
+function count(counts: Counts, { outcome, mark }: Step<unknown, unknown>): void {
+  if (outcome?.failure && mark !== "unrecorded") counts.recorded += 1;
+  else if (outcome !== undefined) counts.commands += 1;
+  if (outcome?.failure && mark === "unrecorded") counts.failures.push(outcome.failure);
 }

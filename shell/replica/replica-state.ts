@@ -113,7 +113,7 @@ export function resumeStored<S, R>(
     if (verdict?.isLast && entry.term === term) isPrompt = false;
     if (!verdict?.failure || verdict.upTo > index) continue;
     failed.push(verdict.upTo);
-    state.verdicts.lastFailureRecord = Math.max(index, entry.index);
+    state.verdicts.lastNeeded = Math.max(index, entry.index);
   }
   state.resumed = { after, upTo: index, term, failed };
   // Otherwise it may have followed a leader of an earlier release, and decided for itself.

@@ -13,7 +13,7 @@ import {
   type Restored,
   type Step,
 } from "./apply-entry.ts";
-import { isRehearsedIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
+import { isRehearsedIn, judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
 import {
   isJudge,
   isPrompt,
@@ -75,7 +75,7 @@ export class Replica<S, R> {
   get notice(): Notice {
     const { at, judgedAfter, verdicts } = this.state;
     const after = rangeOf(verdicts, judgedAfter)?.after ?? judgedAfter;
-    return { after, upTo: at.index, needs: verdicts.lastFailureRecord };
+    return { after, upTo: at.index, needs: verdicts.lastNeeded };
   }
 
   committed(entry: Entry): void {
@@ -90,21 +90,32 @@ export class Replica<S, R> {
     readNotice(this.state.verdicts, notice);
   }
 
-  /** Runs the entry `next`, if it may. Throws if the machine's error is local to this server. */
-  tries(entry: Entry, leadership: Leadership): boolean {
+  /** Whether the entry `next` may run now. */
+  mayTry(entry: Entry, leadership: Leadership): boolean {
     const { state } = this;
     if (state.needsRebuild || state.contradiction !== null) return false;
-    const { index, term } = entry;
-    const before = state.held.at(-1)?.step.at ?? state.at;
-    const command = commandOf(entry);
-    const place = { index, term, state: before.state, ledger: before.ledger };
-    const standing = command === null ? null : standingOf(state, leadership, place);
+    const standing = this.#standing(entry, leadership);
     if (standing === "open" && !isJudge(state, leadership)) return false;
-    if (state.held.length > 0 && !this.#joinsHeld(entry, standing, leadership)) return false;
-    const isFailed = command !== null && standing === "failed";
-    const step = isFailed ? this.#repeatFailure(place, command) : this.#apply(before, entry);
-    if (!state.needsRebuild) state.held.push({ entry, step, isKnownFailure: isFailed });
-    return true;
+    return state.held.length === 0 || this.#joinsHeld(entry, standing, leadership);
+  }
+
+  /** Whether the host must let the entry `next` run within `withStackMargin`. */
+  needsMargin(entry: Entry): boolean {
+    if (!judgeIn(this.state.at.ledger, entry.term)?.hasStackMargin) return false;
+    return commandOf(entry) !== null && !this.state.reruns.wholeStack.includes(entry.index);
+  }
+
+  /** Runs the entry `next`, after `mayTry`. Throws at an error that is local to this server. */
+  try(entry: Entry, leadership: Leadership): void {
+    const { state } = this;
+    const before = state.held.at(-1)?.step.at ?? state.at;
+    const isKnownFailure = this.#standing(entry, leadership) === "failed";
+    const step = isKnownFailure ? this.#repeatFailure(before, entry) : this.#apply(before, entry);
+    const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
+    if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
+      state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
+      if (this.settings.kind === "in-place") this.#undo();
+    } else if (!state.needsRebuild) state.held.push({ entry, step, isKnownFailure });
   }
 
   /** The next entry whose outcome is final; null if there is none yet. */
@@ -156,7 +167,8 @@ export class Replica<S, R> {
     const failure = outcome?.failure
       ? { message: outcome.failure.message, isExhausted }
       : undefined;
-    return { after, upTo: last.entry.index, failure };
+    const isInherited = held[0]?.entry.term !== leadership.term || undefined;
+    return { after, upTo: last.entry.index, failure, isInherited };
   }
 
   /** This server has appended `verdict` as the leader of `term`. */
@@ -183,6 +195,13 @@ export class Replica<S, R> {
     else this.state.at = { ...this.state.at, state: result.state };
   }
 
+  /** Null if the entry has no command. No held entry changes the ledger. */
+  #standing(entry: Entry, leadership: Leadership): Standing | null {
+    if (commandOf(entry) === null) return null;
+    const { index, term } = entry;
+    return standingOf(this.state, leadership, { index, term, ledger: this.state.at.ledger });
+  }
+
   /** A judge runs many commands for one verdict, but none after a throw. */
   #joinsHeld(entry: Entry, standing: Standing | null, leadership: Leadership): boolean {
     const { held, recorded, at } = this.state;
@@ -202,21 +221,28 @@ export class Replica<S, R> {
     if (!isRehearsedIn(ledger, term)) return step;
     if (commandOf(entry) !== null) this.state.needsRebuild = beginsRerunsOf(reruns, ledger.by);
     else if (meetsFailureOf(reruns, ledger.by)) {
-      this.state.needsRebuild = !rerun(reruns, this.#machine, step.at, step.outcome.command);
+      return { ...step, at: this.#rerun(step.at, step.outcome.command) };
     }
     return step;
   }
 
-  #repeatFailure(at: Restored<S>, command: string): Step<S, R> {
+  #repeatFailure(before: Restored<S>, entry: Entry): Step<S, R> {
     const { state } = this;
+    const at = { ...before, index: entry.index, term: entry.term };
+    const command = commandOf(entry) as string;
     const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
-    if (this.settings.kind === "in-place" && !isExhausted) {
-      state.needsRebuild = !rerun(state.reruns, this.#machine, at, command);
-      const mayBeRevoked = term > at.term && isPrompt(state, at);
-      const hasItsText = at.ledger.judge?.source === state.source;
-      if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);
-    }
-    return failedStep(at, command, message);
+    if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
+    const after = this.#rerun(at, command);
+    const mayBeRevoked = term > at.term && isPrompt(state, at);
+    const hasItsText = at.ledger.judge?.source === state.source;
+    if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);
+    return failedStep(after, command, message);
+  }
+
+  #rerun(at: Restored<S>, command: string): Restored<S> {
+    const after = rerun(this.state.reruns, this.#machine, at, command);
+    this.state.needsRebuild = after === null;
+    return after ?? at;
   }
 
   #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {

@@ -6,11 +6,14 @@
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { applyCommand, type Restored } from "./apply-entry.ts";
+import { savedState } from "./saved-state.ts";
 
 /** What a replica has learnt of its code. It outlives a rebuild, so no cause leads to two. */
 export interface Reruns {
-  /** For a term, the first failure that this code did not repeat. It skips the later ones too. */
-  readonly skippedFrom: Record<Term, LogIndex>;
+  /** The terms with a failure that this code did not repeat. Their reruns begin with a snapshot. */
+  guardedTerms: readonly Term[];
+  /** The commands that did not fit into the stack with its margin. */
+  wholeStack: readonly LogIndex[];
   /**
    * The leaders of 0.2.0 whose failures were met, and whether to run those. No follower did, so it
    * is done only if a success of that leader cannot be reproduced otherwise.
@@ -19,21 +22,25 @@ export interface Reruns {
 }
 
 export function noReruns(): Reruns {
-  return { skippedFrom: {}, rehearsers: [] };
+  return { guardedTerms: [], wholeStack: [], rehearsers: [] };
 }
 
-/** Runs the failed command of entry `at.index`. Returns false if the state must be rebuilt. */
+/** Runs the failed command of entry `at.index`. Returns null if the state must be rebuilt. */
 export function rerun<S, R>(
   reruns: Reruns,
   machine: StateMachine<S, R>,
   at: Restored<S>,
   command: string,
-): boolean {
-  if (at.index >= (reruns.skippedFrom[at.term] ?? Number.POSITIVE_INFINITY)) return true;
+): Restored<S> | null {
+  const isGuarded = reruns.guardedTerms.includes(at.term);
+  const saved = isGuarded ? savedState(machine, at.state) : null;
+  // Without a way back, the command must not run.
+  if (isGuarded && saved === null) return at;
   const { outcome, isExhausted } = applyCommand(machine, at, command);
-  if (outcome?.failure && !isExhausted) return true;
-  reruns.skippedFrom[at.term] = at.index;
-  return false;
+  if (outcome?.failure && !isExhausted) return at;
+  if (saved !== null) return saved.isIntact() ? at : { ...at, state: saved.copy() };
+  reruns.guardedTerms = [...reruns.guardedTerms, at.term];
+  return null;
 }
 
 /** Notes a failure of the leader `id` of 0.2.0, and returns whether to run it. */

@@ -1,7 +1,8 @@
 /**
- * A leader judges new commands with only half of its stack. How deep a recursion gets depends on
- * what the compiler has optimised, so without a margin a client could find a command that succeeds
- * on the leader and stops every other replica.
+ * Replicas run a command with half of their stack. How deep a recursion gets depends on what the
+ * compiler has optimised, so one that has succeeded on the leader may not fit on another replica.
+ * That one then tries again with its whole stack. The first try is the same on all, because `apply`
+ * may catch an overflow.
  */
 
 type Caller = () => void;

@@ -24,10 +24,12 @@ export interface Verdicts {
   closedUpTo: LogIndex;
   /** By the index of the command, until that is applied. */
   readonly failures: Record<LogIndex, RecordedFailure>;
-  /** No entry after this one that was read has a failure. */
-  lastFailureRecord: LogIndex;
+  /** The last verdict that was read and says more than a notice can. */
+  lastNeeded: LogIndex;
   /** Their commands have succeeded, but for `failures`. They are sorted, and none touch. */
   settled: readonly Range[];
+  /** The commands that the leader of a later `term` has decided. */
+  inherited: readonly (Range & { readonly term: Term })[];
   waiting: readonly Notice[];
   /** The terms whose leaders have given their last verdict. */
   endedTerms: readonly Term[];
@@ -40,8 +42,9 @@ export function noVerdicts(index: LogIndex, term: Term): Verdicts {
     term,
     closedUpTo: 0,
     failures: {},
-    lastFailureRecord: index,
+    lastNeeded: index,
     settled: [],
+    inherited: [],
     waiting: [],
     endedTerms: [],
   };
@@ -54,13 +57,16 @@ export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
   known.term = term;
   const verdict = verdictOf(entry);
   if (verdict !== undefined) {
+    if (verdict.isInherited) {
+      known.inherited = [...known.inherited, { after: known.closedUpTo, upTo: verdict.upTo, term }];
+    }
     known.closedUpTo = Math.max(known.closedUpTo, verdict.upTo);
     settle(known, verdict);
   }
   if (verdict?.isLast) known.endedTerms = [...known.endedTerms, term];
-  if (verdict?.failure) {
-    known.failures[verdict.upTo] = { ...verdict.failure, term };
-    known.lastFailureRecord = Math.max(known.lastFailureRecord, index);
+  if (verdict?.failure) known.failures[verdict.upTo] = { ...verdict.failure, term };
+  if (verdict?.failure || verdict?.isInherited) {
+    known.lastNeeded = Math.max(known.lastNeeded, index);
   }
   if (known.waiting.length > 0) takeWaiting(known);
   return verdict;
@@ -92,6 +98,7 @@ export function settle(known: Verdicts, { after, upTo }: Range): void {
 /** Frees what concerns only the entries before (`index`, `term`). */
 export function forgetBefore(known: Verdicts, index: LogIndex, term: Term): void {
   known.settled = known.settled.filter(({ upTo }) => upTo >= index);
+  known.inherited = known.inherited.filter((it) => it.term >= term);
   known.endedTerms = known.endedTerms.filter((it) => it >= term);
 }
 

@@ -159,7 +159,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     isStored: !!stored,
   });
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
-  const subscriptions = new Subscriptions<S, R>(applied);
+  const subscriptions = new Subscriptions<S, R>(applied, machine.isImmutable === true);
   const driver: Driver<S, R> = new Driver(
     {
       ...settingsOf(options, timing, transport, log),

@@ -7,7 +7,7 @@ import { backupServer, MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/replica/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { readBackup } from "../../../shell/storage/backup.ts";
-import type { StateMachine } from "../../../state-machine/index.ts";
+import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
 import { cluster, rehearsedOpening, writeOf } from "./cluster.ts";
@@ -51,6 +51,19 @@ describe("a change before a throw", () => {
     for (const id of ids) await all[id].ready();
     for (const id of ids) expect([...all[id].stale()]).toEqual([["ann", 30]]);
     expect(errors).toEqual([]);
+  });
+
+  it("stays under code that mends another throw", async () => {
+    const { all, start } = await cluster([bank()]);
+    const commands = ["open bob 1", "pay bob 1.0", "open ann x", "pay bob 1.0", "pay ann 30"];
+    await Promise.allSettled(commands.map((it) => all.n1.propose(it)));
+    await (
+      await start(
+        "n1",
+        bank((text) => whole(text.replace(".0", ""))),
+      )
+    ).ready();
+    expect(Object.fromEntries(all.n1.stale())).toEqual({ bob: 1, ann: 30 });
   });
 
   it("that has stopped a cluster of 0.2.0 is made good", async () => {
@@ -103,6 +116,31 @@ it("servers and restarts that share one machine do not share its state", async (
   await (await start("n2", machine)).ready();
   for (const id of ids) expect([...(await all[id].read())]).toEqual([["a0", 1]]);
   expect(errors).toEqual([]);
+});
+
+it("a gap that waits has the index of its state", async () => {
+  const { all } = await cluster([bank(whole, 1)]);
+  await all.n1.propose("pay a0 1");
+  const events = all.n1.subscribe({ after: 0 });
+  await all.n1.propose("pay a0 1");
+  expect((await events.next()).value).toMatchObject({ kind: "gap", state: new Map([["a0", 2]]) });
+  await all.n1.propose("pay a0 1");
+  expect((await events.next()).value).toMatchObject({ result: 3 });
+});
+
+it("a session keeps a response that was a part of the state", () => {
+  const apply = (state: number[]) => ({ state, response: state.fill(state[0]! + 1) });
+  const machine = withSessions(
+    { initial: [0], apply, snapshot: JSON.stringify, restore: JSON.parse },
+    { maxSessions: 2 },
+  );
+  let state = machine.initial;
+  for (const command of ["open-session", "open-session", "session 1 1 x", "session 2 1 x"])
+    state = machine.apply(state, command, 1).state;
+  expect(machine.apply(state, "session 1 1 x", 1).response).toEqual({
+    kind: "answered",
+    response: [1],
+  });
 });
 
 describe("while commands go on", () => {

@@ -166,6 +166,27 @@ describe("an exhausted stack", () => {
     expect(errors).toEqual([]);
   });
 
+  it("that `apply` catches is the same on all replicas", async () => {
+    const large = Array(90_000).fill(1);
+    const apply = () => {
+      try {
+        return { state: Math.max(...large), response: 0 };
+      } catch {
+        return { state: -1, response: 0 };
+      }
+    };
+    const { all } = await cluster(ids.map(() => ({ ...counter(), apply })));
+    await all.n1.propose("1");
+    for (const id of ids) expect(await all[id].read()).toBe(-1);
+  });
+
+  it("at a success is tried again with the whole stack", async () => {
+    const large = Array(90_000).fill(1);
+    const { all, errors } = await cluster([counter(), counter(() => void Math.max(...large))]);
+    await Promise.all(["1", "1"].map((it) => all.n1.propose(it)));
+    expect([await all.n2.read(), errors]).toEqual([2, []]);
+  });
+
   it("has its margin also in optimised code", () => {
     const large = Array(90_000).fill(0);
     let fits: boolean | undefined;

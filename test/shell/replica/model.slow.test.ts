@@ -114,7 +114,7 @@ const bugs: readonly Bug[] = [
     from: " && at.term === leadership.term",
     to: "",
     scope: "three leaders",
-    breaks: PAST,
+    breaks: "no replica has the code that it asks for",
   },
   {
     what: "a success does not wait for its verdict",
@@ -135,7 +135,7 @@ const bugs: readonly Bug[] = [
   {
     what: "a replica goes on where it should halt",
     file: "outcome-rule.ts",
-    from: 'haltAt(step, "the log has that command as a success")',
+    from: 'haltAt(own, step, "the log has that command as a success")',
     to: '"stands"',
     scope: "a rollback on disk",
     breaks: PAST,
@@ -151,8 +151,8 @@ const bugs: readonly Bug[] = [
   {
     what: "followers skip a command that changed the state before it threw",
     file: "reruns.ts",
-    from: "?? Number.POSITIVE_INFINITY",
-    to: "?? 0",
+    from: "isGuarded && saved === null",
+    to: "true",
     scope: "a change in place before a throw",
     breaks: PAST,
   },
@@ -171,6 +171,14 @@ const bugs: readonly Bug[] = [
     to: "",
     scope: "a server of 0.2.0",
     breaks: HEALTHY,
+  },
+  {
+    what: "a replica asks for the code of the leader that left a command open",
+    file: "outcome-rule.ts",
+    from: "heir?.term ?? at.term",
+    to: "at.term",
+    scope: "three leaders",
+    breaks: "no replica has the code that it asks for",
   },
   {
     what: "a snapshot lacks the ledger",

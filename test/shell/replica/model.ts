@@ -71,6 +71,7 @@ interface World {
   /** Null after the leader's restart. */
   leader: number | null;
   canJudge: boolean;
+  leaderCodes: Code[];
   /** The version of its opening; null before that. */
   opened: number | null;
   servers: Server[];
@@ -109,14 +110,9 @@ const PROPERTIES = {
   "no server stops or raises an alarm": (it: World) =>
     it.servers.every((server) => troubleOf(server) === null && server.state.alarm === null),
   "no replica has the code that it asks for": (it: World) =>
-    it.servers.every((server) => {
-      const { judge } = server.state.at.ledger;
-      return (
-        !server.state.halt ||
-        !judge?.isPrompt ||
-        judge.source !== CODES[server.code].source ||
-        it.term > 1
-      );
+    it.servers.every(({ state, code }) => {
+      const term = /ran in term (\d)/.exec(state.halt ?? "")?.[1];
+      return term === undefined || it.leaderCodes[Number(term) - 1] !== code;
     }),
   "code that never throws follows every log": (it: World) =>
     it.servers.every(
@@ -151,7 +147,7 @@ const WITNESSES = {
       ({ code, state }) => !CODES[code].throws && past[state.lastCommand]?.endsWith("failed"),
     ),
   "a replica has rebuilt its state": ({ servers }: World) =>
-    servers.some(({ state }) => Object.keys(state.reruns.skippedFrom).length > 0),
+    servers.some(({ state }) => state.reruns.guardedTerms.length > 0),
   "0.2.0 leaves a failure unrecorded": ({ servers }: World) =>
     servers.some(({ state, snapshot }) => state.succeededAfter > (snapshot?.index ?? 0)),
   "the version rises between two commands": ({ past }: World) =>
@@ -168,7 +164,7 @@ export function outcomes(scope: Scope): Protocol<string, never, Input> {
   const servers = scope.first.map((code) => ({ code, snapshot: null, disk: null }) as Server);
   const world: World = {
     ...{ log: [], commit: 0, term: 0, leader: null, canJudge: true, opened: null, servers },
-    ...{ past: {}, isContradicted: false, left: { ...scope.left } },
+    ...{ past: {}, leaderCodes: [], isContradicted: false, left: { ...scope.left } },
   };
   for (const on of servers.keys()) new Actions(scope, world, on).starts();
   new Actions(scope, world, 0).isElected(0);
@@ -247,6 +243,7 @@ class Actions {
       opened: null,
       canJudge,
     });
+    world.leaderCodes.push(this.#self.code);
     world.term++;
     world.left.terms--;
     this.#append({ kind: "no-op" });
@@ -303,7 +300,9 @@ class Actions {
       if (released !== null) continue;
       if (replica.state.needsRebuild) this.#rebuild(replica);
       if (replica.next > replica.state.verdicts.index) return false;
-      if (!replica.tries(this.#world.log[replica.next - 1]!, leadership)) return false;
+      const entry = this.#world.log[replica.next - 1]!;
+      if (!replica.mayTry(entry, leadership)) return false;
+      replica.try(entry, leadership);
       const step = replica.state.held.at(-1)?.step;
       if (step?.outcome?.failure === null) this.#store(step.at);
     }
