@@ -1,6 +1,6 @@
 /**
- * Snapshots in parts. Making one can take long, and must not stop the machine meanwhile. Immutable
- * states make that easy (thesis §5.1.1).
+ * Snapshots in parts. Making one can take long, and must not block the server meanwhile. With
+ * immutable states, commands go on too (thesis §5.1.1).
  */
 import type { StateMachine } from "./state-machine.ts";
 

@@ -1,9 +1,15 @@
 /** A machine on disk has the same rule of outcomes as one in memory. */
+
+import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
+import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { MachineFailed, type PromiseServer, sqliteMachine } from "../../../shell/index.ts";
+import { ledgerRecordOf } from "../../../shell/replica/ledger.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
+import { cluster } from "../replica/cluster.ts";
 import { hosts } from "./hosts.ts";
 
 const schema = "CREATE TABLE users (name TEXT)";
@@ -72,4 +78,49 @@ it.each(["command", "response"])("a %s that is too deep fails, and stops nobody"
   await (await start("n1")).ready();
   await all.n1.propose(sessionCommand(1, 2, nested(2)));
   expect([await rows(all.n1), await rows(all.n2), errors]).toEqual([["[[]]"], ["[[]]"], []]);
+});
+
+it("a server with a success that its successor has overruled stops, and is quarantined", async () => {
+  const folder = newFolder();
+  let isCutOff = false;
+  const cutOff = sqliteMachine({
+    file: join(folder, "n1"),
+    schema,
+    apply(db, name) {
+      isCutOff = name === "bartholomew";
+      if (isCutOff) network.isolate("n1");
+      return insert(db, name);
+    },
+  });
+  const strictAt = (id: string) => strict(join(folder, id)) as never;
+  const { all, network, start, disks, atLeader } = await cluster([
+    cutOff as never,
+    strictAt("n2"),
+    strictAt("n3"),
+  ]);
+  // The members differ in their code, so a success waits for its verdict.
+  await all.n1.propose("ann");
+  const disk = disks.get("n1")!;
+  await until(() =>
+    Effect.runSync(disk.load).entries.some(
+      (it) => Object(ledgerRecordOf(it)).judge?.isPrompt === false,
+    ),
+  );
+  const told = all.n1.propose("bartholomew").catch((error) => error._tag);
+  await until(() => isCutOff);
+  await all.n1.crash();
+  expect(await told).toBe("OutcomeUnknown");
+  for (const id of ["n2", "n3"])
+    await start(id, strictAt(id), { timing: { electionTimeout: 100 } });
+  await atLeader((it) => it.read());
+  const reasons: string[] = [];
+  const storage = {
+    ...disk,
+    quarantine: (why: string) => Effect.sync(() => void reasons.push(why)),
+  };
+  await start("n1", strictAt("n1"), { storage } as object);
+  network.reconnect("n1");
+  await until(() => reasons.length > 0);
+  expect(reasons[0]).toMatch(/a later leader has recorded its failure.*under a new name/);
+  await expect(all.n1.read()).rejects.toThrow(reasons[0]);
 });
