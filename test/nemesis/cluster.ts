@@ -356,10 +356,12 @@ export class Cluster {
   async restore(file: string): Promise<void> {
     await this.killAll();
     this.generations.push({ name: `${CLUSTER}-${this.generations.length + 1}`, journals: [] });
+    // Restored servers admit each other by their snapshots, which only some machines here pad.
+    const program = this.#programOf(this.servers[0] as Server);
     for (const server of this.servers) {
       rmSync(server.disk.data, { recursive: true });
       const words = ["restore", file, ...this.#placeFlags(server, server.disk.data)];
-      await promisify(execFile)(process.execPath, [...this.#programOf(server), ...words]);
+      await promisify(execFile)(process.execPath, [...program, ...words]);
     }
     await this.startAll();
   }
