@@ -130,7 +130,7 @@ export class PlantedHost implements HostUnderTest {
     const write = {
       ...effect,
       ...(this.#mistake === "vote-not-stored" && { votedFor: null }),
-      ...(this.#mistake === "no-truncation" && { replaceFrom: Number.POSITIVE_INFINITY }),
+      ...(this.#mistake === "no-truncation" && { replaceFrom: Number.MAX_SAFE_INTEGER }),
     };
     const report = () => this.#handle({ ...effect, kind: "persisted" });
     const isEarly = this.#mistake === "persisted-early";
