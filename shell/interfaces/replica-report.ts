@@ -4,7 +4,7 @@ import type { LogIndex } from "../../kernel/index.ts";
 /** The answer to a replica of an earlier release, which asks what became of a command. */
 export type FailureVote = "failed" | "succeeded" | "acknowledged" | "unknown";
 
-/** A replica sends one to each member every heartbeat interval. Any may be lost. */
+/** A replica sends one to each member every few heartbeat intervals. Any may be lost. */
 export interface ReplicaReport {
   /** Names this run of the sender. */
   readonly run: string;

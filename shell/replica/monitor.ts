@@ -20,6 +20,8 @@ import type { Replica } from "./replica.ts";
 
 /** The most failures that an earlier release puts into one report. */
 export const MAX_REPORTED = 1024;
+/** The intervals between two reports. One in each would fill a slow link, and delay all votes. */
+const REPORT_HEARTBEATS = 3;
 
 export interface MonitorHost<S> {
   readonly id: ServerId;
@@ -45,6 +47,7 @@ export class Monitor<S, R> {
   readonly #host: MonitorHost<S>;
   readonly #checkpoints: Checkpoints<S>;
   readonly #heard = new Map<ServerId, Heard>();
+  #comparedAt = Number.NEGATIVE_INFINITY;
   #reportedAt = Number.NEGATIVE_INFINITY;
   #reportedHalt: string | null = null;
   /** The checkpoint at which a quorum had another state, until it has this one again. */
@@ -185,15 +188,19 @@ export class Monitor<S, R> {
   /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
   settle(state: State, now: number): boolean {
     this.#checkpoints.work(now);
+    const { heartbeatInterval, electionTimeout } = this.#host.timing;
     // A halt is reported at once, so that nobody hands leadership back to this server.
     const { halt } = this.#replica;
-    const isDue = now - this.#reportedAt >= this.#host.timing.heartbeatInterval;
-    if (!isDue && halt === this.#reportedHalt) return false;
-    this.#reportedHalt = halt;
-    this.#reportedAt = now;
+    const isUrgent = halt !== this.#reportedHalt;
+    if (!isUrgent && now - this.#comparedAt < heartbeatInterval) return false;
+    this.#comparedAt = now;
     const members = this.#members(state);
     const own = members.length === 0 ? null : this.#checkpoints.report(now);
     this.#compare(state, members, own);
+    const interval = Math.min(REPORT_HEARTBEATS * heartbeatInterval, electionTimeout / 3);
+    if (!isUrgent && now - this.#reportedAt < interval) return true;
+    this.#reportedHalt = halt;
+    this.#reportedAt = now;
     const report = members.length === 0 ? null : this.#report(now);
     if (report !== null) for (const peer of members) this.#host.send(peer, report);
     return true;
