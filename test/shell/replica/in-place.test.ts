@@ -118,6 +118,25 @@ it("servers and restarts that share one machine do not share its state", async (
   expect(errors).toEqual([]);
 });
 
+it("a rebuild knows the failures whose verdicts lie ahead of it", async () => {
+  const { all } = await cluster([bank(whole, 1)]);
+  const commands = ["sink a0", "pay a0 1", "sink a0", "pay a0 1"];
+  await Promise.allSettled(commands.map((it) => all.n1.propose(it)));
+  expect([...(await all.n1.read())]).toEqual([["a0", 2]]);
+});
+
+it("a second try with the whole stack begins without the changes of the first", async () => {
+  const own = bank(whole, 1);
+  const apply: typeof own.apply = (...given) => {
+    const applied = own.apply(...given);
+    Math.max(...Array(90_000).fill(0));
+    return applied;
+  };
+  const { all } = await cluster([bank(whole, 1), { ...own, apply }]);
+  await all.n1.propose("pay a0 1");
+  expect([...(await all.n2.read())]).toEqual([["a0", 1]]);
+});
+
 it("a gap that waits has the index of its state", async () => {
   const { all } = await cluster([bank(whole, 1)]);
   await all.n1.propose("pay a0 1");

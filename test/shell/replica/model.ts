@@ -106,6 +106,14 @@ const failures = ({ log, commit }: World) =>
   });
 
 const PROPERTIES = {
+  "a leader that has committed its log has applied it": ({ servers, leader, log }: World) =>
+    servers.every(
+      (server, on) =>
+        on !== leader ||
+        server.state.verdicts.index < log.length ||
+        server.state.at.index === log.length ||
+        troubleOf(server) !== null,
+    ),
   "the past never changes": (it: World) => !it.isContradicted,
   "no server stops or raises an alarm": (it: World) =>
     it.servers.every((server) => troubleOf(server) === null && server.state.alarm === null),

@@ -4,15 +4,21 @@ import type { Scope } from "./model.ts";
 export const PAST = "the past never changes";
 export const HEALTHY = "no server stops or raises an alarm";
 export const NOTICED = "a replica that has a failed command says so";
+const PROGRESS = "a leader that has committed its log has applied it";
 
 const left = { terms: 2, restarts: 1, snapshots: 0, verdicts: 0, commands: "b" };
-const oneCode = { modes: ["prompt"], occasions: ["periodic"], always: [PAST, HEALTHY] } as const;
+const oneCode = {
+  modes: ["prompt"],
+  occasions: ["periodic"],
+  always: [PAST, HEALTHY, PROGRESS],
+} as const;
 const twoCodes = {
   ...oneCode,
   first: ["fixed", "buggy"],
   codes: ["buggy", "fixed"],
   always: [
     PAST,
+    PROGRESS,
     "no replica has the code that it asks for",
     "code that never throws follows every log",
   ],

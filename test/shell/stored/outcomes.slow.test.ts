@@ -124,3 +124,19 @@ it("a server with a success that its successor has overruled stops, and is quara
   expect(reasons[0]).toMatch(/a later leader has recorded its failure.*under a new name/);
   await expect(all.n1.read()).rejects.toThrow(reasons[0]);
 });
+
+it("a failure that is committed during an install stays one", async () => {
+  const { all, found, start, add, fileOf, errors } = await hosts(strict);
+  await (await found()).propose("ann");
+  await all.n1.takeSnapshot();
+  const own = lax(fileOf("n2"));
+  const install: typeof own.install = async (bytes) => {
+    await Promise.allSettled(["bartholomew", "cy"].map((it) => all.n1.propose(it)));
+    await until(() => all.n2.status().commitIndex >= all.n1.status().commitIndex);
+    await own.install(bytes);
+  };
+  await start("n2", {}, { ...own, install });
+  await add("n2");
+  await until(() => all.n2.counters()["snapshots_installed"]);
+  expect([await rows(all.n2), errors]).toEqual([["ann", "cy"], []]);
+});
