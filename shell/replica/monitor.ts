@@ -20,7 +20,7 @@ import type { Replica } from "./replica.ts";
 
 /** The most failures that an earlier release puts into one report. */
 export const MAX_REPORTED = 1024;
-/** The intervals between two reports. One in each would fill a slow link, and delay all votes. */
+/** The intervals between two reports. On a slow link they compete with votes and entries. */
 const REPORT_HEARTBEATS = 3;
 
 export interface MonitorHost<S> {

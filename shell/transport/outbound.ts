@@ -22,6 +22,8 @@ import type { Settings } from "./settings.ts";
 const HANGING = 0.1;
 /** A notice waits so long for a message: a write of its own would slow a commit by a fifth. */
 const NOTICE_MS = 5;
+/** Credentials grow to 2 kB. If the same were repeated more often, they could fill a slow link. */
+const REPEAT_MS = 225;
 
 /** Exponential backoff with jitter, after `failures` failed attempts. */
 export function backoff(settings: Settings, failures: number): Effect.Effect<void> {
@@ -44,6 +46,8 @@ export class Outbound {
   /** The connection errors that were logged since the peer was last connected. */
   private readonly logged = new Set<string>();
   private readonly throttle = new LogThrottle();
+  /** The credentials that this connection has carried last. */
+  private introduced: { readonly body: Buffer; readonly at: number } | null = null;
   private attachedAt = 0;
   private pending: Buffer[] = [];
   private pendingBytes = 0;
@@ -107,7 +111,7 @@ export class Outbound {
 
   /**
    * Ends the connection if the peer is no longer admitted. Otherwise it sends this server's
-   * credentials, ahead of all later messages. They are never dropped while messages go on.
+   * credentials, ahead of all later messages. No change is dropped while messages go on.
    */
   introduce(): void {
     const { socket, peer, welcome } = this;
@@ -116,7 +120,13 @@ export class Outbound {
     const isStuck = socket.writableLength > 2 * limits.maxQueuedBytes;
     if (isStuck || !peerCheck.admits(peer, welcome)) return void socket.destroy();
     const credentials = welcome.identity && peerCheck.credentials(peer);
-    if (credentials) socket.write(frame(FRAME.credentials, encode(credentials)));
+    if (!credentials) return;
+    const body = encode(credentials);
+    const now = performance.now();
+    const { introduced } = this;
+    if (introduced?.body.equals(body) && now - introduced.at < REPEAT_MS) return;
+    this.introduced = { body, at: now };
+    socket.write(frame(FRAME.credentials, body));
   }
 
   /** Keeps the connection open until interrupted. */
@@ -209,6 +219,7 @@ export class Outbound {
 
   private attach(socket: Socket): void {
     this.socket = socket;
+    this.introduced = null;
     this.attachedAt = performance.now();
     // After the welcome, a peer sends nothing but pongs on this connection.
     const reader = new FrameReader(0, false, (type) => {
