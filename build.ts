@@ -90,6 +90,16 @@ async function bundleSimulator(): Promise<void> {
   });
 }
 
+/** A sixth of what `tsc` writes is indentation. A file keeps it if a string has some of it. */
+function indentShellByTabs(): void {
+  const meaningOf = (code: string): string => transformSync(code, { minifyWhitespace: true }).code;
+  for (const file of globSync("dist/shell/**/*.js")) {
+    const code = readFileSync(file, "utf8");
+    const shorter = code.replaceAll(/^(?: {4})+/gm, ({ length }) => "\t".repeat(length / 4));
+    if (meaningOf(shorter) === meaningOf(code)) writeFileSync(file, shorter);
+  }
+}
+
 /** The grammar of TLA+ is 5 MB of zeros, mostly. */
 function copyTreeSitter(): readonly string[] {
   const grammar = readFileSync(resolve("@tlaplus/tree-sitter-tlaplus/tree-sitter-tlaplus.wasm"));
@@ -173,6 +183,7 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
+indentShellByTabs();
 packKernel();
 const parsers = copyTreeSitter();
 await writeExplorer();
