@@ -12,6 +12,8 @@ import { Refused, type RequestError, type Server, type Stopped } from "../interf
 import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
 
+const CATCH_UP_MS = 100;
+
 /** A defensive copy. A value that is no array is rejected later. */
 function ownList(names: readonly ServerId[]): readonly ServerId[] {
   return Array.isArray(names) ? [...names] : names;
@@ -41,6 +43,22 @@ export function serverOf<S, R>(
       if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
       return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
     });
+  /** The server's own records can put a learner that had caught up behind, for one round trip. */
+  const patiently = (
+    change: Effect.Effect<void, RequestError>,
+    voters: readonly ServerId[],
+    ms = 0,
+  ): Effect.Effect<void, RequestError> =>
+    Effect.catch(change, (error) => {
+      if (error._tag !== "Refused" || error.reason !== "not-caught-up") return Effect.fail(error);
+      const { peers, configuration } = driver.status;
+      const promoted = peers.filter(
+        (it) => voters.includes(it.id) && configuration.learners.includes(it.id),
+      );
+      const isFollowing = promoted.every(({ mode }) => mode === "replicate");
+      if (!isFollowing || ms >= CATCH_UP_MS) return Effect.fail(error);
+      return Effect.delay(patiently(change, voters, ms + 10), 10);
+    });
   const read = ask<S>((answer) => ({ kind: "read", answer }));
   internals.set(read, {
     whileRead: (use) =>
@@ -69,7 +87,9 @@ export function serverOf<S, R>(
           ...wanted,
           answer,
         }));
-        return force ? change : Effect.andThen(identified(wanted.voters), change);
+        return force
+          ? change
+          : Effect.andThen(identified(wanted.voters), patiently(change, wanted.voters));
       }),
     transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
     takeSnapshot: Effect.map(
