@@ -6,7 +6,7 @@ import type { Case } from "../../prover/raft/cases.ts";
 import { explore } from "../../prover/raft/prove-case.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import type { Model } from "../../prover/smt/search.ts";
-import { TRUE } from "../../prover/smt/terms.ts";
+import { and, eq, not, str, type Term, TRUE } from "../../prover/smt/terms.ts";
 import { concrete } from "../../prover/symbolic/concrete.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { field } from "../../prover/symbolic/operators.ts";
@@ -15,12 +15,36 @@ import { judgeCall } from "../../spec/contract/calls.ts";
 const SIZE = 2;
 const sources = sourcesOf();
 
+const isBuilt = (t: Term): boolean => t.op === "app" && /^text/.test(`${t.data}`);
+
+function subtermsOf(roots: readonly Term[]): readonly Term[] {
+  const all = new Set(roots);
+  for (const { args } of all) for (const it of args) all.add(it);
+  return [...all];
+}
+
+/**
+ * `recover` tolerates one error, by its text. The proof also covers that a built message equals it,
+ * which none does, so Node cannot agree on such an input.
+ */
+function noBuiltErrorIsTolerated({ facts }: Execution): Term {
+  const tolerated = str("there are no voters");
+  const tests = subtermsOf(facts.map(({ term }) => term)).filter(
+    (t) => t.op === "=" && t.args.includes(tolerated),
+  );
+  return and(
+    ...subtermsOf(tests)
+      .filter(isBuilt)
+      .map((it) => not(eq(it, tolerated))),
+  );
+}
+
 /** The prover claims nothing about a string that the program builds. */
 function withoutBuiltStrings(model: Model): Model {
   const value: Model = (t) => {
     if (t.sort !== "Str") return model(t);
     if (t.op === "ite") return value(t.arg(model(t.arg(0)) ? 1 : 2));
-    return t.op === "app" && /^text/.test(`${t.data}`) ? expect.any(String) : model(t);
+    return isBuilt(t) ? expect.any(String) : model(t);
   };
   return value;
 }
@@ -51,7 +75,8 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
   const kernel = await kernelOf(sources, "agreement");
   const { run, result, callIn } = explore(sources, it, new Execution(SIZE));
   const paths = new Set([TRUE, ...run.outputs.map(({ when }) => when)]);
-  const wishes = [...paths].map((term) => ({ term, facts: run.facts.length }));
+  const isReal = noBuiltErrorIsTolerated(run);
+  const wishes = [...paths].map((term) => ({ term: and(term, isReal), facts: run.facts.length }));
   let compared = 0;
   findInputs(z3, run, wishes, { size: SIZE, steps: 5e6, seed }, (model) => {
     const call = callIn(model);
