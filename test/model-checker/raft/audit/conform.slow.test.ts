@@ -220,7 +220,8 @@ describe("a check of the part that a step can touch gives the verdict of a check
         if (other === null || isHidden(step, other)) continue;
         const verdict = isAllowed(conformance, other, true);
         if (verdict && repeatsHeld(step)) continue;
-        expect([i, isAllowed(conformance, other, false)]).toEqual([i, verdict]);
+        const expected = verdict && !changesInnerWrite(other);
+        expect([i, isAllowed(conformance, other, false)]).toEqual([i, expected]);
         counts[verdict ? "allowed" : "forbidden"]++;
       }
       // Much of what is mutated is nothing that the specification knows of.
@@ -239,6 +240,14 @@ function repeatsHeld({ before, after }: Transition): boolean {
     writes.at(-1)?.held.map((message) => JSON.stringify(message)),
   );
   return all.length > old.length && all.slice(old.length).every((it) => old.includes(it));
+}
+
+/**
+ * Whether a write between the oldest and the newest is not left alone. The part refuses that, also
+ * if the specification cannot see the change, such as another length of a lease.
+ */
+function changesInnerWrite({ before, after }: Transition): boolean {
+  return before.writes.slice(1, -1).some((write) => !after.writes.includes(write));
 }
 
 /** Whether the change is to committed entries that the step does not name: an audit says so. */
