@@ -19,7 +19,6 @@ export {
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
-export { type SqliteMachineOptions, sqliteMachine } from "./embed/sqlite-machine.ts";
 export {
   type Abortable,
   type EmbeddedServer,
@@ -52,6 +51,7 @@ export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
 export { makeServer, type ServerOptions, type WithStoredMachine } from "./runtime/make-server.ts";
+export { type SqliteMachineOptions, sqliteMachine } from "./sqlite-machine/sqlite-machine.ts";
 export * from "./storage/index.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";
 export * from "./transport/index.ts";

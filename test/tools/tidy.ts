@@ -97,6 +97,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     "identity",
     "replica",
     "storage",
+    "sqlite-machine",
     "transport",
     "journal",
     "driver",

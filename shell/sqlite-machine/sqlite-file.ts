@@ -13,8 +13,8 @@ import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
-import { fail, withErrorContext } from "./errors.ts";
-import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "./files.ts";
+import { fail, withErrorContext } from "../storage/errors.ts";
+import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
 
 const FORMAT = 1;

@@ -14,7 +14,7 @@ import {
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { SqliteFile } from "../storage/sqlite-file.ts";
+import { SqliteFile } from "./sqlite-file.ts";
 
 export interface SqliteMachineOptions<R, C = string> {
   /** The database. It and its folder are made if they do not exist. Nothing else may write it. */

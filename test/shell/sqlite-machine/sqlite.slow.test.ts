@@ -21,7 +21,7 @@ import {
   sqliteMachine,
 } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
-import { hosts } from "./hosts.ts";
+import { hosts } from "../stored/hosts.ts";
 
 const options = (file: string): SqliteMachineOptions<number> => ({
   file,
