@@ -1,9 +1,9 @@
 /** Where the bytes of an incoming snapshot go: into memory, or as a stream to the server. */
-import { PassThrough } from "node:stream";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import type { Receiver, TransportError } from "../interfaces/services.ts";
+import { ChunkQueue } from "./chunk-queue.ts";
 
 /** Bytes that may wait for the disk. */
 const BUFFERED = 1 << 22;
@@ -41,28 +41,24 @@ export function streamSink(
   fork: (effect: Effect.Effect<void>) => void,
   onRefusal: (reason: string) => void,
 ): SnapshotSink {
-  const stream = new PassThrough({ highWaterMark: BUFFERED }).on("error", () => {});
+  const queue = new ChunkQueue(BUFFERED);
   const stored = Deferred.makeUnsafe<void, TransportError>();
   let isOpen = true;
   // In a later turn, when the transfer has its connection.
-  const received = Effect.tapError(receive(stream), ({ message }) =>
+  const received = Effect.tapError(receive(queue.read()), ({ message }) =>
     Effect.sync(() => setImmediate(() => isOpen && onRefusal(message))),
   );
   fork(Effect.asVoid(Deferred.into(received, stored)));
   return {
-    write: (body, _, onRoom) => {
-      if (stream.write(Buffer.from(body))) return true;
-      stream.removeListener("drain", onRoom).once("drain", onRoom);
-      return false;
-    },
+    write: (body, _, onRoom) => queue.write(Buffer.from(body), onRoom),
     end: () => {
       isOpen = false;
-      stream.end();
+      queue.end();
       return Deferred.await(stored);
     },
     discard: () => {
       isOpen = false;
-      stream.destroy(new Error("the transfer has ended before its last byte"));
+      queue.fail(new Error("the transfer has ended before its last byte"));
     },
   };
 }
