@@ -94,6 +94,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
   shell: [
     "interfaces",
+    "participation",
     "identity",
     "replica",
     "storage",

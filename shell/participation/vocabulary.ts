@@ -1,0 +1,82 @@
+/** The terms of the table in `reasons.ts`. */
+
+/** What a gate may ask about, with its meaning in the manual. */
+export const ACTIVITIES = {
+  run: "step its kernel, or do any of the following",
+  receive: "take messages and snapshots",
+  send: "send messages and snapshots",
+  persist: "write to its log",
+  campaign: "start an election",
+  reveal: "give its machine's state to a waiting read, `onApplied`, a snapshot or a peer",
+  serve: "take requests",
+  transfer: "take a request to transfer leadership",
+  forward: "forward requests, or answer stale reads over HTTP; `trouble` in its status says why",
+  health: "pass `/health`",
+  ready: "pass `/ready`",
+} as const;
+
+export type Activity = keyof typeof ACTIVITIES;
+
+export type Reason =
+  | "stopped"
+  | "quarantined"
+  | "hanging"
+  | "excluded"
+  | "diverged"
+  | "late"
+  | "isolated"
+  | "removed"
+  | "blank"
+  | "unjoined"
+  | "unconfirmed"
+  | "alarm"
+  | "unopened";
+
+/** What an operator does, to the server that gives the message unless the name says otherwise. */
+export type WayOut =
+  | "wait"
+  | "restart"
+  | "start-others"
+  | "add-member"
+  /** Empty the directories of the servers that differ, and give all the same `members`. */
+  | "same-members"
+  | "same-backup"
+  | "same-timeout"
+  /** Empty the directories of all servers, if the cluster never held data. */
+  | "empty-all"
+  /** Start it with its own, latest data. */
+  | "own-directory"
+  /** A new name and an empty directory. Without a majority, it means `restore`. */
+  | "replace"
+  | "restore"
+  /** Stop the stray copy, or the other process. */
+  | "stop-copy"
+  /** Follow the message of the peer that this one names. */
+  | "ask-peer"
+  | "right-code"
+  /** Run the later release, on the server that lacks it. */
+  | "upgrade"
+  /** Then start the server again. */
+  | "mend-disk"
+  | "check-clients"
+  | "stop-and-delete";
+
+/** One row of the manual's table. */
+export interface Case {
+  /** A message has one of these. " … " stands for any text. */
+  readonly fragments: readonly string[];
+  /** A message may quote another. Of the cases that match, the highest wins. The default is 0. */
+  readonly precedence?: number;
+  readonly cause: string;
+  /** The first that applies. */
+  readonly waysOut: readonly WayOut[];
+  /** `waysOut` in the words of the manual. */
+  readonly advice: string;
+}
+
+export interface Rule {
+  readonly forbids: readonly Activity[];
+  /** It holds, with its first message, until the process ends. */
+  readonly isFinal?: boolean;
+  readonly cases: readonly Case[];
+}
