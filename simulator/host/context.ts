@@ -2,11 +2,12 @@
 import type { Configuration, Entry, Message } from "../../kernel/index.ts";
 import type { EventQueue } from "../event-queue.ts";
 import type { FaultInjector } from "../fault-injector.ts";
-import type { AsyncHostEnvironment, HostUnderTest } from "./environment.ts";
+import type { HostUnderTest, HostWithOutcomes, SimulatedHostEnvironment } from "./environment.ts";
 import type { Jobs } from "./jobs.ts";
 import type { Report } from "./rules.ts";
 
-export type Start = (environment: AsyncHostEnvironment) => HostUnderTest | Promise<HostUnderTest>;
+export type RunningHost = HostUnderTest | HostWithOutcomes;
+export type Start = (environment: SimulatedHostEnvironment) => RunningHost | Promise<RunningHost>;
 
 export interface HostContext {
   readonly start: Start;

@@ -1,10 +1,14 @@
 /** A server's files, and the writes that are not durable yet. */
-import type { HostDisk, HostFiles } from "./environment.ts";
+import type { CachedDisk, HostFiles, SimulatedHostEnvironment } from "./environment.ts";
+
+type Disks = Pick<SimulatedHostEnvironment, "disk" | "files" | "cachedDisk">;
 
 interface Write {
   readonly name: string;
   readonly text: string;
-  readonly isAppend: boolean;
+  readonly kind: "write" | "append" | "sync";
+  /** It came through `cachedDisk`, so it outlives a killed process. */
+  readonly isCached: boolean;
   readonly done: (() => void) | undefined;
   /** It may be durable while its `done` still waits for its time. */
   isStored: boolean;
@@ -15,12 +19,16 @@ export interface DiskContext {
   readonly begin: (complete: () => void) => void;
   /** A write has become durable. */
   readonly changed: () => void;
+  /** A write of `cachedDisk` has begun: it can be read, and is not durable. */
+  readonly cached: () => void;
 }
 
 /** The writes of one file become durable in order. Those of different files overtake each other. */
 export class SimulatedDisk {
   readonly #files = new Map<string, string>();
   readonly #pending = new Map<string, Write[]>();
+  /** The contents of files that a killed process has left in the page cache. */
+  #unsynced = new Map<string, string>();
   /** Files of which a crash has lost a write, until another write of them is durable. */
   #lost = new Set<string>();
   #reads = 0;
@@ -31,11 +39,23 @@ export class SimulatedDisk {
     return this.#pending.size === 0 && this.#reads === 0;
   }
 
+  get unsyncedFiles(): readonly string[] {
+    return [...this.#unsynced.keys()];
+  }
+
   /** The disk as one run of a host sees it. */
-  open(context: DiskContext): { readonly disk: HostDisk; readonly files: HostFiles } {
-    const writer = (isAppend: boolean) => (name: string, text: string, done?: () => void) =>
-      this.#write({ name, text, isAppend, done, isStored: false }, context);
-    const [write, append] = [writer(false), writer(true)];
+  open(context: DiskContext): Disks {
+    const writer =
+      (kind: Write["kind"], isCached: boolean) => (name: string, text: string, done?: () => void) =>
+        this.#write({ name, text, kind, isCached, done, isStored: false }, context);
+    const write = writer("write", false);
+    const append = writer("append", false);
+    const cachedDisk: CachedDisk = {
+      read: (name) => this.#pageCache().get(name) ?? this.#read(name),
+      write: writer("write", true),
+      append: writer("append", true),
+      sync: (name, done) => writer("sync", false)(name, "", done),
+    };
     const files: HostFiles = {
       read: (name) =>
         new Promise((resolve) => {
@@ -48,10 +68,10 @@ export class SimulatedDisk {
       write: (name, text) => new Promise((resolve) => write(name, text, resolve)),
       append: (name, text) => new Promise((resolve) => append(name, text, resolve)),
     };
-    return { disk: { read: (name) => this.#read(name), write, append }, files };
+    return { disk: { read: (name) => this.#read(name), write, append }, files, cachedDisk };
   }
 
-  /** The disk that a crash would leave. */
+  /** The disk that a power failure would leave. */
   copy(): SimulatedDisk {
     const disk = new SimulatedDisk();
     for (const [name, text] of this.#files) disk.#files.set(name, text);
@@ -59,11 +79,28 @@ export class SimulatedDisk {
     return disk;
   }
 
-  /** A crash loses the writes that are not durable. */
-  crash(): void {
+  /** The disk that `kill -9` would leave. */
+  copyWithCache(): SimulatedDisk {
+    const disk = this.copy();
+    disk.#unsynced = this.#pageCache();
+    return disk;
+  }
+
+  /** A crash loses the writes that are not durable, but for those that the page cache keeps. */
+  crash(keepsCache: boolean): void {
+    this.#unsynced = keepsCache ? this.#pageCache() : new Map();
     for (const name of this.#pending.keys()) this.#lost.add(name);
     this.#pending.clear();
     this.#reads = 0;
+  }
+
+  #pageCache(): Map<string, string> {
+    const cache = new Map(this.#unsynced);
+    for (const write of [...this.#pending.values()].flat()) {
+      if (!write.isCached || write.isStored) continue;
+      cache.set(write.name, textAfter(cache.get(write.name) ?? this.#files.get(write.name), write));
+    }
+    return cache;
   }
 
   #read(name: string): string | undefined {
@@ -73,7 +110,7 @@ export class SimulatedDisk {
     return text;
   }
 
-  #write(write: Write, { begin, changed }: DiskContext): void {
+  #write(write: Write, { begin, changed, cached }: DiskContext): void {
     const { name, text, done } = write;
     if (typeof text !== "string") throw new TypeError(`the contents of ${name} are no string`);
     const queue = this.#pending.get(name) ?? [];
@@ -85,20 +122,31 @@ export class SimulatedDisk {
         else this.#pending.delete(name);
         first.done?.();
       });
-    if (done === undefined) {
-      for (const it of [...queue, write]) this.#store(it, changed);
+    queue.push(write);
+    this.#pending.set(name, queue);
+    if (write.isCached) cached();
+    if (done !== undefined) {
+      if (queue.length === 1) next();
       return;
     }
-    this.#pending.set(name, queue);
-    if (queue.push(write) === 1) next();
+    // A blocking write does not wait in the queue.
+    queue.pop();
+    if (queue.length === 0) this.#pending.delete(name);
+    for (const it of [...queue, write]) this.#store(it, changed);
   }
 
   #store(write: Write, changed: () => void): void {
-    const { name, text, isAppend, isStored } = write;
+    const { name, kind, isStored } = write;
     if (isStored) return;
     write.isStored = true;
-    this.#files.set(name, isAppend ? (this.#files.get(name) ?? "") + text : text);
+    if (kind === "sync" && !this.#unsynced.has(name)) return;
+    this.#files.set(name, textAfter(this.#unsynced.get(name) ?? this.#files.get(name), write));
+    this.#unsynced.delete(name);
     this.#lost.delete(name);
     changed();
   }
+}
+
+function textAfter(before: string | undefined, { kind, text }: Write): string {
+  return kind === "write" ? text : (before ?? "") + text;
 }

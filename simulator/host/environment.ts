@@ -48,6 +48,23 @@ export interface AsyncHostEnvironment extends HostEnvironment {
   readonly files: HostFiles;
 }
 
+/**
+ * The files of `HostDisk` behind a page cache. A write can be read as soon as it has begun, even
+ * after the process was killed. A power failure loses it, until its file is synced or written.
+ */
+export interface CachedDisk extends HostDisk {
+  /** The contents, durable or not; undefined if there is no such file. */
+  read(name: string): string | undefined;
+  /** Makes a file durable, if it exists. Calls `done` then; without `done`, it blocks. */
+  sync(name: string, done?: () => void): void;
+}
+
+/** All that `simulateHost` gives a host. */
+export interface SimulatedHostEnvironment extends AsyncHostEnvironment {
+  /** Use it instead of `disk` to test that a restart syncs what it gives to `recover`. */
+  readonly cachedDisk: CachedDisk;
+}
+
 /** A running host. Its state machine is the list of the commands that it has applied. */
 export interface HostUnderTest {
   receive(message: Message, snapshot?: string): void;
@@ -57,6 +74,20 @@ export interface HostUnderTest {
   read?(answer: (commands: Iterable<string>) => void): void;
   /** The state of the state machine now. */
   commands(): Iterable<string>;
+}
+
+/** What a host tells the client of a command. */
+export type HostOutcome =
+  /** `value` is the state machine's response: the position of the command in the list, from 0. */
+  | { readonly kind: "ok"; readonly value: number }
+  /** The command did not happen, and never will. */
+  | { readonly kind: "refused" }
+  | { readonly kind: "unknown" };
+
+/** A running host whose responses and refusals are checked too. */
+export interface HostWithOutcomes extends Omit<HostUnderTest, "propose"> {
+  /** Is called instead of `propose`. If it is `async` and rejects, the outcome is unknown. */
+  proposeWithOutcome(command: string, reply: (outcome: HostOutcome) => void): void;
 }
 
 /**

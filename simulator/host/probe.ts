@@ -5,6 +5,7 @@ import type { HostContext } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { Stepped } from "./jobs.ts";
 import { HostProcess } from "./process.ts";
+import { durableText, summary } from "./rules.ts";
 
 /** Milliseconds of the probe's own time, in which its host must start. */
 const TIME_TO_START = 30_000;
@@ -42,7 +43,11 @@ export function* probe(
       hasMovedOn ||= result.effects.some(({ kind }) => kind === "apply");
       return result;
     },
-    ...disk.open({ begin: (complete) => process.after(1, complete), changed: ignore }),
+    ...disk.open({
+      begin: (complete) => process.after(1, complete),
+      changed: ignore,
+      cached: ignore,
+    }),
     send: ignore,
     after: process.after,
     now: () => context.events.now + events.now,
@@ -56,6 +61,27 @@ export function* probe(
   });
   // A host that has looked for its snapshot in vain will not find it later.
   if (!hasMovedOn && process.isLoading && disk.missing?.isWritten) process.checkMachine(false);
+}
+
+/** Restarts a host that was killed during a write, and cuts the power as it calls `recover`. */
+export function* probeKill(id: string, context: HostContext, disk: SimulatedDisk): Stepped {
+  let powerFailure: Stepped | undefined;
+  context.count("restarts from the page cache");
+  yield* probe(id, context, disk, (durable) => {
+    if (disk.unsyncedFiles.length === 0) return;
+    const files = disk.unsyncedFiles.join(", ");
+    const trusted = structuredClone(durable);
+    powerFailure = probe(id, context, disk.copy(), (left) => {
+      if (durableText(left) === durableText(trusted)) return;
+      const what = `after a kill now, ${id} would recover a state that is not durable`;
+      context.report("Sync Before Recover", what, [
+        `recovered:             ${summary(trusted)}`,
+        `after a power failure: ${summary(left)}`,
+        `not synced: ${files}`,
+      ]);
+    });
+  });
+  if (powerFailure !== undefined) yield* powerFailure;
 }
 
 function* runUntil(events: EventQueue, end: number, isDone: () => boolean): Stepped {

@@ -1,9 +1,9 @@
 /** One run of a user's host, from its start to its crash: its code, timers and state machine. */
 import type { Effect, Event, PersistEffect } from "../../kernel/index.ts";
 import type { EventQueue } from "../event-queue.ts";
-import { commandsIn, type HostContext } from "./context.ts";
+import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
-import type { AsyncHostEnvironment, HostEnvironment, HostUnderTest } from "./environment.ts";
+import type { HostEnvironment, SimulatedHostEnvironment } from "./environment.ts";
 
 /** More running timers than this multiply: virtual time would all but stop. */
 const MAX_TIMERS = 2000;
@@ -23,10 +23,12 @@ export function isPromise(value: unknown): value is PromiseLike<unknown> {
 export class HostProcess {
   /** The last entry that the kernel has given to the state machine. */
   applied = 0;
+  /** The number of commands in the state machine, when it was last checked. */
+  commandCount = 0;
   /** Its code has run since this was last cleared. */
   hasRun = false;
   isAlive = true;
-  #host: HostUnderTest | null = null;
+  #host: RunningHost | null = null;
   #hasRecovered = false;
   /** Whether the state machine had all that the kernel gave it, when it was last checked. */
   #hasAll = false;
@@ -48,7 +50,7 @@ export class HostProcess {
   }
 
   /** Null until the host has started and has called `recover`. */
-  get host(): HostUnderTest | null {
+  get host(): RunningHost | null {
     return this.#hasRecovered ? this.#host : null;
   }
 
@@ -62,8 +64,8 @@ export class HostProcess {
     return this.#hasAll && this.#unreported === null && this.#disk.isIdle;
   }
 
-  start(environment: AsyncHostEnvironment): void {
-    const started = (host: HostUnderTest): void => {
+  start(environment: SimulatedHostEnvironment): void {
+    const started = (host: RunningHost): void => {
       if (typeof host?.commands !== "function") throw new TypeError("its start returned no host");
       this.#host = host;
     };
@@ -126,6 +128,7 @@ export class HostProcess {
       const found = [...host.commands()];
       const at = found.findIndex((command, i) => command !== expected[i]);
       const instead = expected[at] ?? `nothing up to entry ${applied}`;
+      this.commandCount = found.length;
       this.#hasAll = found.length === expected.length;
       if (at >= 0) wrong(`${found[at]} as command ${at + 1}, where its kernel gave ${instead}`);
       else if (this.#hasAll) this.#suspect = null;

@@ -17,12 +17,16 @@ import {
  */
 export type HostRule =
   | "Persist Before Send"
+  | "Persist Before Apply"
   | "Persisted Means Durable"
   | "Restart Recovers What Was Persisted"
+  | "Sync Before Recover"
   | "Sends What The Kernel Asked"
   | "Snapshot Transfers Are Reported"
   | "Applies What Is Committed"
   | "Acknowledged Means Committed"
+  | "Responses Match Commands"
+  | "Refused Means Never Committed"
   | "Reads Are Linearizable"
   | "Released Reads Are Answered"
   | "Read Names Are Unique"
@@ -41,11 +45,17 @@ function textOf(value: unknown): string {
   });
 }
 
-function durableText({ currentTerm, votedFor, leasePromise, snapshot, entries }: Durable): string {
+export function durableText({
+  currentTerm,
+  votedFor,
+  leasePromise,
+  snapshot,
+  entries,
+}: Durable): string {
   return textOf({ currentTerm, votedFor, leasePromise, snapshot, entries });
 }
 
-function summary({ currentTerm, votedFor, snapshot, entries }: Durable): string {
+export function summary({ currentTerm, votedFor, snapshot, entries }: Durable): string {
   const log = entries.map(({ index, term }) => `${index}/${term}`).join(" ") || "none";
   const start = `term ${currentTerm}, vote ${votedFor}, snapshot ${snapshot.lastIndex}`;
   return `${start}, entries (index/term) ${log}`;
@@ -68,6 +78,8 @@ export class Obligations {
   #onDisk: string;
   /** For each message, the number of writes that it must wait for. */
   readonly #barriers = new Map<string, number>();
+  /** The same for each command of the state machine, by its position. */
+  readonly #applyBarriers: number[] = [];
 
   constructor(id: string, durable: Durable, report: Report) {
     this.#id = id;
@@ -133,11 +145,26 @@ export class Obligations {
     const what = `${this.#id} sends ${message.kind} to ${message.to}`;
     if (barrier === undefined) {
       this.#report("Sends What The Kernel Asked", `${what}, which its kernel did not ask for`);
-    } else if (barrier > this.#stored) {
-      this.#report("Persist Before Send", `${what} before an earlier persist is durable`, [
-        `needed:  ${summary(this.#states[barrier] as Durable)}`,
-        `on disk: ${summary(this.#states[this.#least] as Durable)}`,
-      ]);
-    }
+    } else this.#checkBarrier("Persist Before Send", what, barrier);
+  }
+
+  /** An `apply` or `install-snapshot` is to bring the state machine to so many commands. */
+  askedToApply(count: number): void {
+    while (this.#applyBarriers.length < count) this.#applyBarriers.push(this.#writes.length);
+  }
+
+  /** The state machine, or an answer to a client, shows that so many commands are applied. */
+  applied(count: number): void {
+    const barrier = this.#applyBarriers[count - 1];
+    if (barrier === undefined) return;
+    this.#checkBarrier("Persist Before Apply", `${this.#id} applies command ${count}`, barrier);
+  }
+
+  #checkBarrier(rule: HostRule, what: string, barrier: number): void {
+    if (barrier <= this.#stored) return;
+    this.#report(rule, `${what} before an earlier persist is durable`, [
+      `needed:  ${summary(this.#states[barrier] as Durable)}`,
+      `on disk: ${summary(this.#states[this.#least] as Durable)}`,
+    ]);
   }
 }

@@ -6,6 +6,7 @@ import type { Fault, Plan } from "../plan.ts";
 import type { Line, Run } from "../run.ts";
 import { commandsIn, type HostContext, type Start } from "./context.ts";
 import type { Jobs, Stepped } from "./jobs.ts";
+import { isSuccess, Outcomes } from "./outcomes.ts";
 import { HostServer } from "./server.ts";
 
 /** Once faults have ended, the cluster must work again within so many milliseconds. */
@@ -21,6 +22,7 @@ export class HostRun {
   readonly #plan: Plan;
   readonly #context: HostContext;
   readonly #servers: readonly HostServer[];
+  readonly #outcomes: Outcomes;
   readonly #counts: Counts = {};
   readonly #lines: Line[] = [];
   #finding: Finding | null = null;
@@ -59,6 +61,7 @@ export class HostRun {
         }
       },
     };
+    this.#outcomes = new Outcomes(this.#context);
     this.#servers = ids.map((id) => new HostServer(id, this.#context));
   }
 
@@ -80,6 +83,7 @@ export class HostRun {
     for (;;) {
       if (this.#servers.some((it) => it.hasRun)) yield;
       for (const server of this.#servers) if (server.hasRun) yield* server.settle();
+      this.#outcomes.checkRefusals();
       if (this.#finding !== null || this.#isOver) break;
       events.now = events.next;
       events.take()();
@@ -101,7 +105,8 @@ export class HostRun {
     const hit =
       kind === "partition" ? ids.filter((id) => injector.sideOf(active, id)) : [server.id];
     trace(`${kind}${kind.startsWith("message") ? "" : ` of ${hit.join(", ")}`} for ${lasts} ms`);
-    if (kind === "crash") server.crash();
+    // Half of the crashes kill the process, and half cut the power.
+    if (kind === "crash") server.crash((pick >> 4) % 2 === 0);
     events.after(lasts, () => {
       injector.end(active);
       if (server.isUp || injector.find("crash", server.id)) return;
@@ -112,20 +117,14 @@ export class HostRun {
 
   /** Every server gets a command of its own, so that stale leaders get some too. */
   #propose(): void {
-    const { committed, count, trace, report } = this.#context;
     const late = this.#late;
     this.#requests++;
     for (const server of this.#servers) {
       const command = `${server.id}-${this.#requests}`;
-      const acknowledge = (): void => {
-        count("commands");
-        trace(`${server.id} acknowledges ${command}`);
-        if (late !== null) late.command ??= command;
-        if (commandsIn(committed).includes(command)) return;
-        const what = `${server.id} acknowledges ${command}, which is not committed`;
-        report("Acknowledged Means Committed", what);
-      };
-      server.propose(command, acknowledge);
+      server.propose(command, (outcome) => {
+        this.#outcomes.told(server.id, command, outcome);
+        if (late !== null && isSuccess(outcome)) late.command ??= command;
+      });
     }
   }
 

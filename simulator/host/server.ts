@@ -8,11 +8,12 @@ import {
   type State,
   step,
 } from "../../kernel/index.ts";
-import type { HostContext } from "./context.ts";
+import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
 import { SimulatedDisk } from "./disk.ts";
-import type { AsyncHostEnvironment, HostUnderTest } from "./environment.ts";
+import type { SimulatedHostEnvironment } from "./environment.ts";
 import type { Stepped } from "./jobs.ts";
-import { probe } from "./probe.ts";
+import { isSuccess, type Told } from "./outcomes.ts";
+import { probe, probeKill } from "./probe.ts";
 import { HostProcess, isPromise } from "./process.ts";
 import { Reads } from "./reads.ts";
 import { Obligations } from "./rules.ts";
@@ -41,8 +42,8 @@ export class HostServer {
   #life: Life | null = null;
   /** The state that the kernel returned last. */
   #state: State | null = null;
-  /** The disks to probe, and the checks that need to know what those probes find, in order. */
-  readonly #postponed: (SimulatedDisk | (() => void))[] = [];
+  /** The probes to run, and the checks that need to know what they find, in order. */
+  readonly #postponed: (Stepped | (() => void))[] = [];
   readonly #context: HostContext;
   readonly #disk = new SimulatedDisk();
   /** Changes at each start and crash. */
@@ -57,7 +58,7 @@ export class HostServer {
     return this.#life !== null;
   }
 
-  get host(): HostUnderTest | null {
+  get host(): RunningHost | null {
     return this.#life?.process.host ?? null;
   }
 
@@ -91,22 +92,30 @@ export class HostServer {
     process.start(this.#environment(this.#life));
   }
 
-  crash(): void {
+  crash(keepsCache: boolean): void {
     this.#run++;
     if (this.#life !== null) this.#life.process.isAlive = false;
     this.#life = null;
     this.leadsTerm = 0;
-    this.#disk.crash();
+    this.#disk.crash(keepsCache);
   }
 
   /** Calls the host, if it runs. */
-  call(work: (host: HostUnderTest) => void): void {
+  call(work: (host: RunningHost) => void): void {
     const { host } = this;
     if (host !== null) this.#life?.process.run(() => work(host));
   }
 
-  propose(command: string, acknowledge: () => void): void {
-    this.call((host) => mayRefuse(host.propose(command, acknowledge)));
+  propose(command: string, tell: (outcome: Told) => void): void {
+    const reply = (outcome: Told): void => {
+      tell(outcome);
+      if (!isSuccess(outcome)) return;
+      this.#checkApplied(commandsIn(this.#context.committed).indexOf(command) + 1);
+    };
+    this.call((host) => {
+      if ("proposeWithOutcome" in host) mayRefuse(host.proposeWithOutcome(command, reply));
+      else mayRefuse(host.propose(command, () => reply({ kind: "acknowledged" })));
+    });
   }
 
   read(answer: (commands: Iterable<string>) => void): void {
@@ -114,7 +123,9 @@ export class HostServer {
       const request = (this.#life as Life).reads.requested();
       const answered = (commands: Iterable<string>): void => {
         request.isAnswered = true;
-        answer(commands);
+        const found = [...commands];
+        answer(found);
+        this.#checkApplied(found.length);
       };
       mayRefuse(host.read?.(answered));
     });
@@ -123,13 +134,13 @@ export class HostServer {
   /** Completes the checks of an event, once the host's jobs have run. */
   *settle(): Stepped {
     const { process, reads } = this.#life as Life;
-    const recovers = (durable: Durable): void => this.obligations?.recovers(durable);
     for (const it of this.#postponed) {
       if (typeof it === "function") it();
-      else if (this.obligations !== null) yield* probe(this.id, this.#context, it, recovers);
+      else if (this.obligations !== null) yield* it;
     }
     this.#postponed.length = 0;
     process.checkMachine();
+    this.#checkApplied(process.commandCount);
     process.hasRun = false;
     this.#disk.missing = null;
     reads.settled();
@@ -153,6 +164,10 @@ export class HostServer {
   #inOrder(check: () => void): void {
     if (this.#postponed.length === 0) check();
     else this.#postponed.push(check);
+  }
+
+  #checkApplied(count: number): void {
+    this.#inOrder(() => this.obligations?.applied(count));
   }
 
   #checkStep({ process, reads, timers }: Life, state: State, event: Event): void {
@@ -182,11 +197,17 @@ export class HostServer {
     timers.takes(event, events.now, this.leadsTerm > 0);
   }
 
-  #environment(life: Life): AsyncHostEnvironment {
+  #environment(life: Life): SimulatedHostEnvironment {
     const { id } = this;
     const { bootstrap, events, injector, report, transmit } = this.#context;
     const { process } = life;
-    const changed = (): void => void this.#postponed.push(this.#disk.copy());
+    const recovers = (durable: Durable): void => this.obligations?.recovers(durable);
+    const changed = (): void => {
+      this.#postponed.push(probe(id, this.#context, this.#disk.copy(), recovers));
+    };
+    const cached = (): void => {
+      this.#postponed.push(probeKill(id, this.#context, this.#disk.copyWithCache()));
+    };
     return {
       id,
       bootstrap,
@@ -209,7 +230,11 @@ export class HostServer {
         this.#observe(life, result.state, result.effects);
         return result;
       },
-      ...this.#disk.open({ begin: (done) => process.after(injector.writeTime(id), done), changed }),
+      ...this.#disk.open({
+        begin: (done) => process.after(injector.writeTime(id), done),
+        changed,
+        cached,
+      }),
       send: (message, snapshot) => {
         this.#inOrder(() => this.obligations?.sends(message));
         transmit(message, snapshot);
@@ -241,6 +266,10 @@ export class HostServer {
   #note(process: HostProcess, effect: Effect): void {
     const { committed, count, trace, report } = this.#context;
     if (effect.kind === "apply") for (const it of effect.entries) committed[it.index - 1] ??= it;
+    if (effect.kind === "apply" || effect.kind === "install-snapshot") {
+      const { length } = commandsIn(committed.slice(0, process.applied));
+      this.#inOrder(() => this.obligations?.askedToApply(length));
+    }
     if (effect.kind === "persist" && effect.snapshot !== null) count("logs compacted");
     if (effect.kind === "install-snapshot") {
       count("snapshots installed");

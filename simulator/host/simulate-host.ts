@@ -8,7 +8,7 @@ import { drawPlan, type FaultKind, type Plan, planOf } from "../plan.ts";
 import type { Run } from "../run.ts";
 import { shrink, sizeOf } from "../shrink.ts";
 import type { Start } from "./context.ts";
-import type { AsyncHostEnvironment, HostUnderTest, StartAsyncHost } from "./environment.ts";
+import type { HostUnderTest, HostWithOutcomes, SimulatedHostEnvironment } from "./environment.ts";
 import { Jobs, type Stepped } from "./jobs.ts";
 import { HostRun } from "./run.ts";
 import { stretched } from "./stretch.ts";
@@ -27,6 +27,10 @@ const REPEAT = "simulateHost(start, OPTIONS)";
 const SEED_STRIDE = 0x9e3779b1;
 /** In milliseconds: when there is a leader, and when the answer to that read is overdue. */
 const LONE_READ = { at: 1000, ends: 7000 };
+/** In milliseconds: a partition that outlasts the timeout of a request. */
+const OUTAGE = { at: 1500, lasts: 61_000 };
+/** Commands come so many milliseconds before it: some are on their way, even if stretched. */
+const BEFORE_OUTAGE = [100, 70, 50, 35, 25, 20, 16, 13, 10, 8, 6, 4, 2, 1, 0.25];
 
 export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   /** The same seed gives the same runs. Default: another one each time. */
@@ -47,7 +51,7 @@ export interface HostSimulation {
 
 /** Runs clusters of a host with promises. Rejects where the other form throws `SimulationError`. */
 export function simulateHost(
-  start: StartAsyncHost,
+  start: (environment: SimulatedHostEnvironment) => Promise<HostUnderTest | HostWithOutcomes>,
   options?: SimulateHostOptions,
 ): Promise<HostSimulation>;
 /**
@@ -56,7 +60,7 @@ export function simulateHost(
  * out to use promises, they run only if you await the result.
  */
 export function simulateHost(
-  start: (environment: AsyncHostEnvironment) => HostUnderTest,
+  start: (environment: SimulatedHostEnvironment) => HostUnderTest | HostWithOutcomes,
   options?: SimulateHostOptions,
 ): HostSimulation;
 export function simulateHost(
@@ -86,7 +90,8 @@ interface Task {
   readonly seed: number;
   readonly runs: number;
   readonly shrinks: boolean;
-  readonly plans: () => Iterable<Plan>;
+  /** `counts` grows with each run. */
+  readonly plans: (counts: Counts) => Iterable<Plan>;
 }
 
 interface Failure {
@@ -103,14 +108,23 @@ function plansOf(options: SimulateHostOptions, seed: number, runs: number): Task
     assertSupported(plan.faults.map(({ kind }) => kind));
     return () => [plan];
   }
-  return function* () {
+  return function* (counts) {
     // One more run has no faults: they would hide timers that fire too early.
     for (let at = 0; at <= runs; at++) {
       const faults = at < runs ? settings.faults : [];
       const plan = drawPlan({ ...settings, faults }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
       yield at < runs ? plan : afterLoneRead(plan);
     }
+    if ("responses" in counts && settings.faults.includes("partition")) {
+      yield longOutage(drawPlan(settings, seed | 0));
+    }
   };
+}
+
+/** The leader is cut off with commands that the others commit. It must not refuse them. */
+function longOutage(plan: Plan): Plan {
+  const orders = BEFORE_OUTAGE.map((it) => ({ at: OUTAGE.at - it, client: 0, command: "command" }));
+  return { ...plan, orders, faults: [{ kind: "partition", ...OUTAGE, pick: 0 }] };
 }
 
 /** A read of a log that ends with a no-op. No command follows in time to wake the read up. */
@@ -143,7 +157,7 @@ function* search({ start, jobs, seed, runs, plans }: Task): Stepped<HostSimulati
   const counts: Counts = {};
   // Unknown in the first run, so a replayed plan stays as it is.
   let firstTimeout = Number.POSITIVE_INFINITY;
-  for (const drawn of plans()) {
+  for (const drawn of plans(counts)) {
     const plan = stretched(drawn, firstTimeout);
     const cluster = new HostRun(start, jobs, plan);
     const run = yield* cluster.run();

@@ -6,9 +6,10 @@ import { Driver } from "../../../shell/driver/driver.ts";
 import type { Host, Input } from "../../../shell/driver/host.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/replica/ledger.ts";
-import type { HostEnvironment, HostUnderTest } from "../../../simulator/index.ts";
+import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
 
 type Answer = (commands: readonly string[]) => void;
+type Reply = (outcome: HostOutcome) => void;
 
 function load({ disk, bootstrap }: HostEnvironment): kernel.Durable {
   return JSON.parse(disk.read("state") ?? "null") ?? kernel.initialDurable(bootstrap);
@@ -20,7 +21,7 @@ export class PlantedHost implements HostUnderTest {
   readonly #mistake: string;
   readonly #queue: kernel.Effect[] = [];
   readonly #timers = new Map<string, () => void>();
-  readonly #proposals = new Map<number, { term: number; acknowledge: () => void }>();
+  readonly #proposals = new Map<number, { term: number; reply: Reply }>();
   readonly #reads = new Map<string, { index: number; answer: Answer }>();
   #state: kernel.State;
   #isWriting = false;
@@ -48,10 +49,23 @@ export class PlantedHost implements HostUnderTest {
   }
 
   propose(command: string, acknowledge: () => void): void {
+    this.submit(command, ({ kind }) => kind === "ok" && acknowledge());
+  }
+
+  submit(command: string, reply: Reply): void {
     const before = kernel.lastIndex(this.#state.log);
     this.#handle({ kind: "propose", command });
     const { log, currentTerm: term } = this.#state;
-    if (kernel.lastIndex(log) > before) this.#proposals.set(before + 1, { term, acknowledge });
+    if (kernel.lastIndex(log) === before) return reply({ kind: "refused" });
+    this.#proposals.set(before + 1, { term, reply });
+    if (this.#mistake !== "refuses-after-30-seconds") return;
+    this.#env.after(30_000, () => this.#proposals.has(before + 1) && reply({ kind: "refused" }));
+  }
+
+  #refuseAllIf(mistake: string): void {
+    if (this.#mistake !== mistake) return;
+    for (const { reply } of this.#proposals.values()) reply({ kind: "refused" });
+    this.#proposals.clear();
   }
 
   read(answer: Answer): void {
@@ -68,6 +82,7 @@ export class PlantedHost implements HostUnderTest {
   #handle(event: kernel.Event): void {
     const result = this.#env.step(kernel.kernelConfig(this.#env.id), this.#state, event);
     this.#state = result.state;
+    if (result.state.role.kind !== "leader") this.#refuseAllIf("refuses-when-deposed");
     this.#enqueue(result.effects);
   }
 
@@ -77,10 +92,20 @@ export class PlantedHost implements HostUnderTest {
       this.#mistake === "send-before-write" || (this.#mistake === "barrier-per-step" && !writes);
     for (const it of effects) {
       const isEarly = it.kind === "send" && (it.early || skipsBarrier);
-      if (isEarly || it.kind === "reset-timer") this.#perform(it);
+      if (isEarly || it.kind === "reset-timer" || this.#overtakes(it, writes)) this.#perform(it);
       else this.#queue.push(it);
     }
     this.#drain();
+  }
+
+  #overtakes({ kind }: kernel.Effect, stepWrites: boolean): boolean {
+    // The state machine keeps its order, so only the barrier is broken.
+    if (this.#queue.some((it) => it.kind === "apply" || it.kind === "install-snapshot"))
+      return false;
+    if (this.#mistake === "apply-barrier-per-step") return kind === "apply" && !stepWrites;
+    if (this.#mistake === "leader-applies-at-once")
+      return kind === "apply" && this.#state.role.kind === "leader";
+    return this.#mistake === `${kind}-at-once`;
   }
 
   #drain(): void {
@@ -106,7 +131,9 @@ export class PlantedHost implements HostUnderTest {
       if (this.#mistake === "no-snapshot-report") return;
       env.after(30, () => this.#handle({ kind: "snapshot-sent", ...kernel.transferOf(message) }));
     }
+    if (effect.kind === "reject") this.#refuseAllIf("reject-refuses-all");
     if (effect.kind === "install-snapshot") {
+      this.#refuseAllIf("refuses-at-snapshot");
       this.#applied = this.#snapshotAt = effect.snapshot.lastIndex;
       this.#list = JSON.parse(env.disk.read(this.#fileOf(this.#applied)) ?? "");
     }
@@ -144,12 +171,23 @@ export class PlantedHost implements HostUnderTest {
     });
   }
 
+  #response(firstOfBatch: number): number {
+    if (this.#mistake === "one-response-a-batch") return firstOfBatch;
+    // Right until a second leader adds its no-op.
+    if (this.#mistake === "response-from-index") return this.#applied - 2;
+    if (this.#mistake === "no-response") return undefined as never;
+    return this.#list.length - 1;
+  }
+
   #apply(entries: readonly kernel.Entry[]): void {
+    const first = this.#list.length;
     for (const { index, term, payload } of entries) {
       if (payload.kind === "command") this.#list.push(payload.command);
       this.#applied = index;
       const waiting = this.#proposals.get(index);
-      if (waiting?.term === term || this.#mistake === "answer-by-index") waiting?.acknowledge();
+      this.#proposals.delete(index);
+      const isOwn = waiting?.term === term || this.#mistake === "answer-by-index";
+      waiting?.reply(isOwn ? { kind: "ok", value: this.#response(first) } : { kind: "refused" });
     }
     if (this.#applied < this.#snapshotAt + 4) return;
     this.#snapshotAt = this.#applied;

@@ -23,6 +23,10 @@ function failureOf(mistake: string, options: SimulateHostOptions): SimulationErr
 it.each<[string, HostRule]>([
   ["send-before-write", "Persist Before Send"],
   ["barrier-per-step", "Persist Before Send"],
+  ["apply-at-once", "Persist Before Apply"],
+  ["apply-barrier-per-step", "Persist Before Apply"],
+  ["leader-applies-at-once", "Persist Before Apply"],
+  ["install-snapshot-at-once", "Persist Before Apply"],
   ["persisted-early", "Persisted Means Durable"],
   ["vote-not-stored", "Restart Recovers What Was Persisted"],
   ["no-truncation", "Restart Recovers What Was Persisted"],
