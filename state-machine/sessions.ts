@@ -35,6 +35,7 @@ import {
 import { snapshotParts } from "./snapshot-parts.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
+import { innerMachines } from "./wrapped-initial.ts";
 
 /** The response to a command of a session. `R` is the response of the machine inside. */
 export type SessionResponse<R> =
@@ -95,6 +96,7 @@ export function withSessions<S, R extends Json>(
     snapshotParts: parts,
     restore: (text) => readSessions(text, maxSessions, (inner) => machine.restore(inner)),
   };
+  innerMachines.set(sessions.initial, machine as StateMachine<unknown, unknown>);
   return inheritSource(sessions, machine);
 }
 

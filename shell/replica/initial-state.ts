@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { type SavedState, savedState } from "./saved-state.ts";
 
 /** The initial states that a replica has taken, as they were then. */
@@ -13,6 +14,9 @@ const taken = new WeakMap<object, SavedState<unknown>>();
 export function takeInitial<S, R>(machine: StateMachine<S, R>): S {
   const { initial, isImmutable } = machine;
   if (isImmutable === true || typeof initial !== "object" || initial === null) return initial;
+  // Each server may have wrapped the same machine anew.
+  const inner = innerMachines.get(initial);
+  if (inner !== undefined) return { ...initial, machine: takeInitial(inner) };
   const original = taken.get(initial) as SavedState<S> | undefined;
   if (original === undefined) {
     const saved = savedState(machine, initial);
@@ -31,6 +35,8 @@ export function takeInitial<S, R>(machine: StateMachine<S, R>): S {
 
 /** The initial state as it was before any command, only to be read. */
 export function readInitial<S, R>({ initial }: StateMachine<S, R>): S {
+  const inner = innerMachines.get(initial as object);
+  if (inner !== undefined) return { ...initial, machine: readInitial(inner) };
   const original = taken.get(initial as object) as SavedState<S> | undefined;
   return original === undefined || original.isIntact() ? initial : original.copy();
 }
