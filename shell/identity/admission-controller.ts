@@ -84,6 +84,8 @@ export class AdmissionController implements PeerAdmission {
   /** Whether the transport asks again about its open connections. */
   #isAsked = false;
   #unconfirmed: UnconfirmedSnapshot | null = null;
+  /** A configuration whose members are all bound. No name is ever unbound again. */
+  #allBoundIn: Configuration | null = null;
 
   /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
   constructor(host: AdmissionHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
@@ -140,6 +142,10 @@ export class AdmissionController implements PeerAdmission {
   /** Why this server refuses all peers and all requests; null if it does not. */
   get exclusion(): string | null {
     return exclusionOf(this.#self);
+  }
+
+  get clusterId(): string | undefined {
+    return this.#self.stored.cluster?.id;
   }
 
   get status(): AdmissionStatus {
@@ -272,12 +278,16 @@ export class AdmissionController implements PeerAdmission {
    */
   due(isCaughtUp: boolean): IdentityRecord | null {
     const { id, data, stored, configuration } = this.#self;
+    if (configuration === this.#allBoundIn) return null;
     const { cluster, backup } = stored;
     // A restored cluster cannot wait: its first record must come before the first command.
     if (backup === undefined && !(isCaughtUp && this.#host.isChecked)) return null;
     const members = otherMembers(configuration, id);
     const isBound = (member: ServerId): boolean => Boolean(valueFor(cluster?.incarnations, member));
-    if (isBound(id) && members.every(isBound)) return null;
+    if (isBound(id) && members.every(isBound)) {
+      this.#allBoundIn = configuration;
+      return null;
+    }
     if (members.some((member) => this.#encounters.runsEarlierRelease(member))) return null;
     const present = members.flatMap((member) => {
       const found = this.#encounters.present(member);
@@ -379,7 +389,7 @@ export class AdmissionController implements PeerAdmission {
   #logBootstrap(): void {
     if (!this.#host.isChecked) return;
     const advice = "if there was one with data, stop all servers and mount their disks";
-    const { clusterId } = this.status;
+    const { clusterId } = this;
     this.#host.log("warn", "founding", `bootstraps a new, empty cluster: ${advice}`, { clusterId });
   }
 }

@@ -15,7 +15,7 @@ import { recordCommand, recordOf } from "./record.ts";
 export class IdentityProposer {
   readonly #admission: AdmissionController;
   /** The record that this leader has proposed last. One is in flight at a time. */
-  #proposed: { readonly index: LogIndex; readonly term: Term; readonly id?: string } = {
+  #proposed: { readonly index: LogIndex; readonly term: Term; readonly id?: string | undefined } = {
     index: 0,
     term: 0,
   };
@@ -34,14 +34,14 @@ export class IdentityProposer {
     this.#applied = entry;
     const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
     // A record of the ledger gives no cluster its id.
-    const isVoid = record?.ledger !== undefined && this.#admission.status.clusterId === undefined;
+    const isVoid = record?.ledger !== undefined && this.#admission.clusterId === undefined;
     if (record !== null && !isVoid) this.#admission.applied(record);
   }
 
   /** The cluster's id, or the one that this server has proposed in `term`. */
   clusterIdIn(term: Term): string | undefined {
     const proposed = this.#proposed.term === term ? this.#proposed.id : undefined;
-    return this.#admission.status.clusterId ?? proposed;
+    return this.#admission.clusterId ?? proposed;
   }
 
   /** Proposes the record that is due, if one is. `propose` says whether the kernel has taken it. */
@@ -54,7 +54,7 @@ export class IdentityProposer {
     // After a refusal, the next attempt waits until the log has moved on.
     const isTaken = propose(recordCommand(record));
     const index = (isTaken ? lastIndex(log) : this.#applied.index) + 1;
-    this.#proposed = { index, term, ...(isTaken && { id: record.id }) };
+    this.#proposed = { index, term, id: isTaken ? record.id : undefined };
   }
 
   /**

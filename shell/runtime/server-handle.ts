@@ -8,16 +8,10 @@ import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
 import { internals } from "../interfaces/internals.ts";
-import { Refused, type RequestError, type Server, type Stopped } from "../interfaces/server.ts";
+import type { RequestError, Server, Stopped } from "../interfaces/server.ts";
 import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
-
-const CATCH_UP_MS = 100;
-
-/** A defensive copy. A value that is no array is rejected later. */
-function ownList(names: readonly ServerId[]): readonly ServerId[] {
-  return Array.isArray(names) ? [...names] : names;
-}
+import { changeMembers } from "./change-members.ts";
 
 /** The server whose driver takes its inputs from `inbox`. */
 export function serverOf<S, R>(
@@ -36,29 +30,6 @@ export function serverOf<S, R>(
     make: (answer: Answer<A>) => ServerRequest<S, R>,
   ): Effect.Effect<A, RequestError> =>
     Effect.callback<A, RequestError>((resume) => enqueue(make(resume)));
-  /** A new voter's incarnation is bound within moments of its first connection. */
-  const identified = (voters: readonly ServerId[], ms = 0): Effect.Effect<void, Refused> =>
-    Effect.suspend(() => {
-      if (!Array.isArray(voters) || !driver.awaitsIdentityOf(voters)) return Effect.void;
-      if (ms < electionTimeout) return Effect.delay(identified(voters, ms + 10), 10);
-      return Effect.fail(new Refused({ reason: "not-caught-up", leaderId: id }));
-    });
-  /** The server's own records can put a learner that had caught up behind, for one round trip. */
-  const patiently = (
-    change: Effect.Effect<void, RequestError>,
-    voters: readonly ServerId[],
-    ms = 0,
-  ): Effect.Effect<void, RequestError> =>
-    Effect.catch(change, (error) => {
-      if (error._tag !== "Refused" || error.reason !== "not-caught-up") return Effect.fail(error);
-      const { peers, configuration } = driver.status;
-      const promoted = peers.filter(
-        (it) => voters.includes(it.id) && configuration.learners.includes(it.id),
-      );
-      const isFollowing = promoted.every(({ mode }) => mode === "replicate");
-      if (!isFollowing || ms >= CATCH_UP_MS) return Effect.fail(error);
-      return Effect.delay(patiently(change, voters, ms + 10), 10);
-    });
   const read = ask<S>((answer) => ({ kind: "read", answer }));
   internals.set(read, {
     whileRead: (use) =>
@@ -79,18 +50,10 @@ export function serverOf<S, R>(
     read,
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),
-    changeMembers: ({ voters, learners, force = false }) =>
-      Effect.suspend(() => {
-        const wanted = { voters: ownList(voters), learners: ownList(learners), force };
-        const change = ask<void>((answer) => ({
-          kind: "propose-configuration",
-          ...wanted,
-          answer,
-        }));
-        return force
-          ? change
-          : Effect.andThen(identified(wanted.voters), patiently(change, wanted.voters));
-      }),
+    changeMembers: (wanted) =>
+      changeMembers(driver, wanted, electionTimeout, (members) =>
+        ask((answer) => ({ kind: "propose-configuration", ...members, answer })),
+      ),
     transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
     takeSnapshot: Effect.map(
       ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer })),
