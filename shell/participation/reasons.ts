@@ -282,6 +282,22 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
         advice: "stop the other process, or give the right directory",
       },
       {
+        fragments: [
+          "the stored machine belongs to",
+          "the stored machine has applied entry",
+          "the stored machine is at entry",
+        ],
+        cause: "the machine's files are of another server, or do not fit the log",
+        waysOut: ["own-directory", "replace"],
+        advice: "give it its own, latest files and directory, or replace it",
+      },
+      {
+        fragments: ["start this server with the state machine that made it"],
+        cause: "its machine cannot restore its snapshot",
+        waysOut: ["right-code"],
+        advice: "start it with the machine that made the snapshot",
+      },
+      {
         fragments: ["its format is"],
         cause: "a later release has written it",
         waysOut: ["upgrade"],
