@@ -21,7 +21,14 @@ import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type Metafile, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
-import { BUILT_KERNEL, hashesOf, KERNEL, ROOT } from "./cli/common/package-files.ts";
+import {
+  BUILT_HOST_CORE,
+  BUILT_KERNEL,
+  HOST_CORE,
+  hashesOf,
+  KERNEL,
+  ROOT,
+} from "./cli/common/package-files.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -124,7 +131,7 @@ function assertKernelCompiled(): void {
     transformSync(readFileSync(file, "utf8"), { loader, minifyWhitespace: true })
       .code.replaceAll(/\.[jt]s"/g, '"')
       .replaceAll(/export\{\};|\n/g, "");
-  for (const file of globSync("{kernel,state-machine}/**/*.ts", { exclude: ["**/*.d.ts"] })) {
+  for (const file of globSync("{kernel,host,state-machine}/**/*.ts", { exclude: ["**/*.d.ts"] })) {
     const compiled = `dist/${file.replace(/ts$/, "js")}`;
     if (plain(file, "ts") === plain(compiled, "js")) continue;
     throw new Error(`${compiled} is not compiled from ${file}: npm run build`);
@@ -159,15 +166,23 @@ function packKernel(): void {
     description: "The Raft kernel of quorate: pure, formally specified, and without dependencies",
     exports: {
       ".": entry("kernel"),
+      "./host": entry("host"),
       "./state-machine": entry("state-machine"),
       "./package.json": "./package.json",
     },
   };
-  const types = "dist/{kernel,state-machine}/*.d.ts";
+  const types = "dist/{kernel,host,state-machine}/*.d.ts";
   const tarball = `quorate-kernel-${version}.tgz`;
   const cwd = mkdtempSync(join(tmpdir(), "quorate-kernel-"));
   try {
-    for (const file of globSync([...KERNEL, BUILT_KERNEL, types, "LICENSE"])) {
+    for (const file of globSync([
+      ...KERNEL,
+      BUILT_KERNEL,
+      HOST_CORE,
+      BUILT_HOST_CORE,
+      types,
+      "LICENSE",
+    ])) {
       cpSync(file, join(cwd, file));
     }
     writeFileSync(join(cwd, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);

@@ -12,6 +12,7 @@ const INPUTS = [
   "package.json",
   "tsconfig.json",
   "dist/kernel",
+  "dist/host",
   "dist/state-machine",
   ...globSync("dist/**/*.d.ts", { cwd: ROOT }),
   "docs/images",

@@ -49,13 +49,15 @@ const CASES: readonly Case[] = [
     ]),
   ),
   ["kernel", '// Date, Math.random, async\nexport const text = "await the Date";', null],
-  ...["kernel", "state-machine", "spec", "tables", "linearizability"].flatMap((folder): Case[] => [
-    [folder, 'import "node:fs";', "noRestrictedImports"],
-    [folder, 'export * from "effect/Schema";', "noRestrictedImports"],
-    [folder, 'import type { A } from "effect";\nexport type B = A[];', "noRestrictedImports"],
-    [folder, 'import("effect");', "noRestrictedImports"],
-    [folder, 'import "../kernel/leaf.ts";', null],
-  ]),
+  ...["kernel", "host", "state-machine", "spec", "tables", "linearizability"].flatMap(
+    (folder): Case[] => [
+      [folder, 'import "node:fs";', "noRestrictedImports"],
+      [folder, 'export * from "effect/Schema";', "noRestrictedImports"],
+      [folder, 'import type { A } from "effect";\nexport type B = A[];', "noRestrictedImports"],
+      [folder, 'import("effect");', "noRestrictedImports"],
+      [folder, 'import "../kernel/leaf.ts";', null],
+    ],
+  ),
   ["shell", 'import "effect/Schema";', null],
   ["shell", 'import "not-declared";', "noUndeclaredDependencies"],
   ["kernel", 'import "./leaf";', "useImportExtensions"],

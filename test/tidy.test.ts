@@ -47,6 +47,8 @@ describe("imports go in one direction", () => {
   it.each([
     ["kernel/a.ts", "../spec/index.ts"],
     ["kernel/deep/a.ts", "../../test/kernel/build.ts"],
+    ["kernel/a.ts", "../host/index.ts"],
+    ["host/a.ts", "../state-machine/index.ts"],
     ["spec/a.ts", "../model-checker/raft/model/world.ts"],
     ["model-checker/a.ts", "../shell/driver.ts"],
     ["model-checker/engine/a.ts", "../../cli/main.ts"],

@@ -19,8 +19,11 @@ export const CHECKERS = [
   "prover/raft/hints.ts",
   "{lib/*,prover/*,prover/*/!(hints)}.ts",
 ];
+/** `quorate/host`. An installed package has these sources too. */
+export const HOST_CORE = "host/**/*.ts";
+export const BUILT_HOST_CORE = "dist/host/*.js";
 /** The other sources that the command or an importer can load. */
-export const HOSTS = ["{compat,shell,simulator,service,linearizability}/**/*.ts"];
+export const HOSTS = [HOST_CORE, "{compat,shell,simulator,service,linearizability}/**/*.ts"];
 /** What is read as it is. `package.json` says which files an import loads. */
 export const DATA = ["tla/*", "package.json"];
 /** The kernel that importers load. The command holds a copy of its own. */
@@ -29,6 +32,7 @@ export const BUILT_KERNEL = "dist/{kernel,state-machine}/*.js";
 export const BUILD = [
   "dist/{cli,tree-sitter}/*.{js,gz,wasm}",
   BUILT_KERNEL,
+  BUILT_HOST_CORE,
   "dist/**/*.{js,gz,wasm}",
 ];
 

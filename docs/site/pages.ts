@@ -111,6 +111,7 @@ export function groupsOf(index: string): readonly Group[] {
 /** The modules of the API reference by task, each with its purpose. */
 const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Build a service": {
+    "quorate/host": "the order of effects, timers and answers, for a host of your own",
     "quorate/state-machine": "the state machine interface, and client sessions",
     "quorate/shell": "an embeddable server, with storage and transport",
     "quorate/service": "the key-value service",

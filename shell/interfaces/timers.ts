@@ -2,30 +2,10 @@
  * The timers that a kernel asks for, kept as deadlines, because nearly every message resets one.
  * Times are milliseconds of a clock that only goes forward.
  */
-import type { Event, KernelConfig, Timer } from "../../kernel/index.ts";
+import { defaultTiming, type Timing } from "../../host/settings.ts";
+import type { Event, Timer } from "../../kernel/index.ts";
 
-/** How long timers run, in milliseconds. */
-export interface Timing {
-  /**
-   * The minimum election timeout (thesis §4.2.3). Each election timeout is random, from this up to
-   * twice this, so that two servers rarely campaign at the same time (§3.4).
-   */
-  readonly electionTimeout: number;
-  /** How often a leader sends heartbeats. At most half of the election timeout. */
-  readonly heartbeatInterval: number;
-  /**
-   * How long a lease lasts. It must end before the minimum election timeout, even if clocks run at
-   * different speeds (§6.4.1). Only used with `leaseReads`.
-   */
-  readonly leaseDuration: number;
-}
-
-/** Suits servers that reach each other in a few milliseconds. */
-export const defaultTiming: Timing = {
-  electionTimeout: 400,
-  heartbeatInterval: 80,
-  leaseDuration: 300,
-};
+export { defaultTiming, type Timing, validateTiming, withTiming } from "../../host/settings.ts";
 
 /** All times. Those that are not given follow from the election timeout. */
 export function timingOf(given: Partial<Timing> = {}): Timing {
@@ -34,26 +14,6 @@ export function timingOf(given: Partial<Timing> = {}): Timing {
   const { heartbeatInterval = defaultTiming.heartbeatInterval * scale } = given;
   const { leaseDuration = defaultTiming.leaseDuration * scale } = given;
   return { ...given, electionTimeout, heartbeatInterval, leaseDuration };
-}
-
-/** `config` with the time for which a leader asks its followers to refuse votes (§6.4.1). */
-export function withTiming(config: KernelConfig, { electionTimeout }: Timing): KernelConfig {
-  if (!config.leaseReads) return config;
-  return { ...config, minimumElectionTimeout: Math.ceil(electionTimeout) };
-}
-
-/** The validation error of `timing`; null if there is none. */
-export function validateTiming(timing: Timing): string | null {
-  const { electionTimeout, heartbeatInterval, leaseDuration } = timing;
-  const bad = Object.entries(timing).find(([, ms]) => !(Number.isFinite(ms) && ms > 0));
-  if (bad !== undefined) return `${bad[0]}: ${bad[1]} is not a time in milliseconds`;
-  if (heartbeatInterval * 2 > electionTimeout) {
-    return `heartbeatInterval: ${heartbeatInterval} is more than half of electionTimeout`;
-  }
-  if (leaseDuration >= electionTimeout) {
-    return `leaseDuration: ${leaseDuration} is not below electionTimeout`;
-  }
-  return null;
 }
 
 const TIMERS: readonly Timer[] = ["lease", "heartbeat", "minimum-election", "election"];

@@ -62,8 +62,14 @@ function errorsOf(compiler: string, entries: readonly string[], types: readonly 
 }
 
 it("TypeScript 5.0 compiles the kernel and the state machine", () => {
-  const own = ["quorate", "quorate/kernel", "quorate/state-machine"];
-  expect(errorsOf("ts50", [...own, "quorate-kernel", "quorate-kernel/state-machine"], [])).toBe("");
+  const own = ["quorate", "quorate/kernel", "quorate/host", "quorate/state-machine"];
+  expect(
+    errorsOf(
+      "ts50",
+      [...own, "quorate-kernel", "quorate-kernel/host", "quorate-kernel/state-machine"],
+      [],
+    ),
+  ).toBe("");
 });
 
 it("TypeScript 5.9 compiles every entry", () => {

@@ -12,7 +12,13 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { BUILT_KERNEL, hashesOf, KERNEL } from "../../cli/common/package-files.ts";
+import {
+  BUILT_HOST_CORE,
+  BUILT_KERNEL,
+  HOST_CORE,
+  hashesOf,
+  KERNEL,
+} from "../../cli/common/package-files.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
@@ -204,15 +210,18 @@ describe("the package quorate-kernel", () => {
     const { hashes } = JSON.parse(
       readFileSync(join(installed, "dist/cli/built-from.json"), "utf8"),
     );
-    expect(hashes).toMatchObject(hashesOf([...KERNEL, BUILT_KERNEL], kernel));
+    expect(hashes).toMatchObject(
+      hashesOf([...KERNEL, BUILT_KERNEL, HOST_CORE, BUILT_HOST_CORE], kernel),
+    );
   });
 
   it("runs, and has types that need no others", () => {
     const program = `
       import { initialDurable, kernelConfig, recover, step } from "quorate-kernel";
+      import { hostSettings } from "quorate-kernel/host";
       import { openSession, type StateMachine } from "quorate-kernel/state-machine";
       export type Counter = StateMachine<number, number>;
-      const config = kernelConfig("n1");
+      const { config } = hostSettings(kernelConfig("n1"), "first");
       const { state } = recover(config, initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] }));
       console.log(step(config, state, { kind: "election-timeout" }).state.currentTerm, openSession);`;
     writeFileSync(join(small, "main.ts"), program);

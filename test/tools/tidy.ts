@@ -9,6 +9,7 @@ export type Check = (path: string, text: string) => readonly string[];
 /** The folders of the product. Other folders may have longer lines, and import anything. */
 export const PRODUCT = [
   "kernel",
+  "host",
   "state-machine",
   "spec",
   "tables",
@@ -33,6 +34,7 @@ export const FOLDERS = [...PRODUCT, "test", "bench", "examples", "docs"] as cons
  */
 const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> = {
   kernel: ["kernel"],
+  host: ["host", "kernel"],
   "state-machine": ["state-machine", "kernel"],
   spec: ["spec", "state-machine", "kernel"],
   tables: ["tables"],
@@ -52,8 +54,8 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
     "state-machine",
     "kernel",
   ],
-  shell: ["shell", "tables", "state-machine", "kernel"],
-  simulator: ["simulator", "shell", "linearizability", "tables", "state-machine", "kernel"],
+  shell: ["shell", "host", "tables", "state-machine", "kernel"],
+  simulator: ["simulator", "shell", "host", "linearizability", "tables", "state-machine", "kernel"],
   service: ["service", "shell", "state-machine", "kernel"],
   compat: PRODUCT.filter((it) => it !== "cli" && it !== "explorer"),
   cli: PRODUCT.filter((it) => it !== "compat"),

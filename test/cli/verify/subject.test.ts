@@ -9,6 +9,7 @@ import { newFolder } from "../../tools/folders.ts";
 
 const SOURCES = [
   "kernel/a.ts",
+  "host/a.ts",
   "state-machine/a.ts",
   "spec/a.ts",
   "cli/a.ts",
@@ -17,7 +18,7 @@ const SOURCES = [
   "prover/raft/hints.ts",
   "prover/raft/a.ts",
 ];
-const BUILT = ["dist/cli/main.js", "dist/kernel/a.js", "dist/compat/kernel.js"];
+const BUILT = ["dist/cli/main.js", "dist/kernel/a.js", "dist/host/a.js", "dist/compat/kernel.js"];
 const DATA = ["tla/A.tla", "package.json"];
 
 function write(root: string, path: string, text = "changed"): void {

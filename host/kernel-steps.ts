@@ -1,0 +1,96 @@
+/** Steps of the kernel, and the events that the core makes itself: timeouts and `persisted`. */
+import type { Event, Timer } from "../kernel/index.ts";
+import { assert } from "./assert.ts";
+import { type Item, releaseWrite, sortEffects } from "./barrier.ts";
+import type { KernelStep } from "./inputs.ts";
+import type { HostSettings } from "./settings.ts";
+import { type HostResult, type HostState, joined, none, resultOf } from "./state.ts";
+import { type Clock, isDue, resetTimer, resetTimers, stopTimer } from "./timers.ts";
+
+/** The only call of the kernel's `step`. */
+export function stepOf<T>(
+  { config, step }: HostSettings,
+  host: HostState<T>,
+  event: Event,
+): KernelStep {
+  const { state, effects } = step(config, host.kernel, event);
+  return { event, state, effects };
+}
+
+/** Takes over the state and the effects of `step`. `items` are these effects, with any ticket. */
+export function afterStep<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  step: KernelStep,
+  clock: Clock,
+  items: readonly Item<T>[] = step.effects,
+): HostResult<T> {
+  const barrier = sortEffects(host.barrier, items);
+  const timers = resetTimers(settings.timing, host.timers, step.effects, clock);
+  const next = { ...host, kernel: step.state, barrier, timers };
+  return { host: next, actions: none, answers: none, steps: [step] };
+}
+
+export function onEvent<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  event: Event,
+  clock: Clock,
+): HostResult<T> {
+  return afterStep(settings, host, stepOf(settings, host, event), clock);
+}
+
+/** The kernel hears of each write that was merged, after what waited for that write is ready. */
+export function onWritten<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  clock: Clock,
+): HostResult<T> {
+  assert(host.barrier.inFlight > 0, "a write that ends was in flight");
+  const steps: KernelStep[] = [];
+  let next = host;
+  while (next.barrier.inFlight > 0) {
+    const { barrier, write } = releaseWrite(next.barrier);
+    const { currentTerm, lastIndex, lastTerm } = write;
+    const step = stepOf(settings, next, { kind: "persisted", currentTerm, lastIndex, lastTerm });
+    next = afterStep(settings, { ...next, barrier }, step, clock).host;
+    steps.push(step);
+  }
+  return { host: next, actions: none, answers: none, steps };
+}
+
+function timeoutOf(timer: Timer): Event {
+  if (timer === "lease") return { kind: "lease-timeout" };
+  if (timer === "heartbeat") return { kind: "heartbeat-timeout" };
+  return timer === "election" ? { kind: "election-timeout" } : { kind: "minimum-election-timeout" };
+}
+
+export function fire<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  timer: Timer,
+  clock: Clock,
+): HostResult<T> {
+  const timers = stopTimer(host.timers, timer);
+  return onEvent(settings, { ...host, timers }, timeoutOf(timer), clock);
+}
+
+/** The lease timer does not wait for a tick. */
+const TICKING: readonly Timer[] = ["heartbeat", "minimum-election", "election"];
+
+export function onTick<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  mayCampaign: boolean,
+  clock: Clock,
+): HostResult<T> {
+  let result = resultOf(host);
+  for (const timer of TICKING) {
+    if (!isDue(settings.timing, result.host.timers, timer, clock)) continue;
+    if (timer === "election" && !mayCampaign) {
+      const timers = resetTimer(settings.timing, result.host.timers, timer, clock);
+      result = { ...result, host: { ...result.host, timers } };
+    } else result = joined(result, fire(settings, result.host, timer, clock));
+  }
+  return result;
+}

@@ -1,0 +1,88 @@
+/** The answers to reads. All that wait share the next ReadIndex round (thesis §6.4). */
+import type { LogIndex, RejectEffect } from "../kernel/index.ts";
+import { appendAll, type Vector } from "../kernel/vector.ts";
+import type { Answer, Settled } from "./inputs.ts";
+import { allOf, countUpTo, emptyQueue, firstOf, sizeOf, withoutFirst } from "./queue.ts";
+
+/** A read is queued, then asked, then confirmed. Each queue has its oldest read first. */
+export interface Reads<T> {
+  /** They came after the round began, so its index may be too old for them. */
+  readonly queued: Vector<T>;
+  readonly asked: Vector<T>;
+  /** Each waits until the state machine has applied `index`. */
+  readonly confirmed: Vector<{ readonly index: LogIndex; readonly ticket: T }>;
+  /** The name of the round in progress. */
+  readonly round: string | null;
+  /** How many rounds have begun. */
+  readonly rounds: number;
+}
+
+export const noReads: Reads<never> = {
+  queued: emptyQueue,
+  asked: emptyQueue,
+  confirmed: emptyQueue,
+  round: null,
+  rounds: 0,
+};
+
+export function addReads<T>(reads: Reads<T>, tickets: readonly T[]): Reads<T> {
+  return { ...reads, queued: appendAll(reads.queued, tickets) };
+}
+
+export function needsRound<T>(reads: Reads<T>): boolean {
+  return reads.round === null && sizeOf(reads.queued) > 0;
+}
+
+export function beginRound<T>(reads: Reads<T>, run: string): Reads<T> & { readonly round: string } {
+  const { queued, confirmed } = reads;
+  const rounds = reads.rounds + 1;
+  return { queued: emptyQueue, asked: queued, confirmed, round: `${run}.${rounds}`, rounds };
+}
+
+export function confirmRound<T>(reads: Reads<T>, name: string, index: LogIndex): Reads<T> {
+  if (name !== reads.round) return reads;
+  const added = allOf(reads.asked).map((ticket) => ({ index, ticket }));
+  return { ...reads, asked: emptyQueue, confirmed: appendAll(reads.confirmed, added), round: null };
+}
+
+export function rejectRound<T>(reads: Reads<T>, rejection: RejectEffect): Settled<Reads<T>, T> {
+  if (rejection.read !== reads.round) return { waiting: reads, answers: [] };
+  return {
+    waiting: { ...reads, asked: emptyQueue, round: null },
+    answers: allOf(reads.asked).map((ticket) => ({ kind: "rejected", ticket, rejection })),
+  };
+}
+
+export function serveReads<T>(reads: Reads<T>, appliedIndex: LogIndex): Settled<Reads<T>, T> {
+  const count = countUpTo(reads.confirmed, appliedIndex);
+  if (count === 0) return { waiting: reads, answers: [] };
+  const served = firstOf(reads.confirmed, count);
+  return {
+    waiting: { ...reads, confirmed: withoutFirst(reads.confirmed, count) },
+    answers: served.map(({ ticket, index }) => ({ kind: "readable", ticket, index })),
+  };
+}
+
+/** Ends the `count` oldest reads. The round goes on, because the kernel still has it. */
+export function abandonReads<T>(reads: Reads<T>, count: number): Settled<Reads<T>, T> {
+  const { confirmed, asked, queued } = reads;
+  const total = Math.min(count, sizeOf(confirmed) + sizeOf(asked) + sizeOf(queued));
+  const ofConfirmed = Math.min(total, sizeOf(confirmed));
+  const ofAsked = Math.min(total - ofConfirmed, sizeOf(asked));
+  const ofQueued = total - ofConfirmed - ofAsked;
+  const tickets = [
+    ...firstOf(confirmed, ofConfirmed).map((it) => it.ticket),
+    ...firstOf(asked, ofAsked),
+    ...firstOf(queued, ofQueued),
+  ];
+  const waiting = {
+    ...reads,
+    confirmed: withoutFirst(confirmed, ofConfirmed),
+    asked: withoutFirst(asked, ofAsked),
+    queued: withoutFirst(queued, ofQueued),
+  };
+  const answers = tickets.map(
+    (ticket): Answer<T> => ({ kind: "unknown", ticket, reason: "abandoned" }),
+  );
+  return { waiting, answers };
+}

@@ -1,0 +1,89 @@
+/** The state of the core, and the result of an input. */
+import type { Durable, State } from "../kernel/index.ts";
+import { assert } from "./assert.ts";
+import { type Barrier, canWrite, emptyBarrier, hasReady } from "./barrier.ts";
+import type { Change } from "./change.ts";
+import type { Action, Answer, KernelStep } from "./inputs.ts";
+import type { Proposals } from "./proposals.ts";
+import { noReads, type Reads } from "./reads.ts";
+import type { HostSettings } from "./settings.ts";
+import { type Clock, earliestDeadline, noTimers, resetTimers, type Timers } from "./timers.ts";
+import type { Transfer } from "./transfer.ts";
+
+/** One running server. Read only `kernel`: the other fields may change between releases. */
+export interface HostState<T> {
+  readonly kernel: State;
+  /** @hidden */
+  readonly barrier: Barrier<T>;
+  /** @hidden */
+  readonly timers: Timers;
+  /** @hidden */
+  readonly proposals: Proposals<T>;
+  /** @hidden */
+  readonly reads: Reads<T>;
+  /** @hidden */
+  readonly change: Change<T> | null;
+  /** @hidden */
+  readonly transfer: Transfer<T> | null;
+}
+
+/** The result of `stepHost`. */
+export interface HostResult<T, R = never> {
+  readonly host: HostState<T>;
+  /** What to do now, in order. Only `flush` gives any, so an action may cause other inputs. */
+  readonly actions: readonly Action[];
+  readonly answers: readonly Answer<T, R>[];
+  /** What the kernel did, for a journal. Do not perform these effects. */
+  readonly steps: readonly KernelStep[];
+}
+
+/**
+ * A server that starts with `durable`. Restore the state machine from `durable.snapshot` yourself:
+ * no action asks for that. Throws as `recover` does.
+ */
+export function startHost<T>(settings: HostSettings, durable: Durable, clock: Clock): HostState<T> {
+  const { config, timing, recover } = settings;
+  const { state, effects } = recover(config, durable);
+  const timers = resetTimers(timing, noTimers, effects, clock);
+  const hasTimes = Number.isFinite(timers.election.deadline ?? 0) && Number.isFinite(clock.wall);
+  assert(hasTimes, "a clock has the numbers now, wall and jitterMs");
+  return {
+    kernel: state,
+    barrier: emptyBarrier,
+    timers,
+    proposals: [],
+    reads: noReads,
+    change: null,
+    transfer: null,
+  };
+}
+
+/** Whether a `flush` has work. After a batch of inputs, flush until it has none. */
+export function needsFlush<T>({ barrier }: HostState<T>): boolean {
+  return hasReady(barrier) || canWrite(barrier);
+}
+
+/** When the next `tick` is due. No timer runs out earlier, whichever inputs come meanwhile. */
+export function nextTick<T>(settings: HostSettings, host: HostState<T>, now: number): number {
+  return earliestDeadline(settings.timing, host.timers, now);
+}
+
+export const none: readonly never[] = [];
+
+/** A result without an action or a step. */
+export function resultOf<T, R = never>(
+  host: HostState<T>,
+  answers: readonly Answer<T, R>[] = none,
+): HostResult<T, R> {
+  return { host, actions: none, answers, steps: none };
+}
+
+/** Both results as one. `second` began with the state of `first`. */
+export function joined<T>(first: HostResult<T>, second: HostResult<T>): HostResult<T> {
+  return {
+    host: second.host,
+    actions: first.actions.concat(second.actions),
+    answers: first.answers.concat(second.answers),
+    steps: first.steps.concat(second.steps),
+  };
+}

@@ -1,0 +1,131 @@
+/** The core is one pure function. This file finds the rule for an input. */
+import { unreachable } from "../kernel/assert.ts";
+import { assert } from "./assert.ts";
+import { onFlush } from "./flush.ts";
+import type { Answer, AppliedEntry, HostInput, KernelInput, Settled } from "./inputs.ts";
+import { fire, onEvent, onTick, onWritten } from "./kernel-steps.ts";
+import { type Proposals, settleProposals, ticketsOf } from "./proposals.ts";
+import { abandonReads, addReads, type Reads, serveReads } from "./reads.ts";
+import { askForReads, onChange, onPropose, onTransfer } from "./requests.ts";
+import type { HostSettings } from "./settings.ts";
+import { type HostResult, type HostState, joined, resultOf } from "./state.ts";
+import { type Clock, isDue } from "./timers.ts";
+import { transferInState } from "./transfer.ts";
+
+type Stepping<T> = KernelInput<T> | { readonly kind: "flush" };
+
+/**
+ * The next state of a server after `input`, with actions and answers. `host` itself never changes.
+ * Throws `InvariantError` if the caller reports what cannot have happened.
+ */
+export function stepHost<T, R>(
+  settings: HostSettings,
+  host: HostState<T>,
+  input: HostInput<T, R>,
+  clock: Clock,
+): HostResult<T, R> {
+  switch (input.kind) {
+    case "applied":
+      return onApplied(host, input.entries);
+    case "installed": {
+      const { lastIndex, lastTerm } = input;
+      assert(lastIndex <= host.kernel.commitIndex, "an installed snapshot is committed");
+      return withProposals(host, settleProposals<T, R>(host.proposals, [], lastIndex, lastTerm));
+    }
+    case "serve-reads":
+      return withReads(host, serveReads(host.reads, input.appliedIndex));
+    case "abandon":
+      return onAbandon(host);
+    case "abandon-reads":
+      return withReads(host, abandonReads(host.reads, input.count));
+    default:
+      return noticeLeader(settings, afterLease(settings, host, input, clock));
+  }
+}
+
+/** A lease ends before anything that came after its end (thesis §6.4.1). */
+function afterLease<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  input: Stepping<T>,
+  clock: Clock,
+): HostResult<T> {
+  if (!isDue(settings.timing, host.timers, "lease", clock)) {
+    return dispatch(settings, host, input, clock);
+  }
+  const ended = fire(settings, host, "lease", clock);
+  return joined(ended, dispatch(settings, ended.host, input, clock));
+}
+
+function dispatch<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  input: Stepping<T>,
+  clock: Clock,
+): HostResult<T> {
+  switch (input.kind) {
+    case "flush":
+      return onFlush(settings, host, clock);
+    case "event":
+      assert(input.event.kind !== "persisted", "the end of a write is reported as written");
+      return onEvent(settings, host, input.event, clock);
+    case "tick":
+      return onTick(settings, host, input.mayCampaign ?? true, clock);
+    case "written":
+      return onWritten(settings, host, clock);
+    case "propose":
+      return onPropose(settings, host, input.proposals, clock);
+    case "read":
+      return askForReads(settings, { ...host, reads: addReads(host.reads, input.tickets) }, clock);
+    case "propose-configuration":
+      return onChange(settings, host, input, clock);
+    case "transfer-leadership":
+      return onTransfer(settings, host, input, clock);
+    default:
+      return unreachable(input);
+  }
+}
+
+function noticeLeader<T>({ config }: HostSettings, result: HostResult<T>): HostResult<T> {
+  const { transfer, kernel } = result.host;
+  const answer = transfer === null ? null : transferInState(transfer, config.id, kernel);
+  if (answer === null) return result;
+  return joined(result, resultOf({ ...result.host, transfer: null }, [answer]));
+}
+
+function onApplied<T, R>(
+  host: HostState<T>,
+  entries: readonly AppliedEntry<R>[],
+): HostResult<T, R> {
+  const last = entries.at(-1);
+  if (last === undefined || host.proposals.length === 0) return resultOf(host);
+  const first = last.index + 1 - entries.length;
+  const hasNoGap = entries.every(({ index }, offset) => index === first + offset);
+  assert(hasNoGap, "applied entries are consecutive");
+  assert(last.index <= host.kernel.commitIndex, "an applied entry is committed");
+  return withProposals(host, settleProposals(host.proposals, entries, last.index, last.term));
+}
+
+function onAbandon<T>(host: HostState<T>): HostResult<T> {
+  const tickets = [...ticketsOf(host.proposals)];
+  if (host.change !== null) tickets.push(host.change.ticket);
+  if (host.transfer !== null) tickets.push(host.transfer.ticket);
+  const answers = tickets.map(
+    (ticket): Answer<T> => ({ kind: "unknown", ticket, reason: "abandoned" }),
+  );
+  return resultOf({ ...host, proposals: [], change: null, transfer: null }, answers);
+}
+
+function withProposals<T, R>(
+  host: HostState<T>,
+  { waiting, answers }: Settled<Proposals<T>, T, R>,
+): HostResult<T, R> {
+  return resultOf({ ...host, proposals: waiting }, answers);
+}
+
+function withReads<T>(
+  host: HostState<T>,
+  { waiting, answers }: Settled<Reads<T>, T>,
+): HostResult<T> {
+  return answers.length === 0 ? resultOf(host) : resultOf({ ...host, reads: waiting }, answers);
+}
