@@ -2,6 +2,8 @@
  * The part of a driver behind the commit: it gives entries and snapshots to the replica, answers
  * those who wait for them, and takes snapshots.
  */
+
+import type { AppliedEntry } from "../../host/index.ts";
 import type { Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
@@ -16,14 +18,14 @@ import { StateReaders } from "../replica/state-readers.ts";
 import { ApplyLoop } from "./apply-loop.ts";
 import type { Boot, DriverOptions, Host, MachineInput, Pacing } from "./host.ts";
 import { Rebuild, type RebuildHost } from "./rebuild.ts";
-import type { Requests } from "./requests.ts";
 import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
+import type { Stepper } from "./stepper.ts";
 
 /** Entries. */
 const LONG_REBUILD = 1000;
 
 export interface ApplierHost<S, R> extends SnapshotsHost, RebuildHost, Pick<Host, "saveSnapshot"> {
-  readonly requests: Requests<S, R>;
+  readonly stepper: Pick<Stepper<S, R>, "applied" | "installed" | "serveReads">;
   readonly pacing: Pacing | undefined;
   readonly now: () => number;
   readonly canJudge: () => boolean;
@@ -42,7 +44,7 @@ export class Applier<S, R> {
   /** The last snapshot that the kernel has accepted, while a machine on disk installs one. */
   #installing: Snapshot | null = null;
   /** The released entries whose proposals are not answered yet. */
-  #unanswered: { readonly entry: Entry; readonly outcome: Outcome<R> | undefined }[] = [];
+  #unanswered: AppliedEntry<Outcome<R> | undefined>[] = [];
   /** Received snapshots that the kernel will install, in that order. */
   readonly #received: Restored<S>[] = [];
   /** The replica's index when `serve` last ran. */
@@ -117,7 +119,6 @@ export class Applier<S, R> {
   /** Takes the next committed entry. */
   apply(entry: Entry): void {
     const { at } = this.replica;
-    this.#host.requests.committed(entry);
     // After a restart, a machine on disk has some entries already.
     if (this.#options.disk && entry.index <= at.index) return;
     this.#loop.queue.push(entry, this.#installing?.lastIndex ?? at.index);
@@ -179,7 +180,7 @@ export class Applier<S, R> {
     this.#answer();
     if (this.replica.isPaused || this.monitor.divergence !== null) return false;
     const at = this.#at;
-    const hasRead = this.#host.requests.serveReads(at.index, at.state);
+    const hasRead = this.#host.stepper.serveReads(this.replica.state, at.state);
     if (at.index !== this.#served) {
       this.#served = at.index;
       this.#host.onApplied(at.state);
@@ -194,7 +195,7 @@ export class Applier<S, R> {
     if (outcome?.failure) this.#host.count("commands_failed");
     this.#options.subscriptions?.applied(entry, outcome, this.#at);
     this.#host.count("entries_applied");
-    this.#unanswered.push({ entry, outcome });
+    this.#unanswered.push({ index: entry.index, term: entry.term, response: outcome });
   }
 
   /** The transport gets a notice before the answers that it covers. */
@@ -202,9 +203,9 @@ export class Applier<S, R> {
     const released = this.#unanswered;
     if (released.length === 0) return;
     this.#unanswered = [];
-    const isNews = this.#isLeading && released.some(({ outcome }) => outcome !== undefined);
+    const isNews = this.#isLeading && released.some(({ response }) => response !== undefined);
     if (isNews) this.monitor.sendNotice(this.#host.state());
-    for (const { entry, outcome } of released) this.#host.requests.applied(entry, outcome);
+    this.#host.stepper.applied(released);
   }
 
   #installEnded(snapshot: Snapshot, result: Restored<S> | StorageError): void {
@@ -224,7 +225,7 @@ export class Applier<S, R> {
     this.replica.install(restored);
     this.monitor.installed();
     this.#options.subscriptions?.installed(restored);
-    this.#host.requests.installed(restored.index, restored.term);
+    this.#host.stepper.installed(restored.index, restored.term);
     this.#host.count("snapshots_installed");
     const { lastIndex, lastTerm } = snapshot;
     const text = `received a snapshot up to entry ${lastIndex}`;

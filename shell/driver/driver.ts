@@ -1,10 +1,12 @@
 /**
- * One running server: it takes inputs in batches, steps the kernel, and carries out its effects in
- * order. It is synchronous and has no clock. `Host` does the I/O, and reports the outcome
+ * One running server: it takes inputs in batches, gives them to the core of `host/`, and carries
+ * out its actions. It is synchronous and has no clock. `Host` does the I/O, and reports the outcome
  * as an input. The kernel makes every decision of the protocol.
  */
 
 import * as Effect from "effect/Effect";
+import type { Action, KernelStep } from "../../host/index.ts";
+import { isRejected } from "../../host/requests.ts";
 import {
   type Configuration,
   configurationOf,
@@ -12,16 +14,13 @@ import {
   type Entry,
   type Event,
   isMember,
-  type Effect as KernelEffect,
   type LogIndex,
   latestConfiguration,
   type Message,
   type PersistEffect,
-  recover,
   type ServerId,
   type Snapshot,
   type State,
-  step,
   transferOf,
 } from "../../kernel/index.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
@@ -36,38 +35,28 @@ import {
   statusOf,
 } from "../interfaces/server.ts";
 import type { Journal } from "../interfaces/services.ts";
-import { Timers } from "../interfaces/timers.ts";
 import { Announcements } from "./announcements.ts";
 import { Applier, type ApplierHost } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
-import { type Action, EffectStream, overtakes } from "./effect-stream.ts";
 import { Health } from "./health.ts";
-import type { Boot, DriverOptions, Host, Input, KernelCode } from "./host.ts";
+import type { Boot, DriverOptions, Host, Input } from "./host.ts";
 import { Judge } from "./judge.ts";
 import { LastHeard } from "./last-heard.ts";
 import { successorOf } from "./leadership-transfer.ts";
 import { Members } from "./members.ts";
 import { nonMemberReason } from "./non-member-filter.ts";
 import { QuorumProbe } from "./quorum-probe.ts";
-import { isRejected, RequestBatcher } from "./request-batcher.ts";
+import { RequestBatcher } from "./request-batcher.ts";
 import { RequestTimeouts } from "./request-timeouts.ts";
-import { failureOf, Requests, type ServerRequest } from "./requests.ts";
+import type { ServerRequest } from "./requests.ts";
+import { Stepper, type StepperHost } from "./stepper.ts";
 import { validateRequest } from "./validate-request.ts";
-
-/** An effect, and the request that caused it. */
-interface Item<S, R> {
-  readonly effect: Action;
-  readonly request: ServerRequest<S, R> | null;
-}
 
 export class Driver<S, R> {
   readonly #options: DriverOptions<S, R>;
   readonly #host: Host;
-  readonly #code: KernelCode;
   readonly #journal: typeof Journal.Service | null;
-  readonly #timers: Timers;
-  readonly #stream = new EffectStream<Item<S, R>>();
-  readonly #requests = new Requests<S, R>();
+  readonly #stepper: Stepper<S, R>;
   readonly #batcher: RequestBatcher<S, R>;
   readonly #applier: Applier<S, R>;
   readonly #judge: Judge<S, R>;
@@ -80,12 +69,11 @@ export class Driver<S, R> {
   readonly #awake: AwakeClock;
   readonly #timeouts: RequestTimeouts;
   readonly #counters: Record<string, number> = {};
-  #state: State;
   /** While the kernel is provisional: the durable state from which the real one will start. */
   #provisional: Durable | null = null;
   #now: number;
-  /** The effects to perform at the end of the batch. */
-  #ready: Item<S, R>[] = [];
+  /** The snapshot at which the write in flight lets the log begin. */
+  #writingBase: Snapshot | null = null;
   /** When a leader that has diverged may next try a leadership transfer. */
   #nextTransferAt = 0;
   #stopped: string | null = null;
@@ -99,11 +87,11 @@ export class Driver<S, R> {
     journal: typeof Journal.Service | null,
     boot: Boot<S>,
   ) {
-    const { durable, run, now, random, wallClock } = boot;
+    const { durable, now } = boot;
     this.#options = options;
     this.#host = host;
     this.#journal = journal;
-    this.#timers = new Timers(options.timing, random, wallClock);
+    this.#stepper = this.#newStepper(boot);
     this.#members = new Members(options.peerRegistry);
     this.#log = host.log ?? (() => {});
     this.#health = new Health(options.timing.electionTimeout, this.#log);
@@ -115,39 +103,44 @@ export class Driver<S, R> {
     this.#lastHeard = new LastHeard(options.timing, now);
     this.#awake = new AwakeClock(options.timing, now);
     this.#timeouts = new RequestTimeouts(options.config.id, options.timing);
-    this.#batcher = this.#newBatcher(run);
+    this.#batcher = this.#newBatcher();
     this.#identityProposer = options.admission ? new IdentityProposer(options.admission) : null;
     this.#applier = this.#newApplier(boot);
     this.#judge = this.#newJudge();
     this.#now = now;
-    this.#code = options.code ?? { step, recover };
-    this.#state = this.#startKernel(durable);
+    this.#startKernel(durable);
   }
 
   /**
    * A blank server does not know yet whether its voters will be the founders. Until it does, a
    * provisional kernel refuses its requests. That one hears nobody, and is not in the journal.
    */
-  #startKernel(stored: Durable): State {
-    const { config, admission } = this.#options;
+  #startKernel(stored: Durable): void {
+    const { admission } = this.#options;
     const durable = admission?.starting(stored) ?? stored;
     const { configuration } = durable.snapshot;
-    const { state, effects } = this.#code.recover(config, durable);
-    this.#identityProposer?.stepped(state);
-    for (const effect of effects) {
-      // The snapshot is restored already, and a start asks for nothing else.
-      if (effect.kind === "reset-timer")
-        this.#timers.reset(effect.timer, this.#now, effect.atLeast);
-    }
     const isProvisional = admission?.isOpen === false && configuration.voters.length > 0;
     this.#provisional = isProvisional ? stored : null;
-    if (isProvisional) return state;
-    this.#journal?.started(config, durable, state);
-    if (!admission?.hasUnconfirmedSnapshot) this.#members.commit(configuration);
-    return state;
+    this.#stepper.start(durable, isProvisional ? null : this.#journal);
+    this.#identityProposer?.stepped(this.#state);
+    if (!isProvisional && !admission?.hasUnconfirmedSnapshot) this.#members.commit(configuration);
   }
 
-  #newBatcher(run: string): RequestBatcher<S, R> {
+  get #state(): State {
+    return this.#stepper.state;
+  }
+
+  #newStepper(boot: Boot<S>): Stepper<S, R> {
+    const host: StepperHost = {
+      now: () => this.#now,
+      mayStep: () => !this.#health.isQuarantined,
+      stepped: (step) => this.#stepped(step),
+      perform: (action) => this.#perform(action),
+    };
+    return new Stepper(this.#options, host, boot);
+  }
+
+  #newBatcher(): RequestBatcher<S, R> {
     const { maxRequests, machine, config, timing } = this.#options;
     const { maxCommandChars = Number.POSITIVE_INFINITY } = this.#options;
     return new RequestBatcher(
@@ -155,26 +148,25 @@ export class Driver<S, R> {
         maxRequests,
         maxCommandChars,
         oversizeReason: (command) => this.#oversizeReason(command),
-        run,
         quorumProbe: new QuorumProbe(config, timing.electionTimeout, () => this.#now),
         state: () => this.#state,
         now: () => this.#awake.now,
-        step: (event, request) => this.#step(event, request),
         validate: (request) =>
           validateRequest(request, machine) ??
           this.#members.validate(request, configurationOf(this.#state)),
         takeSnapshot: (answer) => this.#applier.snapshots.request(answer),
         beforeProposing: () => this.#identityProposer?.register(this.#state, this.#proposeRecord),
+        beforeTransfer: () => this.#judge.record("periodic"),
         admit: (proposals) => this.#judge.admit(proposals, this.#now),
         count: (name, by) => this.#count(name, by),
       },
-      this.#requests,
+      this.#stepper,
     );
   }
 
   #newApplier(boot: Boot<S>): Applier<S, R> {
     const host: ApplierHost<S, R> = {
-      requests: this.#requests,
+      stepper: this.#stepper,
       log: this.#log,
       state: () => this.#state,
       saveSnapshot: (...given) => this.#host.saveSnapshot(...given),
@@ -203,8 +195,10 @@ export class Driver<S, R> {
     });
   }
 
-  readonly #proposeRecord = (command: string): boolean =>
-    !isRejected(this.#step({ kind: "propose", command }), "propose");
+  readonly #proposeRecord = (command: string): boolean => {
+    const step = this.#step({ kind: "propose", command });
+    return step !== undefined && !isRejected(step);
+  };
 
   /** A server that leads alone sends no entry, so every command fits. */
   #oversizeReason(command: string): string | null {
@@ -222,10 +216,8 @@ export class Driver<S, R> {
       this.#now = now;
       this.#awake.advance(now);
       if (this.#provisional !== null && this.#options.admission?.isOpen) {
-        this.#state = this.#startKernel(this.#provisional);
+        this.#startKernel(this.#provisional);
       }
-      // A lease ends before anything that came after its end.
-      if (this.#timers.takeLease(now)) this.#step({ kind: "lease-timeout" });
       for (const input of inputs) {
         taken++;
         this.#take(input);
@@ -245,25 +237,19 @@ export class Driver<S, R> {
     this.#batcher.change();
     this.#batcher.read();
     // Messages are handled before timers, so that no timeout fires spuriously.
-    for (let due = this.#timers.takeDue(now); due !== null; due = this.#timers.takeDue(now)) {
-      const isHeld =
-        due.kind === "election-timeout" && this.#options.admission?.mayCampaign === false;
-      if (isHeld) this.#timers.reset("election", now);
-      else this.#step(due);
-    }
+    const mayCampaign = this.#options.admission?.mayCampaign !== false;
+    this.#stepper.take({ kind: "tick", mayCampaign });
     this.#carryOut();
     this.#monitorReplica(now);
     if (this.#options.admission?.takeSnapshotRequest(this.#applier.replica.at.index)) {
       this.#applier.snapshots.request(() => {});
     }
     if (this.#batcher.hasWaitingProposals) this.#batcher.propose();
-    // Reads that came while the last one was open have waited for this.
-    if (this.#batcher.read() || this.#ready.length > 0) this.#carryOut();
+    if (this.#stepper.hasReady) this.#carryOut();
     this.#judge.finishBatch(this.#batcher.pending);
     this.#noticeRemoval();
     this.#expireRequests();
-    const write = this.#stream.takeWrite();
-    if (write !== null) this.#write(write);
+    this.#stepper.performRest();
     if (this.#unavailableReason === null) this.#announcements.at(this.#state);
   }
 
@@ -280,7 +266,7 @@ export class Driver<S, R> {
 
   /** When `handle` is due even without input. */
   nextDeadline(now: number): number {
-    return this.#timers.nextDeadline(now);
+    return this.#stepper.nextTick(now);
   }
 
   get machineState(): S {
@@ -404,8 +390,8 @@ export class Driver<S, R> {
       case "request":
         return this.#request(input.request);
       case "snapshot-received": {
-        const effects = this.#step({ kind: "message", message: input.message });
-        const isTaken = effects.some(({ kind }) => kind === "install-snapshot");
+        const step = this.#step({ kind: "message", message: input.message });
+        const isTaken = step?.effects.some(({ kind }) => kind === "install-snapshot");
         if (isTaken && input.restored !== null) this.#applier.expect(input.restored);
         return this.#applier.snapshots.arrived(input.message.snapshot, input.bytes ?? 0);
       }
@@ -423,33 +409,22 @@ export class Driver<S, R> {
     }
   }
 
-  /** Steps the kernel, and sorts its effects: now, at the end of the batch, or after a write. */
-  #step(event: Event, request: ServerRequest<S, R> | null = null): readonly KernelEffect[] {
-    if (this.#health.isQuarantined) return [];
+  #step(event: Event): KernelStep | undefined {
     if (event.kind === "transfer-leadership") this.#judge.record("periodic");
-    const { state, effects } = this.#code.step(this.#options.config, this.#state, event);
-    this.#state = state;
+    return this.#stepper.step(event);
+  }
+
+  #stepped({ event, state, effects }: KernelStep): void {
     this.#identityProposer?.stepped(state);
-    if (this.#provisional === null) this.#journal?.stepped(event, state, effects);
     this.#count("kernel_steps");
     for (const effect of effects) {
       if (effect.kind === "ignored" && effect.reason === "conflicts-with-committed") {
         if (event.kind === "message") this.#quarantine(event.message, effect.detail);
       }
-      if (effect.kind === "persist") this.#stream.pushWrite(effect);
-      else if (effect.kind === "reset-timer")
-        this.#timers.reset(effect.timer, this.#now, effect.atLeast);
-      else {
-        const item = { effect, request };
-        if (overtakes(effect) || this.#stream.mayPass(item)) this.#ready.push(item);
-      }
     }
     this.#judge.stepped(state);
-    const leads = state.role.kind === "leader" ? this.#options.config.id : state.leaderId;
     // Only a message from a leader shows that the server was added again.
-    if (leads !== null) this.#removedAt = null;
-    this.#requests.follows(leads, state.currentTerm);
-    return effects;
+    if (state.role.kind === "leader" || state.leaderId !== null) this.#removedAt = null;
   }
 
   #request(request: ServerRequest<S, R>): void {
@@ -493,33 +468,23 @@ export class Driver<S, R> {
     const slow = this.#health.writeEnds(this.#now, this.#awake.now);
     if (slow?.cause === "disk") this.#announcements.slowWrite(slow.ms, this.#now);
     if (slow?.cause === "event-loop") this.#announcements.blockedWrite(slow.ms, this.#now);
-    this.#stream.written(({ currentTerm, lastIndex, lastTerm, snapshot }, released) => {
-      if (snapshot !== null) this.#applier.snapshots.written(snapshot);
-      for (const item of released) this.#ready.push(item);
-      this.#step({ kind: "persisted", currentTerm, lastIndex, lastTerm });
-    });
+    this.#stepper.take({ kind: "written" });
+    if (this.#writingBase !== null) this.#applier.snapshots.written(this.#writingBase);
   }
 
   #write(write: PersistEffect): void {
-    // The journal must contain every step that a restart can find on the disk.
-    this.#journal?.flush();
+    this.#writingBase = write.snapshot;
     this.#health.writeBegins(this.#now, this.#awake.now);
     this.#count("writes");
     this.#count("entries_written", write.entries.length);
     this.#host.write(write);
   }
 
-  /** Performs the ready effects in order. The journal is flushed before they become visible. */
   #carryOut(): void {
-    this.#journal?.flush();
-    while (this.#ready.length > 0) {
-      const items = this.#ready;
-      this.#ready = [];
-      for (const { effect, request } of items) this.#perform(effect, request);
-    }
+    this.#stepper.performReady();
     this.#applier.serve(this.#judge.leadership);
     if (this.#applier.replica.isPaused) this.#judge.record("paused");
-    if (this.#ready.length > 0) this.#carryOut();
+    if (this.#stepper.hasReady) this.#carryOut();
   }
 
   readonly #hears = (peer: ServerId): boolean =>
@@ -531,8 +496,10 @@ export class Driver<S, R> {
     if (!isGood) this.#count("callbacks_failed");
   }
 
-  #perform(effect: Action, request: ServerRequest<S, R> | null): void {
+  #perform(effect: Action): void {
     switch (effect.kind) {
+      case "persist":
+        return this.#write(effect);
       case "send":
         return this.#health.unavailableReason === null
           ? this.#host.send(effect.message)
@@ -547,20 +514,14 @@ export class Driver<S, R> {
       case "install-snapshot":
         this.#configured(effect.snapshot.lastIndex, effect.snapshot.configuration);
         return this.#applier.install(effect.snapshot, this.#judge.leadership);
-      case "read-ready":
-        return this.#requests.readReady(effect.read, effect.index);
       case "reject":
         // Its commands are proposed again, one by one.
         if (effect.request === "propose-batch") return;
-        this.#count(`rejected_${effect.reason}`);
-        if (request?.kind === effect.request) return request.answer(Effect.fail(failureOf(effect)));
-        return this.#requests.rejected(effect);
+        return this.#count(`rejected_${effect.reason}`);
       case "removed":
         return this.#removed(effect.index);
       case "ignored":
         return this.#count(`ignored_${effect.reason}`);
-      case "reset-timer":
-        return;
     }
   }
 

@@ -1,19 +1,15 @@
 /**
- * Batches client requests for the kernel: all proposals of one batch of inputs become one event,
- * and all waiting reads share one ReadIndex round. `maxRequests` provides backpressure.
+ * Admits client requests, and gives the core all proposals and all reads of one batch of inputs at
+ * once. `maxRequests` provides backpressure.
  */
 import * as Effect from "effect/Effect";
-import {
-  type Event,
-  type Effect as KernelEffect,
-  lastIndex,
-  type Message,
-  type State,
-} from "../../kernel/index.ts";
+import { assert } from "../../host/assert.ts";
+import type { Message, State } from "../../kernel/index.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { QuorumProbe } from "./quorum-probe.ts";
 import type { RequestTimeouts } from "./request-timeouts.ts";
-import { type Answer, type Requests, refused, type ServerRequest } from "./requests.ts";
+import { refused, type ServerRequest } from "./requests.ts";
+import type { Stepper } from "./stepper.ts";
 
 type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
 
@@ -21,19 +17,16 @@ export interface BatcherHost<S, R> {
   readonly maxRequests: number;
   readonly maxCommandChars: number;
   readonly oversizeReason: (command: string) => string | null;
-  /** A unique name of this run of the server. The names of reads begin with it. */
-  readonly run: string;
   readonly quorumProbe: QuorumProbe<RequestOf<S, R, "propose-configuration">>;
   readonly state: () => State;
   /** The time of the driver's `AwakeClock`. */
   readonly now: () => number;
-  /** Steps the kernel. If it rejects `request`, the driver answers in effect order. */
-  readonly step: (event: Event, request?: ServerRequest<S, R>) => readonly KernelEffect[];
   /** The validation error of a request, independent of the kernel; null if there is none. */
   readonly validate: (request: ServerRequest<S, R>) => string | null;
   readonly takeSnapshot: (answer: RequestOf<S, R, "take-snapshot">["answer"]) => void;
   /** Called before requests reach the log. */
   readonly beforeProposing: () => void;
+  readonly beforeTransfer: () => void;
   /** How many of the proposals may be appended now. The others wait. */
   readonly admit: (proposals: readonly { readonly command: string }[]) => number;
   readonly count: (name: string, by: number) => void;
@@ -41,16 +34,15 @@ export interface BatcherHost<S, R> {
 
 export class RequestBatcher<S, R> {
   readonly #host: BatcherHost<S, R>;
-  readonly #requests: Requests<S, R>;
+  readonly #stepper: Stepper<S, R>;
   /** Requests that are not answered yet, and when each was taken. */
   readonly #open = new Map<ServerRequest<S, R>, number>();
   #proposals: RequestOf<S, R, "propose">[] = [];
-  #reads: Answer<S>[] = [];
-  #readCount = 0;
+  readonly #reads: RequestOf<S, R, "read">[] = [];
 
-  constructor(host: BatcherHost<S, R>, requests: Requests<S, R>) {
+  constructor(host: BatcherHost<S, R>, stepper: Stepper<S, R>) {
     this.#host = host;
-    this.#requests = requests;
+    this.#stepper = stepper;
   }
 
   get pending(): number {
@@ -63,7 +55,7 @@ export class RequestBatcher<S, R> {
       return given.answer(refused("overloaded", host.state()));
     }
     const request = this.#tracked(given);
-    if (request.kind === "read") return void this.#reads.push(request.answer);
+    if (request.kind === "read") return void this.#reads.push(request);
     if (request.kind === "take-snapshot") return host.takeSnapshot(request.answer);
     const error = host.validate(request);
     if (error !== null) return request.answer(refused("malformed", host.state(), error));
@@ -72,7 +64,7 @@ export class RequestBatcher<S, R> {
     this.propose();
     const isHeld =
       request.kind === "propose-configuration" && host.quorumProbe.holds(request, host.state());
-    if (isHeld) host.step({ kind: "heartbeat-timeout" });
+    if (isHeld) this.#stepper.step({ kind: "heartbeat-timeout" });
     else this.#submit(request);
   }
 
@@ -104,13 +96,14 @@ export class RequestBatcher<S, R> {
   giveUp(message: string): void {
     const failure = Effect.fail(new OutcomeUnknown({ message }));
     for (const { answer } of this.#host.quorumProbe.clear()) answer(failure);
-    this.#requests.abandon(message);
+    this.#stepper.abandon(message);
   }
 
   /** Ends each request that has waited too long. One that is in no log certainly has no effect. */
   expire(timeouts: RequestTimeouts): void {
     const expired = new Set<unknown>();
     const waiting = new Set<unknown>(this.#proposals);
+    let reads = 0;
     for (const [request, since] of this.#open) {
       const { kind, answer } = request;
       const expiry = timeouts.expiry(kind, since);
@@ -118,14 +111,15 @@ export class RequestBatcher<S, R> {
       const { limit, message } = expiry;
       const reason = limit === "contact" ? "leader-lost" : "timed-out";
       expired.add(answer);
+      if (kind === "read") reads++;
       if (kind === "read" || waiting.has(request))
         answer(refused(reason, this.#host.state(), message));
       else answer(Effect.fail(new OutcomeUnknown({ message })));
     }
     if (expired.size === 0) return;
-    this.#reads = this.#reads.filter((answer) => !expired.has(answer));
     this.#proposals = this.#proposals.filter(({ answer }) => !expired.has(answer));
-    this.#requests.forgetReads(expired);
+    // The core has all reads by now, and the oldest expire first.
+    this.#stepper.abandonReads(reads, "the read timed out");
     this.#host.count("requests_timed_out", expired.size);
   }
 
@@ -142,58 +136,39 @@ export class RequestBatcher<S, R> {
     return this.#proposals.length > 0;
   }
 
-  #append(proposals: readonly RequestOf<S, R, "propose">[]): void {
-    const host = this.#host;
-    if (proposals.length > 1 && host.state().role.kind === "leader") {
-      const commands = proposals.map(({ command }) => command);
-      if (!isRejected(host.step({ kind: "propose-batch", commands }), "propose-batch")) {
-        const { log, currentTerm } = host.state();
-        let index = lastIndex(log) - proposals.length;
-        for (const { answer } of proposals) this.#requests.proposed(++index, currentTerm, answer);
-        return;
-      }
-    }
-    // One by one, so that a command that does not fit fails alone.
-    for (const request of proposals) this.#submit(request);
+  #append(requests: readonly RequestOf<S, R, "propose">[]): void {
+    const areOpen = requests.every((it) => this.#open.has(it));
+    assert(areOpen, "a proposal that was answered enters no log");
+    const proposals = requests.map((ticket) => ({ ticket, command: ticket.command }));
+    this.#stepper.take({ kind: "propose", proposals });
   }
 
-  /** Starts one ReadIndex round for all waiting reads, unless a round is in progress. */
-  read(): boolean {
-    if (this.#reads.length === 0 || this.#requests.isReading) return false;
-    const read = `${this.#host.run}.${++this.#readCount}`;
-    this.#requests.reading(read, this.#reads);
+  read(): void {
+    if (this.#reads.length === 0) return;
     this.#host.count("reads", this.#reads.length);
-    this.#reads = [];
-    this.#host.step({ kind: "read", read });
-    return true;
+    this.#stepper.take({ kind: "read", tickets: this.#reads.splice(0) });
   }
 
   /** Fails all pending requests, because the server may never be able to answer them. */
   abandon(reason: string): void {
     const failure = Effect.fail(new Stopped({ message: reason }));
-    for (const answer of this.#reads.splice(0)) answer(failure);
+    for (const { answer } of this.#reads.splice(0)) answer(failure);
     for (const { answer } of this.#proposals.splice(0)) answer(failure);
     for (const { answer } of this.#host.quorumProbe.clear()) answer(failure);
-    this.#requests.stop(reason);
+    const message = `the server stopped meanwhile: ${reason}`;
+    this.#stepper.abandon(message);
+    this.#stepper.abandonReads(Number.POSITIVE_INFINITY, reason);
     // These were handled, but their answers still waited for a write.
-    const lost = new OutcomeUnknown({ message: `the server stopped meanwhile: ${reason}` });
+    const lost = new OutcomeUnknown({ message });
     for (const request of this.#open.keys())
       request.answer(
         Effect.fail(request.kind === "take-snapshot" ? new Stopped({ message: reason }) : lost),
       );
   }
 
-  #submit(
-    request: RequestOf<S, R, "propose" | "propose-configuration" | "transfer-leadership">,
-  ): void {
-    const { answer, ...event } = request;
-    if (isRejected(this.#host.step(event, request), request.kind)) return;
-    const { log, currentTerm: term } = this.#host.state();
-    const index = lastIndex(log);
-    if (request.kind === "propose") this.#requests.proposed(index, term, request.answer);
-    else if (request.kind === "propose-configuration")
-      this.#requests.changing(index, term, request.answer);
-    else this.#requests.transferring(request.to, term, request.answer);
+  #submit(request: RequestOf<S, R, "propose-configuration" | "transfer-leadership">): void {
+    if (request.kind === "transfer-leadership") this.#host.beforeTransfer();
+    this.#stepper.take({ ...request, ticket: request });
   }
 
   /** Wraps `request` so that it counts as pending until it is answered. */
@@ -207,8 +182,4 @@ export class RequestBatcher<S, R> {
     this.#open.set(tracked, this.#host.now());
     return tracked;
   }
-}
-
-export function isRejected(effects: readonly KernelEffect[], request: Event["kind"]): boolean {
-  return effects.some((it) => it.kind === "reject" && it.request === request);
 }

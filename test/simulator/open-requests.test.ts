@@ -1,7 +1,7 @@
 /** A run fails if a request stays open, although its client got an answer from another server. */
 import { afterEach, expect, it, vi } from "vitest";
+import { Assumptions } from "../../shell/driver/assumptions.ts";
 import { RequestBatcher } from "../../shell/driver/request-batcher.ts";
-import { Requests } from "../../shell/driver/requests.ts";
 import type { Plan } from "../../simulator/plan.ts";
 import { runPlan } from "../../simulator/run.ts";
 import { counter } from "./machines.ts";
@@ -19,8 +19,10 @@ const plan: Plan = {
 
 it("finds a host that forgets the proposals that it cannot commit", () => {
   expect(runPlan({ machine: counter }, plan).finding).toBeNull();
-  // The bug: a proposal ends only when an entry of its own index is applied.
-  vi.spyOn(Requests.prototype, "outdate").mockReturnValue();
+  // The bug: the client of a proposal that a later leader has displaced hears nothing.
+  vi.spyOn(Assumptions.prototype, "displaced").mockImplementation((answer) => {
+    Object.assign(answer, { ticket: { answer: () => {} } });
+  });
   vi.spyOn(RequestBatcher.prototype, "expire").mockReturnValue();
   expect(runPlan({ machine: counter }, plan).finding).toMatchObject({
     rule: "Progress",

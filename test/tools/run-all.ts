@@ -78,6 +78,7 @@ const quick: readonly Step[] = [
     beside: [
       types("types", "."),
       types("types of the kernel alone", "kernel"),
+      types("types of the host core alone", "host"),
       types("types of the explorer", "explorer"),
       command("lint", "biome check --error-on-warnings ."),
       command("exhaustive check", "node cli/main.ts check"),

@@ -1,0 +1,113 @@
+/**
+ * Asserts in production what the theorem assumes of a host. It keeps its own books, and reads
+ * nothing of the core's state, so that one bug cannot deceive both.
+ */
+import { assert } from "../../host/assert.ts";
+import type { Action, KernelStep } from "../../host/index.ts";
+import {
+  type LogIndex,
+  lastIndex,
+  type PersistEffect,
+  type SendEffect,
+  type State,
+  type Term,
+} from "../../kernel/index.ts";
+
+/** For so many terms it remembers the proposals that have failed. */
+const REMEMBERED_TERMS = 64;
+
+export interface Place {
+  readonly index: LogIndex;
+  readonly term: Term;
+}
+
+/** The part of a replica's state that says what its machine has run. */
+export interface MachineProgress {
+  readonly at: { readonly index: LogIndex };
+  readonly held: readonly unknown[];
+  readonly needsRebuild: boolean;
+}
+
+export class Assumptions {
+  /** How many writes the kernel has asked for, the disk was given, and the disk has made. */
+  #asked = 0;
+  #begun = 0;
+  #durable = 0;
+  #lastAsked: PersistEffect | null = null;
+  /** The unsent messages that followed an open write, and how many writes came before each. */
+  readonly #sends = new Map<SendEffect, number>();
+  #committed: LogIndex;
+  #applied: Place = { index: 0, term: 0 };
+  /** The first index that failed in a term. A later entry of that term would commit it too. */
+  readonly #failedFrom = new Map<Term, LogIndex>();
+
+  /** The machine starts at `appliedIndex`. */
+  constructor(appliedIndex: LogIndex) {
+    this.#committed = appliedIndex;
+  }
+
+  stepped(before: State, { event, state, effects }: KernelStep): void {
+    for (const effect of effects) {
+      if (effect.kind === "persist") {
+        this.#asked++;
+        this.#lastAsked = effect;
+      } else if (effect.kind === "send" && !effect.early && this.#durable < this.#asked) {
+        this.#sends.set(effect, this.#asked);
+      } else if (effect.kind === "reject" && effect.request === event.kind) {
+        assert(lastIndex(state.log) === lastIndex(before.log), "a refused request is in no log");
+      }
+    }
+  }
+
+  performing(action: Action): void {
+    if (action.kind === "send" && !action.early) {
+      const earlier = this.#sends.get(action) ?? 0;
+      this.#sends.delete(action);
+      assert(earlier <= this.#durable, "a send that is not early follows every earlier write");
+    } else if (action.kind === "persist") {
+      assert(this.#begun === this.#durable, "only one write is in flight");
+      assert(endsAs(action, this.#lastAsked), "a write includes every earlier one");
+      this.#begun = this.#asked;
+      this.#lastAsked = null;
+    } else if (action.kind === "apply") {
+      this.#committed = Math.max(this.#committed, action.entries.at(-1)?.index ?? 0);
+    } else if (action.kind === "install-snapshot") {
+      this.#committed = Math.max(this.#committed, action.snapshot.lastIndex);
+    }
+  }
+
+  /** The core asserts that a write was in flight. */
+  written(): void {
+    this.#durable = this.#begun;
+  }
+
+  /** A read that was confirmed at `index` gets the machine's state. */
+  reading(index: LogIndex, { at, held, needsRebuild }: MachineProgress): void {
+    assert(at.index >= index, "a read gets a state at or after its index");
+    const isFinal = held.length === 0 && !needsRebuild;
+    assert(isFinal && at.index <= this.#committed, "a read gets a committed state");
+  }
+
+  /** The request that appended this entry is told that it has no effect. */
+  displaced({ index, term }: Place): void {
+    const failedFrom = this.#failedFrom;
+    failedFrom.set(term, Math.min(index, failedFrom.get(term) ?? index));
+    if (failedFrom.size > REMEMBERED_TERMS) failedFrom.delete(Math.min(...failedFrom.keys()));
+    this.applied(this.#applied);
+  }
+
+  applied(entry: Place): void {
+    this.#applied = entry;
+    const failed = this.#failedFrom.get(entry.term) ?? Number.POSITIVE_INFINITY;
+    assert(entry.index < failed, "a proposal that failed for certain is never applied");
+  }
+}
+
+function endsAs(write: PersistEffect, last: PersistEffect | null): boolean {
+  return (
+    write.currentTerm === last?.currentTerm &&
+    write.votedFor === last.votedFor &&
+    write.lastIndex === last.lastIndex &&
+    write.lastTerm === last.lastTerm
+  );
+}

@@ -1,0 +1,126 @@
+/** Each production assertion stops a core with a bug, before a peer or a client sees its result. */
+import { expect, it, vi } from "vitest";
+import { defaultTiming } from "../../../host/index.ts";
+import { initialDurable, kernelConfig, recover, step } from "../../../kernel/index.ts";
+import { Assumptions } from "../../../shell/driver/assumptions.ts";
+import type { KernelCode } from "../../../shell/driver/host.ts";
+import { Stepper } from "../../../shell/driver/stepper.ts";
+import { importWith } from "../../host/sources.ts";
+import { registerMachine } from "./cluster.ts";
+
+async function planted(file: string, find: string, replace: string): Promise<typeof Stepper> {
+  const entry = "shell/driver/stepper.ts";
+  const edit = { file: `host/${file}`, find, replace };
+  return (await importWith<{ Stepper: typeof Stepper }>(`{host/*.ts,${entry}}`, entry, edit))
+    .Stepper;
+}
+
+/** n1 leads alone, and has committed entry 1. */
+function leader(Class = Stepper, code: KernelCode = { step, recover }) {
+  const durable = initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] });
+  const options = {
+    config: kernelConfig("n1", { checkQuorum: false }),
+    machine: registerMachine,
+    timing: defaultTiming,
+    snapshots: { every: 100, trailing: 0, expansion: 1, maxLogChars: 1000 },
+    maxRequests: 10,
+    onApplied: () => {},
+    code,
+  };
+  const perform = vi.fn();
+  const host = { now: () => 0, mayStep: () => true, stepped: () => {}, perform };
+  const stepper = new Class(options, host, {
+    durable,
+    restored: null,
+    run: "1",
+    now: 0,
+    random: () => 0,
+  });
+  const store = (): void => {
+    stepper.performRest();
+    stepper.take({ kind: "written" });
+    stepper.performReady();
+  };
+  stepper.start(durable, null);
+  stepper.step({ kind: "election-timeout" });
+  store();
+  store();
+  perform.mockClear();
+  const answer = vi.fn();
+  const propose = (): void => {
+    const ticket = { kind: "propose", command: "a", answer } as const;
+    stepper.take({ kind: "propose", proposals: [{ ticket, command: "a" }] });
+  };
+  const read = (index: number, more: object = {}): boolean => {
+    stepper.take({ kind: "read", tickets: [{ kind: "read", answer }] });
+    stepper.performReady();
+    const progress = { at: { index }, held: [], needsRebuild: false, ...more };
+    return stepper.serveReads(progress, registerMachine.initial);
+  };
+  return { stepper, store, perform, answer, propose, read };
+}
+
+it("a vote that overtakes its write is not sent", async () => {
+  const { stepper, perform } = leader(await planted("barrier.ts", "? item.early", "? true"));
+  const last = { lastLogIndex: 1, lastLogTerm: 1, leadershipTransfer: true };
+  const message = { kind: "request-vote-request", from: "n2", to: "n1", term: 2, ...last } as const;
+  stepper.step({ kind: "message", message });
+  expect(() => stepper.performReady()).toThrow("follows every earlier write");
+  expect(perform).not.toHaveBeenCalled();
+});
+
+it("a write that leaves out a later one is not made", async () => {
+  const { propose, store } = leader(
+    await planted("barrier.ts", "mergeWrites(writes)", "writes[0]"),
+  );
+  propose();
+  propose();
+  expect(store).toThrow("a write includes every earlier one");
+});
+
+it("a write that was never begun cannot end", () => {
+  const { stepper, propose } = leader();
+  propose();
+  expect(() => stepper.take({ kind: "written" })).toThrow("a write that ends was in flight");
+});
+
+it("a read gets no state from before its index", async () => {
+  expect(leader().read(0)).toBe(false);
+  const { read, answer } = leader(await planted("reads.ts", ", appliedIndex)", ", Infinity)"));
+  expect(() => read(0)).toThrow("at or after its index");
+  expect(answer).not.toHaveBeenCalled();
+});
+
+it("a read gets no state that is uncommitted, or may be taken back", () => {
+  expect(leader().read(1)).toBe(true);
+  expect(() => leader().read(2)).toThrow("a committed state");
+  expect(() => leader().read(1, { held: ["a"] })).toThrow("a committed state");
+  expect(() => leader().read(1, { needsRebuild: true })).toThrow("a committed state");
+});
+
+it("a proposal that was called displaced is not applied", async () => {
+  const Class = await planted("proposals.ts", "term < lastTerm", "term <= lastTerm");
+  const { stepper, propose, store } = leader(Class);
+  const apply = (index: number) => stepper.applied([{ index, term: 1, response: undefined }]);
+  propose();
+  apply(1);
+  store();
+  expect(() => apply(2)).toThrow("failed for certain is never applied");
+});
+
+it("a proposal that was applied is not called displaced", () => {
+  const assumptions = new Assumptions(0);
+  assumptions.applied({ index: 5, term: 100 });
+  for (let term = 1; term < 100; term++) assumptions.displaced({ index: 4, term });
+  expect(() => assumptions.displaced({ index: 4, term: 100 })).toThrow("never applied");
+});
+
+it("a kernel that rejects a proposal and appends it is stopped", () => {
+  const lying: typeof step = (config, before, event) => {
+    const { state, effects } = step(config, before, event);
+    if (event.kind !== "propose") return { state, effects };
+    const reject = { kind: "reject", request: "propose", reason: "overloaded" } as const;
+    return { state, effects: [...effects, { ...reject, read: null, leaderId: null }] };
+  };
+  expect(leader(Stepper, { step: lying, recover }).propose).toThrow("is in no log");
+});
