@@ -5,7 +5,14 @@ import { type Item, releaseWrite, sortEffects } from "./barrier.ts";
 import type { KernelStep } from "./inputs.ts";
 import type { HostSettings } from "./settings.ts";
 import { type HostResult, type HostState, joined, none, resultOf } from "./state.ts";
-import { type Clock, isDue, resetTimer, resetTimers, stopTimer } from "./timers.ts";
+import {
+  type Clock,
+  earliestDeadline,
+  isDue,
+  resetTimer,
+  resetTimers,
+  stopTimer,
+} from "./timers.ts";
 
 /** The only call of the kernel's `step`. */
 export function stepOf<T>(
@@ -85,6 +92,8 @@ export function onTick<T>(
   clock: Clock,
 ): HostResult<T> {
   let result = resultOf(host);
+  const { now } = clock;
+  if (now < earliestDeadline(settings.timing, host.timers, now)) return result;
   for (const timer of TICKING) {
     if (!isDue(settings.timing, result.host.timers, timer, clock)) continue;
     if (timer === "election" && !mayCampaign) {

@@ -27,7 +27,8 @@ export function addProposals<T>(
   const places = added.map(({ ticket }, offset) => ({ index: first + offset, ticket }));
   const latest = proposals.at(-1);
   if (latest?.term !== term) return [...proposals, { term, queue: appendAll(emptyQueue, places) }];
-  return [...proposals.slice(0, -1), { term, queue: appendAll(latest.queue, places) }];
+  const grown = { term, queue: appendAll(latest.queue, places) };
+  return proposals.map((it) => (it.term === term ? grown : it));
 }
 
 /**
@@ -52,7 +53,7 @@ export function settleProposals<T, R>(
       if (entry?.term !== term) return { kind: "displaced", ticket, index, term };
       return { kind: "applied", ticket, response: entry.response };
     });
-    answers = answers.concat(ended);
+    answers = answers.length === 0 ? ended : answers.concat(ended);
     if (count < sizeOf(queue)) waiting.push({ term, queue: withoutFirst(queue, count) });
   }
   return { waiting, answers };

@@ -53,9 +53,13 @@ export function rejectRound<T>(reads: Reads<T>, rejection: RejectEffect): Settle
   };
 }
 
+export function hasConfirmed<T>(reads: Reads<T>): boolean {
+  return sizeOf(reads.confirmed) > 0;
+}
+
 export function serveReads<T>(reads: Reads<T>, appliedIndex: LogIndex): Settled<Reads<T>, T> {
+  if (!hasConfirmed(reads)) return { waiting: reads, answers: [] };
   const count = countUpTo(reads.confirmed, appliedIndex);
-  if (count === 0) return { waiting: reads, answers: [] };
   const served = firstOf(reads.confirmed, count);
   return {
     waiting: { ...reads, confirmed: withoutFirst(reads.confirmed, count) },

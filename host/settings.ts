@@ -53,12 +53,17 @@ export function withTiming(config: KernelConfig, { electionTimeout }: Timing): K
   return { ...config, minimumElectionTimeout: Math.ceil(electionTimeout) };
 }
 
+/** The prover does not read `Number.isFinite`. */
+export function isTime(value: unknown): boolean {
+  return typeof value === "number" && Math.abs(value) < Number.POSITIVE_INFINITY;
+}
+
 /** The validation error of `timing`; null if there is none. */
 export function validateTiming(timing: Timing): string | null {
   const { electionTimeout, heartbeatInterval, leaseDuration } = timing;
   for (const name of ["electionTimeout", "heartbeatInterval", "leaseDuration"] as const) {
     const ms = timing[name];
-    if (!(Number.isFinite(ms) && ms > 0)) return `${name}: ${ms} is not a time in milliseconds`;
+    if (!(isTime(ms) && ms > 0)) return `${name}: ${ms} is not a time in milliseconds`;
   }
   if (heartbeatInterval * 2 > electionTimeout) {
     return `heartbeatInterval: ${heartbeatInterval} is more than half of electionTimeout`;

@@ -6,7 +6,7 @@ import type { Change } from "./change.ts";
 import type { Action, Answer, KernelStep } from "./inputs.ts";
 import type { Proposals } from "./proposals.ts";
 import { noReads, type Reads } from "./reads.ts";
-import type { HostSettings } from "./settings.ts";
+import { type HostSettings, isTime } from "./settings.ts";
 import { type Clock, earliestDeadline, noTimers, resetTimers, type Timers } from "./timers.ts";
 import type { Transfer } from "./transfer.ts";
 
@@ -45,7 +45,7 @@ export function startHost<T>(settings: HostSettings, durable: Durable, clock: Cl
   const { config, timing, recover } = settings;
   const { state, effects } = recover(config, durable);
   const timers = resetTimers(timing, noTimers, effects, clock);
-  const hasTimes = Number.isFinite(timers.election.deadline ?? 0) && Number.isFinite(clock.wall);
+  const hasTimes = isTime(timers.election.deadline ?? 0) && isTime(clock.wall);
   assert(hasTimes, "a clock has the numbers now, wall and jitterMs");
   return {
     kernel: state,

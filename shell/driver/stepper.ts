@@ -19,6 +19,7 @@ import {
   startHost,
   stepHost,
 } from "../../host/index.ts";
+import { hasConfirmed } from "../../host/reads.ts";
 import {
   type Durable,
   type Event,
@@ -33,6 +34,7 @@ import type { Journal } from "../interfaces/services.ts";
 import type { Outcome } from "../replica/apply-entry.ts";
 import { Assumptions, type MachineProgress, type Place } from "./assumptions.ts";
 import type { Boot, DriverOptions } from "./host.ts";
+import { LazyClock } from "./lazy-clock.ts";
 import { deliver, type ServerRequest } from "./requests.ts";
 
 type Result<S, R> = HostResult<ServerRequest<S, R>, Outcome<R> | undefined>;
@@ -55,7 +57,7 @@ export class Stepper<S, R> {
   #core!: HostState<ServerRequest<S, R>>;
 
   constructor({ config, timing, code }: DriverOptions<S, R>, host: StepperHost, boot: Boot<S>) {
-    const { run, random, wallClock, restored } = boot;
+    const { run, restored } = boot;
     this.#settings = {
       config,
       timing,
@@ -65,18 +67,7 @@ export class Stepper<S, R> {
     };
     this.#host = host;
     this.#assumptions = new Assumptions(restored?.index ?? 0);
-    // Few inputs need the wall clock or chance, so both are read on demand.
-    this.#clock = {
-      get now(): number {
-        return host.now();
-      },
-      get wall(): number {
-        return wallClock?.() ?? 0;
-      },
-      get jitterMs(): number {
-        return random() * timing.electionTimeout;
-      },
-    };
+    this.#clock = new LazyClock(host.now, boot, timing.electionTimeout);
   }
 
   /** Starts a kernel. An earlier one must have no open request and no write. */
@@ -99,7 +90,7 @@ export class Stepper<S, R> {
     if (!this.#host.mayStep()) return [];
     if (input.kind === "written") this.#assumptions.written();
     const result = this.#advance(input);
-    this.#answer(result);
+    if (result.answers.length > 0) this.#answer(result);
     return result.steps;
   }
 
@@ -133,6 +124,7 @@ export class Stepper<S, R> {
 
   /** Gives `state` to the reads that it is recent enough for. True if there were any. */
   serveReads(progress: MachineProgress, state: S): boolean {
+    if (!hasConfirmed(this.#core.reads)) return false;
     const { answers } = this.#advance({ kind: "serve-reads", appliedIndex: progress.at.index });
     for (const answer of answers) {
       if (answer.kind !== "readable" || answer.ticket.kind !== "read") continue;
@@ -156,9 +148,10 @@ export class Stepper<S, R> {
   }
 
   #advance(input: HostInput<ServerRequest<S, R>, Outcome<R> | undefined>): Result<S, R> {
-    let before = this.state;
+    let before = this.#core.kernel;
     const result = stepHost(this.#settings, this.#core, input, this.#clock);
     this.#core = result.host;
+    if (result.steps.length === 0) return result;
     for (const taken of result.steps) {
       this.#journal?.stepped(taken.event, taken.state, taken.effects);
       this.#assumptions.stepped(before, taken);
@@ -176,7 +169,7 @@ export class Stepper<S, R> {
       this.#assumptions.performing(action);
       this.#host.perform(action);
     }
-    this.#answer(result);
+    if (result.answers.length > 0) this.#answer(result);
   }
 
   /** No client hears an answer that the entries just `applied` contradict. */

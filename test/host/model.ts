@@ -1,0 +1,248 @@
+/**
+ * The core once more, with lists that it searches. It sees the inputs and the kernel's steps, and
+ * says which actions, answers and events must come.
+ */
+import { deepStrictEqual, ok } from "node:assert";
+import {
+  type Action,
+  type Answer,
+  type Clock,
+  type HostInput,
+  type HostResult,
+  type KernelStep,
+  defaultTiming as timing,
+  type UnknownReason,
+} from "../../host/index.ts";
+import {
+  type Durable,
+  durableAfter,
+  type Effect,
+  type Entry,
+  lastIndex,
+  type PersistEffect,
+  type RejectEffect,
+  type Timer,
+} from "../../kernel/index.ts";
+
+export type Input = HostInput<number, string>;
+
+interface Request {
+  readonly ticket: number;
+  readonly kind: "propose" | "read" | "propose-configuration" | "transfer-leadership";
+  readonly term: number;
+  index: number;
+  to?: string;
+  round?: string;
+}
+
+interface Pending {
+  readonly effect: Effect;
+  /** How many writes must be durable first. */
+  readonly needs: number;
+  /** Of the request that the effect refuses. */
+  readonly ticket: number | undefined;
+}
+
+export class Model {
+  readonly #id: string;
+  readonly #start: Durable;
+  readonly #writes: PersistEffect[] = [];
+  readonly #deadlines = new Map<string, number>();
+  readonly #names = new Set<string>();
+  #open: Request[] = [];
+  #answers: Answer<number, string>[] = [];
+  #held: Pending[] = [];
+  #ready: Pending[] = [];
+  #begun = 0;
+  #durable = 0;
+  #round: string | null = null;
+
+  constructor(id: string, start: Durable, effects: readonly Effect[], clock: Clock) {
+    this.#id = id;
+    this.#start = start;
+    for (const it of effects) if (it.kind === "reset-timer") this.#arm(it.timer, clock);
+  }
+
+  get needsFlush(): boolean {
+    const canWrite = this.#begun === this.#durable && this.#begun < this.#writes.length;
+    return this.#ready.length > 0 || canWrite;
+  }
+
+  check(input: Input, clock: Clock, result: HostResult<number, string>): void {
+    this.#answers = [];
+    const steps = [...result.steps];
+    if (steps[0]?.event.kind === "lease-timeout") this.#step(steps.shift()!, input, clock);
+    ok(steps.length === 0 || !(this.#deadlines.get("lease-timeout")! <= clock.now), "late lease");
+    if (input.kind === "flush") this.#flush(result.actions);
+    else deepStrictEqual(result.actions, []);
+    this.#take(input, clock);
+    for (const step of steps) this.#step(step, input, clock);
+    if (input.kind === "written") deepStrictEqual(this.#durable, this.#begun);
+    if (input.kind === "tick") ok(Math.min(...this.#deadlines.values()) > clock.now, "late timer");
+    ok(this.#round !== null || this.#all("read").every((it) => it.round), "a read is not asked");
+    const byTicket = (a: { ticket: number }, b: { ticket: number }) => a.ticket - b.ticket;
+    deepStrictEqual(result.answers.toSorted(byTicket), this.#answers.toSorted(byTicket));
+  }
+
+  #all(kind: Request["kind"]): Request[] {
+    return this.#open.filter((it) => it.kind === kind);
+  }
+
+  #end(answer: Answer<number, string>): void {
+    this.#open = this.#open.filter((it) => it.ticket !== answer.ticket);
+    this.#answers.push(answer);
+  }
+
+  #unknown(requests: readonly Request[], reason: UnknownReason): void {
+    for (const { ticket } of requests) this.#end({ kind: "unknown", ticket, reason });
+  }
+
+  #displace(kind: Request["kind"], entry: { index: number; term: number }): void {
+    for (const { ticket, index, term } of this.#all(kind)) {
+      const isTaken = index === entry.index && term !== entry.term;
+      const isOutdated = index > entry.index && term < entry.term;
+      if (isTaken || isOutdated) this.#end({ kind: "displaced", ticket, index, term });
+    }
+  }
+
+  #skip(kind: Request["kind"], last: { lastIndex: number; lastTerm: number }): void {
+    const skipped = this.#all(kind).filter(({ index }) => index <= last.lastIndex);
+    this.#unknown(skipped, "skipped");
+    this.#displace(kind, { index: last.lastIndex, term: last.lastTerm });
+  }
+
+  #take(input: Input, clock: Clock): void {
+    if (input.kind === "read") {
+      for (const ticket of input.tickets)
+        this.#open.push({ kind: "read", ticket, index: Infinity, term: 0 });
+    } else if (input.kind === "applied") {
+      for (const { index, term, response } of input.entries) {
+        this.#displace("propose", { index, term });
+        const own = this.#all("propose").find((it) => it.index === index);
+        if (own) this.#end({ kind: "applied", ticket: own.ticket, response });
+      }
+    } else if (input.kind === "serve-reads") {
+      const served = this.#all("read").filter(({ index }) => index <= input.appliedIndex);
+      for (const { ticket, index } of served) this.#end({ kind: "readable", ticket, index });
+    } else if (input.kind === "installed") this.#skip("propose", input);
+    else if (input.kind === "abandon") {
+      const others = this.#open.filter(({ kind }) => kind !== "read");
+      this.#unknown(others, "abandoned");
+    } else if (input.kind === "abandon-reads") {
+      this.#unknown(this.#all("read").slice(0, input.count), "abandoned");
+    } else if (input.kind === "tick" && input.mayCampaign === false) {
+      if (this.#deadlines.get("election-timeout")! <= clock.now) this.#arm("election", clock);
+    }
+  }
+
+  #arm(timer: Timer, { now, jitterMs }: Clock): void {
+    const durations = {
+      lease: timing.leaseDuration,
+      heartbeat: timing.heartbeatInterval,
+      "minimum-election": timing.electionTimeout,
+      election: timing.electionTimeout + jitterMs,
+    };
+    this.#deadlines.set(`${timer}-timeout`, now + durations[timer]);
+  }
+
+  #step(step: KernelStep, input: Input, clock: Clock): void {
+    const { event, state, effects } = step;
+    this.#event(step, clock);
+    const refusal = effects.find((it) => it.kind === "reject" && it.request === event.kind);
+    if (refusal === undefined) this.#accepted(step, input);
+    // In these tests, a command is the text of its ticket.
+    let ticket = "ticket" in input ? input.ticket : undefined;
+    if (event.kind === "propose") ticket = Number(event.command);
+    for (const effect of effects) {
+      const pending = {
+        effect,
+        needs: this.#writes.length,
+        ticket: effect === refusal ? ticket : undefined,
+      };
+      const isEarly = effect.kind === "send-snapshot" || (effect.kind === "send" && effect.early);
+      if (effect.kind === "persist") this.#writes.push(effect);
+      else if (effect.kind === "reset-timer") this.#arm(effect.timer, clock);
+      else if (isEarly || pending.needs === this.#durable) this.#ready.push(pending);
+      else this.#held.push(pending);
+    }
+    const leader = state.role.kind === "leader" ? this.#id : state.leaderId;
+    const [transfer] = this.#all("transfer-leadership");
+    if (!transfer || leader === null || transfer.term === state.currentTerm) return;
+    if (leader === transfer.to) this.#end({ kind: "done", ticket: transfer.ticket });
+    else this.#unknown([transfer], "other-leader");
+  }
+
+  #event({ event }: KernelStep, { now }: Clock): void {
+    if (event.kind.endsWith("-timeout")) {
+      ok(this.#deadlines.get(event.kind)! <= now, "early timer");
+      this.#deadlines.delete(event.kind);
+    } else if (event.kind === "persisted") {
+      ok(this.#durable < this.#begun, "an unwritten write is reported");
+      const { currentTerm, lastIndex, lastTerm } = this.#writes[this.#durable++]!;
+      deepStrictEqual(event, { kind: "persisted", currentTerm, lastIndex, lastTerm });
+      this.#ready.push(...this.#held.filter(({ needs }) => needs === this.#durable));
+      this.#held = this.#held.filter(({ needs }) => needs > this.#durable);
+    } else if (event.kind === "read") {
+      ok(this.#round === null && !this.#names.has(event.read), "a round is repeated");
+      this.#names.add(event.read);
+      this.#round = event.read;
+      for (const read of this.#all("read")) read.round ??= event.read;
+    }
+  }
+
+  #accepted({ event, state, effects }: KernelStep, input: Input): void {
+    if (event.kind === "propose" || event.kind === "propose-batch") {
+      for (const { index, term, payload } of (effects[0] as PersistEffect).entries) {
+        ok(payload.kind === "command");
+        this.#open.push({ kind: "propose", ticket: Number(payload.command), index, term });
+      }
+    } else if ("ticket" in input && input.kind === event.kind) {
+      this.#unknown(this.#all(input.kind), "superseded");
+      this.#open.push({ ...input, index: lastIndex(state.log), term: state.currentTerm });
+    }
+  }
+
+  #flush(actions: readonly Action[]): void {
+    if (this.#ready.length === 0 && this.needsFlush) {
+      const [write] = actions;
+      ok(actions.length === 1 && write?.kind === "persist");
+      const stored = this.#writes.slice(0, this.#durable).reduce(durableAfter, this.#start);
+      const inTurn = this.#writes.slice(this.#durable).reduce(durableAfter, stored);
+      deepStrictEqual(durableAfter(stored, write), inTurn);
+      this.#begun = this.#writes.length;
+      return;
+    }
+    const ready = this.#ready.splice(0);
+    const expected = ready.map((it) => it.effect).filter(({ kind }) => kind !== "read-ready");
+    deepStrictEqual(actions, expected);
+    for (const { effect, ticket } of ready) {
+      if (effect.kind === "reject") this.#rejected(effect, ticket);
+      if (effect.kind === "apply") for (const entry of effect.entries) this.#committed(entry);
+      if (effect.kind === "install-snapshot") this.#skip("propose-configuration", effect.snapshot);
+      if (effect.kind === "read-ready") for (const it of this.#endRound()) it.index = effect.index;
+    }
+  }
+
+  #endRound(): readonly Request[] {
+    const reads = this.#all("read").filter(({ round }) => round === this.#round);
+    this.#round = null;
+    return reads;
+  }
+
+  #rejected(rejection: RejectEffect, ticket: number | undefined): void {
+    if (ticket !== undefined) this.#end({ kind: "rejected", ticket, rejection });
+    if (rejection.reason === "timed-out")
+      this.#unknown(this.#all("transfer-leadership"), "timed-out");
+    if (rejection.request !== "read") return;
+    for (const it of this.#endRound())
+      this.#end({ kind: "rejected", ticket: it.ticket, rejection });
+  }
+
+  #committed(entry: Entry): void {
+    this.#displace("propose-configuration", entry);
+    const [change] = this.#all("propose-configuration");
+    if (!change || entry.index < change.index || entry.payload.kind !== "configuration") return;
+    if (entry.payload.configuration.outgoingVoters.length > 0) return;
+    this.#end({ kind: "done", ticket: change.ticket });
+  }
+}
