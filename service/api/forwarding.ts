@@ -7,6 +7,7 @@ import * as Exit from "effect/Exit";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
+import { routeOf } from "../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
@@ -54,8 +55,9 @@ export function forwarding({ name, handler }: Named): Handler<Operation> {
   return (context, request) => {
     const { server, peers } = context;
     if (peers === null) return handler(context, request);
-    return Effect.flatMap(server.status, (status) => {
-      const [{ id }, leaderId] = [status, leaderToAsk(status)];
+    return Effect.flatMap(routeOf(server), (route) => {
+      const { id } = route;
+      const leaderId = leaderToAsk(route);
       if (leaderId === null) return handler(context, request);
       const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
       const leader = leaderHint(context, Effect.runSync(server.stale), leaderId);
@@ -125,7 +127,7 @@ export function answerForwarded(
   const refusal = (code: ProblemCode, detail: string): Effect.Effect<typeof Answered.Type> =>
     Effect.succeed({ code, detail });
   return (peer, asked) =>
-    Effect.flatMap(context.server.status, ({ id, role, configuration }) => {
+    Effect.flatMap(routeOf(context.server), ({ id, leaderId, configuration }) => {
       const read = readForwarded(asked);
       if (Result.isFailure(read)) return refusal("malformed", read.failure.message);
       const { name } = read.success;
@@ -137,7 +139,7 @@ export function answerForwarded(
       }
       const { byLeader, role: needed } = known.operation;
       if (!byLeader) return answered(context, known, read.success);
-      if (role !== "leader") return refusal("not-leader", `${id} does not lead any more`);
+      if (leaderId !== id) return refusal("not-leader", `${id} does not lead any more`);
       // Operators can always change a cluster.
       if (needed === "admin") return answered(context, known, read.success);
       const detail = `too many requests wait at ${id}`;

@@ -71,12 +71,6 @@ export function stateAndStatus(server: KeyValueServer) {
   return Effect.zip(server.stale, server.status);
 }
 
-/** The message for a blank server that waits for the bootstrap members in `awaits`. */
-export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
-  const advice = `start ${awaits.join(", ")}, which would know it`;
-  return `${id} has an empty data directory, and maybe lost another: ${advice}`;
-}
-
 /** Where server `id` is, as far as this server knows. */
 export function leaderHint(
   { knownAddresses }: ApiContext,

@@ -1,5 +1,6 @@
 /** Operations on keys, and sessions for them. */
 import * as Effect from "effect/Effect";
+import { internalsOf } from "../../shell/interfaces/internals.ts";
 import { openSession } from "../../state-machine/index.ts";
 import type { ClusterState } from "../machines/cluster.ts";
 import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";
@@ -59,10 +60,10 @@ const caughtUp = new WeakSet<KeyValueServer>();
 function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
   return Effect.flatMap(
     Effect.zip(server.status, server.counters),
-    ([{ id, appliedIndex, lastIndex, trouble }, { entries_applied: applied = 0 }]) => {
+    ([{ id, appliedIndex, lastIndex }, { entries_applied: applied = 0 }]) => {
       // Its state may be wrong, not only old.
-      if (trouble !== undefined)
-        return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
+      const trouble = internalsOf(server).whyNot("forward");
+      if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
       if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
         const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
         return Effect.fail(new Problem({ code: "not-ready", detail }));

@@ -1,6 +1,6 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
-import { removalText, type Status } from "../../shell/interfaces/server.ts";
+import { internalsOf } from "../../shell/interfaces/internals.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";
@@ -8,7 +8,6 @@ import { documentPage, openApi } from "./document.ts";
 import {
   type Answer,
   type ApiContext,
-  awaitingBootstrapText,
   done,
   type Handlers,
   type KeyValueServer,
@@ -21,7 +20,8 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   health,
   ready: (context) =>
     Effect.flatMap(Effect.andThen(health(context), context.server.status), (status) => {
-      const detail = unreadyReason(status);
+      const leaderless = status.leaderId === null ? "no leader is known" : null;
+      const detail = internalsOf(context.server).whyNot("ready") ?? leaderless;
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
       return Effect.as(context.upToDate, done);
     }),
@@ -36,31 +36,11 @@ export const systemHandlers: Handlers<typeof operations.system> = {
 };
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
-  return Effect.flatMap(server.status, (status) => {
-    const detail = stopped() ?? unavailableReasonOf(status);
+  return Effect.suspend(() => {
+    const detail = stopped() ?? internalsOf(server).whyNot("health");
     if (detail === null) return Effect.succeed(done);
     return Effect.fail(new Problem({ code: "stopped", detail }));
   });
-}
-
-/** Why a server needs an operator; null if it is healthy. */
-function unavailableReasonOf(status: Status): string | null {
-  if (status.trouble !== undefined) return status.trouble;
-  return status.removedAt === null ? null : `${status.id} ${removalText(status)}`;
-}
-
-/** Why a server cannot serve clients yet; null if it can. */
-function unreadyReason({ id, leaderId, configuration, awaits }: Status): string | null {
-  const { voters, outgoingVoters, learners } = configuration;
-  if (awaits !== undefined) return awaitingBootstrapText(id, awaits);
-  if (voters.length === 0) {
-    const advice = "add it with quorate members add, or mount its disk if it had one";
-    return `${id} has not joined yet: ${advice}`;
-  }
-  if (![...voters, ...outgoingVoters, ...learners].includes(id)) {
-    return `${id} is not a member of the cluster that it knows, which is ${voters.join(", ")}`;
-  }
-  return leaderId === null ? "no leader is known" : null;
 }
 
 /** How long a read may take for /ready, in milliseconds. Most probes wait no longer. */

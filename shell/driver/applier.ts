@@ -17,6 +17,7 @@ import { preambleOf } from "../replica/snapshot-contents.ts";
 import { StateReaders } from "../replica/state-readers.ts";
 import { ApplyLoop } from "./apply-loop.ts";
 import type { Boot, DriverOptions, Host, MachineInput, Pacing } from "./host.ts";
+import type { Participant } from "./participant.ts";
 import { Rebuild, type RebuildHost } from "./rebuild.ts";
 import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
 import type { Stepper } from "./stepper.ts";
@@ -26,6 +27,7 @@ const LONG_REBUILD = 1000;
 
 export interface ApplierHost<S, R> extends SnapshotsHost, RebuildHost, Pick<Host, "saveSnapshot"> {
   readonly stepper: Pick<Stepper<S, R>, "applied" | "installed" | "serveReads">;
+  readonly participant: Participant<S, R>;
   readonly pacing: Pacing | undefined;
   readonly now: () => number;
   readonly canJudge: () => boolean;
@@ -158,6 +160,13 @@ export class Applier<S, R> {
       this.#loop.yieldTurn();
   }
 
+  /** The replica may have halted at the last entry, so the participant hears of it first. */
+  mayReveal(): boolean {
+    const { participant } = this.#host;
+    participant.note("diverged", this.monitor.divergence);
+    return participant.may("reveal");
+  }
+
   /** Keeps lazy `parts` of the state as they are now. */
   pin(parts: Iterable<string>): Iterable<string> {
     return this.replica.settings.kind === "immutable" ? parts : this.#readers.pin(parts);
@@ -178,7 +187,7 @@ export class Applier<S, R> {
   /** Gives the state to all who wait for it. Returns whether a read was among them. */
   #serveState(): boolean {
     this.#answer();
-    if (this.replica.isPaused || this.monitor.divergence !== null) return false;
+    if (this.replica.isPaused || !this.mayReveal()) return false;
     const at = this.#at;
     const hasRead = this.#host.stepper.serveReads(this.replica.state, at.state);
     if (at.index !== this.#served) {

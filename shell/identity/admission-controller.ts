@@ -28,6 +28,8 @@ import {
 import type { LogFunction } from "../interfaces/log.ts";
 import { removalText } from "../interfaces/server.ts";
 import type { IdentityStore, PeerAdmission } from "../interfaces/services.ts";
+import { awaitingBootstrapText, unjoinedText } from "../participation/messages.ts";
+import type { Fact } from "../participation/participation.ts";
 import {
   afterContradiction,
   afterFinalRefusal,
@@ -61,13 +63,6 @@ export interface AdmissionHost {
   readonly exclude: (why: string) => void;
 }
 
-export interface AdmissionStatus {
-  readonly clusterId?: string;
-  readonly awaits?: readonly ServerId[];
-  readonly trouble?: string;
-  readonly alarms?: readonly string[];
-}
-
 function refusalText(peer: ServerId, why: string): string {
   return `refuses a server that runs as ${peer}: ${why}`;
 }
@@ -78,7 +73,8 @@ export class AdmissionController implements PeerAdmission {
   #self: Admission;
   readonly #encounters: Encounters;
   #watcher: () => void = () => {};
-  #awaits = "";
+  #note: (fact: Fact) => void = () => {};
+  #loggedAwaits = "";
   /** The index of the last committed configuration. */
   #configuredAt: LogIndex = 0;
   /** Whether the transport asks again about its open connections. */
@@ -101,26 +97,28 @@ export class AdmissionController implements PeerAdmission {
     if (isNew && self.stored.cluster !== undefined) this.#logBootstrap();
   }
 
-  /** Whether the kernel may run: a blank server neither receives, sends nor writes. */
-  get isOpen(): boolean {
-    return this.#self.blank === null;
+  /** Gives `note` all `facts`, now and whenever one may have changed. */
+  reportTo(note: (fact: Fact) => void): void {
+    this.#note = note;
+    this.#report();
   }
 
-  /** Whether the kernel may start an election. A blank server must not write. */
-  get mayCampaign(): boolean {
-    return this.isOpen && this.#self.excluded === null && this.#unconfirmed === null;
-  }
-
-  /** Whether the log begins at a snapshot whose voters may be void. */
-  get hasUnconfirmedSnapshot(): boolean {
-    return this.#unconfirmed !== null;
+  /** What identity says about the participation of this server. */
+  get facts(): readonly Fact[] {
+    return [
+      { reason: "excluded", message: exclusionOf(this.#self) },
+      { reason: "late", message: this.#lateness() },
+      { reason: "isolated", message: this.#isolation() },
+      { reason: "blank", message: this.#blankness() },
+      { reason: "unconfirmed", message: this.#unconfirmed?.message ?? null },
+    ];
   }
 
   /** Called when the kernel starts on `stored`. Returns the durable state to give it. */
   starting(stored: Durable): Durable {
     const { id, stored: identity } = this.#self;
     if (isUnconfirmed(id, stored, identity)) {
-      this.#unconfirmed = new UnconfirmedSnapshot(id, stored.snapshot);
+      this.#setUnconfirmed(new UnconfirmedSnapshot(id, stored.snapshot));
     }
     return withoutVoidConfiguration(stored, identity);
   }
@@ -139,27 +137,30 @@ export class AdmissionController implements PeerAdmission {
     this.#transition({ ...this.#self, stored: { ...stored, configuredFrom: index } });
   }
 
-  /** Why this server refuses all peers and all requests; null if it does not. */
-  get exclusion(): string | null {
-    return exclusionOf(this.#self);
-  }
-
   get clusterId(): string | undefined {
     return this.#self.stored.cluster?.id;
   }
 
-  get status(): AdmissionStatus {
-    const { id, stored, blank } = this.#self;
-    const late = blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
-    const unavailableReason = this.exclusion ?? late ?? this.#isolation();
-    const alarms = unavailableReason === null ? this.#alarms() : [];
-    return {
-      ...(stored.cluster && { clusterId: stored.cluster.id }),
-      ...(blank !== null &&
-        blank.bootstrapMembers.length > 0 && { awaits: awaitedMembers(id, blank) }),
-      ...(unavailableReason !== null && { trouble: unavailableReason }),
-      ...(alarms.length > 0 && { alarms }),
-    };
+  /** Whom a blank bootstrap member waits for; undefined for any other server. */
+  get awaits(): readonly ServerId[] | undefined {
+    const { id, blank } = this.#self;
+    return blank?.bootstrapMembers.length ? awaitedMembers(id, blank) : undefined;
+  }
+
+  get alarms(): readonly string[] {
+    const { id, blank, configuration, excluded } = this.#self;
+    // Its `trouble` says more.
+    if (excluded !== null || blank?.isTooLate || this.#isolation() !== null) return [];
+    const refused = new Map(this.#encounters.alarms);
+    for (const member of otherMembers(configuration, id)) {
+      const why = contradictionOf(this.#self, member);
+      if (why !== null) refused.set(member, why);
+    }
+    const isRebound = Object.values(blank?.met ?? {}).some((it) => it.reboundIn !== undefined);
+    const alarms = isRebound ? [reboundText(id)] : [];
+    if (this.#unconfirmed?.alarm) alarms.push(`${id} ${this.#unconfirmed.alarm}`);
+    for (const [peer, why] of refused) alarms.push(refusalText(peer, why));
+    return alarms;
   }
 
   readonly credentials = (peer: ServerId, isHandshake: boolean): Required<Credentials> => {
@@ -235,7 +236,7 @@ export class AdmissionController implements PeerAdmission {
     if (this.#unconfirmed === null) return;
     this.#unconfirmed.stepped(state);
     const { configuredFrom = Number.POSITIVE_INFINITY } = this.#self.stored;
-    if (baseIndex(state.log) >= configuredFrom) this.#unconfirmed = null;
+    if (baseIndex(state.log) >= configuredFrom) this.#setUnconfirmed(null);
   }
 
   /** Since which entry this server is no member, says a peer that has applied its removal. */
@@ -246,7 +247,7 @@ export class AdmissionController implements PeerAdmission {
 
   configured(configuration: Configuration): void {
     if (configuration === this.#self.configuration) return;
-    this.#self = { ...this.#self, configuration };
+    this.#become({ ...this.#self, configuration });
     this.#watcher();
   }
 
@@ -312,7 +313,7 @@ export class AdmissionController implements PeerAdmission {
     this.#unconfirmed.met(peer, identity);
     if (!this.#unconfirmed.isConfirmed) return;
     this.knowsConfigurationAt(this.#unconfirmed.index);
-    this.#unconfirmed = null;
+    this.#setUnconfirmed(null);
   }
 
   #transition(next: Admission): void {
@@ -331,15 +332,30 @@ export class AdmissionController implements PeerAdmission {
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
     // Peers hear of this server before its kernel starts anew, and must not hear of void voters.
     const isJustAdded = next.stored.isAdded && !before.stored.isAdded;
-    this.#self = isJustAdded ? { ...next, configuration: noConfiguration } : next;
+    this.#become(isJustAdded ? { ...next, configuration: noConfiguration } : next);
     if (hasChanged) this.#lockOutEarlierReleases();
     if (next.excluded !== before.excluded) this.#announceExclusion();
     this.#logAwaited();
     if (hasChanged || next.excluded !== before.excluded) this.#watcher();
   }
 
+  #become(next: Admission): void {
+    this.#self = next;
+    this.#report();
+  }
+
+  #setUnconfirmed(snapshot: UnconfirmedSnapshot | null): void {
+    this.#unconfirmed = snapshot;
+    this.#report();
+  }
+
+  #report(): void {
+    for (const fact of this.facts) this.#note(fact);
+  }
+
   #announceExclusion(): void {
-    const [why, { log, exclude }] = [this.exclusion, this.#host];
+    const why = exclusionOf(this.#self);
+    const { log, exclude } = this.#host;
     if (why === null) log("info", "identity", "takes part again: its data is no old copy");
     else if (this.#self.stored.excluded === undefined) exclude(why);
     else log("error", "condemned", `takes no part: ${why}`);
@@ -359,28 +375,27 @@ export class AdmissionController implements PeerAdmission {
     return blank === null && isQuorum(configuration, others) ? null : dispute;
   }
 
-  #alarms(): readonly string[] {
+  #lateness(): string | null {
+    const { id, blank } = this.#self;
+    return blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
+  }
+
+  #blankness(): string | null {
     const { id, blank, configuration } = this.#self;
-    const refused = new Map(this.#encounters.alarms);
-    for (const member of otherMembers(configuration, id)) {
-      const why = contradictionOf(this.#self, member);
-      if (why !== null) refused.set(member, why);
-    }
-    const isRebound = Object.values(blank?.met ?? {}).some((it) => it.reboundIn !== undefined);
-    const own = isRebound ? [reboundText(id)] : [];
-    if (this.#unconfirmed?.alarm) own.push(`${id} ${this.#unconfirmed.alarm}`);
-    return [...own, ...[...refused].map(([peer, why]) => refusalText(peer, why))];
+    if (blank === null) return null;
+    const { awaits } = this;
+    return awaits ? awaitingBootstrapText(id, awaits) : unjoinedText(id, configuration);
   }
 
   #departed(peer: ServerId): void {
     const { blank } = this.#self;
-    if (blank !== null) this.#self = { ...this.#self, blank: afterDeparture(blank, peer) };
+    if (blank !== null) this.#become({ ...this.#self, blank: afterDeparture(blank, peer) });
   }
 
   #logAwaited(): void {
-    const { awaits = [] } = this.status;
-    if (awaits.length === 0 || awaits.join() === this.#awaits) return;
-    this.#awaits = awaits.join();
+    const { awaits = [] } = this;
+    if (awaits.length === 0 || awaits.join() === this.#loggedAwaits) return;
+    this.#loggedAwaits = awaits.join();
     const text = "is new: it takes part once all other bootstrap members have welcomed it";
     this.#host.log("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
   }

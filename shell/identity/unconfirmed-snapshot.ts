@@ -34,7 +34,10 @@ export class UnconfirmedSnapshot {
 
   /** Null while a leader is about to settle the question. */
   get alarm(): string | null {
-    if (this.#leaderId !== null || this.#isRefuted) return null;
+    return this.#leaderId !== null || this.#isRefuted ? null : this.message;
+  }
+
+  get message(): string {
     const what = "does not campaign: an earlier release may have stored voters that never were";
     return `${what}; start ${[...this.#awaited].join(", ")}, so that they can tell; ${RESTORE}`;
   }

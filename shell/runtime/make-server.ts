@@ -170,7 +170,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
     },
-    hostOf(runtime, storage, transport, admission, stored, log),
+    hostOf(runtime, storage, transport, stored, log),
     journal,
     {
       ...{ durable, restored: snapshotState, snapshotBytes, now: monotonicMs(clock), wallClock },
@@ -182,15 +182,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), runtime.ended));
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
-  const { reported, ...receiver } = receiverOf(
-    storage,
-    driver,
-    admission,
-    options,
-    inbox,
-    stored,
-    log,
-  );
+  const { reported, ...receiver } = receiverOf(storage, driver, options, inbox, stored, log);
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
   startFibers(runtime, clock, timing, admission);

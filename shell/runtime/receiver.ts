@@ -5,7 +5,6 @@ import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
-import type { AdmissionController } from "../identity/admission-controller.ts";
 import { copyOf, copyOfMessage } from "../interfaces/copies.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
@@ -25,16 +24,16 @@ import type { StoredHost } from "./stored-host.ts";
 export function receiverOf<S, R>(
   storage: typeof Storage.Service,
   driver: Driver<S, R>,
-  admission: AdmissionController | undefined,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
   inbox: Queue.Queue<Input<S, R>>,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): Pick<Receiver, "receive" | "receiveSnapshot" | "receiveSnapshotStream"> &
   Required<Pick<Receiver, "reported">> {
-  const [machine, maxArrivals] = [options.stateMachine, options.maxArrivals ?? 10_000];
-  const isBlank = (): boolean => admission?.isOpen === false;
-  const hasRoom = (): boolean => !isBlank() && Queue.sizeUnsafe(inbox) < maxArrivals;
+  const { stateMachine: machine, maxArrivals = 10_000 } = options;
+  const { permissions } = driver;
+  const hasRoom = (): boolean =>
+    permissions.may("receive") && Queue.sizeUnsafe(inbox) < maxArrivals;
   const throttle = new LogThrottle();
   /** The leader sends the same snapshot again and again, so only an operator can help. */
   const unrestorable = (
@@ -49,7 +48,10 @@ export function receiverOf<S, R>(
     return new TransportError({ message: why });
   };
   const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
-    if (isBlank()) return yield* new TransportError({ message: "it belongs to no cluster yet" });
+    if (!permissions.may("receive")) {
+      const why = permissions.is("blank") ? "it belongs to no cluster yet" : "it takes no part";
+      return yield* new TransportError({ message: why });
+    }
     if (driver.nonMemberReason(message) === null) return;
     const error = `${message.from} is not a member, as far as this server knows`;
     return yield* new TransportError({ message: error });

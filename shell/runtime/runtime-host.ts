@@ -3,7 +3,6 @@
 import * as Effect from "effect/Effect";
 import { type InstallSnapshotRequest, transferOf } from "../../kernel/index.ts";
 import type { Host } from "../driver/host.ts";
-import type { AdmissionController } from "../identity/admission-controller.ts";
 import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
@@ -17,7 +16,6 @@ export function hostOf<S, R>(
   { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
   storage: typeof Storage.Service,
   transport: typeof Transport.Service,
-  admission: AdmissionController | undefined,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): Host {
@@ -45,9 +43,7 @@ export function hostOf<S, R>(
       fork(Effect.map(read, (result) => offer({ kind: "snapshot-read", snapshot, result })));
     },
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
-    send: (message) => {
-      if (admission?.isOpen !== false) transport.send(copyOfMessage(message));
-    },
+    send: (message) => transport.send(copyOfMessage(message)),
     // After the sends of this turn: followers should write to their disks meanwhile (thesis
     // §10.2.1).
     write: (write) =>

@@ -32,6 +32,8 @@ export function serverOf<S, R>(
     Effect.callback<A, RequestError>((resume) => enqueue(make(resume)));
   const read = ask<S>((answer) => ({ kind: "read", answer }));
   internals.set(read, {
+    route: Effect.sync(() => driver.route),
+    whyNot: (activity) => driver.permissions.whyNot(activity),
     whileRead: (use) =>
       ask((answer) => {
         const used = (outcome: Effect.Effect<S, RequestError>): void =>

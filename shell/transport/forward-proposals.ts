@@ -5,6 +5,7 @@ import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { type Route, routeOf } from "../interfaces/internals.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -12,7 +13,6 @@ import {
   Refused,
   type RequestError,
   type Server,
-  type Status,
 } from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
 import { outlastingHandover } from "./handover.ts";
@@ -48,8 +48,8 @@ export function forwardingProposals<S, R>(
     }
     const peers = found.value;
     peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
-    const attempt = (command: string, status: Status): Effect.Effect<R, RequestError> => {
-      const leaderId = leaderToAsk(status);
+    const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
+      const leaderId = leaderToAsk(route);
       // This server refuses what is no text or too large, and says why.
       if (leaderId === null || typeof command !== "string" || !fits(command))
         return server.propose(command);
@@ -60,7 +60,7 @@ export function forwardingProposals<S, R>(
       );
     };
     const propose: Server<S, R>["propose"] = (command) =>
-      outlastingHandover(server.status, (status) => attempt(command, status), handoverMs);
+      outlastingHandover(server, (route) => attempt(command, route), handoverMs);
     return { ...server, propose };
   });
 }
@@ -71,7 +71,7 @@ function answerTo<S, R>(
   peer: ServerId,
   request: unknown,
 ): Effect.Effect<typeof Answer.Type> {
-  const proposed = Effect.flatMap(server.status, ({ configuration, leaderId }) => {
+  const proposed = Effect.flatMap(routeOf(server), ({ configuration, leaderId }) => {
     // A server that was removed still has its certificate.
     if (!isMember(configuration, peer)) return Effect.fail(new NotLeader({ leaderId }));
     if (isProposal(request)) return server.propose(request.propose);

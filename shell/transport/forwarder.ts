@@ -1,6 +1,7 @@
 /** How a follower asks its leader: for the proposals of embedders, and for the service's API. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
+import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, type Status } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { NotServed, type PeerRequests } from "./requests.ts";
@@ -13,7 +14,7 @@ const GRACE_MS = 500;
 const LEADERLESS_MS = 5000;
 
 /** The server that a request should go to; null if this one should answer or refuse it. */
-export function leaderToAsk({ id, leaderId, trouble }: Status): ServerId | null {
+export function leaderToAsk({ id, leaderId, trouble }: Route): ServerId | null {
   return leaderId === id || trouble !== undefined ? null : leaderId;
 }
 

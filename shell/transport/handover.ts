@@ -1,11 +1,12 @@
 /** How forwarded proposals outlast a transfer of leadership (thesis §3.10). */
 import * as Effect from "effect/Effect";
-import type { RequestError, Status } from "../interfaces/server.ts";
+import { type Route, routeOf } from "../interfaces/internals.ts";
+import type { RequestError, Server, Status } from "../interfaces/server.ts";
 
 const POLL_MS = 10;
 
 /** Whether a proposal that began at `before` certainly had no effect, and a leader may be near. */
-function isHandover(error: RequestError, before: Status, now: Status): boolean {
+function isHandover(error: RequestError, before: Route, now: Status): boolean {
   if (error._tag === "Refused") return error.reason === "transferring";
   // A pre-candidate has waited for an election timeout already.
   if (error._tag !== "NotLeader" || now.role === "pre-candidate") return false;
@@ -14,16 +15,16 @@ function isHandover(error: RequestError, before: Status, now: Status): boolean {
 }
 
 /** Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. */
-export function outlastingHandover<R>(
-  status: Effect.Effect<Status>,
-  attempt: (status: Status) => Effect.Effect<R, RequestError>,
+export function outlastingHandover<S, R>(
+  server: Server<S, R>,
+  attempt: (route: Route) => Effect.Effect<R, RequestError>,
   ms: number,
 ): Effect.Effect<R, RequestError> {
-  return Effect.flatMap(status, (before) =>
+  return Effect.flatMap(routeOf(server), (before) =>
     Effect.catch(attempt(before), (error) =>
-      Effect.flatMap(status, (now) =>
+      Effect.flatMap(server.status, (now) =>
         ms > 0 && isHandover(error, before, now)
-          ? Effect.delay(outlastingHandover(status, attempt, ms - POLL_MS), POLL_MS)
+          ? Effect.delay(outlastingHandover(server, attempt, ms - POLL_MS), POLL_MS)
           : Effect.fail(error),
       ),
     ),

@@ -95,8 +95,8 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   spec: ["contract", "cluster"],
   prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
   shell: [
-    "interfaces",
     "participation",
+    "interfaces",
     "identity",
     "replica",
     "storage",

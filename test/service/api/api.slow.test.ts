@@ -11,6 +11,8 @@ import { type Operation, operations, ProblemDetails } from "../../../service/api
 import { PROBLEMS } from "../../../service/api/problem.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
+import { LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
+import { type Internals, internals } from "../../../shell/interfaces/internals.ts";
 import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/server.ts";
 import { readExposition } from "./exposition.ts";
 import { type Hosted, type HostOptions, host, hostOwn, stub } from "./host.ts";
@@ -518,7 +520,15 @@ describe("failures", () => {
     const configuration = { outgoingVoters: [], ...members };
     const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2", configuration }));
     const read = stub({}).stale;
-    const { body } = await once({ status, read }, {}, ["GET /ready", "/ready"]);
+    await using real = await startServer({
+      id: "n1",
+      stateMachine: keyValueMachine(),
+      peers: new Map(),
+      storage: memoryStorage(configuration),
+      transport: new LocalNetwork().transport("n1"),
+    });
+    const { whyNot } = internals.get(real.read) as Internals;
+    const { body } = await once({ status, read, whyNot }, {}, ["GET /ready", "/ready"]);
     if (detail === null) expect(body).toEqual({ done: true });
     else expect(body).toMatchObject({ code: "not-ready", detail: expect.stringContaining(detail) });
   });

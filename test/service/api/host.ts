@@ -10,6 +10,7 @@ import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
+import { type Internals, internals } from "../../../shell/interfaces/internals.ts";
 import { NotLeader, type RequestError } from "../../../shell/interfaces/server.ts";
 import { Storage } from "../../../shell/interfaces/services.ts";
 import { makeServer } from "../../../shell/runtime/make-server.ts";
@@ -60,10 +61,13 @@ export async function hostOwn(options: HostOptions = {}): Promise<Hosted> {
 }
 
 /** A stub server, for outcomes that are rare on a real one. */
-export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
+export function stub({
+  whyNot = () => null,
+  ...parts
+}: Partial<KeyValueServer & Pick<Internals, "whyNot">>): KeyValueServer {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
-  return {
+  const server: KeyValueServer = {
     id: "n1",
     propose: () => never,
     read: never,
@@ -89,6 +93,15 @@ export function stub(parts: Partial<KeyValueServer>): KeyValueServer {
     failed: Effect.never,
     ...parts,
   };
+  // Each stub needs a `read` of its own, which is the key.
+  const read = Effect.suspend(() => server.read);
+  internals.set(read, {
+    route: server.status,
+    whyNot,
+    whileRead: () => never,
+    settle: Effect.void,
+  });
+  return { ...server, read };
 }
 
 export interface Refusals {

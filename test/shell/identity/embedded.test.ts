@@ -9,6 +9,7 @@ import { meet, started } from "../../../shell/identity/admission.ts";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
+import { fullParticipation, next, whyNot } from "../../../shell/participation/participation.ts";
 import {
   continuedAbove,
   openSession,
@@ -114,7 +115,8 @@ it("a bootstrap member added to a running cluster does not campaign with its own
   controller.meet("n1", { data, identity: { cluster, isMember: true } });
   const durable = controller.starting(initialDurable({ ...bootstrap, voters }));
   const { state } = recover(kernelConfig("n2"), durable);
-  expect([controller.isOpen, mayCampaign(state, "n2")]).toEqual([true, false]);
+  const isOpen = whyNot(controller.facts.reduce(next, fullParticipation), "receive") === null;
+  expect([isOpen, mayCampaign(state, "n2")]).toEqual([true, false]);
 });
 
 it("one contradicting leader is refused, and a quorum of them quarantines", () => {

@@ -22,6 +22,7 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
+import { rowOf } from "../../../shell/participation/explain.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
@@ -42,6 +43,12 @@ interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timin
   readonly disk?: string;
   /** Addresses other than those of its site. */
   readonly members?: Readonly<Record<string, string>>;
+}
+
+/** Checks that the manual has a row for `message`. */
+export function listed(message: string): string {
+  expect(rowOf(message), message).not.toBeNull();
+  return message;
 }
 
 /** Machines with addresses and disks of their own. */
@@ -204,7 +211,7 @@ export class Site {
 
   async troubleOf(id: string): Promise<string> {
     await until(() => this.server(id).status().trouble);
-    return this.server(id).status().trouble as string;
+    return listed(this.server(id).status().trouble as string);
   }
 
   async alarmOf(id: string, text: string): Promise<string> {
@@ -213,7 +220,7 @@ export class Site {
         it.includes(text),
       );
     await until(alarm);
-    return alarm() as string;
+    return listed(alarm() as string);
   }
 
   /** "Replace it by a server with a new name and an empty directory." */

@@ -11,6 +11,7 @@ import { meet, started } from "../../../shell/identity/admission.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
 import { votersHash } from "../../../shell/identity/void-configuration.ts";
 import type { Introduction } from "../../../shell/interfaces/identity.ts";
+import { fullParticipation, next, whyNot } from "../../../shell/participation/participation.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
 
@@ -38,26 +39,31 @@ function start(logged: readonly Configuration[], removed: readonly string[] = []
     ...{ id: "n2", peerRegistry, durable, data: null, isRecordHarmless: false, isChecked: true },
     ...{ log: () => {}, wallClock: () => 0, exclude: () => {}, fail: () => {} },
   });
-  return { controller, peerRegistry, durable: controller.starting(durable) };
+  let participation = fullParticipation;
+  controller.reportTo((fact) => {
+    participation = next(participation, fact);
+  });
+  const mayCampaign = (): boolean => whyNot(participation, "campaign") === null;
+  return { mayCampaign, controller, peerRegistry, durable: controller.starting(durable) };
 }
 
 it("a real snapshot and a real removal stay as they are", () => {
   const two = { ...noConfiguration, voters: ["n1", "n2"] };
-  const { controller, peerRegistry, durable } = start(
+  const { mayCampaign, peerRegistry, durable } = start(
     [{ ...two, outgoingVoters: three.voters }, two],
     ["n3"],
   );
   expect(durable.snapshot.configuration).toEqual(three);
   expect(peerRegistry.removed()).toEqual(["n3"]);
-  expect(controller.mayCampaign).toBe(true);
+  expect(mayCampaign()).toBe(true);
 });
 
 it("the next configuration gives a void snapshot its real voters, and frees a stranger's name", () => {
   const logged = [["n2", "n4"], ["n2"]].map((learners) => ({ ...alone, learners }));
-  const { controller, peerRegistry, durable } = start(logged, ["n3", "n4"]);
+  const { mayCampaign, peerRegistry, durable } = start(logged, ["n3", "n4"]);
   expect(durable.snapshot.configuration).toEqual(alone);
   expect(peerRegistry.removed()).toEqual(["n4"]);
-  expect(controller.mayCampaign).toBe(true);
+  expect(mayCampaign()).toBe(true);
 });
 
 const voter = { isVoter: true };
@@ -75,7 +81,7 @@ it.each<[string, boolean, Record<string, Partial<Introduction>>, string | null]>
     "n1",
   ],
 ])("the word of %s confirms a snapshot: %s", (_, isConfirmed, peers, leaderId) => {
-  const { controller, durable } = start([]);
+  const { mayCampaign, controller, durable } = start([]);
   controller.stepped({ ...recover(kernelConfig("n2"), durable).state, leaderId });
   for (const [id, said] of Object.entries(peers)) {
     const data = { directory: id, run: id, found: 5, writes: 5 };
@@ -83,7 +89,7 @@ it.each<[string, boolean, Record<string, Partial<Introduction>>, string | null]>
       controller.meet(id, { data, identity: { cluster, isMember: true, ...said } }),
     ).toBeNull();
   }
-  expect(controller.mayCampaign).toBe(isConfirmed);
+  expect(mayCampaign()).toBe(isConfirmed);
 });
 
 it.each(["n1", "n3"])("a blank server is late if %s has bound it only by the log", (id) => {

@@ -8,19 +8,22 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { backupServer } from "../../../shell/index.ts";
+import { rowOf } from "../../../shell/participation/explain.ts";
 import { storageError } from "../../../shell/storage/errors.ts";
 import { quarantine } from "../../../shell/storage/quarantine.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
-import { Site, THREE } from "./hosts.ts";
+import { listed, Site, THREE } from "./hosts.ts";
 
 const TWO = ["n1", "n2"];
 const RESTORE = "if no majority is left, back up the newest directory and restore it";
 
+const waysOut = (message: string) => rowOf(message)?.waysOut;
+
 const failureOf = (work: Promise<unknown>): Promise<string> =>
   work.then(
     () => "",
-    ({ message }) => message,
+    ({ message }) => listed(message),
   );
 
 /** Leaves n2 in a state without its data, and returns its message. */
@@ -53,6 +56,7 @@ describe.each(Object.entries(LOSSES))("%s", (text, lose) => {
   it("start it with its data; if that is lost, replace it", async () => {
     const site = await Site.serving(THREE);
     expect(await lose(site)).toMatch(new RegExp(`${text}.*start.* with .*if .* is lost, replace`));
+    expect(waysOut(await site.troubleOf("n2"))).toContain("own-directory");
     await site.start(["n2"]);
     const total = await site.serves();
     await site.write(0);
@@ -112,6 +116,7 @@ it("a real server that a stray copy accuses at its start: stop that, start the r
   await copy.start(["n1"], { members: site.addresses });
   await site.start(["n2"]);
   expect(await site.troubleOf("n2")).toContain("is a stray copy, stop it and start the real n1");
+  expect(waysOut(await site.troubleOf("n2"))).toContain("stop-copy");
   await copy.stop();
   await site.start(["n1"]);
   expect(await site.serves()).toBe(total);
@@ -125,6 +130,7 @@ it("an exclusion that an earlier release has stored: start all other voters", as
     site.edit(id, (stored) => ({ ...stored, excluded: `the data of ${id} is an old copy` }));
   }
   await site.start(["n2", "n3"]);
+  expect(waysOut(await site.troubleOf("n2"))).toContain("start-others");
   expect(await site.troubleOf("n2")).toContain("if n2 has its latest data, start all other voters");
   await site.start(["n1"]);
   expect(await site.serves()).toBe(total);
@@ -136,6 +142,7 @@ it("different bootstrap members: delete the directories, and give all the same",
   const { n3, ...two } = site.addresses;
   await site.start(["n1"], { members: two });
   await site.start(["n2", "n3"]);
+  expect(waysOut(await site.troubleOf("n2"))).toContain("same-members");
   expect(await site.troubleOf("n2")).toContain("delete their data directories, and give all");
   await site.stop();
   site.erase(...TWO);
@@ -150,7 +157,8 @@ it("two founders got new directories: if the cluster never held data, empty all"
   await site.stop(["n2", "n3"]);
   site.erase("n2", "n3");
   await site.start(["n2", "n3"]);
-  await site.alarmOf("n2", "if the cluster never held data, empty the directories of all servers");
+  const advice = "if the cluster never held data, empty the directories of all servers";
+  expect(waysOut(await site.alarmOf("n2", advice))).toContain("empty-all");
   await site.stop();
   site.erase(...THREE);
   await site.start(THREE);
@@ -165,6 +173,7 @@ it("a founder that comes too late: add it; a removed server: stop it", async () 
   expect(await site.troubleOf("n2")).toContain(
     "is not a member of the cluster, say the others: add",
   );
+  expect(waysOut(await site.troubleOf("n2"))).toContain("add-member");
   site.server("n1").setPeers(new Map(Object.entries(site.addresses)));
   await site.atLeader((it) => it.changeMembers({ voters: ["n1"], learners: ["n2"] }));
   expect(await site.serves()).toBe(1);
@@ -189,6 +198,7 @@ it("another backup: restore the minority from the file of the others", async () 
   expect(await site.troubleOf("n3")).toContain(
     "empty the directories of the minority, and restore",
   );
+  expect(waysOut(await site.troubleOf("n3"))).toContain("same-backup");
   await site.write(1, TWO);
   const total = await site.serves(TWO);
   await site.stop(["n3"]);
@@ -209,6 +219,7 @@ it("an empty directory under the name of a restored voter: replace it", async ()
   await site.serves(TWO);
   await site.start(["n3"]);
   expect(await site.troubleOf("n3")).toMatch(/that n3 has not founded.*if it has none, replace n3/);
+  expect(waysOut(await site.troubleOf("n3"))).toContain("replace");
   await site.replace("n3");
   expect(await site.serves()).toBe(total);
 });
@@ -249,6 +260,7 @@ it("a hanging disk: the server takes part again when the write ends", async () =
   const { promise, resolve } = Promise.withResolvers<void>();
   await site.start(["n1"], { beforeWrite: () => Effect.promise(() => promise) });
   expect(await site.troubleOf("n1")).toMatch(/the disk has not finished a write.*: wait/);
+  expect(waysOut(await site.troubleOf("n1"))).toContain("wait");
   resolve();
   expect(await site.serves()).toBe(0);
 });

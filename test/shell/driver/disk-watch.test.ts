@@ -1,7 +1,7 @@
 /** A slow write is put down to its true cause. */
 import { expect, it } from "vitest";
 import { AwakeClock } from "../../../shell/driver/awake-clock.ts";
-import { Health } from "../../../shell/driver/health.ts";
+import { DiskWatch } from "../../../shell/driver/disk-watch.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 
 const ticks = (count: number, ms = 80): number[] => Array.from({ length: count }, () => ms);
@@ -15,15 +15,14 @@ it.each([
   ["a block as long as a disk that hangs", [10_000, 1], "event-loop", false],
   ["several blocks", ticks(5, 1_000), "event-loop", false],
 ])("tells the cause of %s", (_, gaps, cause, hangs) => {
-  const health = new Health(defaultTiming.electionTimeout, () => {});
+  const watch = new DiskWatch(defaultTiming.electionTimeout);
   const clock = new AwakeClock(defaultTiming, 0);
   let now = 0;
-  health.writeBegins(now, clock.now);
+  watch.writeBegins(now, clock.now);
   for (const gap of gaps) {
     now += gap;
     clock.advance(now);
-    health.beginsToHang(clock.now);
   }
-  expect(health.unavailableReason !== null).toBe(hangs);
-  expect(health.writeEnds(now, clock.now)?.cause).toBe(cause);
+  expect(watch.hanging(clock.now) !== null).toBe(hangs);
+  expect(watch.writeEnds(now, clock.now)?.cause).toBe(cause);
 });

@@ -1,0 +1,17 @@
+/** The messages of the table that several sources give. */
+import type { Configuration, ServerId } from "../../kernel/index.ts";
+
+/** For a blank server that waits for the bootstrap members in `awaits`. */
+export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
+  const advice = `start ${awaits.join(", ")}, which would know it`;
+  return `${id} has an empty data directory, and maybe lost another: ${advice}`;
+}
+
+/** For a server that its own configuration does not name. */
+export function unjoinedText(id: ServerId, { voters }: Configuration): string {
+  if (voters.length > 0) {
+    return `${id} is not a member of the cluster that it knows, which is ${voters.join(", ")}`;
+  }
+  const advice = "add it with quorate members add, or mount its disk if it had one";
+  return `${id} has not joined yet: ${advice}`;
+}

@@ -1,0 +1,107 @@
+/** A driver does nothing that its participation forbids. */
+import { expect, it, onTestFinished, vi } from "vitest";
+import {
+  type Durable,
+  initialDurable,
+  kernelConfig,
+  type Message,
+  noConfiguration,
+} from "../../../kernel/index.ts";
+import { Driver } from "../../../shell/driver/driver.ts";
+import type { DriverOptions, Input } from "../../../shell/driver/host.ts";
+import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
+import { defaultTiming } from "../../../shell/interfaces/timers.ts";
+import { rowOf } from "../../../shell/participation/explain.ts";
+import { emptyLedger } from "../../../shell/replica/ledger.ts";
+import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { sum } from "../embed/servers.ts";
+
+function start(id: string, durable: Durable, more: Partial<DriverOptions<number, number>> = {}) {
+  const io = {
+    send: vi.fn<(message: Message) => void>(),
+    sendSnapshot: vi.fn(),
+    write: vi.fn(),
+    saveSnapshot: vi.fn(),
+  };
+  const options = {
+    config: kernelConfig(id, { preVote: false }),
+    machine: sum,
+    timing: defaultTiming,
+    snapshots: { every: 1000, trailing: 0, expansion: 4, maxLogChars: 1e6 },
+    maxRequests: 10,
+    onApplied: () => {},
+    ...more,
+  };
+  const { lastIndex: index, lastTerm: term } = durable.snapshot;
+  const restored = { index, term, state: 0, ledger: emptyLedger };
+  const boot = { durable, restored, run: id, now: 0, random: () => 0 };
+  const driver = new Driver(options, io, null, boot);
+  let now = 0;
+  const give = (input: Input<number, number>): void => driver.handle([input], now);
+  const wait = (timeouts: number): void => {
+    const end = now + timeouts * defaultTiming.electionTimeout;
+    for (; now <= end; now += defaultTiming.heartbeatInterval) give({ kind: "wake" });
+  };
+  const hear = (from: typeof io): void => {
+    const message = from.send.mock.lastCall?.[0] as Message;
+    give({ kind: "event", event: { kind: "message", message } });
+  };
+  return { driver, io, give, wait, hear };
+}
+
+it("a blank server does not campaign, and stops rather than persist", () => {
+  const durable = initialDurable({ ...noConfiguration, voters: ["n1", "n2"] });
+  const peerRegistry = openPeerRegistry(newFolder(), () => 1);
+  onTestFinished(peerRegistry.close);
+  const { controller } = setUpAdmission({
+    id: "n1",
+    peerRegistry,
+    durable,
+    data: null,
+    isRecordHarmless: false,
+    isChecked: true,
+    log: () => {},
+    wallClock: () => 0,
+    exclude: () => {},
+    fail: () => {},
+  });
+  const blank = start("n1", durable, { admission: controller });
+  blank.wait(3);
+  expect(rowOf(blank.driver.permissions.whyNot("ready") ?? "")?.reason).toBe("blank");
+  const candidate = start("n2", durable);
+  candidate.wait(1);
+  candidate.give({ kind: "written" });
+  // As if the receiver had let the request for a vote through.
+  expect(() => blank.hear(candidate.io)).toThrow("a blank server never persists");
+  expect(blank.driver.status.role).toBe("stopped");
+  expect(blank.io.write).not.toHaveBeenCalled();
+  expect(blank.io.send).not.toHaveBeenCalled();
+});
+
+it("a leader sends neither messages nor snapshots while its disk hangs, and both afterwards", () => {
+  const configuration = { ...noConfiguration, voters: ["n1"], learners: ["n2"] };
+  const snapshot = { lastIndex: 5, lastTerm: 1, configuration };
+  const leader = start("n1", { currentTerm: 1, votedFor: null, snapshot, entries: [] });
+  const learner = start("n2", initialDurable(noConfiguration));
+  leader.wait(1);
+  for (let done = 0; done < leader.io.write.mock.calls.length; done++)
+    leader.give({ kind: "written" });
+  learner.hear(leader.io);
+  learner.give({ kind: "written" });
+  leader.give({ kind: "request", request: { kind: "propose", command: "1", answer: () => {} } });
+  leader.wait(6);
+  expect(rowOf(leader.driver.status.trouble ?? "")?.reason).toBe("hanging");
+  leader.io.send.mockClear();
+  leader.hear(learner.io);
+  leader.wait(1);
+  expect(leader.io.send).not.toHaveBeenCalled();
+  expect(leader.io.sendSnapshot).not.toHaveBeenCalled();
+  leader.give({ kind: "written" });
+  for (let round = 0; round < 3; round++) {
+    leader.wait(1);
+    learner.hear(leader.io);
+    leader.hear(learner.io);
+  }
+  expect(leader.io.sendSnapshot).toHaveBeenCalled();
+});
