@@ -66,7 +66,11 @@ export class Applier<S, R> {
     if (disk?.storesOnlySuccesses)
       resumeStored(this.replica.state, config.id, boot.durable.entries);
     this.monitor = new Monitor(this.replica, {
-      ...{ id: config.id, run, version: versionOf(machine), timing, log: host.log },
+      id: config.id,
+      run,
+      version: versionOf(machine),
+      timing,
+      log: host.log,
       send: reporting?.send ?? (() => {}),
       digesting: reporting?.digesting ?? null,
       canJudge: host.canJudge,
@@ -142,7 +146,8 @@ export class Applier<S, R> {
       this.#installing = snapshot;
       return;
     }
-    const [{ lastIndex, lastTerm }, restored] = [snapshot, this.#received.shift()];
+    const { lastIndex, lastTerm } = snapshot;
+    const restored = this.#received.shift();
     if (restored?.index !== lastIndex || restored.term !== lastTerm) {
       throw new Error(`snapshot ${lastIndex} of term ${lastTerm} is not the one that arrived`);
     }
@@ -180,7 +185,8 @@ export class Applier<S, R> {
 
   /** The view of a machine on disk may be another object after each command. */
   get #at(): Restored<S> {
-    const [{ at }, { disk }] = [this.replica, this.#options];
+    const { at } = this.replica;
+    const { disk } = this.#options;
     return disk ? { ...at, state: disk.view() } : at;
   }
 
@@ -242,7 +248,8 @@ export class Applier<S, R> {
   }
 
   #save(snapshot: Snapshot, isForPeer: boolean): void {
-    const [{ machine, disk }, { state, ledger }] = [this.#options, this.replica.at];
+    const { machine, disk } = this.#options;
+    const { state, ledger } = this.replica.at;
     // A generator, so that even the first part is made lazily.
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);

@@ -172,7 +172,8 @@ export class AdmissionController implements PeerAdmission {
     const isGone = !whole.isMember && this.#host.isRemoved(peer);
     const removal = isGone && { removedAt: this.#configuredAt };
     const identity = { ...(isHandshake ? whole : later), ...removal };
-    const [data, { cluster }] = [this.#host.own(), identity];
+    const data = this.#host.own();
+    const { cluster } = identity;
     if (cluster === undefined) return { data, identity };
     const disclosed = Object.entries(cluster.incarnations).filter(
       ([id]) => id === peer || !(isHandshake || this.#host.isRemoved(id)),

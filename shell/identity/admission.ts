@@ -45,9 +45,17 @@ export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRec
 export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: Start): Admission {
   const { id, stored, data } = start;
   const self: Admission = {
-    ...{ ...start, bootstrapHash, blank: null, excluded: stored.excluded ?? null },
-    ...{ configuration: noConfiguration, hasTerm: false },
-    ...{ accusers: stored.accusers ?? {}, disowned: {}, strays: [], vouchers: [], witnesses: {} },
+    ...start,
+    bootstrapHash,
+    blank: null,
+    excluded: stored.excluded ?? null,
+    configuration: noConfiguration,
+    hasTerm: false,
+    accusers: stored.accusers ?? {},
+    disowned: {},
+    strays: [],
+    vouchers: [],
+    witnesses: {},
   };
   if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
   if (!hasWritten(data)) {
@@ -67,7 +75,8 @@ export function introduction(
 ): Introduction {
   const { peers, cluster, backup, promised, excluded } = self.stored;
   const seen = valueFor(peers, peer);
-  const [accuser, disowns] = [valueFor(self.accusers, peer)?.run, valueFor(self.disowned, peer)];
+  const accuser = valueFor(self.accusers, peer)?.run;
+  const disowns = valueFor(self.disowned, peer);
   const marks = marksOfOthers(self, peer).flatMap((mark) => lastWritingRun(mark) ?? []);
   return {
     ...(cluster && { cluster }),
@@ -269,7 +278,8 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
       "with the same --members";
     return `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
   }
-  const [own, other] = [stored.cluster, identity.cluster];
+  const own = stored.cluster;
+  const other = identity.cluster;
   const incarnation = valueFor(other?.incarnations, id) ?? self.data.directory;
   const isOther = own && other ? own.id !== other.id : incarnation !== self.data.directory;
   if (!isOther) return null;

@@ -65,8 +65,10 @@ export class Encounters {
 
   /** Returns whether an alarm begins. */
   refuse(id: ServerId, presented: Credentials, refusal: PeerRefusal): boolean {
-    const [before, run] = [this.#refused.get(id), presented.data?.run];
-    const [hasTwin, hadAlarm] = [this.hasTwin(id, presented), this.#isAlarm(before)];
+    const before = this.#refused.get(id);
+    const run = presented.data?.run;
+    const hasTwin = this.hasTwin(id, presented);
+    const hadAlarm = this.#isAlarm(before);
     const hasTwinSpoken = before?.run === run && (this.present(id)?.at ?? 0) > (before?.at ?? 0);
     const isCertain = !hasTwin || hadAlarm || (before !== undefined && hasTwinSpoken);
     this.#refused.set(id, { ...refusal, run, at: this.#now(), isCertain });

@@ -29,7 +29,8 @@ function firstDifference(one: DataIdentity, other: DataIdentity): number | undef
   const differences = [...runsOf(one), ...runsOf(other)]
     .map(({ found }) => found + 1)
     .filter((write) => {
-      const [first, second] = [authorOf(one, write), authorOf(other, write)];
+      const first = authorOf(one, write);
+      const second = authorOf(other, write);
       const haveBoth = write <= one.writes && write <= other.writes;
       return haveBoth && first !== undefined && second !== undefined && first.run !== second.run;
     });

@@ -43,7 +43,8 @@ export function fittedTo(
   const maxCharsPerMessage = Math.min(config.maxCharsPerMessage, Math.max(0, mostChars));
   const caps = { maxEntriesPerMessage, maxCharsPerMessage, maxCommandChars: room };
   for (const [name, cap] of Object.entries(caps)) {
-    const [option, given] = [`kernel.${name}`, config[name as keyof typeof caps]];
+    const option = `kernel.${name}`;
+    const given = config[name as keyof typeof caps];
     if (given <= cap) continue;
     const why = `a message between peers has at most ${maxMessageBytes} bytes`;
     log("warn", "limit", `lowers ${option} from ${given} to ${cap}: ${why}`, { option, cap });

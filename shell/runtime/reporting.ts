@@ -28,7 +28,8 @@ export function reportingOf<S, R>(
   { report, introduces }: typeof Transport.Service,
   wiring: Wiring<S, R>,
 ): Reporting<S> | undefined {
-  const [{ stateMachine }, { log }] = [options, wiring];
+  const { stateMachine } = options;
+  const { log } = wiring;
   const { version } = stateMachine;
   if (version !== undefined && (version !== versionOf(stateMachine) || report === undefined)) {
     const why = report ? "it is no whole number from 0" : "the transport has no `report`";

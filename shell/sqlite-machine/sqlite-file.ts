@@ -95,7 +95,8 @@ export class SqliteFile {
   }
 
   #open(owner: string): OpenedMachine {
-    const [path, folder] = [this.#path, dirname(this.#path)];
+    const path = this.#path;
+    const folder = dirname(this.#path);
     makeDirectory(folder, 0o700);
     this.#lock = new DatabaseSync(join(folder, `.${basename(path)}.lock`));
     this.#lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
@@ -170,7 +171,8 @@ export class SqliteFile {
 
   /** A read transaction fixes the image. SQLite copies it to a file, off the main thread. */
   async *capture(): AsyncGenerator<Uint8Array> {
-    const [copy, flushed] = [this.#temporary(), new Flusher()];
+    const copy = this.#temporary();
+    const flushed = new Flusher();
     const source = new DatabaseSync(this.#path, { readOnly: true });
     try {
       const copying = async (): Promise<void> => {
@@ -270,7 +272,8 @@ export class SqliteFile {
   }
 
   #replaceBy(copy: string): void {
-    const [path, folder] = [this.#path, dirname(this.#path)];
+    const path = this.#path;
+    const folder = dirname(this.#path);
     this.#disconnect();
     try {
       // The old write-ahead log would be replayed onto the new database.

@@ -35,7 +35,8 @@ export function askLeader(
 }
 
 const whenLost = Effect.fnUntraced(function* (status: Effect.Effect<Status>, asked: ServerId) {
-  let [replacedMs, leaderlessMs] = [0, 0];
+  let replacedMs = 0;
+  let leaderlessMs = 0;
   while (replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS) {
     yield* Effect.sleep(POLL_MS);
     const { leaderId, role } = yield* status;

@@ -17,7 +17,8 @@ export class PeerCheck {
   }
 
   greeting(peer: ServerId): Greeting {
-    const [{ admission, reported }, peerRegistry] = [this.receiver, this.peerRegistry];
+    const { admission, reported } = this.receiver;
+    const peerRegistry = this.peerRegistry;
     const credentials =
       admission?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
     return { ...credentials, ...(reported && { reports: true }) };
@@ -47,7 +48,8 @@ export class PeerCheck {
 
   /** Takes a refusal. Its credentials may show that this server must not participate. */
   refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
-    const [{ admission }, onExcluded] = [this.receiver, memberOf(this.receiver, "onExcluded")];
+    const { admission } = this.receiver;
+    const onExcluded = memberOf(this.receiver, "onExcluded");
     if (admission && presented.identity) admission.meet(peer, presented);
     else if (finalReason !== null) (admission?.refusedPermanently ?? onExcluded)?.(finalReason);
   }
