@@ -8,9 +8,10 @@ import {
   closeSync,
   existsSync,
   fdatasyncSync,
-  fsyncSync,
   openSync,
   readSync,
+  renameSync,
+  writeFileSync,
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
@@ -43,14 +44,15 @@ export class Mark {
   /** Opens the mark of a directory. If it does not exist, it begins at `sequence`. */
   static open(directory: string, identity: Identity, sequence: number): Mark {
     const path = markPath(directory);
-    const isNew = !existsSync(path);
-    const mark = new Mark(openSync(path, isNew ? "wx+" : "r+", 0o600), ownerOf(identity));
-    if (isNew) {
-      mark.note(sequence);
-      fsyncSync(mark.#file);
-      syncDirectory(directory);
+    const owner = ownerOf(identity);
+    if (!existsSync(path)) {
+      // A crash or a full disk must not leave a mark without a count: that means damage.
+      const text = "\0".repeat(SLOT * (sequence % 2)) + slotText(owner, sequence);
+      writeFileSync(`${path}.tmp`, text, { mode: 0o600, flush: true });
+      renameSync(`${path}.tmp`, path);
     }
-    return mark;
+    syncDirectory(directory);
+    return new Mark(openSync(path, "r+"), owner);
   }
 
   note(sequence: number): void {
