@@ -81,7 +81,8 @@ export class Snapshots {
   /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
   consider(applied: LogIndex): void {
     if (this.#newCallers.length > 0) this.#admitCallers(applied);
-    this.#act(applied);
+    // After a restart, a machine on disk is ahead of what the kernel knows to be committed.
+    this.#act(applied > this.#host.state().commitIndex ? null : applied);
   }
 
   /** Answers when the log on disk begins no earlier than the machine is at the next `consider`. */
