@@ -292,7 +292,10 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
         advice: "give it its own, latest files and directory, or replace it",
       },
       {
-        fragments: ["start this server with the state machine that made it"],
+        fragments: [
+          "start this server with the state machine that made it",
+          "is in force, and this one has version",
+        ],
         cause: "its machine cannot restore its snapshot",
         waysOut: ["right-code"],
         advice: "start it with the machine that made the snapshot",

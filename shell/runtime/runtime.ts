@@ -8,8 +8,11 @@ import * as Queue from "effect/Queue";
 import * as Scope from "effect/Scope";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
+import { localCauseOf } from "../replica/shared-failure.ts";
+import { adviceFor } from "../storage/errors.ts";
 
 export interface Runtime<S, R> {
   /** The driver is constructed later, because its host needs the runtime. */
@@ -67,5 +70,7 @@ export function failureIn(cause: Cause.Cause<unknown>): string {
   const error = Cause.squash(cause);
   if (error instanceof JournalError) return `the journal failed: ${error.message}`;
   if (error instanceof StorageError) return `the storage failed: ${error.message}`;
+  const local = localCauseOf(error);
+  if (local !== null) return `the server failed: ${messageOf(error)}; ${adviceFor(local)}`;
   return `the server failed: ${Cause.pretty(cause)}`;
 }

@@ -40,14 +40,18 @@ interface SystemError extends Error {
   readonly errstr?: string;
 }
 
-/** The message for an error of SQLite or the system: location, cause and advice. */
+/** What to do about an error of SQLite or the system. */
+export function adviceFor(error: unknown): string {
+  const { code, errcode } = error as SystemError;
+  const advice = errcode === undefined ? CODES[code ?? ""] : ADVICE[errcode & 0xff];
+  return advice ?? "look at the disk and the system's log, then start the server again";
+}
+
+/** The message for such an error: location, cause and advice. */
 export function describeError(where: string, error: unknown): string {
-  const { message, code, errcode } = error as SystemError;
-  const advice =
-    (errcode === undefined ? CODES[code ?? ""] : ADVICE[errcode & 0xff]) ??
-    "look at the disk and the system's log, then start the server again";
+  const { message, errcode } = error as SystemError;
   const number = errcode === undefined ? "" : ` (SQLite result ${errcode})`;
-  return `${where}: ${message}${number}; ${advice}`;
+  return `${where}: ${message}${number}; ${adviceFor(error)}`;
 }
 
 export function storageError(where: string, error: unknown): StorageError {
