@@ -29,6 +29,7 @@ import {
   KERNEL,
   ROOT,
 } from "./cli/common/package-files.ts";
+import { bundleGuest } from "./simulator/world/guest-bundle.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
@@ -97,10 +98,18 @@ async function bundleSimulator(): Promise<void> {
   });
 }
 
+/** The shell as the simulator runs it, in a context of its own. */
+function packSimulatedServer(): void {
+  const code = bundleGuest({ minifyWhitespace: true, minifySyntax: true });
+  writeFileSync("dist/simulator/simulated-server.js.gz", gzipSync(code, { level: 9 }));
+}
+
 /** A sixth of what `tsc` writes is indentation. A file keeps it if a string has some of it. */
-function indentShellByTabs(): void {
+function indentByTabs(): void {
   const meaningOf = (code: string): string => transformSync(code, { minifyWhitespace: true }).code;
-  for (const file of globSync("dist/shell/**/*.js")) {
+  for (const file of globSync(
+    "dist/{linearizability,model-checker,service,shell,tla-checker}/**/*.js",
+  )) {
     const code = readFileSync(file, "utf8");
     const shorter = code.replaceAll(/^(?: {4})+/gm, ({ length }) => "\t".repeat(length / 4));
     if (meaningOf(shorter) === meaningOf(code)) writeFileSync(file, shorter);
@@ -198,11 +207,12 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
-indentShellByTabs();
+indentByTabs();
 packKernel();
 const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
+packSimulatedServer();
 const names = [...(await bundleCommand()), ...parsers];
 const licences = names.map((name) => {
   const [file] = globSync(`node_modules/${name}/LICENSE*`);

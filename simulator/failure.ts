@@ -1,7 +1,7 @@
 /** The report of a failed run: the violation, the trace, and the replay token. */
 import type { Finding } from "./agreement.ts";
 import { type Plan, tokenOf } from "./plan.ts";
-import type { Line, Run } from "./run.ts";
+import type { Line, Run } from "./result.ts";
 
 /** Longer lines are truncated, because some states are large. */
 const MAX_CHARS = 300;

@@ -8,8 +8,16 @@ import * as fc from "fast-check";
 import type { StateMachine } from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { SimulationError } from "./failure.ts";
-import { assertSimulatable, type ClusterOptions, COMMON, settingsOf } from "./options.ts";
+import { drawIncidents } from "./incidents.ts";
 import {
+  assertSimulatable,
+  type ClusterOptions,
+  COMMON,
+  type DepthOptions,
+  serverSettingsOf,
+} from "./options.ts";
+import {
+  allFaults,
   CLOCK_JUMPS,
   type ClientOperation,
   checked,
@@ -29,7 +37,7 @@ export type { ClientOperation, Deployment, Fault, Plan } from "./plan.ts";
 /** A command, or a function that makes it of the client's time in milliseconds. */
 export type DrawnCommand = string | ((now: number) => string);
 
-export interface PlanOptions extends ClusterOptions {
+export interface PlanOptions extends ClusterOptions, DepthOptions {
   readonly commands: fc.Arbitrary<DrawnCommand>;
   /** If it is given, plans also upgrade servers and roll them back. */
   readonly upgradeFrom?: SystemUnderTest<unknown, unknown>["upgradeFrom"];
@@ -47,7 +55,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
   assertKnownOptions("the plans of clusters", options, COMMON);
   const { commands, replay } = options;
   if (replay !== undefined) return fc.constant(readable(planOf(replay)));
-  const { servers, clients, length, faults } = settingsOf(options);
+  const { servers, clients, length, faults, incidents, wholeServers } = serverSettingsOf(options);
   if (typeof commands?.generate !== "function") {
     const example = 'fc.constantFrom("up", "down")';
     throw new RangeError(`commands: expected an arbitrary of fast-check, such as ${example}`);
@@ -59,7 +67,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
     command: fc.option(commands, { freq: 3 }),
   });
   const fault = fc.record({
-    kind: fc.constantFrom(...faults),
+    kind: fc.constantFrom(...(faults.length > 0 ? faults : allFaults)),
     at,
     lasts: fc.integer({ min: 20, max: LONGEST_FAULT }),
     pick: fc.nat(1000),
@@ -81,7 +89,10 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
         const text = typeof command === "function" ? command(clientTime(jumps, at)) : command;
         return { at, client, command: text === null ? null : checked(text) };
       });
-      return readable({ ...rest, orders: byTime(written), faults: byTime(faults) });
+      const plan = { ...rest, orders: byTime(written), faults: byTime(faults) };
+      // A seed shrinks towards bare drivers, whose runs are shorter.
+      if ((plan.seed % 1000) / 1000 < 1 - wholeServers) return readable(plan);
+      return readable({ ...plan, incidents: drawIncidents(incidents, length * PACE, plan.seed) });
     });
   return options.upgradeFrom === undefined ? plans : withDeployments(plans, at, servers);
 }

@@ -82,11 +82,16 @@ export class FaultInjector {
     return false;
   }
 
+  /** Whether a message cannot pass now. It is counted then. */
+  cutsOff(from: ServerId, to: ServerId): boolean {
+    return this.#isCut(from, to) && this.#counted("messages cut off", true);
+  }
+
   /** When copies of a message arrive, in milliseconds from now. None if it is lost. */
   arrivals(from: string, to: string): readonly number[] {
     const random = this.prng(`${from}>${to}`);
     const [roll, first, second] = [random(), random(), random()];
-    if (this.#isCut(from, to)) return this.#counted("messages cut off", []);
+    if (this.cutsOff(from, to)) return [];
     if (this.find("message-loss") && roll < PROBABILITY) return this.#counted("messages lost", []);
     const isSlow = this.find("message-delay") !== undefined;
     if (isSlow) this.#count("messages delayed");

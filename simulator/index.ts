@@ -9,7 +9,8 @@ export type { Counts } from "./fault-injector.ts";
 export type * from "./host/environment.ts";
 export type { HostRule } from "./host/rules.ts";
 export * from "./host/simulate-host.ts";
-export type { ClusterOptions } from "./options.ts";
+export { type Incident, type IncidentKind, incidentKinds } from "./incidents.ts";
+export type { ClusterOptions, DepthOptions } from "./options.ts";
 export {
   type ClientOperation,
   type Commands,
@@ -19,7 +20,7 @@ export {
   faultKinds,
   type Plan,
 } from "./plan.ts";
-export type { Line, Run } from "./run.ts";
+export type { Line, Run } from "./result.ts";
 export {
   type SimulateOptions,
   type Simulation,

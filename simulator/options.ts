@@ -4,6 +4,7 @@ import { validateMachine } from "../state-machine/contract.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
+import { allIncidents } from "./incidents.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
@@ -15,16 +16,27 @@ export interface ClusterOptions {
   readonly clients?: number;
   /** How many commands and reads there are in a run: 40. */
   readonly length?: number;
-  /** The faults to inject: names of `faultKinds`. Default: everything. */
+  /** The faults to inject: names of `faultKinds` and `incidentKinds`. Default: everything. */
   readonly faults?: readonly (FaultKind | (string & {}))[];
   /** The token that a failure printed: only that run is made, exactly as it was. */
   readonly replay?: string | undefined;
 }
 
+export interface DepthOptions {
+  /**
+   * The share of the runs whose servers are those of `startServer`: 0.1, or 1 if `faults` names
+   * one of `incidentKinds`. The others have bare drivers, and are about ten times as fast.
+   */
+  readonly wholeServers?: number;
+}
+
 /** The names of the options that all simulations have. */
 export const COMMON: Readonly<
   Record<
-    keyof ClusterOptions | Exclude<keyof SystemUnderTest<never, never>, "machine"> | "commands",
+    | keyof ClusterOptions
+    | keyof DepthOptions
+    | Exclude<keyof SystemUnderTest<never, never>, "machine">
+    | "commands",
     true
   >
 > = {
@@ -35,6 +47,7 @@ export const COMMON: Readonly<
   clients: true,
   length: true,
   faults: true,
+  wholeServers: true,
   replay: true,
   upgradeFrom: true,
   mayThrow: true,
@@ -42,17 +55,37 @@ export const COMMON: Readonly<
 };
 
 /** The options with their defaults. Throws RangeError for what makes no sense. */
-export function settingsOf(options: ClusterOptions) {
+export function settingsOf(options: ClusterOptions, known: readonly string[] = allFaults) {
   const { servers = 3, clients = 3, length = 40, faults = allFaults } = options;
   assertInteger("servers", servers, 1);
   assertInteger("clients", clients, 1);
   assertInteger("length", length, 1);
   if (!Array.isArray(faults)) throw new RangeError('faults: expected a list, such as ["crash"]');
-  const unknown = faults.find((it) => !allFaults.includes(it));
+  const unknown = faults.find((it) => !known.includes(it));
   if (unknown !== undefined) {
-    throw new RangeError(`faults: there is no ${unknown}; there are ${allFaults.join(", ")}`);
+    throw new RangeError(`faults: there is no ${unknown}; there are ${known.join(", ")}`);
   }
-  return { servers, clients, length, faults: faults as readonly FaultKind[] };
+  return {
+    servers,
+    clients,
+    length,
+    faults: faults.filter((it): it is FaultKind => allFaults.includes(it)),
+  };
+}
+
+/** As `settingsOf`, for a simulation that has runs on whole servers. */
+export function serverSettingsOf(options: ClusterOptions & DepthOptions) {
+  const settings = settingsOf(options, [...allFaults, ...allIncidents]);
+  const incidents = allIncidents.filter((kind) => options.faults?.includes(kind) ?? true);
+  const isNamed = options.faults !== undefined && incidents.length > 0;
+  const { wholeServers = isNamed ? 1 : 0.1 } = options;
+  if (typeof wholeServers !== "number" || !(wholeServers >= 0 && wholeServers <= 1)) {
+    throw new RangeError(`wholeServers: ${String(wholeServers)} is not a share from 0 to 1`);
+  }
+  if (isNamed && wholeServers === 0) {
+    throw new RangeError(`faults: ${incidents[0]} needs whole servers, but wholeServers is 0`);
+  }
+  return { ...settings, incidents, wholeServers };
 }
 
 export function assertInteger(name: string, value: number, least: number): void {

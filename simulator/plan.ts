@@ -5,6 +5,7 @@
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { callPure } from "../state-machine/purity.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
+import { allIncidents, drawIncidents, type Incident, type IncidentKind } from "./incidents.ts";
 
 /** The kinds of faults, with their descriptions. */
 export const faultKinds = {
@@ -66,6 +67,8 @@ export interface Plan {
   readonly faults: readonly Fault[];
   /** Only with `upgradeFrom`. After the last, the remaining servers are upgraded. */
   readonly deployments?: readonly Deployment[];
+  /** A plan with this list runs on whole servers, and any other on bare drivers. */
+  readonly incidents?: readonly Incident[];
 }
 
 /**
@@ -97,6 +100,8 @@ export interface PlanSettings {
   readonly length: number;
   readonly faults: readonly FaultKind[];
   readonly hasUpgrade?: boolean;
+  /** Given for a plan of whole servers. */
+  readonly incidents?: readonly IncidentKind[] | undefined;
 }
 
 /** Milliseconds between two operations, on average. Each run has one of these. */
@@ -237,7 +242,9 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     (a, b) => a.at - b.at,
   );
   const upgrade = settings.hasUpgrade && { deployments: drawDeployments(seed, servers, span) };
-  return { seed, servers, leases, orders: operations, faults: all, ...upgrade };
+  const plan = { seed, servers, leases, orders: operations, faults: all, ...upgrade };
+  if (settings.incidents === undefined) return plan;
+  return { ...plan, incidents: drawIncidents(settings.incidents, span, seed) };
 }
 
 /** `command`, if a server would take it. Throws RangeError if not. */
@@ -253,20 +260,34 @@ export function checked(command: string): string {
   return command;
 }
 
-/** Tokens of another format begin with another character. */
-const FORMAT = "1";
+/** The first character of a token is its format. Only the second has incidents. */
+const FORMATS = { drivers: "1", servers: "2" };
 
 export function tokenOf(plan: Plan): string {
-  const { seed, servers, leases, orders: operations, faults, deployments } = plan;
-  const data = [
+  const { seed, servers, leases, orders: operations, faults, deployments, incidents } = plan;
+  const rowOf = ({ kind, at, lasts, pick }: Fault | Incident): unknown => [kind, at, lasts, pick];
+  const data: unknown[] = [
     seed,
     servers,
     leases ? 1 : 0,
     operations.map(({ at, client, command }) => [at, client, command]),
-    faults.map(({ kind, at, lasts, pick }) => [kind, at, lasts, pick]),
-    ...(deployments ? [deployments.map(({ kind, at, server }) => [kind, at, server])] : []),
+    faults.map(rowOf),
   ];
-  return FORMAT + deflateRawSync(JSON.stringify(data)).toString("base64url");
+  const deployed = deployments?.map(({ kind, at, server }) => [kind, at, server]);
+  if (incidents) data.push(deployed ?? null, incidents.map(rowOf));
+  else if (deployed) data.push(deployed);
+  const format = incidents ? FORMATS.servers : FORMATS.drivers;
+  return format + deflateRawSync(JSON.stringify(data)).toString("base64url");
+}
+
+/** Throws if a row of a token is no fault of these kinds. */
+function faultsOf<K>(rows: never[][], kinds: readonly K[]): (Omit<Fault, "kind"> & { kind: K })[] {
+  return rows.map((row) => {
+    const [kind, at, lasts, pick] = row as unknown as [K, number, number, number];
+    const isKnown = kinds.includes(kind) && [at, lasts, pick].every(Number.isFinite);
+    if (!isKnown) throw new RangeError("an unknown fault");
+    return { kind, at, lasts, pick };
+  });
 }
 
 /** The plan of a token. Throws RangeError if it is none. */
@@ -274,21 +295,23 @@ export function planOf(token: string): Plan {
   const wrong = (why: string): RangeError => {
     return new RangeError(`replay: ${why}; copy the whole token that a failure printed`);
   };
-  if (typeof token !== "string" || !token.startsWith(FORMAT))
+  if (typeof token !== "string" || !Object.values(FORMATS).includes(token.charAt(0)))
     throw wrong("this is no token of this version of quorate");
   try {
     const text = inflateRawSync(Buffer.from(token.slice(1), "base64url")).toString();
-    const [seed, servers, leases, operations, faults, deployments] = JSON.parse(text);
-    return {
+    const [seed, servers, leases, operations, faults, deployments, incidents] = JSON.parse(text);
+    const plan: Plan = {
       seed,
       servers,
       leases: leases === 1,
       orders: operations.map(([at, client, command]: never[]) => ({ at, client, command })),
-      faults: faults.map(([kind, at, lasts, pick]: never[]) => ({ kind, at, lasts, pick })),
+      faults: faultsOf(faults, allFaults),
       ...(deployments && {
         deployments: deployments.map(([kind, at, server]: never[]) => ({ kind, at, server })),
       }),
     };
+    if (token.startsWith(FORMATS.drivers)) return plan;
+    return { ...plan, incidents: faultsOf(incidents, allIncidents) };
   } catch {
     throw wrong("the token is damaged");
   }

@@ -3,17 +3,24 @@ import type { Plan } from "./plan.ts";
 
 /** The maximum number of candidates. */
 const ATTEMPTS = 400;
+/** A run on whole servers counts for so many. */
+const WHOLE_COST = 6;
 /** Other seeds to try if a candidate passes: it may still fail with other timing. */
 const SEEDS = [1, 2, 3];
 
-const PARTS = ["faults", "deployments", "orders"] as const;
+const PARTS = ["incidents", "faults", "deployments", "orders"] as const;
 type Part = (typeof PARTS)[number];
 
 /** How much happens in a plan, in words. */
-export function sizeOf({ orders: operations, faults, deployments = [] }: Plan): string {
+export function sizeOf({
+  orders: operations,
+  faults,
+  deployments = [],
+  incidents = [],
+}: Plan): string {
   const counted = (count: number, what: string): string =>
     `${count} ${what}${count === 1 ? "" : "s"}`;
-  const events = faults.length + deployments.length;
+  const events = faults.length + deployments.length + incidents.length;
   return `${counted(operations.length, "command")} and ${counted(events, "fault")}`;
 }
 
@@ -22,7 +29,7 @@ export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
   let attempts = 0;
   const itemsOf = (part: Part): readonly unknown[] => best[part] ?? [];
   const tried = (smaller: Plan): boolean => {
-    attempts++;
+    attempts += smaller.incidents ? WHOLE_COST : 1;
     if (!fails(smaller)) return false;
     best = smaller;
     return true;
@@ -32,12 +39,14 @@ export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
     const before = itemsOf(part).length;
     for (let at = 0; at < itemsOf(part).length && attempts < ATTEMPTS; ) {
       const smaller = { ...best, [part]: itemsOf(part).toSpliced(at, size) };
-      const seeds = size === 1 ? SEEDS : [];
+      const seeds = size === 1 && !best.incidents ? SEEDS : [];
       const isEnough = tried(smaller) || seeds.some((seed) => tried({ ...smaller, seed }));
       if (!isEnough) at += size;
     }
     return itemsOf(part).length < before;
   };
+  const { incidents, ...onDrivers } = plan;
+  if (incidents !== undefined) tried(onDrivers);
   for (let hasShrunk = true; hasShrunk && attempts < ATTEMPTS; ) {
     hasShrunk = false;
     for (const part of PARTS) {

@@ -18,15 +18,18 @@ import {
   assertSimulatable,
   type ClusterOptions,
   COMMON,
-  settingsOf,
+  type DepthOptions,
+  serverSettingsOf,
 } from "./options.ts";
 import { type Commands, drawPlan, type Plan, planOf } from "./plan.ts";
-import { type Run, runPlan } from "./run.ts";
+import type { Run } from "./result.ts";
+import { runPlan } from "./run.ts";
 import { shrink, sizeOf } from "./shrink.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
 export interface SimulateOptions<S, R>
   extends ClusterOptions,
+    DepthOptions,
     Omit<SystemUnderTest<S, R>, "machine"> {
   /**
    * The commands to choose from, or a function that makes one. `now` is the client's time in
@@ -113,14 +116,17 @@ function simulated<S, R>(
   assertInteger("runs", runs, 1);
   assertCommands(commands);
   const settings = {
-    ...settingsOf(options),
+    ...serverSettingsOf(options),
     commands,
     hasUpgrade: system.upgradeFrom !== undefined,
   };
   const counts: Record<string, number> = {};
   let [milliseconds, hash] = [0, ""];
+  // The fast runs come first: they find most bugs of a machine.
+  const firstWhole = runs - Math.ceil(runs * settings.wholeServers - Number.EPSILON * runs);
   for (let at = 0; at < runs; at++) {
-    const plan = drawPlan(settings, (Math.imul(seed, SEED_STRIDE) + at) | 0);
+    const incidents = at < firstWhole ? undefined : settings.incidents;
+    const plan = drawPlan({ ...settings, incidents }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
     const run = runPlan(system, plan);
     if (run.finding !== null) throw shrunkError(system, plan, run, run.finding);
     for (const [name, count] of Object.entries(run.counts)) {

@@ -80,7 +80,7 @@ export class Worker<Request, Result, Progress = never> {
     return this.#call.promise.finally(() => options.signal?.removeEventListener("abort", abort));
   }
 
-  /** Aborts a thread's call and lets it exit. To kill one that is ending anyway can crash Node. */
+  /** Aborts the call and lets the worker exit. To kill a thread that is ending can crash Node. */
   end(): Promise<void> {
     this.#send({ kind: "end" });
     return this.#exited;
@@ -97,6 +97,7 @@ export function answerRequests<Request, Result, Progress = never>(
   const source: { on(event: "message", listener: (it: ToWorker) => void): unknown } =
     parentPort ?? process;
   source.on("message", async (message) => {
+    if (message.kind === "end" && parentPort === null) process.disconnect?.();
     if (message.kind === "end") parentPort?.close();
     if (message.kind !== "request") return controller.abort();
     controller = new AbortController();

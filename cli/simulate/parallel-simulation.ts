@@ -1,14 +1,17 @@
-/** Runs each block of seeds in two worker processes. Equal hashes show that it is deterministic. */
+/** Runs blocks in worker processes, and some in two. Equal hashes show that it is deterministic. */
 import { Worker } from "../common/workers.ts";
 import type { Block } from "./simulate-block.ts";
+
+/** One in so many blocks is run twice, beginning with the first. */
+const REPEATED = 16;
 
 export interface ParallelOptions {
   readonly workers: number;
   readonly seed: number;
   readonly bug: string | null;
-  /** Asked before each block but the first. A block that was begun is still run twice. */
+  /** Asked before each block but the first. */
   readonly isOver: () => boolean;
-  /** Called for each block that came to the same hash twice, without a failure. */
+  /** Called for each block without a failure. */
   readonly onBlock: (block: Block) => void;
 }
 
@@ -33,10 +36,11 @@ export async function simulateInParallel(options: ParallelOptions): Promise<Foun
       const first = at === -1 ? undefined : waiting.splice(at, 1)[0]?.block;
       if (first === undefined && next > options.seed && isOver()) break;
       const block = await worker.call(first?.seed ?? next++);
-      if (first === undefined) {
+      const isRepeated = block.failure === null && (block.seed - options.seed) % REPEATED === 0;
+      if (first === undefined && isRepeated) {
         waiting.push({ block, by: worker });
         for (const other of [...idle]) start(other);
-      } else if (first.hash !== block.hash) {
+      } else if (first !== undefined && first.hash !== block.hash) {
         const hashes = [first.hash, block.hash];
         return end.resolve({ kind: "difference", seed: block.seed, hashes });
       } else if (block.failure !== null) return end.resolve({ kind: "failure", block });
@@ -50,7 +54,12 @@ export async function simulateInParallel(options: ParallelOptions): Promise<Foun
     work(worker).catch(end.reject);
   };
   all.forEach(start);
-  return end.promise.finally(() => {
+  try {
+    const found = await end.promise;
+    // A process that is killed writes no coverage.
+    if (found === null) await Promise.all(all.map((worker) => worker.end()));
+    return found;
+  } finally {
     for (const worker of all) worker.kill();
-  });
+  }
 }

@@ -6,7 +6,7 @@ import { duration, grouped } from "../common/progress.ts";
 import { tableLines } from "../common/table.ts";
 import { paint } from "../common/terminal.ts";
 import { type Found, simulateInParallel } from "./parallel-simulation.ts";
-import { type Block, RUNS_IN_BLOCK } from "./simulate-block.ts";
+import type { Block } from "./simulate-block.ts";
 
 export interface SimulateSettings extends Session {
   readonly minutes: number;
@@ -28,7 +28,7 @@ export async function runSimulation(settings: SimulateSettings): Promise<Conclus
   const total: Total = { runs: 0, milliseconds: 0, counts: {} };
   const found = await settings.withProgress(({ signal, show }) =>
     simulateInParallel({
-      // Two at least, for each block is run in two processes.
+      // Two at least, for some blocks are run in two processes.
       workers: Math.max(2, availableParallelism()),
       seed,
       bug,
@@ -47,8 +47,8 @@ export async function runSimulation(settings: SimulateSettings): Promise<Conclus
   };
 }
 
-function add(total: Total, { counts, milliseconds }: Block): void {
-  total.runs += RUNS_IN_BLOCK;
+function add(total: Total, { runs, counts, milliseconds }: Block): void {
+  total.runs += runs;
   total.milliseconds += milliseconds;
   for (const [name, count] of Object.entries(counts)) {
     total.counts[name] = (total.counts[name] ?? 0) + count;

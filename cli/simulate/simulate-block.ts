@@ -17,8 +17,11 @@ import {
   simulate,
 } from "../../simulator/index.ts";
 
-/** Runs that belong to one seed. */
-export const RUNS_IN_BLOCK = 20;
+/** The runs of one seed. A bug of the kernel needs no whole server, but many runs. */
+const BLOCKS = {
+  usual: { runs: 4, wholeServers: 1 },
+  withBug: { runs: 20, wholeServers: 0 },
+};
 
 /** The clusters of a block are of one size. */
 const SIZES = [3, 5, 3, 2, 3, 4, 1];
@@ -27,6 +30,7 @@ const KEYS = ["a", "b", "c"];
 /** How a block ended. */
 export interface Block {
   readonly seed: number;
+  readonly runs: number;
   readonly hash: string;
   readonly counts: Counts;
   readonly milliseconds: number;
@@ -100,7 +104,7 @@ export async function bugsOf(name: string | null): Promise<Bugs> {
 export function runBlock(seed: number, bugs: Bugs, replay?: string): Block {
   const options: SimulateOptions<KeyValueState, KeyValueResponse> = {
     seed,
-    runs: RUNS_IN_BLOCK,
+    ...(bugs.kernel === undefined ? BLOCKS.usual : BLOCKS.withBug),
     servers: SIZES[seed % SIZES.length] as number,
     commands: command,
     invariant: isInOrder,
@@ -109,13 +113,14 @@ export function runBlock(seed: number, bugs: Bugs, replay?: string): Block {
     ...(replay === undefined ? {} : { replay }),
   };
   try {
-    const { hash, counts, milliseconds } = simulate(keyValueMachine(), options);
-    return { seed, hash, counts, milliseconds, failure: null };
+    const { runs, hash, counts, milliseconds } = simulate(keyValueMachine(), options);
+    return { seed, runs, hash, counts, milliseconds, failure: null };
   } catch (error) {
     if (!(error instanceof SimulationError)) throw error;
     const { rule, report, replay } = error;
     return {
       seed,
+      runs: 0,
       hash: replay,
       counts: {},
       milliseconds: 0,

@@ -25,11 +25,12 @@ type Input = Command.Command.Config.Infer<typeof parameters>;
 
 const ABOUT = `Deterministic simulation testing: clusters in virtual time, with random faults
 
-Each run has clients that retry, and servers that crash, lose writes, have slow disks and wrong
-clocks, leave and join, while messages are lost, late, repeated or cut off. The kernel, the driver
-and the key-value machine are real. Disks, clocks and the network are simulated.
+The servers are those of startServer, with the key-value machine. Only sockets, files, SQLite's own
+I/O, clocks and chance are simulated. Servers crash, lose power, leave and join; messages are lost,
+late or cut off; and the operator loses disks, puts back copies, upgrades and restores. With --bug,
+the kernel runs on bare drivers instead, which is faster.
 
-All processors are used, and each run is made twice, in two processes: both must be the same. To
+All processors are used, and some runs are made twice, in two processes: both must be the same. To
 simulate a state machine of your own, import quorate/simulator.`;
 
 async function run(input: Input, session: Session): Promise<Conclusion | null> {

@@ -116,7 +116,7 @@ function prepareDirectory(directory: string, mayHold: readonly string[]): void {
  * All open stores of this process. Without this reference, garbage collection could close a
  * database and release its lock, and another server could start on the directory.
  */
-const openStores = new Set<Store>();
+export const openStores: Set<Store> = new Set();
 
 export class Store {
   readonly directory: string;

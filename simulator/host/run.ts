@@ -3,7 +3,7 @@ import type { Finding } from "../agreement.ts";
 import { EventQueue } from "../event-queue.ts";
 import { type ActiveFault, type Counts, FaultInjector } from "../fault-injector.ts";
 import type { Fault, Plan } from "../plan.ts";
-import type { Line, Run } from "../run.ts";
+import type { Line, Run } from "../result.ts";
 import { commandsIn, type HostContext, type Start } from "./context.ts";
 import type { Jobs, Stepped } from "./jobs.ts";
 import { isSuccess, Outcomes } from "./outcomes.ts";

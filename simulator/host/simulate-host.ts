@@ -5,7 +5,7 @@ import { SimulationError } from "../failure.ts";
 import type { Counts } from "../fault-injector.ts";
 import { assertInteger, type ClusterOptions, settingsOf } from "../options.ts";
 import { drawPlan, type FaultKind, type Plan, planOf } from "../plan.ts";
-import type { Run } from "../run.ts";
+import type { Run } from "../result.ts";
 import { shrink, sizeOf } from "../shrink.ts";
 import type { Start } from "./context.ts";
 import type { HostUnderTest, HostWithOutcomes, SimulatedHostEnvironment } from "./environment.ts";

@@ -91,7 +91,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   explorer: ["model", "view", "protocols"],
   linearizability: ["formats"],
   service: ["machines", "api", "client"],
-  simulator: ["host", "stored"],
+  simulator: ["host", "stored", "drivers", "world", "servers"],
   spec: ["contract", "cluster"],
   prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
   shell: [

@@ -8,7 +8,7 @@ import type { Input } from "../../../shell/driver/host.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
 import type { Journal } from "../../../shell/interfaces/services.ts";
-import * as simulator from "../../../simulator/cluster.ts";
+import * as simulator from "../../../simulator/drivers/cluster.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 /** A register, and how many commands it has taken: so that lost and repeated ones show. */

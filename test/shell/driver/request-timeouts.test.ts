@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { KernelConfig, Message } from "../../../kernel/index.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
-import type { InFlight } from "../../../simulator/cluster.ts";
+import type { InFlight } from "../../../simulator/drivers/cluster.ts";
 import { Cluster, type Register } from "./cluster.ts";
 
 type Server = Cluster["servers"][number];

@@ -1,6 +1,6 @@
 /** Real drivers, one of which returns behind a slow link and needs a large snapshot. */
 import { expect, it } from "vitest";
-import { Cluster, type InFlight } from "../../../simulator/cluster.ts";
+import { Cluster, type InFlight } from "../../../simulator/drivers/cluster.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 const COMMAND = "x".repeat(200);

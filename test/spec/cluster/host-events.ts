@@ -14,7 +14,7 @@ import { type ServerStep, start } from "../../../model-checker/raft/model/step-p
 import { perform, type World } from "../../../model-checker/raft/model/world.ts";
 import { type Plan, playChoices } from "../../../model-checker/raft/random/adversary/adversary.ts";
 import { startSimulation } from "../../../model-checker/raft/random/adversary/simulate.ts";
-import type { HostObserver } from "../../../simulator/cluster.ts";
+import type { HostObserver } from "../../../simulator/drivers/cluster.ts";
 import type { Plan as SimulatorPlan } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";
 import type { Bugs, KernelCode } from "../../../simulator/system-under-test.ts";

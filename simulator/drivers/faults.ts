@@ -1,9 +1,9 @@
 /** Starts and ends the faults of a plan: crashes, clock drift, restarts and membership changes. */
 
+import type { EventQueue } from "../event-queue.ts";
+import type { ActiveFault, FaultInjector } from "../fault-injector.ts";
+import type { Fault } from "../plan.ts";
 import type { Cluster, CrashKind, Server } from "./cluster.ts";
-import type { EventQueue } from "./event-queue.ts";
-import type { ActiveFault, FaultInjector } from "./fault-injector.ts";
-import type { Fault } from "./plan.ts";
 
 /** How long to wait before a leader is asked again to change the members. */
 const PAUSE = 100;

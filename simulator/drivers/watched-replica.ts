@@ -2,9 +2,9 @@
  * Tells `Agreement` what one run of a server has applied. It listens to the driver, not to the
  * machine, because the outcome of a command is final only when the replica releases it.
  */
-import type { ServerId } from "../kernel/index.ts";
-import type { DriverOptions } from "../shell/driver/host.ts";
-import type { Agreement } from "./agreement.ts";
+import type { ServerId } from "../../kernel/index.ts";
+import type { DriverOptions } from "../../shell/driver/host.ts";
+import type { Agreement } from "../agreement.ts";
 
 /** A state as the latest release of the machine sees it, and the snapshot of that. */
 export interface View<S> {

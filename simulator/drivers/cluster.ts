@@ -17,22 +17,22 @@ import {
   type ServerId,
   type Snapshot,
   transferOf,
-} from "../kernel/index.ts";
-import { Driver } from "../shell/driver/driver.ts";
-import type { Host, Input, Reporting } from "../shell/driver/host.ts";
-import type { SnapshotPolicy } from "../shell/driver/snapshot-policy.ts";
-import type { ReplicaReport } from "../shell/interfaces/replica-report.ts";
-import type { Journal } from "../shell/interfaces/services.ts";
-import { defaultTiming, type Timing, timingOf, withTiming } from "../shell/interfaces/timers.ts";
-import type { Restored } from "../shell/replica/apply-entry.ts";
-import { restored } from "../shell/replica/snapshot-contents.ts";
-import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
-import { inheritSource } from "../state-machine/source.ts";
-import { textOf } from "../state-machine/text-of.ts";
-import { versionOf } from "../state-machine/version.ts";
-import { randomNumbers } from "../tables/random-numbers.ts";
-import { Agreement, type Finding } from "./agreement.ts";
-import type { Bugs, DiskBugs, KernelCode } from "./system-under-test.ts";
+} from "../../kernel/index.ts";
+import { Driver } from "../../shell/driver/driver.ts";
+import type { Host, Input, Reporting } from "../../shell/driver/host.ts";
+import type { SnapshotPolicy } from "../../shell/driver/snapshot-policy.ts";
+import type { ReplicaReport } from "../../shell/interfaces/replica-report.ts";
+import type { Journal } from "../../shell/interfaces/services.ts";
+import { defaultTiming, type Timing, timingOf, withTiming } from "../../shell/interfaces/timers.ts";
+import type { Restored } from "../../shell/replica/apply-entry.ts";
+import { restored } from "../../shell/replica/snapshot-contents.ts";
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { inheritSource } from "../../state-machine/source.ts";
+import { textOf } from "../../state-machine/text-of.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import { randomNumbers } from "../../tables/random-numbers.ts";
+import { Agreement, type Finding } from "../agreement.ts";
+import type { Bugs, DiskBugs, KernelCode } from "../system-under-test.ts";
 import { type View, watchReplica } from "./watched-replica.ts";
 
 type Sent = { readonly barrier: number; readonly early: boolean };

@@ -1,7 +1,8 @@
 /** Upgrades servers and rolls them back, and mends a rollback that came too late. */
+
+import type { Deployment } from "../plan.ts";
 import type { Server } from "./cluster.ts";
 import { CRASH_KINDS, type FaultContext } from "./faults.ts";
-import type { Deployment } from "./plan.ts";
 
 /** How long an operator takes to act on the message of a server, in milliseconds. */
 const REACTION = 100;

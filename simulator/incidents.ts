@@ -1,0 +1,79 @@
+/** The faults that only a whole server has: those of its files, its program and its operator. */
+import { randomNumbers } from "../tables/random-numbers.ts";
+
+/** These happen among the other faults. */
+const SUDDEN = {
+  "full-disk": "a disk has no room left",
+  "disk-error": "a write or an fsync fails",
+  "power-cut": "all servers lose their power at once",
+  "connection-reset": "connections break",
+  pause: "the event loop of a server is blocked",
+  restarts: "a server is stopped or killed, and started again, several times in quick succession",
+  snapshot: "the operator takes a snapshot, and may stop the server right after it",
+  "failed-snapshot": "the machine gives no snapshot for a while",
+  burst: "many requests come at once, and some of them are large",
+  "forgotten-join": "new servers are started without `join`, and are added",
+  "other-members": "a founder is started with other `members`",
+  "wiped-founder": "a founder loses its disk before the first term",
+  upgrade: "servers get another release of their program, or are rolled back",
+  migration: "a server is stopped and inspected, and its log gets the other format",
+  backup: "a running server is backed up; in the end a new cluster is restored from that",
+} as const;
+
+/**
+ * These begin in a healthy cluster, one after the other: the manual promises nothing of two at
+ * once, or of a copy from the last second. Other faults come again while they last.
+ */
+const DRILLS = {
+  "lost-disk": "servers start on empty disks; their own may be lost for good",
+  "old-copy": "a server starts on an old copy of its disk",
+  "stray-copy": "copies of all disks run elsewhere, and then one of them dials the real servers",
+  "foreign-disk": "a server starts on the disk of another server or cluster",
+  "damaged-file": "a file of a stopped server is changed, cut short or deleted",
+  "wrong-state": "the state of one replica changes without a command",
+  outage: "one server is down or cut off, or its disk hangs, until the others have served",
+  "lost-majority": "a new cluster is restored from the directory of one server",
+} as const;
+
+/** The kinds of incidents, with their descriptions. `simulate` takes them as `faults`. */
+export const incidentKinds = { ...SUDDEN, ...DRILLS } as const;
+
+export type IncidentKind = keyof typeof incidentKinds;
+export type DrillKind = keyof typeof DRILLS;
+
+export const allIncidents = Object.keys(incidentKinds) as readonly IncidentKind[];
+
+export interface Incident {
+  readonly kind: IncidentKind;
+  /** When it begins at the earliest, in milliseconds from the start. */
+  readonly at: number;
+  readonly lasts: number;
+  /** Decides its details. */
+  readonly pick: number;
+}
+
+export function isDrill(kind: IncidentKind): kind is DrillKind {
+  return kind in DRILLS;
+}
+
+/** How many incidents of each group a run has at most. */
+const MOST_SUDDEN = 5;
+const DRILL_CHANCE = 0.35;
+
+export function drawIncidents(
+  kinds: readonly IncidentKind[],
+  span: number,
+  seed: number,
+): readonly Incident[] {
+  const random = randomNumbers(seed ^ 0x165667b1);
+  const below = (end: number): number => Math.floor(random() * end);
+  const drawn: Incident[] = [];
+  const draw = (from: readonly IncidentKind[], at: number): void => {
+    const kind = from[below(from.length)];
+    if (kind !== undefined) drawn.push({ kind, at, lasts: 20 + below(1500), pick: below(1000) });
+  };
+  const sudden = kinds.filter((kind) => !isDrill(kind));
+  for (let left = below(MOST_SUDDEN + 1); left > 0; left--) draw(sudden, below(span));
+  while (random() < DRILL_CHANCE) draw(kinds.filter(isDrill), span);
+  return drawn.sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,105 @@
+/** The calls of clients and operators. Each answer is compared with what has really happened. */
+import type { ServerId } from "../../kernel/index.ts";
+import type { MembersWanted, RequestError } from "../../shell/index.ts";
+import type { Settled } from "../world/guest.ts";
+import { membersText } from "./committed-log.ts";
+import type { Computer } from "./computer.ts";
+import { type CallKind, commandOf } from "./envelope.ts";
+import type { Shown } from "./machine-watch.ts";
+import { type Response, type Server, stateIn } from "./outer-machine.ts";
+import type { ServerRun } from "./server-run.ts";
+import type { Script } from "./stage.ts";
+
+export interface Proposal {
+  readonly kind: CallKind;
+  readonly text?: string;
+  /** The caller aborts after so many milliseconds. */
+  readonly patience?: number | undefined;
+}
+
+const CERTAIN = ["NotLeader", "Refused", "Stopped"];
+
+const tagOf = (error: Error): string => (error as RequestError)._tag;
+
+export function propose(
+  run: ServerRun,
+  { kind, text = "", patience }: Proposal,
+  done: (outcome: Settled<Response>) => void = () => {},
+): void {
+  const { stage, log, machines } = run.site;
+  stage.count("calls of propose");
+  const call = { number: stage.counts["calls of propose"] as number, kind, text };
+  const work = (server: Server): Promise<Response> => {
+    if (patience === undefined) return server.propose(commandOf(call));
+    const abort = new AbortController();
+    run.process.after(patience, () => abort.abort());
+    return server.propose(commandOf(call), { signal: abort.signal });
+  };
+  run.call("propose", work, (outcome) => {
+    const index = log.places.get(call.number);
+    if ("error" in outcome && tagOf(outcome.error) !== "MachineFailed") {
+      const answer = `${run.id} has answered its proposal with ${outcome.error}`;
+      if (CERTAIN.includes(tagOf(outcome.error))) log.refused(call, answer);
+      else if (tagOf(outcome.error) === "OutcomeUnknown") stage.count("outcomes unknown");
+      else stage.find("Answers Are True", answer);
+    } else if (index === undefined) {
+      const what = `${run.id} has answered a command that is not committed`;
+      stage.find("Nothing Acknowledged Is Lost", what);
+    } else {
+      machines.outcome(run.id, index, "value" in outcome ? outcome.value : null);
+      machines.told = Math.max(machines.told, index);
+    }
+    done(outcome);
+  });
+}
+
+export function read(run: ServerRun, done: (outcome: Settled<Shown>) => void = () => {}): void {
+  const { stage, machines } = run.site;
+  const least = machines.told;
+  run.call(
+    "read",
+    (server) => server.read(),
+    (outcome) => {
+      if ("error" in outcome) {
+        const isKnown = [...CERTAIN, "OutcomeUnknown"].includes(tagOf(outcome.error));
+        if (!isKnown) stage.find("Answers Are True", `${run.id} fails a read: ${outcome.error}`);
+        return done(outcome);
+      }
+      const shown = machines.shows(run, stateIn(run.release, outcome.value), least);
+      machines.told = Math.max(machines.told, shown.index);
+      done({ value: shown });
+    },
+  );
+}
+
+export function* takeSnapshot({ run, volume, site }: Computer): Script {
+  const applied = run?.status?.appliedIndex ?? 0;
+  const check = (): void => {
+    const base = volume.candidates[0]?.snapshot.lastIndex ?? 0;
+    const what = `takeSnapshot of ${run?.id} has answered, but its stored log begins at ${base}`;
+    if (base < applied) site.stage.find("Answers Are True", `${what}, before ${applied}`);
+  };
+  if (run !== null) yield* run.ask("takeSnapshot", (it) => it.takeSnapshot(), check);
+}
+
+export function* transfer(run: ServerRun, to: ServerId): Script {
+  const { stage, log } = run.site;
+  const before = run.kernel.state?.currentTerm ?? 0;
+  const check = (): void => {
+    if ([...log.leaders].some(([term, id]) => term > before && id === to)) return;
+    stage.find("Answers Are True", `${run.id} has handed over to ${to}, which did not lead`);
+  };
+  stage.trace(`${run.id} is asked to hand leadership to ${to}`, "leadership transfers");
+  yield* run.ask("transfer", (it) => it.transfer(to), check);
+}
+
+export function* changeMembers(run: ServerRun, wanted: MembersWanted): Script<boolean> {
+  const { stage, log } = run.site;
+  const text = membersText({ ...wanted, outgoingVoters: [] });
+  const before = log.configurations.length;
+  const check = (): void => {
+    if (log.configurations.slice(before).some((it) => membersText(it.members) === text)) return;
+    stage.find("Answers Are True", `${run.id} has changed to ${text}, but that is not committed`);
+  };
+  return yield* run.ask("changeMembers", (it) => it.changeMembers(wanted), check);
+}

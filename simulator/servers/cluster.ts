@@ -1,0 +1,86 @@
+/**
+ * What the servers of one cluster share: their program, their network, and the history that they
+ * must agree on. A run has more than one for a restore, or for copies of disks.
+ */
+import type { Configuration, LogIndex, ServerId } from "../../kernel/index.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import type { Machine, MachineChecker } from "../machine-checker.ts";
+import { Network } from "../world/network.ts";
+import { CommittedLog } from "./committed-log.ts";
+import { type Expected, MachineWatch } from "./machine-watch.ts";
+import type { Release } from "./outer-machine.ts";
+import type { Program } from "./settings.ts";
+import type { Stage } from "./stage.ts";
+
+export interface ClusterOptions {
+  readonly stage: Stage;
+  readonly checker: MachineChecker<unknown, unknown>;
+  readonly hasEarlierMachine: boolean;
+  readonly program: Program;
+  readonly name: string;
+  readonly founders: readonly ServerId[];
+  /** Its servers begin with the earlier release of their program. */
+  readonly hasUpgrade: boolean;
+  /** The entry after which a restored cluster begins, and its state there. */
+  readonly origin?: { readonly index: LogIndex; readonly state: Expected };
+}
+
+const FIRST_PORT = 9100;
+
+export abstract class Cluster {
+  readonly options: ClusterOptions;
+  readonly stage: Stage;
+  readonly program: Program;
+  readonly name: string;
+  readonly hasEarlierMachine: boolean;
+  readonly latest: Machine<unknown>;
+  /** That of the program's later release. */
+  readonly version: number;
+  readonly log: CommittedLog;
+  readonly machines: MachineWatch;
+  network: Network;
+  /** The names of all servers that it ever had. */
+  readonly names: ServerId[];
+  deploysEarlier: boolean;
+
+  constructor(options: ClusterOptions) {
+    const { stage, program, founders, origin } = options;
+    this.options = options;
+    this.stage = stage;
+    this.program = program;
+    this.name = options.name;
+    this.hasEarlierMachine = options.hasEarlierMachine;
+    this.deploysEarlier = options.hasUpgrade;
+    this.latest = options.checker.machineForServer();
+    this.version = versionOf(this.latest) + Number(program.raisesVersion);
+    this.network = new Network(stage.injector);
+    this.log = new CommittedLog(stage, founders, origin?.index ?? 0);
+    const view = { state: this.latest.initial, text: this.latest.snapshot(this.latest.initial) };
+    const first = origin?.state ?? { last: 0, scratches: 0, view };
+    this.machines = new MachineWatch(stage, this.log, program, first);
+    this.names = [...founders];
+  }
+
+  /** The servers that the operator has not retired. */
+  abstract get ids(): readonly ServerId[];
+
+  /** As last committed. */
+  get members(): Configuration {
+    return this.log.membersAt(this.log.lastIndex);
+  }
+
+  addresses(ids: readonly ServerId[]): Map<ServerId, string> {
+    return new Map(ids.map((id) => [id, `127.0.0.1:${FIRST_PORT + Number(id.slice(1))}`]));
+  }
+
+  releaseFor(
+    { isEarlier, faults }: Pick<Release, "isEarlier" | "faults">,
+    onAttempt: Release["onAttempt"],
+  ): Release {
+    const { checker } = this.options;
+    const isOther = isEarlier && this.hasEarlierMachine;
+    const inner = isOther ? checker.earlierMachineForServer() : checker.machineForServer();
+    const version = isEarlier ? versionOf(inner) : this.version;
+    return { program: this.program, inner, isEarlier, version, faults, onAttempt };
+  }
+}

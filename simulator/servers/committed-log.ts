@@ -1,0 +1,108 @@
+/** What the kernels of one cluster have committed, and who has led. No shell is asked. */
+import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import { type Call, callOf } from "./envelope.ts";
+import type { Stage } from "./stage.ts";
+
+export function membersText({ voters, outgoingVoters, learners }: Configuration): string {
+  const listed = (ids: readonly ServerId[]): string => ids.toSorted().join(", ");
+  const joint = outgoingVoters.length > 0 ? `, jointly with ${listed(outgoingVoters)}` : "";
+  const others = learners.length > 0 ? `, and learners ${listed(learners)}` : "";
+  return listed(voters) + joint + others;
+}
+
+export class CommittedLog {
+  /** The cluster has begun after this entry. */
+  readonly start: LogIndex;
+  readonly leaders: Map<Term, ServerId> = new Map();
+  readonly calls: Map<LogIndex, Call> = new Map();
+  /** Where each call is, by its number. */
+  readonly places: Map<number, LogIndex> = new Map();
+  readonly configurations: { readonly index: LogIndex; readonly members: Configuration }[];
+  /** What was said of each call that certainly has no effect. */
+  readonly #refusals = new Map<number, string>();
+  readonly #entries: Entry[] = [];
+  readonly #stage: Stage;
+  hasTerm = false;
+
+  constructor(stage: Stage, voters: readonly ServerId[], start: LogIndex) {
+    this.#stage = stage;
+    this.start = start;
+    this.configurations = [{ index: 0, members: { voters, outgoingVoters: [], learners: [] } }];
+  }
+
+  /** Goes on from the history of `other`. */
+  adopt(other: CommittedLog): void {
+    for (const entry of other.#entries) this.#append(entry);
+    for (const [term, id] of other.leaders) this.leaders.set(term, id);
+  }
+
+  get lastIndex(): LogIndex {
+    return this.start + this.#entries.length;
+  }
+
+  at(index: LogIndex): Entry | undefined {
+    return this.#entries[index - this.start - 1];
+  }
+
+  membersAt(index: LogIndex): Configuration {
+    return this.configurations.findLast((it) => it.index <= index)?.members as Configuration;
+  }
+
+  leads(id: ServerId, term: Term): void {
+    const known = this.leaders.get(term);
+    if (known === id) return;
+    this.#stage.trace(`${id} leads term ${term}`, "elections");
+    this.leaders.set(term, id);
+    if (known) this.#stage.find("Replicas Agree", `${known} and ${id} both lead term ${term}`);
+  }
+
+  commit(id: ServerId, entry: Entry): void {
+    const { index, term, payload } = entry;
+    if (index === this.lastIndex + 1) {
+      const isChange = payload.kind === "configuration";
+      if (isChange) this.#stage.trace(`the members are ${textOf(payload)}`, "changes of members");
+      return this.#append(entry);
+    }
+    const known = this.at(index);
+    if (known?.term === term && textOf(known.payload) === textOf(payload)) return;
+    const first = known ? `term ${known.term}: ${textOf(known.payload)}` : "none";
+    const what = `${id} commits another entry ${index} than the cluster has`;
+    this.#stage.find("Replicas Agree", what, first, `term ${term}: ${textOf(payload)}`);
+  }
+
+  /** A caller was told that `call` has not happened. */
+  refused({ number }: Call, answer: string): void {
+    this.#refusals.set(number, answer);
+    this.#checkRefusal(number);
+  }
+
+  #append(entry: Entry): void {
+    const { index, payload } = entry;
+    this.#entries.push(entry);
+    if (payload.kind === "configuration") {
+      this.configurations.push({ index, members: payload.configuration });
+    }
+    const call = payload.kind === "command" ? callOf(payload.command) : null;
+    if (call === null) return;
+    const earlier = this.places.get(call.number);
+    if (earlier !== undefined) {
+      const what = `one call of propose is committed twice, as entries ${earlier} and ${index}`;
+      this.#stage.find("Commands Take Effect Once", what);
+    }
+    this.calls.set(index, call);
+    this.places.set(call.number, index);
+    this.#checkRefusal(call.number);
+  }
+
+  #checkRefusal(number: number): void {
+    const index = this.places.get(number);
+    const answer = this.#refusals.get(number);
+    if (index === undefined || answer === undefined) return;
+    this.#stage.find("Answers Are True", `entry ${index} is committed, but ${answer}`);
+  }
+}
+
+export function textOf(payload: Entry["payload"]): string {
+  if (payload.kind === "configuration") return membersText(payload.configuration);
+  return payload.kind === "command" ? payload.command : payload.kind;
+}

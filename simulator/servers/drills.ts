@@ -1,0 +1,224 @@
+/** The incidents that begin in a healthy cluster. Each ends when the operator has mended it. */
+import type { DrillKind } from "../incidents.ts";
+import type { Fault } from "../plan.ts";
+import { File } from "../world/disk.ts";
+import { changeMembers, propose, read } from "./calls.ts";
+import type { Computer } from "./computer.ts";
+import { type Blow, suffer } from "./faults.ts";
+import { commitNote, healthy } from "./health.ts";
+import { Site } from "./site.ts";
+import type { Script } from "./stage.ts";
+import { copyOfVolume, DATA, emptyVolume, type Volume } from "./volume.ts";
+
+/** Within so many milliseconds, says the manual, all peers have stored what they saw of a write. */
+const MARKS_MS = 1100;
+
+/** Whether the others are a majority without `target`. */
+function isSpare({ site, target }: Blow): boolean {
+  const { voters } = site.members;
+  return voters.length >= 3 || !voters.includes(target.id);
+}
+
+/** Each server writes, and all others see that. */
+function* leaveMarks({ site, stage }: Blow): Script {
+  yield* stage.expect(() => site.unconnected);
+  yield* healthy(site);
+  yield MARKS_MS;
+  for (const { volume } of site.computers) volume.disk.writeBack();
+}
+
+/** Some faults of the plan come again. */
+function* amongFaults({ stage, site, lasts, dice }: Blow): Script {
+  const faults = stage.plan.faults.filter(({ kind }) => kind !== "member-change");
+  const again = function* (fault: Fault): Script {
+    yield dice.one([0, dice.below(lasts)]);
+    yield* suffer(site, fault);
+  };
+  const count = faults.length === 0 ? 0 : dice.below(4);
+  const scripts = Array.from({ length: count }, () => again(dice.one(faults)));
+  yield* stage.together([stage.suffer(lasts), ...scripts]);
+}
+
+function mount(blow: Blow, computer: Computer, volume: Volume, isOwnLost: boolean): void {
+  const { stage, site, lasts } = blow;
+  computer.end("kill");
+  const own = isOwnLost ? undefined : computer.volume;
+  computer.mistake = { kind: "disk", own, noticedAt: stage.now + lasts };
+  computer.volume = volume;
+  site.hadMistake = true;
+  stage.trace(`${computer.id} starts on ${volume.flaw ?? "that disk"}`);
+  computer.start();
+}
+
+function* untilMended({ stage, site }: Blow): Script {
+  yield* stage.expect(() => {
+    const wrong = site.computers.find(({ mistake }) => mistake !== null);
+    return wrong && `${wrong.id} does not say what is wrong with its ${wrong.mistake?.kind}`;
+  });
+}
+
+function* startOn(blow: Blow, volume: Volume): Script {
+  mount(blow, blow.target, volume, isSpare(blow) && blow.dice.chance(0.5));
+  yield* amongFaults(blow);
+  yield* untilMended(blow);
+}
+
+function* loseDisks(blow: Blow): Script {
+  const { stage, site, target, dice } = blow;
+  if (site.computers.length < 2) return;
+  yield* leaveMarks(blow);
+  stage.count("disks lost");
+  const survivor = dice.one(site.computers.filter((it) => it !== target));
+  for (const computer of site.computers) {
+    computer.joins = dice.chance(0.5);
+    if (computer === target || computer === survivor || dice.chance(0.6)) continue;
+    mount(blow, computer, emptyVolume("an empty disk"), false);
+  }
+  yield* startOn(blow, emptyVolume("an empty disk"));
+}
+
+function* putBackOldCopy(blow: Blow): Script {
+  const { stage, site, target, dice } = blow;
+  if (site.members.voters.length < 2) return;
+  const copy = copyOfVolume(target.volume, "an old copy of its disk");
+  stage.trace(`the disk of ${target.id} is copied`, "old copies");
+  for (let left = dice.below(3); left > 0; left--) {
+    yield* target.downFor("stop", () => undefined);
+    yield* healthy(site);
+  }
+  yield* leaveMarks(blow);
+  for (const other of site.computers) if (other !== target && dice.chance(0.3)) other.end("kill");
+  yield* startOn(blow, copy);
+}
+
+/** Runs the servers of `elsewhere` until they have written, and stops them. */
+function* rehearse(elsewhere: Site): Script {
+  for (const computer of elsewhere.computers) computer.start();
+  yield* healthy(elsewhere);
+  yield MARKS_MS;
+  for (const computer of elsewhere.computers) computer.end("kill");
+}
+
+function* runStrayCopy(blow: Blow): Script {
+  const { stage, site, target } = blow;
+  if (site.members.voters.length < 2) return;
+  stage.trace("all disks are copied, and the copies run elsewhere", "stray copies");
+  const elsewhere = site.fork();
+  yield* stage.together([rehearse(elsewhere), leaveMarks(blow)]);
+  const stray = elsewhere.named(target.id) as Computer;
+  stage.trace(`the copy of ${target.id} dials the real servers`);
+  site.hadMistake = true;
+  elsewhere.network = site.network;
+  stray.listen = "127.0.0.1:9000";
+  stray.volume.flaw = "a stray copy of its disk";
+  stray.start();
+  yield* amongFaults(blow);
+  yield* commitNote(site);
+  stage.trace(`the copy of ${target.id} is stopped`);
+  stray.end("kill");
+}
+
+function* mountForeignDisk(blow: Blow): Script {
+  const { stage, site, target, dice } = blow;
+  if (site.members.voters.length < 2) return;
+  stage.count("foreign disks");
+  if (dice.chance(0.3)) {
+    const other = dice.one(site.computers.filter((it) => it !== target));
+    mount(blow, target, copyOfVolume(other.volume, `a copy of the disk of ${other.id}`), false);
+    return yield* untilMended(blow);
+  }
+  stage.trace("another cluster with the same names runs elsewhere");
+  const elsewhere = new Site({ ...site.options, founders: site.ids, hasUpgrade: false });
+  yield* rehearse(elsewhere);
+  const { volume } = elsewhere.named(target.id) as Computer;
+  yield* startOn(blow, copyOfVolume(volume, "the disk of another cluster"));
+}
+
+function* damageFile(blow: Blow): Script {
+  const { stage, target, dice } = blow;
+  if (!isSpare(blow)) return;
+  yield* leaveMarks(blow);
+  const volume = copyOfVolume(target.volume, null);
+  const { disk } = volume;
+  const path = dice.one(
+    [...disk.names.keys()].filter((it) => it.startsWith(DATA) && disk.fileAt(it)),
+  );
+  const bytes = Buffer.from(disk.fileAt(path)?.bytes ?? "");
+  const at = dice.below(bytes.length);
+  const how = dice.one(["changed", "cut short"]);
+  if (how === "changed" && at < bytes.length) bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+  disk.link(path, new File(how === "changed" ? bytes : bytes.subarray(0, at)));
+  stage.trace(`${path} of ${target.id} is ${how} at byte ${at}`, "files damaged");
+  mount(blow, target, volume, true);
+  // Nothing may read that byte.
+  const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
+  yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
+  target.mistake = null;
+}
+
+function* skewState(blow: Blow): Script {
+  const { stage, site, target, lasts } = blow;
+  if (!isSpare(blow) || site.program.digest === "none" || stage.counts["times without snapshots"]) {
+    return;
+  }
+  stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
+  target.faults.skews = true;
+  target.mistake = { kind: "state", noticedAt: Number.POSITIVE_INFINITY };
+  site.hadMistake = true;
+  yield* stage.expect(() => {
+    const status = target.run?.status;
+    const said = site.program.digest === "function" ? status?.trouble : status?.alarms?.join();
+    return (
+      !(said ?? status?.trouble)?.includes("differs") && `${target.id} goes on as if it agreed`
+    );
+  });
+  target.mistake = { kind: "state", noticedAt: stage.now + lasts };
+  yield* untilMended(blow);
+}
+
+/** Nothing can undo a change whose quorum never answers, so the leader must refuse it. */
+function* proposeFatalChange({ site, target }: Blow): Script {
+  const run = site.leader?.run;
+  if (!run || site.members.voters.length < 3) return;
+  yield* changeMembers(run, { voters: [run.id, target.id], learners: [] });
+  yield* commitNote(site);
+}
+
+function* outage(blow: Blow): Script {
+  const { stage, site, target, dice } = blow;
+  const { run } = target;
+  if (!isSpare(blow) || !run?.server) return;
+  const how = dice.one(["is down", "is cut off", "has a disk that hangs"]);
+  stage.trace(`${target.id} ${how}, until the others have served`, "outages");
+  const serve = function* (): Script {
+    for (let left = dice.one([1, 12]); left > 0; left--) yield* commitNote(site);
+    if (how !== "has a disk that hangs" && dice.chance(0.5)) yield* proposeFatalChange(blow);
+  };
+  if (how === "is down") return yield* target.downFor("lost", serve);
+  const cut = {
+    fault: { kind: "partition", at: 0, lasts: 0, pick: 0 },
+    server: target.id,
+  } as const;
+  if (how === "is cut off") stage.injector.begin(cut);
+  else target.drive.isHanging = true;
+  propose(run, { kind: "note" });
+  read(run);
+  const calls = [...run.open];
+  yield* serve();
+  yield* stage.expect(() => {
+    const call = calls.find((it) => run.open.has(it));
+    return call && `a call of ${call.name} at ${target.id} does not end`;
+  });
+  stage.injector.end(cut);
+  target.drive.isHanging = false;
+}
+
+export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: Blow) => Script>> = {
+  "lost-disk": loseDisks,
+  "old-copy": putBackOldCopy,
+  "stray-copy": runStrayCopy,
+  "foreign-disk": mountForeignDisk,
+  "damaged-file": damageFile,
+  "wrong-state": skewState,
+  outage,
+};

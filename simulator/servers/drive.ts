@@ -1,0 +1,50 @@
+/** The hardware under one server's files, with its faults. */
+import type { Drive } from "../world/process.ts";
+import type { Stage } from "./stage.ts";
+
+const HANG_STEP_MS = 50;
+
+export class FaultyDrive implements Drive {
+  /** How many faults keep it full. */
+  fullness = 0;
+  isHanging = false;
+  /** It has reported an error, or been slow, since its server started. */
+  hasFailed = false;
+  wasSlow = false;
+  /** At the call after so many more, `act` runs, and may give that call an error. */
+  fuse: { calls: number; readonly act: () => "EIO" | null } | null = null;
+  readonly #stage: Stage;
+  readonly #id: string;
+  readonly #writeTimeout: number;
+
+  constructor(stage: Stage, id: string) {
+    const { writeTimeout, writePatience } = stage.bugs;
+    this.#stage = stage;
+    this.#id = id;
+    this.#writeTimeout = writeTimeout ?? writePatience ?? Number.POSITIVE_INFINITY;
+  }
+
+  access(kind: "write" | "sync" | "name"): "ENOSPC" | "EIO" | null {
+    const code = this.#burn() ?? (this.fullness > 0 && kind === "write" ? "ENOSPC" : null);
+    if (code !== null) this.hasFailed = true;
+    return code;
+  }
+
+  wait(isSync: boolean, done: () => void): void {
+    const { events, injector } = this.#stage;
+    if (this.isHanging || injector.find("slow-disk", this.#id)) this.wasSlow = true;
+    if (this.isHanging) return events.after(HANG_STEP_MS, () => this.wait(isSync, done));
+    events.after(isSync ? Math.min(injector.writeTime(this.#id), this.#writeTimeout) : 1, done);
+  }
+
+  lies(milliseconds: number): boolean {
+    return this.#stage.bugs.neverSyncs === true || milliseconds >= this.#writeTimeout;
+  }
+
+  #burn(): "EIO" | null {
+    const { fuse } = this;
+    if (fuse === null || fuse.calls-- > 0) return null;
+    this.fuse = null;
+    return fuse.act();
+  }
+}

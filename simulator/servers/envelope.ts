@@ -1,0 +1,35 @@
+/**
+ * The commands of a simulated cluster. Each call of `propose` has its own number, so that its
+ * answer can be compared with the log. Only the kind `user` reaches the machine under test.
+ */
+
+export type CallKind =
+  | "user"
+  | "note"
+  /** Blocks the event loop. */
+  | "slow"
+  /** Changes the state, and then throws. */
+  | "throw"
+  /** Exhausts the stack. */
+  | "overflow"
+  /** Throws in the earlier release only. */
+  | "mended"
+  /** The machine's `check` refuses it. */
+  | "bad";
+
+export interface Call {
+  readonly number: number;
+  readonly kind: CallKind;
+  readonly text: string;
+}
+
+export function commandOf({ number, kind, text }: Call): string {
+  return `${number} ${kind} ${text}`;
+}
+
+/** Null for the records of the servers themselves. */
+export function callOf(command: string): Call | null {
+  const [head, number, kind] = /^(\d+) (\w+) /.exec(command) ?? [];
+  if (head === undefined) return null;
+  return { number: Number(number), kind: kind as CallKind, text: command.slice(head.length) };
+}

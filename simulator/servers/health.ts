@@ -1,0 +1,60 @@
+/** Waits until a cluster serves. */
+import { isMember } from "../../kernel/index.ts";
+import type { Settled } from "../world/guest.ts";
+import { propose, read } from "./calls.ts";
+import type { Computer } from "./computer.ts";
+import type { ServerRun } from "./server-run.ts";
+import type { Site } from "./site.ts";
+import type { Script } from "./stage.ts";
+
+type Attempt = (run: ServerRun, done: (outcome: Settled<unknown>) => void) => void;
+
+/** A caller waits so many milliseconds before it tries again. */
+const PATIENCE_MS = 100;
+
+/** Repeats a call until it has succeeded at each of `computers`. */
+function* succeed(
+  site: Site,
+  what: string,
+  computers: () => readonly (Computer | undefined)[],
+  attempt: Attempt,
+): Script {
+  const served = new Set<Computer | undefined>();
+  const pending = new Set<ServerRun>();
+  const errors = new Map<Computer, string>();
+  const begin = (computer: Computer, run: ServerRun): void => {
+    pending.add(run);
+    attempt(run, (outcome) => {
+      site.stage.events.after(PATIENCE_MS, () => pending.delete(run));
+      if ("value" in outcome) served.add(computer);
+      else errors.set(computer, `: ${outcome.error.message}`);
+    });
+  };
+  yield* site.stage.expect(() => {
+    const left = computers().filter((it) => !served.has(it));
+    for (const it of left) if (it?.run?.server && !pending.has(it.run)) begin(it, it.run);
+    const [first] = left;
+    if (first === undefined) return left.length > 0 && "no server leads";
+    return `${first.id} serves no ${what}${errors.get(first) ?? ""}`;
+  });
+}
+
+export function* commitNote(site: Site): Script {
+  const attempt: Attempt = (run, done) => propose(run, { kind: "note" }, done);
+  yield* succeed(site, "write", () => [site.leader], attempt);
+}
+
+/** Waits until the cluster takes a write, and each member shows it and has no trouble. */
+export function* healthy(site: Site): Script {
+  const members = (): readonly Computer[] =>
+    site.computers.filter(({ id }) => isMember(site.members, id));
+  yield* commitNote(site);
+  yield* succeed(site, "read", members, read);
+  yield* site.stage.expect(() => {
+    const troubled = members().find(({ run }) => run?.status?.trouble);
+    return troubled && `${troubled.id} says: ${troubled.run?.status?.trouble}`;
+  });
+  for (const computer of site.computers) {
+    if (!members().includes(computer)) site.retire(computer);
+  }
+}

@@ -1,0 +1,53 @@
+/** The simulator's own requests, beside those of the clients. They go to any server. */
+import { propose, read } from "./calls.ts";
+import type { Dice } from "./dice.ts";
+import type { CallKind } from "./envelope.ts";
+import type { ServerRun } from "./server-run.ts";
+import type { Site } from "./site.ts";
+import type { Script } from "./stage.ts";
+
+const ODD_KINDS: readonly CallKind[] = ["slow", "throw", "overflow", "mended", "bad"];
+const ODD_TEXT = 'ä€😀\u0000\n"\\';
+/** The last is too long for a server. */
+const LONG_TEXTS = [3000, 3000, 40_000, 1 << 20];
+
+export class Load {
+  isOn = true;
+  readonly #site: Site;
+  readonly #dice: Dice;
+  readonly #kinds: readonly CallKind[];
+
+  constructor(site: Site) {
+    const dice = site.stage.dice("load");
+    this.#site = site;
+    this.#dice = dice;
+    const odd = ODD_KINDS.filter(() => dice.chance(0.4));
+    if (site.options.hasUpgrade) odd.push("mended");
+    this.#kinds = ["note", "note", "note", ...odd];
+  }
+
+  *steadily(): Script {
+    const pace = this.#dice.one([100, 300, 600]);
+    while (this.isOn) {
+      const run = this.#site.target(this.#dice.below(1000)).run;
+      for (let left = this.#dice.one([1, 1, 3]); left > 0; left--) this.#send(run, "");
+      yield this.#dice.below(pace);
+    }
+  }
+
+  burst(run: ServerRun | null): void {
+    const dice = this.#dice;
+    for (let left = 10 + dice.below(40); left > 0; left--) {
+      this.#send(run, dice.chance(0.1) ? "x".repeat(dice.one(LONG_TEXTS)) : "");
+    }
+  }
+
+  #send(run: ServerRun | null, padding: string): void {
+    const dice = this.#dice;
+    if (!run?.server) return;
+    if (dice.chance(0.3)) return read(run);
+    const patience = dice.chance(0.1) ? 1 + dice.below(20) : undefined;
+    const text = dice.chance(0.2) ? ODD_TEXT + padding : padding;
+    propose(run, { kind: dice.one(this.#kinds), text, patience });
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Looks at each server, and does what its message says, by the manual's table. A message without a
+ * cause in this run is a finding, and so is one whose ways out do not fit its cause.
+ */
+import { isMember, type LogIndex } from "../../kernel/index.ts";
+import { type Row, rowOf } from "../../shell/participation/explain.ts";
+import type { WayOut } from "../../shell/participation/vocabulary.ts";
+import { checkRunning } from "./bounds.ts";
+import type { Computer } from "./computer.ts";
+import { replace } from "./membership.ts";
+import type { Site } from "./site.ts";
+import type { Script } from "./stage.ts";
+import { emptyVolume } from "./volume.ts";
+
+const ROUND_MS = 100;
+const NEEDS_OTHER_CODE = "a leader with other code may have answered";
+
+/** Returns false if this way out does not fit what has happened to the server. */
+type Remedy = (computer: Computer, message: string) => boolean;
+
+export function* deploy(computer: Computer, isEarlier: boolean, how: "stop" | "kill"): Script {
+  if (computer.isEarlier === isEarlier) return;
+  const { stage } = computer.site;
+  computer.isEarlier = isEarlier;
+  if (isEarlier) stage.trace(`${computer.id} is rolled back`, "rollbacks");
+  else stage.trace(`${computer.id} is upgraded`, "upgrades");
+  yield* computer.downFor(how, () => undefined);
+}
+
+export class Operator {
+  readonly #site: Site;
+  /** The servers that run the earlier release until they have applied this entry. */
+  readonly #rolledBack = new Map<Computer, LogIndex>();
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  *rounds(): Script {
+    for (;;) {
+      for (const computer of this.#site.computers) this.#look(computer);
+      yield ROUND_MS;
+    }
+  }
+
+  #look(computer: Computer): void {
+    const { stage } = this.#site;
+    computer.start();
+    const { run } = computer;
+    if (run === null || run.isStopping || run.process.isStalled) return;
+    if (run.failure !== null) return this.#attend(computer, run.failure);
+    const { status } = run;
+    if (status === undefined || status.role === "stopped") return;
+    checkRunning(run, status);
+    run.listeners.check(status);
+    const message = status.trouble ?? status.alarms?.[0];
+    if (message !== undefined) return this.#attend(computer, message);
+    if (status.removedAt !== null && status.lastIndex > 0)
+      this.#removed(computer, status.removedAt);
+    const isPast = status.appliedIndex >= (this.#rolledBack.get(computer) ?? 0);
+    if (isPast && !this.#site.deploysEarlier) stage.spawn(deploy(computer, false, "stop"));
+  }
+
+  #removed(computer: Computer, index: LogIndex): void {
+    const { log, stage } = this.#site;
+    const has = (at: LogIndex): boolean => isMember(log.membersAt(at), computer.id);
+    if (has(index) && has(log.lastIndex)) {
+      return stage.find("Servers Run", `${computer.id} is a member, but says that it was removed`);
+    }
+    if (has(log.lastIndex) || !log.configurations.some((it) => has(it.index))) return;
+    stage.trace(`${computer.id} says that it was removed, and is stopped`);
+    this.#site.retire(computer);
+  }
+
+  #attend(computer: Computer, message: string): void {
+    const { stage } = this.#site;
+    const row = rowOf(message);
+    if (row !== null && this.#mayWait(computer, row)) return;
+    if (row?.waysOut.some((way) => this.#remedies[way]?.(computer, message))) return;
+    const why = row ? "has no cause for this, or its way out does not fit" : "names no way out";
+    stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
+  }
+
+  #mayWait({ mistake }: Computer, { reason }: Row): boolean {
+    const { hadMistake, stage } = this.#site;
+    if (mistake !== null) return stage.now < mistake.noticedAt;
+    // A healthy server complains of its peer, or is left without a quorum by it.
+    return hadMistake && (reason === "alarm" || reason === "isolated");
+  }
+
+  readonly #remedies: Partial<Record<WayOut, Remedy>> = {
+    wait: ({ drive }) => drive.wasSlow,
+    "add-member": ({ id }) => !this.#site.options.founders.includes(id),
+    "ask-peer": ({ mistake }) => mistake !== null,
+    "mend-disk": (computer) => this.#mendDisk(computer),
+    "own-directory": (computer) => this.#mountOwn(computer),
+    "same-members": ({ mistake }) => mistake?.kind === "members" && this.#emptyAll(),
+    "empty-all": ({ mistake }) => mistake !== null && this.#emptyAll(),
+    "right-code": (computer, message) => this.#runRightCode(computer, message),
+    replace: (computer) => this.#replace(computer),
+  };
+
+  #mendDisk(computer: Computer): boolean {
+    if (!computer.drive.hasFailed) return false;
+    if (computer.drive.fullness > 0) return true;
+    const { stage } = this.#site;
+    stage.trace(`${computer.id} has stopped for its disk, which is mended`, "disks mended");
+    stage.spawn(computer.downFor("stop", () => undefined));
+    return true;
+  }
+
+  #mountOwn(computer: Computer): boolean {
+    const own = computer.mistake?.own;
+    if (own === undefined) return false;
+    this.#site.stage.trace(`${computer.id} refuses, and gets its own disk back`, "disks put back");
+    computer.end("kill");
+    computer.volume = own;
+    computer.mistake = null;
+    return true;
+  }
+
+  #emptyAll(): boolean {
+    const { stage, log, computers } = this.#site;
+    if (log.hasTerm) return false;
+    stage.trace("all servers get empty directories and the same members", "foundings repeated");
+    for (const computer of computers) {
+      computer.end("kill");
+      computer.volume = emptyVolume();
+      computer.members = null;
+      computer.mistake = null;
+    }
+    return true;
+  }
+
+  #runRightCode(computer: Computer, message: string): boolean {
+    const { stage, options } = this.#site;
+    const needsOther = message.includes(NEEDS_OTHER_CODE);
+    const needsLater = computer.isEarlier && /is in force|as a success/.test(message);
+    if (!options.hasUpgrade || !(needsOther || needsLater)) return false;
+    stage.count(needsOther ? "outcomes left to other code" : "rollbacks refused");
+    this.#rolledBack.set(computer, Number(/at entry (\d+)/.exec(message)?.[1] ?? 0));
+    stage.spawn(deploy(computer, !computer.isEarlier, "stop"));
+    return true;
+  }
+
+  #replace(computer: Computer): boolean {
+    const site = this.#site;
+    if (computer.mistake === null) return false;
+    site.stage.trace(`${computer.id} refuses, and is replaced`, "servers replaced");
+    computer.holds++;
+    computer.end("kill");
+    const procedure = function* (): Script {
+      yield* replace(site, computer);
+      site.retire(computer);
+      computer.mistake = null;
+    };
+    site.stage.spawn(procedure());
+    return true;
+  }
+}

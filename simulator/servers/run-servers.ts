@@ -1,0 +1,129 @@
+/** Runs a plan on whole servers: the faults, then the drills, then the checks at rest. */
+import { type Incident, isDrill } from "../incidents.ts";
+import { MachineChecker } from "../machine-checker.ts";
+import type { Deployment, Plan } from "../plan.ts";
+import type { Run } from "../result.ts";
+import type { SystemUnderTest } from "../system-under-test.ts";
+import { type Backup, backUpDirectory, restore } from "./backups.ts";
+import { checkAtRest } from "./bounds.ts";
+import { Clients } from "./clients.ts";
+import { DRILLS } from "./drills.ts";
+import { blowOf, suffer } from "./faults.ts";
+import { healthy } from "./health.ts";
+import { Load } from "./load.ts";
+import { deploy, Operator } from "./operator.ts";
+import type { ServerRun } from "./server-run.ts";
+import { drawProgram } from "./settings.ts";
+import { Site } from "./site.ts";
+import { type Script, Stage } from "./stage.ts";
+import { FOUNDING, SUDDEN } from "./sudden-incidents.ts";
+
+export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan): Run {
+  const stage = new Stage(plan, system.bugs ?? {});
+  const checker = new MachineChecker(system, (it) => {
+    stage.finding ??= it;
+  });
+  const hasEarlierMachine = system.upgradeFrom !== undefined;
+  const site = new Site({
+    stage,
+    checker,
+    hasEarlierMachine,
+    program: drawProgram(stage.dice("program")),
+    name: "simulated",
+    founders: Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`),
+    hasUpgrade: hasEarlierMachine || (plan.incidents ?? []).some(({ kind }) => kind === "upgrade"),
+  });
+  site.machines.agreement.onStep = (step) => {
+    stage.hash.update(step.text);
+    checker.check(step);
+  };
+  checker.begin(site.latest);
+  const clients = new Clients(site);
+  stage.play(story(site, clients));
+  if (stage.finding === null) checker.end(clients.operations, site.latest);
+  const { finding, counts, lines, now } = stage;
+  for (const { client, command } of clients.unanswered) {
+    lines.push({ at: now, text: `${client} ${command ?? "reads"} -> no answer yet` });
+  }
+  return { finding, hash: stage.hash.digest("hex").slice(0, 16), counts, lines, milliseconds: now };
+}
+
+function* story(site: Site, clients: Clients): Script {
+  const { stage } = site;
+  const { orders, incidents = [] } = stage.plan;
+  const load = new Load(site);
+  const backups: Backup[] = [];
+  stage.count("runs on whole servers");
+  stage.trace(`whole servers start, with a machine that is ${site.program.form}`);
+  stage.count(`runs with a machine that is ${site.program.form}`);
+  stage.calmAt = orders.at(-1)?.at ?? 0;
+  stage.spawn(new Operator(site).rounds(), 1);
+  stage.spawn(load.steadily());
+  yield* stage.together(troubles(site, load, backups));
+  site.deploysEarlier = false;
+  yield* stage.expect(() => clients.lack);
+  yield* upgraded(site);
+  for (const incident of incidents) {
+    const { kind } = incident;
+    if (!isDrill(kind) || kind === "lost-majority") continue;
+    yield* healthy(site);
+    yield* DRILLS[kind](blowOf(site, incident));
+  }
+  load.isOn = false;
+  yield* atRest(site);
+  const lost = incidents.find(({ kind }) => kind === "lost-majority");
+  const survivor = lost && site.target(lost.pick);
+  const stopped = site.target(stage.dice("end").below(1000));
+  if (stopped.run !== null) yield* stopped.run.stop();
+  for (const computer of site.computers) site.retire(computer);
+  if (survivor !== undefined) backups.push(yield* backUpDirectory(survivor));
+  for (const backup of backups) yield* restore(site, backup);
+}
+
+/** All that begins at a time of the plan. */
+function troubles(site: Site, load: Load, backups: Backup[]): readonly Script[] {
+  const { faults, deployments = [], incidents = [] } = site.stage.plan;
+  const later = function* (at: number, script: () => Script): Script {
+    yield at;
+    yield* script();
+  };
+  const deployed = ({ server, kind }: Deployment): Script =>
+    deploy(site.target(2 * server + 1), kind === "rollback", "kill");
+  const sudden = (incident: Incident): readonly Script[] => {
+    const { kind } = incident;
+    if (isDrill(kind)) return [];
+    const script = (): Script => SUDDEN[kind]({ ...blowOf(site, incident), load, backups });
+    return [later(FOUNDING.includes(kind) ? 0 : incident.at, script)];
+  };
+  return [
+    ...incidents.flatMap(sudden),
+    ...faults.map((it) => later(it.at, () => suffer(site, it))),
+    ...deployments.map((it) => later(it.at, () => deployed(it))),
+  ];
+}
+
+/** Waits until all servers run the later release, and its version is in force. */
+function* upgraded(site: Site): Script {
+  const isEarlier = (): boolean =>
+    site.computers.some(({ run, isEarlier }) => isEarlier || run?.release.isEarlier);
+  do {
+    yield* site.stage.expect(() => isEarlier() && "a server cannot be upgraded");
+    yield* healthy(site);
+  } while (isEarlier());
+  const isInForce = (): boolean => (site.leader?.run?.status?.machineVersion ?? 0) === site.version;
+  const lack = "the version of the machine does not come into force";
+  yield* site.stage.expect(() => !isInForce() && lack);
+  if (site.version > 0) site.stage.count("versions raised");
+}
+
+function unfinished({ id, open, listeners, status }: ServerRun): string | null | undefined {
+  const [call] = open;
+  if (call !== undefined) return `a call of ${call.name} at ${id} does not end`;
+  return status && listeners.lack(status);
+}
+
+function* atRest(site: Site): Script {
+  yield* site.stage.expect(() => site.runs.map(unfinished).find(Boolean));
+  yield* checkAtRest(site);
+  yield* healthy(site);
+}

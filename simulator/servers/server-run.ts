@@ -1,0 +1,235 @@
+/** One run of a server: the program that calls `startServer`, in its simulated process. */
+import type { ServerId } from "../../kernel/index.ts";
+import type { LogFields, SimpleOptions, Status } from "../../shell/index.ts";
+import type { Settled } from "../world/guest.ts";
+import type { Process } from "../world/process.ts";
+import { sandbox } from "../world/sandbox.ts";
+import type { Cluster } from "./cluster.ts";
+import { KernelWatch } from "./kernel-watch.ts";
+import { Listeners } from "./listeners.ts";
+import type { Replica, View } from "./machine-watch.ts";
+import {
+  type Attempt,
+  type Inner,
+  type OuterMachine,
+  type OuterState,
+  outerMachine,
+  ownText,
+  type Release,
+  type Server,
+} from "./outer-machine.ts";
+import type { Settings } from "./settings.ts";
+import type { Script } from "./stage.ts";
+import { TimerWatch } from "./timer-watch.ts";
+import { DATA, JOURNAL, MACHINE, type Volume } from "./volume.ts";
+
+/** What a run takes from its computer. */
+export interface Launch extends Pick<Release, "isEarlier" | "faults"> {
+  readonly id: ServerId;
+  readonly site: Cluster;
+  readonly settings: Settings;
+  readonly volume: Volume;
+  readonly members: readonly ServerId[] | null;
+  readonly listen: string | null;
+  readonly joins: boolean;
+  newProcess(kernel: KernelWatch, onSend: (bytes: Buffer) => void): Process;
+}
+
+const JOURNAL_FILE_BYTES = 8192;
+
+export class ServerRun implements Replica {
+  readonly id: ServerId;
+  readonly site: Cluster;
+  readonly settings: Settings;
+  readonly process: Process;
+  readonly kernel: KernelWatch;
+  readonly release: Release;
+  readonly machine: OuterMachine;
+  readonly listeners: Listeners = new Listeners(this);
+  /** The calls that have not ended. */
+  readonly open: Set<{ readonly name: string }> = new Set();
+  /** The peers to which it has a connection. */
+  readonly reaches: Set<ServerId> = new Set();
+  /** Null until it has started. */
+  server: Server | null = null;
+  /** Why it did not start, or has stopped by itself. */
+  failure: string | null = null;
+  isStopping = false;
+  /** When it first stored a new snapshot of its own. */
+  snapshotAt: number | null = null;
+
+  constructor(computer: Launch) {
+    const { site, settings, volume } = computer;
+    this.id = computer.id;
+    this.site = site;
+    this.settings = settings;
+    this.kernel = new KernelWatch(site.stage, site.log, volume, new TimerWatch(settings.timing));
+    this.process = computer.newProcess(this.kernel, (bytes) => this.kernel.sends(bytes));
+    this.release = site.releaseFor(computer, (it) => this.#attempt(it));
+    this.machine = outerMachine(this.release, MACHINE);
+    const options = this.#options(computer);
+    this.process.after(0, () =>
+      this.settle(
+        () => this.#start(options),
+        (it) => this.#started(it),
+      ),
+    );
+  }
+
+  get status(): Status | undefined {
+    return this.process.peek(() => this.server?.status());
+  }
+
+  readonly viewOf = (own: Inner): View => {
+    const { latest } = this.site;
+    const { isEarlier, inner } = this.release;
+    const state = isEarlier ? latest.restore(inner.snapshot(own)) : own;
+    return { state, text: latest.snapshot(state) };
+  };
+
+  /** Awaits `work` inside a task of the process. */
+  settle<A>(work: () => Promise<A> | A, done: (outcome: Settled<A>) => void): void {
+    sandbox().shell.settle(work, (outcome) => this.guarded(() => done(outcome)));
+  }
+
+  /** Runs a callback of the program. The server must not get to swallow its errors. */
+  guarded(callback: () => void): void {
+    try {
+      if (this.process.isAlive) callback();
+    } catch (error) {
+      this.process.around.onUncaught(error);
+    }
+  }
+
+  /** Calls the server, which has started. `done` runs unless the process ends first. */
+  call<A>(name: string, work: (it: Server) => Promise<A>, done: (it: Settled<A>) => void): void {
+    const call = { name };
+    this.open.add(call);
+    const ended = (outcome: Settled<A>): void => {
+      this.open.delete(call);
+      done(outcome);
+    };
+    this.process.after(0, () => this.settle(() => work(this.server as Server), ended));
+  }
+
+  /** As `call`, and waits. `check` sees a success at once. Returns whether there was one. */
+  *ask<A>(
+    name: string,
+    work: (it: Server) => Promise<A>,
+    check?: (it: A) => void,
+  ): Script<boolean> {
+    let isSuccess: boolean | null = null;
+    if (this.server === null) return false;
+    this.call(name, work, (outcome) => {
+      isSuccess = "value" in outcome;
+      if ("value" in outcome) check?.(outcome.value);
+    });
+    const lack = `a call of ${name} at ${this.id} does not end`;
+    yield* this.site.stage.expect(() => isSuccess === null && this.process.isAlive && lack);
+    return isSuccess === true;
+  }
+
+  /** Stops the server as its program would. Then nothing may keep the process alive. */
+  *stop(): Script {
+    this.isStopping = true;
+    if (!(yield* this.ask("stop", (it) => it.stop()))) return;
+    const { stage } = this.site;
+    yield* stage.expect(() => this.process.isAlive && leftOpen(this), "Resources Are Bounded");
+    if (this.process.isAlive) checkJournal(this);
+  }
+
+  #options({ members, joins, listen }: Launch): SimpleOptions<OuterMachine> {
+    const { site, id } = this;
+    const { hasJournal: _, ...settings } = this.settings;
+    const addresses = Object.fromEntries(site.addresses(members ?? site.ids));
+    const options: SimpleOptions<OuterMachine> = {
+      ...settings,
+      id,
+      cluster: site.name,
+      members: addresses,
+      listen: listen ?? (addresses[id] as string),
+      join: joins,
+      dataDir: DATA,
+      machine: this.machine,
+      ignoresUnknownCommands: site.program.ignoresUnknownCommands,
+      onLeader: (leader, term) => this.guarded(() => this.listeners.onLeader(leader, term)),
+      logger: {
+        info: (text, fields) => this.guarded(() => this.#logged(text, fields)),
+        warn: (text, fields) => this.guarded(() => this.#logged(text, fields)),
+        error: (text) => this.guarded(() => site.stage.trace(text)),
+      },
+    };
+    // Two releases of the machine under test may write one state in two ways.
+    const { digest } = site.program;
+    if (digest === "snapshot" && !site.hasEarlierMachine) return options;
+    return { ...options, digest: digest !== "none" && ownText };
+  }
+
+  #start(options: SimpleOptions<OuterMachine>): Promise<Server> {
+    const { startServer, generalOptions, fileJournal } = sandbox().shell;
+    if (!this.settings.hasJournal) return startServer(options);
+    const owner = { cluster: options.cluster, server: this.id };
+    const journal = fileJournal({ ...owner, directory: JOURNAL, maxFileBytes: JOURNAL_FILE_BYTES });
+    const onApplied = (view: OuterState): void =>
+      this.guarded(() => this.listeners.onApplied(view));
+    return startServer({ ...generalOptions(options), journal, onApplied });
+  }
+
+  #started(outcome: Settled<Server>): void {
+    if ("error" in outcome) {
+      this.failure = outcome.error.message;
+      return;
+    }
+    const server = outcome.value;
+    this.server = server;
+    server.setPeers(this.site.addresses(this.site.ids));
+    this.listeners.attach(server);
+    this.settle(
+      () => server.failed,
+      (it) => {
+        if ("value" in it && !this.isStopping) this.failure = it.value.message;
+      },
+    );
+  }
+
+  #logged(text: string, { event, peer, lastIndex }: LogFields): void {
+    const { stage } = this.site;
+    if (event === "peer-found") this.reaches.add(String(peer));
+    if (event === "peer-lost") this.reaches.delete(String(peer));
+    if (event !== "snapshot") return;
+    if (text.includes("received a snapshot")) stage.trace(text, "snapshots installed");
+    if (!text.includes("stored a snapshot")) return;
+    stage.count("snapshots taken");
+    if (lastIndex !== this.kernel.recovered?.snapshot.lastIndex) this.snapshotAt ??= stage.now;
+  }
+
+  #attempt(attempt: Attempt): void {
+    if (!this.process.isAlive) return;
+    const { stage, machines } = this.site;
+    const what = `${this.id} applies entry ${attempt.index}`;
+    machines.attempt(this, attempt);
+    if (attempt.index > this.kernel.mayApply) {
+      stage.find("Assumptions Hold", `${what} before its kernel allows that`);
+    }
+    if (attempt.version > this.release.version) {
+      stage.find("Replicas Agree", `${what} under version ${attempt.version}, which it lacks`);
+    }
+  }
+}
+
+/** What a stopped server has left open; null if nothing. */
+function leftOpen({ id, process, open }: ServerRun): string | null {
+  const [call] = open;
+  const [resource] = process.resources;
+  if (call !== undefined) return `${id} has stopped, but its call of ${call.name} does not end`;
+  return resource === undefined ? null : `${id} has stopped, but keeps a ${resource.kind}`;
+}
+
+/** A journal has at least the steps that have reached the disk. */
+function checkJournal({ id, site, settings, process, kernel, failure }: ServerRun): void {
+  if (!settings.hasJournal || failure !== null) return;
+  const { disk } = process.around;
+  const files = disk.list(JOURNAL).map((name) => disk.fileAt(`${JOURNAL}/${name}`)?.bytes);
+  if (files.join("").split("\n").length >= kernel.durableSteps) return;
+  site.stage.find("Answers Are True", `the journal of ${id} lacks steps`);
+}

@@ -1,0 +1,154 @@
+/** The incidents that happen among the other faults. */
+import type { DrillKind, IncidentKind } from "../incidents.ts";
+import { type Backup, backUp } from "./backups.ts";
+import { takeSnapshot } from "./calls.ts";
+import { type Blow, crash } from "./faults.ts";
+import type { Load } from "./load.ts";
+import { addWithoutJoin } from "./membership.ts";
+import { deploy } from "./operator.ts";
+import type { Script } from "./stage.ts";
+import { DATA, emptyVolume } from "./volume.ts";
+
+export interface SuddenBlow extends Blow {
+  readonly load: Load;
+  readonly backups: Backup[];
+}
+
+type SuddenKind = Exclude<IncidentKind, DrillKind>;
+
+/** These begin before the first server starts. */
+export const FOUNDING: readonly IncidentKind[] = ["other-members", "wiped-founder"];
+
+function* fillDisk({ stage, target, lasts }: Blow): Script {
+  stage.trace(`the disk of ${target.id} is full for ${lasts} ms`, "disks full");
+  target.drive.fullness++;
+  yield* stage.suffer(lasts);
+  target.drive.fullness--;
+}
+
+function* failDisk({ stage, target, lasts, dice }: Blow): Script {
+  const act = (): "EIO" => {
+    stage.trace(`a call on the disk of ${target.id} fails`, "disk errors");
+    return "EIO";
+  };
+  const fuse = { calls: dice.below(40), act };
+  target.drive.fuse = fuse;
+  yield* stage.suffer(lasts);
+  if (target.drive.fuse === fuse) target.drive.fuse = null;
+}
+
+function* cutPower({ stage, site, lasts, dice }: Blow): Script {
+  stage.trace(`all servers lose their power for up to ${lasts} ms`, "power cuts");
+  const outages = site.computers.map((it) =>
+    it.downFor(dice.one(["lost", "torn"]), () => stage.suffer(dice.below(lasts))),
+  );
+  yield* stage.together(outages);
+}
+
+function* resetConnections({ stage, site, lasts, dice }: Blow): Script {
+  stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
+  site.network.resetChance = dice.one([0.02, 0.1, 0.3]);
+  yield* stage.suffer(lasts);
+  site.network.resetChance = 0;
+}
+
+function* pause({ stage, target, lasts }: Blow): Script {
+  stage.trace(`the event loop of ${target.id} is blocked for ${2 * lasts} ms`, "pauses");
+  target.run?.process.spend(2 * lasts);
+  yield* stage.suffer(2 * lasts);
+}
+
+function* restartOften(blow: Blow): Script {
+  const { stage, target, dice } = blow;
+  const count = dice.one([2, 3, 5, 12]);
+  for (let left = count; left > 0; left--) {
+    const how = dice.one(["stop", "kill"]);
+    stage.trace(`${target.id} is restarted by a ${how}`, "restarts");
+    yield* target.downFor(how, () => undefined);
+    const lasts = dice.below((2 * blow.lasts) / count);
+    if (dice.chance(0.7)) yield* stage.suffer(lasts);
+    else yield* crash({ ...blow, lasts }, dice.one(["kill", "lost", "torn"]));
+  }
+}
+
+function* snapshot({ stage, target, dice }: Blow): Script {
+  stage.trace(`${target.id} is asked for a snapshot`, "snapshots asked for");
+  yield* takeSnapshot(target);
+  if (dice.chance(0.5)) return;
+  stage.trace(`${target.id} is restarted`, "restarts");
+  yield* target.downFor(dice.one(["stop", "lost"]), () => undefined);
+}
+
+function* failSnapshots({ stage, target, lasts }: Blow): Script {
+  const text = `the machine of ${target.id} gives no snapshot for ${lasts} ms`;
+  stage.trace(text, "times without snapshots");
+  target.faults.givesNoSnapshot = true;
+  yield* stage.suffer(lasts);
+  target.faults.givesNoSnapshot = false;
+}
+
+function* burst({ stage, target, load }: SuddenBlow): Script {
+  stage.trace(`${target.id} gets a burst of requests`, "bursts");
+  load.burst(target.run);
+  yield 0;
+}
+
+function* giveOtherMembers({ stage, site, target, lasts }: Blow): Script {
+  if (site.computers.length < 2 || target.run !== null || site.hadMistake) return;
+  stage.trace(`${target.id} has one name too many in its members`, "other members");
+  target.members = [...site.ids, "n0"];
+  target.mistake = { kind: "members", noticedAt: stage.now + lasts / 4 };
+  site.hadMistake = true;
+  yield* stage.expect(() => target.mistake && `${target.id} does not say that its members differ`);
+}
+
+function* wipeFounder({ stage, site, target, lasts, dice }: Blow): Script {
+  yield dice.below(dice.one([30, 300]));
+  if (site.computers.length < 3 || site.log.hasTerm || site.hadMistake) return;
+  stage.trace(`${target.id} loses its disk, and starts again`, "founders wiped");
+  target.end("kill");
+  target.volume = emptyVolume();
+  target.mistake = { kind: "disk", noticedAt: stage.now + lasts };
+  site.hadMistake = true;
+  target.start();
+  const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
+  yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
+  target.mistake = null;
+}
+
+function* upgrade({ stage, site, lasts, dice }: Blow): Script {
+  for (let left = 2 * site.computers.length; left > 0; left--) {
+    yield* deploy(dice.one(site.computers), dice.chance(0.25), dice.one(["stop", "kill"]));
+    yield* stage.suffer(dice.below(lasts / 2));
+  }
+}
+
+function* migrate({ stage, target, dice }: Blow): Script {
+  const work = function* (): Script {
+    if (target.volume.candidates.length === 0 || target.mistake !== null) return;
+    const { faults, format } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
+    for (const it of faults) stage.find("Servers Run", `${target.id} is healthy, but: ${it}`);
+    const other = format === 1 ? 2 : 1;
+    stage.trace(`the log of ${target.id} gets format ${other}`, "migrations");
+    yield* target.tool("migrate", (it) => it.migrateStorage(DATA, other));
+  };
+  yield* target.downFor(dice.one(["stop", "kill"]), work);
+}
+
+export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> = {
+  "full-disk": fillDisk,
+  "disk-error": failDisk,
+  "power-cut": cutPower,
+  "connection-reset": resetConnections,
+  pause,
+  restarts: restartOften,
+  snapshot,
+  "failed-snapshot": failSnapshots,
+  burst,
+  "forgotten-join": ({ site, dice }) => site.exclusively(addWithoutJoin(site, dice)),
+  "other-members": (blow) => blow.site.exclusively(giveOtherMembers(blow)),
+  "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),
+  upgrade,
+  migration: (blow) => blow.site.exclusively(migrate(blow)),
+  backup: ({ target, backups }) => backUp(target, backups),
+};
