@@ -24,6 +24,12 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
         waysOut: ["mend-disk"],
         advice: "mend that, and start it again",
       },
+      {
+        fragments: ["has changed its initial state, and gave no snapshot of it"],
+        cause: "it must rebuild a state that changes in place, and has nothing to begin with",
+        waysOut: ["restart"],
+        advice: "start it with a machine that is made anew",
+      },
     ],
   },
   // Also an excluded server that has no data: it stores nothing, and stays out for this run.

@@ -12,6 +12,8 @@ import { savedState } from "./saved-state.ts";
 export interface Reruns {
   /** The terms with a failure that this code did not repeat. Their reruns begin with a snapshot. */
   guardedTerms: readonly Term[];
+  /** The failures that it did not repeat while it gave no snapshot. They do not run again. */
+  unrepeated: readonly LogIndex[];
   /** The commands that did not fit into the stack with its margin. */
   wholeStack: readonly LogIndex[];
   /**
@@ -22,7 +24,7 @@ export interface Reruns {
 }
 
 export function noReruns(): Reruns {
-  return { guardedTerms: [], wholeStack: [], rehearsers: [] };
+  return { guardedTerms: [], unrepeated: [], wholeStack: [], rehearsers: [] };
 }
 
 /** Runs the failed command of entry `at.index`. Returns null if the state must be rebuilt. */
@@ -32,14 +34,14 @@ export function rerun<S, R>(
   at: Restored<S>,
   command: string,
 ): Restored<S> | null {
+  if (reruns.unrepeated.includes(at.index)) return at;
   const isGuarded = reruns.guardedTerms.includes(at.term);
   const saved = isGuarded ? savedState(machine, at.state) : null;
-  // Without a way back, the command must not run.
-  if (isGuarded && saved === null) return at;
   const { outcome, isExhausted } = applyCommand(machine, at, command);
   if (outcome?.failure && !isExhausted) return at;
   if (saved !== null) return saved.isIntact() ? at : { ...at, state: saved.copy() };
-  reruns.guardedTerms = [...reruns.guardedTerms, at.term];
+  if (isGuarded) reruns.unrepeated = [...reruns.unrepeated, at.index];
+  else reruns.guardedTerms = [...reruns.guardedTerms, at.term];
   return null;
 }
 

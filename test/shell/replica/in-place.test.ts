@@ -118,6 +118,32 @@ it("servers and restarts that share one machine do not share its state", async (
   expect(errors).toEqual([]);
 });
 
+describe("while the machine gives no snapshot", () => {
+  const without = (machine: ReturnType<typeof bank>, isOff = () => true) => ({
+    ...machine,
+    snapshotParts: (state: Accounts) => {
+      if (isOff()) throw new Error("not now");
+      return machine.snapshotParts!(state);
+    },
+  });
+
+  it("it serves, but does not rebuild its state from a changed one", async () => {
+    const { all } = await cluster([without(bank(whole, 1))]);
+    expect(await all.n1.propose("pay a0 1")).toBe(1);
+    await expect(all.n1.propose("sink a0")).rejects.toThrow("restart this server with a new");
+  });
+
+  it("a replica with mended code repeats only the changes before a throw", async () => {
+    let isOff = false;
+    const mended = bank((text) => whole(text.replace(".0", "")), 1);
+    const { all } = await cluster([bank(whole, 1), without(mended, () => isOff)]);
+    isOff = true;
+    const commands = ["pay a0 1.0", "open ann x", "pay a0 1.0", "pay a0 2"];
+    await Promise.allSettled(commands.map((it) => all.n1.propose(it)));
+    expect(Object.fromEntries(await all.n2.read())).toEqual({ a0: 2, ann: 0 });
+  });
+});
+
 it("a rebuild knows the failures whose verdicts lie ahead of it", async () => {
   const { all } = await cluster([bank(whole, 1)]);
   const commands = ["sink a0", "pay a0 1", "sink a0", "pay a0 1"];
