@@ -33,6 +33,8 @@ type SessionRequest<S> = ServerRequest<Sessions<S>, SessionResponse<string>>;
 /** The clock, the network and the history, as a client sees them. */
 export interface ClientEnvironment<S> {
   readonly now: () => number;
+  /** The pause after a refusal, in milliseconds. */
+  readonly retryDelay: number;
   readonly servers: readonly ServerId[];
   readonly after: (milliseconds: number, act: () => void) => void;
   /** Calls `act` when a message arrives, which it may never do. */
@@ -48,7 +50,6 @@ export interface ClientEnvironment<S> {
 
 /** How long a client waits for an answer before it asks another server, in milliseconds. */
 const TIMEOUT_MS = 200;
-const RETRY_DELAY_MS = 25;
 
 type Outcome =
   | { readonly value: Sessions<unknown> | SessionResponse<string> }
@@ -125,7 +126,7 @@ export class Client<S> {
           ? ({ kind: "read", answer: take } as const)
           : ({ kind: "propose", command: operation?.entry ?? openSession, answer: take } as const);
       if (!ask(server, request))
-        transmit(() => this.#retry(attempt, this.#server + 1, RETRY_DELAY_MS));
+        transmit(() => this.#retry(attempt, this.#server + 1, this.#environment.retryDelay));
     });
     after(TIMEOUT_MS, () => this.#retry(attempt, this.#server + 1, 0));
   }
@@ -152,7 +153,11 @@ export class Client<S> {
       }
       const leader =
         "leaderId" in error ? this.#environment.servers.indexOf(error.leaderId ?? "") : -1;
-      return this.#retry(attempt, leader === -1 ? this.#server + 1 : leader, RETRY_DELAY_MS);
+      return this.#retry(
+        attempt,
+        leader === -1 ? this.#server + 1 : leader,
+        this.#environment.retryDelay,
+      );
     }
     if (operation === null) {
       const response = outcome.value as SessionResponse<string>;

@@ -328,6 +328,7 @@ export class DriverRun<S, R> {
     const operations = this.#plan.orders.filter(({ client }) => client === at);
     return new Client(name, at, operations, {
       now: () => this.#events.now,
+      retryDelay: 25,
       servers: this.#ids,
       after: (milliseconds, act) => this.#events.after(milliseconds, act),
       transmit: (act) => {

@@ -45,6 +45,7 @@ export class Clients {
     const { stage } = site;
     return {
       now: () => stage.now,
+      retryDelay: 70,
       servers: site.names,
       after: (milliseconds, act) => stage.events.after(milliseconds, act),
       transmit: (act) => {

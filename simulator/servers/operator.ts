@@ -53,7 +53,7 @@ export class Operator {
     if (status === undefined || status.role === "stopped") return;
     checkRunning(run, status);
     run.listeners.check(status);
-    const message = status.trouble ?? status.alarms?.[0];
+    const message = status.trouble ?? run.complaint ?? status.alarms?.[0];
     if (message !== undefined) return this.#attend(computer, message);
     if (status.removedAt !== null && status.lastIndex > 0)
       this.#removed(computer, status.removedAt);
@@ -81,17 +81,19 @@ export class Operator {
     stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
   }
 
-  #mayWait({ mistake }: Computer, { reason }: Row): boolean {
+  #mayWait({ mistake, run }: Computer, { reason }: Row): boolean {
     const { hadMistake, stage } = this.#site;
     if (mistake !== null) return stage.now < mistake.noticedAt;
     // A healthy server complains of its peer, or is left without a quorum by it.
-    return hadMistake && (reason === "alarm" || reason === "isolated");
+    const isAccused = reason === "excluded" && !run?.wasExcluded;
+    return hadMistake && (reason === "alarm" || reason === "isolated" || isAccused);
   }
 
   readonly #remedies: Partial<Record<WayOut, Remedy>> = {
     wait: ({ drive }) => drive.wasSlow,
     "add-member": ({ id }) => !this.#site.options.founders.includes(id),
     "ask-peer": ({ mistake }) => mistake !== null,
+    restart: (computer) => this.#restart(computer),
     "mend-disk": (computer) => this.#mendDisk(computer),
     "own-directory": (computer) => this.#mountOwn(computer),
     "same-members": ({ mistake }) => mistake?.kind === "members" && this.#emptyAll(),
@@ -99,6 +101,13 @@ export class Operator {
     "right-code": (computer, message) => this.#runRightCode(computer, message),
     replace: (computer) => this.#replace(computer),
   };
+
+  #restart(computer: Computer): boolean {
+    if (!computer.run?.lacksInitial) return false;
+    this.#site.stage.trace(`${computer.id} cannot rebuild its state, and is restarted`);
+    computer.end("kill");
+    return true;
+  }
 
   #mendDisk(computer: Computer): boolean {
     if (!computer.drive.hasFailed) return false;

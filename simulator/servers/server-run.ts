@@ -1,6 +1,7 @@
 /** One run of a server: the program that calls `startServer`, in its simulated process. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { LogFields, SimpleOptions, Status } from "../../shell/index.ts";
+import { rowOf } from "../../shell/participation/explain.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
@@ -54,6 +55,11 @@ export class ServerRun implements Replica {
   server: Server | null = null;
   /** Why it did not start, or has stopped by itself. */
   failure: string | null = null;
+  /** What needs an operator, and is only in its log. */
+  complaint: string | undefined;
+  wasExcluded = false;
+  /** Its machine gave no snapshot at its start. */
+  lacksInitial = false;
   isStopping = false;
   /** When it first stored a new snapshot of its own. */
   snapshotAt: number | null = null;
@@ -156,7 +162,7 @@ export class ServerRun implements Replica {
       logger: {
         info: (text, fields) => this.guarded(() => this.#logged(text, fields)),
         warn: (text, fields) => this.guarded(() => this.#logged(text, fields)),
-        error: (text) => this.guarded(() => site.stage.trace(text)),
+        error: (text, fields) => this.guarded(() => this.#loggedError(text, fields)),
       },
     };
     // Two releases of the machine under test may write one state in two ways.
@@ -167,6 +173,7 @@ export class ServerRun implements Replica {
 
   #start(options: SimpleOptions<OuterMachine>): Promise<Server> {
     const { startServer, generalOptions, fileJournal } = sandbox().shell;
+    this.lacksInitial = this.release.faults.givesNoSnapshot;
     if (!this.settings.hasJournal) return startServer(options);
     const owner = { cluster: options.cluster, server: this.id };
     const journal = fileJournal({ ...owner, directory: JOURNAL, maxFileBytes: JOURNAL_FILE_BYTES });
@@ -190,6 +197,12 @@ export class ServerRun implements Replica {
         if ("value" in it && !this.isStopping) this.failure = it.value.message;
       },
     );
+  }
+
+  #loggedError(text: string, { event }: LogFields): void {
+    this.site.stage.trace(text);
+    if (event === "condemned") this.wasExcluded = true;
+    if (event === "snapshot" && rowOf(text)?.waysOut.includes("right-code")) this.complaint = text;
   }
 
   #logged(text: string, { event, peer, lastIndex }: LogFields): void {

@@ -1,0 +1,38 @@
+/**
+ * Harmful edits of the shell. A language model wrote them without sight of the simulator.
+ * `put-back.json` has faults that release 0.2.0 had.
+ */
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+
+export interface Edit {
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface ShellBug {
+  /** The name of its file. */
+  readonly set: string;
+  readonly name: string;
+  readonly harm: string;
+  readonly edits: readonly Edit[];
+}
+
+export const ROOT: string = join(import.meta.dirname, "../..");
+
+function bugsIn(file: string): readonly ShellBug[] {
+  const bugs: readonly ShellBug[] = JSON.parse(readFileSync(file, "utf8"));
+  return bugs.map((bug) => ({ ...bug, set: basename(file, ".json") }));
+}
+
+export const shellBugs: readonly ShellBug[] = globSync(join(import.meta.dirname, "*.json"))
+  .sort()
+  .flatMap(bugsIn);
+
+/** Throws unless `from` occurs exactly once. */
+export function edited(text: string, { file, from, to }: Edit): string {
+  const parts = text.split(from);
+  if (parts.length !== 2) throw new Error(`${file} has ${parts.length - 1} times: ${from}`);
+  return parts.join(to);
+}
