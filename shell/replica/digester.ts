@@ -13,6 +13,8 @@ export interface DigesterOptions<S> {
   /** The source of the program's `digest`, or else the version of the machine. */
   readonly method: { readonly digest: string } | { readonly snapshot: number };
   readonly initial: S;
+  /** Makes a copy of `initial` from its snapshot. It may throw. */
+  readonly restoreInitial: () => S;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
 }
@@ -31,8 +33,23 @@ export class Digester<S> {
     const digest = this.#digestOf(initial);
     const name = JSON.stringify("digest" in method ? [method, digest] : method);
     this.#scheme = firstSliceDigest(() => [name]) as string;
-    const copy = copyOf(initial);
-    this.#control = { state: this.#digestOf(copy) === digest ? copy : initial, digest };
+    this.#control = { state: this.#copyOfInitial(digest), digest };
+  }
+
+  /** A copy that has this digest; `initial` itself if there is none. */
+  #copyOfInitial(digest: string | null): S {
+    const { initial, restoreInitial } = this.#options;
+    const clone = (): S =>
+      Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial));
+    for (const make of [clone, restoreInitial]) {
+      try {
+        const copy = make();
+        if (this.#digestOf(copy) === digest) return copy;
+      } catch {
+        // A clone takes no functions, and loses the classes inside of the state.
+      }
+    }
+    return initial;
   }
 
   /**
@@ -62,7 +79,8 @@ export class Digester<S> {
   #takeSlice(text: TextHash): string | null | undefined {
     try {
       if (!text.takeSlice()) return undefined;
-      this.#isUnstable = this.#digestOf(this.#control.state) !== this.#control.digest;
+      const { state, digest } = this.#control;
+      this.#isUnstable = digest !== null && this.#digestOf(state) !== digest;
       if (!this.#isUnstable) return text.digest();
       this.#warn("one state gives different texts, as with a timestamp or a mutated state");
     } catch (error) {
@@ -80,15 +98,6 @@ export class Digester<S> {
     this.#hasWarned = true;
     const text = `cannot compare its state with other servers: ${why}; see the option \`digest\``;
     this.#options.log("error", "digest", text);
-  }
-}
-
-/** A copy that keeps the class of the state itself; the state if it cannot be cloned. */
-function copyOf<S>(state: S): S {
-  try {
-    return Object.setPrototypeOf(structuredClone(state), Object.getPrototypeOf(state));
-  } catch {
-    return state;
   }
 }
 

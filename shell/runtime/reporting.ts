@@ -55,10 +55,12 @@ function digestingOf<S, R>(
     return typeof text === "object" && Symbol.iterator in Object(text) ? text : [text as string];
   };
   const method = digest ? { digest: String(digest) } : { snapshot: versionOf(stateMachine) };
+  const initial = readInitial(stateMachine);
   const digester = new Digester({
     textOf,
     method,
-    initial: readInitial(stateMachine),
+    initial,
+    restoreInitial: () => stateMachine.restore(stateMachine.snapshot(initial)),
     log,
     isCancelled,
   });

@@ -42,6 +42,28 @@ describe("by default, a difference", () => {
     await until(() => alarmed().length === 0);
   });
 
+  it("is seen in a state that changes in place, and that no clone can copy", async () => {
+    class Sum {
+      value = 0;
+      text() {
+        return String(this.value);
+      }
+    }
+    const boxed = (step: number): StateMachine<{ sum: Sum }, null> => ({
+      initial: { sum: new Sum() },
+      apply: (state) => {
+        state.sum.value += step;
+        return { state, response: null };
+      },
+      snapshot: ({ sum }) => sum.text(),
+      restore: (text) => ({ sum: Object.assign(new Sum(), { value: Number(text) }) }),
+    });
+    const { all, alarmed, errors } = await cluster([1, 1, 2].map(boxed));
+    await all.n1.propose("x");
+    await until(() => alarmed().length === 3 || errors.join().includes("cannot compare"));
+    expect(alarmed()).toHaveLength(3);
+  });
+
   it("in the text of equal states stops nobody, even if all differ", async () => {
     const padded = (n: number) => ({ ...right, snapshot: (it: number) => `${it}${" ".repeat(n)}` });
     const { all, alarmed, troubled } = await cluster([0, 1, 2].map(padded));
