@@ -45,6 +45,7 @@ import {
 import type { Admission } from "./admission-state.ts";
 import { afterDeparture, awaitedMembers } from "./bootstrap.ts";
 import { Encounters } from "./encounters.ts";
+import { isPastOf } from "./lineage.ts";
 import { reboundText } from "./rebinding.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
 import { UnconfirmedSnapshot } from "./unconfirmed-snapshot.ts";
@@ -193,6 +194,9 @@ export class AdmissionController implements PeerAdmission {
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, hasTwin });
+    // The last bytes of a run may arrive after the first of the next. They are no cause for alarm.
+    const mark = valueFor(before.stored.peers, id);
+    if (refusal && mark && presented.data && isPastOf(mark, presented.data)) return refusal;
     if (before.excluded !== null) this.#encounters.forgetRefusals();
     if (refusal === null) this.#encounters.admit(id, presented);
     else if (this.#encounters.refuse(id, presented, refusal) && next.excluded === null) {

@@ -62,6 +62,13 @@ export function descendsFrom(data: DataIdentity, ancestor: DataIdentity): boolea
   return data.earlier.some(({ run }) => run === ancestor.run);
 }
 
+/** Whether `data` is a past state of `mark`: a later run of that has begun with all its writes. */
+export function isPastOf(mark: DataIdentity, data: DataIdentity): boolean {
+  const runs = runsOf(mark);
+  const successor = runs.find((_, at) => runs[at - 1]?.run === data.run);
+  return successor !== undefined && data.writes <= successor.found;
+}
+
 /** `data` with only the run that made its last write; undefined if that is not recorded. */
 export function lastWritingRun(data: DataIdentity): DataIdentity | undefined {
   const { directory, writes } = data;

@@ -136,6 +136,29 @@ it("one contradicting leader is refused, and a quorum of them quarantines", () =
   expect(isEnough).toEqual([true, true, false]);
 });
 
+it("late credentials of a peer's last run raise no alarm, unlike those of a copy", () => {
+  const controller = new AdmissionController(
+    {
+      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      store: { read: () => ({ peers: {} }), write: () => {} },
+      own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
+      wallClock: () => 0,
+    },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
+    null,
+  );
+  controller.configured({ ...bootstrap, voters: ["n1", "n2", "n3"] });
+  const last = { directory: "d2", run: "a", found: 1, writes: 5, earlier: [] };
+  const current = { ...last, run: "b", found: 5, writes: 9, earlier: [{ run: "a", found: 1 }] };
+  const meet = (data: typeof current) =>
+    controller.meet("n2", { data, identity: { isMember: true } });
+  expect(meet(current)).toBeNull();
+  expect(meet(last)).not.toBeNull();
+  expect(controller.alarms).toEqual([]);
+  meet({ ...current, run: "c", writes: 5 });
+  expect(controller.alarms).toEqual([expect.stringContaining("old copy")]);
+});
+
 it("a counter that is ahead of the clock still jumps", () => {
   expect(continuedAbove(2 ** 50, 2 ** 45)).toBe(2 ** 50 + 2 ** 40);
 });
