@@ -22,9 +22,6 @@ import { Rebuild, type RebuildHost } from "./rebuild.ts";
 import { Snapshots, type SnapshotsHost } from "./snapshots.ts";
 import type { Stepper } from "./stepper.ts";
 
-/** Entries. */
-const LONG_REBUILD = 1000;
-
 export interface ApplierHost<S, R> extends SnapshotsHost, RebuildHost, Pick<Host, "saveSnapshot"> {
   readonly stepper: Pick<Stepper<S, R>, "applied" | "installed" | "serveReads">;
   readonly participant: Participant<S, R>;
@@ -75,10 +72,10 @@ export class Applier<S, R> {
       digesting: reporting?.digesting ?? null,
       canJudge: host.canJudge,
     });
-    this.#rebuild = new Rebuild(this.replica, machine, host, (entries) => {
+    this.#rebuild = new Rebuild(this.replica, machine, host, {
+      trailing: options.snapshots.trailing,
       // A client can cause one rebuild after another, so the next must not replay as much.
-      if (entries > Math.max(LONG_REBUILD, options.snapshots.trailing))
-        this.snapshots.request(() => {});
+      onLongReplay: () => this.snapshots.request(() => {}),
     });
     this.#loop = new ApplyLoop(this.replica, {
       pacing: host.pacing,

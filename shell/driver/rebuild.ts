@@ -15,17 +15,27 @@ import { replaying } from "../replica/replay.ts";
 import type { Replica } from "../replica/replica.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 
+/** A replay is long if it has so many entries, or needs so many turns of the event loop. */
+const LONG = { entries: 1000, slices: 4 };
+
 export interface RebuildHost {
   readonly state: () => State;
   readonly readSnapshot: (snapshot: Snapshot) => void;
   readonly log: LogFunction;
 }
 
+export interface ReplayLimit {
+  /** So many entries stay in the log in any case. */
+  readonly trailing: number;
+  readonly onLongReplay: () => void;
+}
+
 export class Rebuild<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #host: RebuildHost;
-  readonly #onReplay: (entries: number) => void;
+  readonly #limit: ReplayLimit;
+  #slices = 0;
   #reading: Snapshot | null = null;
   #steps: ReturnType<typeof replaying<S, R>> | null = null;
 
@@ -33,9 +43,9 @@ export class Rebuild<S, R> {
     replica: Replica<S, R>,
     machine: StateMachine<S, R>,
     host: RebuildHost,
-    onReplay: (entries: number) => void,
+    limit: ReplayLimit,
   ) {
-    this.#onReplay = onReplay;
+    this.#limit = limit;
     this.#replica = replica;
     this.#machine = machine;
     this.#host = host;
@@ -51,6 +61,7 @@ export class Rebuild<S, R> {
       this.#replica.rebuilt(next.value);
       return true;
     }
+    if (this.#steps !== null && ++this.#slices === LONG.slices) this.#limit.onLongReplay();
     return false;
   }
 
@@ -92,7 +103,9 @@ export class Rebuild<S, R> {
       skipsThrowing: false,
     };
     const entries = entriesBetween(log, baseIndex(log) + 1, verdicts.index);
-    this.#onReplay(at.index - baseIndex(log));
+    const { trailing, onLongReplay } = this.#limit;
+    if (at.index - baseIndex(log) > Math.max(LONG.entries, trailing)) onLongReplay();
+    this.#slices = 0;
     this.#steps = replaying(plan, entries, at.index, reruns);
   }
 }
