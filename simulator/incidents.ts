@@ -10,6 +10,7 @@ const SUDDEN = {
   pause: "the event loop of a server is blocked",
   restarts: "a server is stopped or killed, and started again, several times in quick succession",
   snapshot: "the operator takes a snapshot, and may stop the server right after it",
+  ambush: "servers restart just after they have cut their logs, or installed a snapshot",
   "failed-snapshot": "the machine gives no snapshot for a while",
   burst: "many requests come at once, and some of them are large",
   "forgotten-join": "new servers are started without `join`, and are added",
@@ -29,9 +30,11 @@ const DRILLS = {
   "old-copy": "a server starts on an old copy of its disk",
   "stray-copy": "copies of all disks run elsewhere, and then one of them dials the real servers",
   "foreign-disk": "a server starts on the disk of another server or cluster",
-  "damaged-file": "a file of a stopped server is changed, cut short or deleted",
+  "damaged-file": "a file of a stopped server is changed or cut short",
   "wrong-state": "the state of one replica changes without a command",
   outage: "one server is down or cut off, or its disk hangs, until the others have served",
+  "catch-up": "a follower falls behind the log, and needs a snapshot while faults go on",
+  "cold-start": "all servers lose their power, and start from what is durable",
   "lost-majority": "a new cluster is restored from the directory of one server",
 } as const;
 
@@ -56,9 +59,18 @@ export function isDrill(kind: IncidentKind): kind is DrillKind {
   return kind in DRILLS;
 }
 
-/** How many incidents of each group a run has at most. */
-const MOST_SUDDEN = 5;
-const DRILL_CHANCE = 0.35;
+const MOST_SUDDEN = 6;
+/** The chance of a first drill, and of each further one. */
+const DRILL_CHANCE = 0.55;
+/** Kinds with many variants, or whose harm shows only after other faults, are drawn more often. */
+const WEIGHTS: Partial<Record<IncidentKind, number>> = {
+  ambush: 3,
+  backup: 2,
+  "catch-up": 3,
+  "cold-start": 2,
+  "lost-majority": 2,
+  outage: 3,
+};
 
 export function drawIncidents(
   kinds: readonly IncidentKind[],
@@ -72,8 +84,9 @@ export function drawIncidents(
     const kind = from[below(from.length)];
     if (kind !== undefined) drawn.push({ kind, at, lasts: 20 + below(1500), pick: below(1000) });
   };
-  const sudden = kinds.filter((kind) => !isDrill(kind));
+  const weighted = kinds.flatMap((kind) => Array<IncidentKind>(WEIGHTS[kind] ?? 1).fill(kind));
+  const sudden = weighted.filter((kind) => !isDrill(kind));
   for (let left = below(MOST_SUDDEN + 1); left > 0; left--) draw(sudden, below(span));
-  while (random() < DRILL_CHANCE) draw(kinds.filter(isDrill), span);
+  while (random() < DRILL_CHANCE) draw(weighted.filter(isDrill), span);
   return drawn.sort((a, b) => a.at - b.at);
 }

@@ -45,6 +45,7 @@ export function* backUp(computer: Computer, backups: Backup[]): Script {
   const keep = ({ lastIndex }: BackupSummary): void => {
     backups.push(collect(computer, file, lastIndex, least));
   };
+  site.stir();
   yield* run.ask("backupServer", (it) => sandbox().shell.backupServer(file, it, options), keep);
 }
 

@@ -42,6 +42,10 @@ export abstract class Cluster {
   /** The names of all servers that it ever had. */
   readonly names: ServerId[];
   deploysEarlier: boolean;
+  /** Something begins that commands could disturb, so now is the time for some. */
+  stir: () => void = () => {};
+  /** Is told of a server that has stored a cut of its log, or installed a snapshot. */
+  ambush: ((id: ServerId) => void) | null = null;
 
   constructor(options: ClusterOptions) {
     const { stage, program, founders, origin } = options;
@@ -81,6 +85,14 @@ export abstract class Cluster {
     const isOther = isEarlier && this.hasEarlierMachine;
     const inner = isOther ? checker.earlierMachineForServer() : checker.machineForServer();
     const version = isEarlier ? versionOf(inner) : this.version;
-    return { program: this.program, inner, isEarlier, version, faults, onAttempt };
+    return {
+      program: this.program,
+      inner,
+      isEarlier,
+      version,
+      faults,
+      onAttempt,
+      onCapture: () => this.stir(),
+    };
   }
 }

@@ -1,42 +1,25 @@
 /** The incidents that begin in a healthy cluster. Each ends when the operator has mended it. */
 import type { DrillKind } from "../incidents.ts";
-import type { Fault } from "../plan.ts";
 import { File } from "../world/disk.ts";
-import { changeMembers, propose, read } from "./calls.ts";
 import type { Computer } from "./computer.ts";
-import { type Blow, suffer } from "./faults.ts";
+import type { Blow } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
+import { amongFaults, catchUp, isSpare, outage } from "./outages.ts";
 import { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
+import { cutPower } from "./sudden-incidents.ts";
 import { copyOfVolume, DATA, emptyVolume, type Volume } from "./volume.ts";
 
 /** Within so many milliseconds, says the manual, all peers have stored what they saw of a write. */
 const MARKS_MS = 1100;
 
-/** Whether the others are a majority without `target`. */
-function isSpare({ site, target }: Blow): boolean {
-  const { voters } = site.members;
-  return voters.length >= 3 || !voters.includes(target.id);
-}
-
 /** Each server writes, and all others see that. */
 function* leaveMarks({ site, stage }: Blow): Script {
+  site.ambush = null;
   yield* stage.expect(() => site.unconnected);
   yield* healthy(site);
   yield MARKS_MS;
   for (const { volume } of site.computers) volume.disk.writeBack();
-}
-
-/** Some faults of the plan come again. */
-function* amongFaults({ stage, site, lasts, dice }: Blow): Script {
-  const faults = stage.plan.faults.filter(({ kind }) => kind !== "member-change");
-  const again = function* (fault: Fault): Script {
-    yield dice.one([0, dice.below(lasts)]);
-    yield* suffer(site, fault);
-  };
-  const count = faults.length === 0 ? 0 : dice.below(4);
-  const scripts = Array.from({ length: count }, () => again(dice.one(faults)));
-  yield* stage.together([stage.suffer(lasts), ...scripts]);
 }
 
 function mount(blow: Blow, computer: Computer, volume: Volume, isOwnLost: boolean): void {
@@ -158,9 +141,7 @@ function* damageFile(blow: Blow): Script {
 
 function* skewState(blow: Blow): Script {
   const { stage, site, target, lasts } = blow;
-  if (!isSpare(blow) || site.program.digest === "none" || stage.counts["times without snapshots"]) {
-    return;
-  }
+  if (!isSpare(blow) || site.program.digest === "none") return;
   stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
   target.faults.skews = true;
   target.mistake = { kind: "state", noticedAt: Number.POSITIVE_INFINITY };
@@ -176,43 +157,6 @@ function* skewState(blow: Blow): Script {
   yield* untilMended(blow);
 }
 
-/** Nothing can undo a change whose quorum never answers, so the leader must refuse it. */
-function* proposeFatalChange({ site, target }: Blow): Script {
-  const run = site.leader?.run;
-  if (!run || site.members.voters.length < 3) return;
-  yield* changeMembers(run, { voters: [run.id, target.id], learners: [] });
-  yield* commitNote(site);
-}
-
-function* outage(blow: Blow): Script {
-  const { stage, site, target, dice } = blow;
-  const { run } = target;
-  if (!isSpare(blow) || !run?.server) return;
-  const how = dice.one(["is down", "is cut off", "has a disk that hangs"]);
-  stage.trace(`${target.id} ${how}, until the others have served`, "outages");
-  const serve = function* (): Script {
-    for (let left = dice.one([1, 12]); left > 0; left--) yield* commitNote(site);
-    if (how !== "has a disk that hangs" && dice.chance(0.5)) yield* proposeFatalChange(blow);
-  };
-  if (how === "is down") return yield* target.downFor("lost", serve);
-  const cut = {
-    fault: { kind: "partition", at: 0, lasts: 0, pick: 0 },
-    server: target.id,
-  } as const;
-  if (how === "is cut off") stage.injector.begin(cut);
-  else target.drive.isHanging = true;
-  propose(run, { kind: "note" });
-  read(run);
-  const calls = [...run.open];
-  yield* serve();
-  yield* stage.expect(() => {
-    const call = calls.find((it) => run.open.has(it));
-    return call && `a call of ${call.name} at ${target.id} does not end`;
-  });
-  stage.injector.end(cut);
-  target.drive.isHanging = false;
-}
-
 export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: Blow) => Script>> = {
   "lost-disk": loseDisks,
   "old-copy": putBackOldCopy,
@@ -221,4 +165,6 @@ export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: B
   "damaged-file": damageFile,
   "wrong-state": skewState,
   outage,
+  "catch-up": catchUp,
+  "cold-start": (blow) => cutPower({ ...blow, lasts: 0 }),
 };

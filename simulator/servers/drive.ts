@@ -1,8 +1,11 @@
 /** The hardware under one server's files, with its faults. */
 import type { Drive } from "../world/process.ts";
+import type { Dice } from "./dice.ts";
 import type { Stage } from "./stage.ts";
 
 const HANG_STEP_MS = 50;
+/** Now and then a call waits for a thread, for longer than a commit takes. */
+const QUEUED_MS = 15;
 
 export class FaultyDrive implements Drive {
   /** How many faults keep it full. */
@@ -15,12 +18,14 @@ export class FaultyDrive implements Drive {
   fuse: { calls: number; readonly act: () => "EIO" | null } | null = null;
   readonly #stage: Stage;
   readonly #id: string;
+  readonly #dice: Dice;
   readonly #writeTimeout: number;
 
   constructor(stage: Stage, id: string) {
     const { writeTimeout, writePatience } = stage.bugs;
     this.#stage = stage;
     this.#id = id;
+    this.#dice = stage.dice(`drive of ${id}`);
     this.#writeTimeout = writeTimeout ?? writePatience ?? Number.POSITIVE_INFINITY;
   }
 
@@ -34,7 +39,9 @@ export class FaultyDrive implements Drive {
     const { events, injector } = this.#stage;
     if (this.isHanging || injector.find("slow-disk", this.#id)) this.wasSlow = true;
     if (this.isHanging) return events.after(HANG_STEP_MS, () => this.wait(isSync, done));
-    events.after(isSync ? Math.min(injector.writeTime(this.#id), this.#writeTimeout) : 1, done);
+    if (isSync)
+      return events.after(Math.min(injector.writeTime(this.#id), this.#writeTimeout), done);
+    events.after(this.#dice.chance(0.15) ? QUEUED_MS : 1, done);
   }
 
   lies(milliseconds: number): boolean {

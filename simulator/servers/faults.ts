@@ -25,6 +25,8 @@ const DRIFT = 0.2;
 const SHORT_TIMEOUT = 100;
 /** A crash comes before one of the next so many calls on files. */
 const MOST_CALLS = 40;
+/** These do most harm while entries are on their way. */
+const CUTTING: readonly FaultKind[] = ["crash", "lost-write", "torn-write", "partition", "suspend"];
 const ENDINGS = {
   kill: { text: "crashes", counter: "crashes" },
   lost: { text: "loses its power, and all that is not durable", counter: "writes lost" },
@@ -137,5 +139,9 @@ const SCRIPTS: Readonly<Record<FaultKind, (blow: Blow, active: ActiveFault) => S
 
 export function* suffer(site: Site, fault: Fault): Script {
   const blow = blowOf(site, fault);
+  if (CUTTING.includes(fault.kind) && blow.dice.chance(0.5)) {
+    site.stir();
+    yield blow.dice.below(10);
+  }
   yield* SCRIPTS[fault.kind](blow, { fault, server: blow.target.id });
 }

@@ -39,9 +39,18 @@ function* succeed(
   });
 }
 
+const note: Attempt = (run, done) => propose(run, { kind: "note" }, done);
+
 export function* commitNote(site: Site): Script {
-  const attempt: Attempt = (run, done) => propose(run, { kind: "note" }, done);
-  yield* succeed(site, "write", () => [site.leader], attempt);
+  yield* succeed(site, "write", () => [site.leader], note);
+}
+
+/** Waits until each server that forwards proposals has had one answered. */
+export function* forwarding(site: Site): Script {
+  const forwards = (it?: Computer): boolean => it?.settings.forwardProposals === true;
+  const all = (): readonly Computer[] =>
+    forwards(site.leader) ? site.computers.filter(forwards) : [];
+  yield* succeed(site, "forwarded write", all, note);
 }
 
 /** Waits until the cluster takes a write, and each member shows it and has no trouble. */

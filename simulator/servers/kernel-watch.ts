@@ -25,6 +25,7 @@ import { LOG_FILE, type Volume } from "./volume.ts";
 /** The effects that wait for one write. */
 interface Barrier {
   readonly messages: string[];
+  readonly isCut: boolean;
   applies: LogIndex;
 }
 
@@ -50,8 +51,10 @@ export class KernelWatch implements KernelCode {
   /** The last entry whose `apply` waits for no write. */
   mayApply: LogIndex = 0;
   hasHeard = false;
-  /** The steps up to the last write that is durable. */
-  durableSteps = 0;
+  /** How many of its writes are durable. */
+  writes = 0;
+  /** A write has replaced entries. */
+  onCut: () => void = () => {};
   readonly #stage: Stage;
   readonly #log: CommittedLog;
   readonly #volume: Volume;
@@ -138,8 +141,10 @@ export class KernelWatch implements KernelCode {
     if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, effect.atLeast);
     if (effect.kind === "persist") {
       const { candidates } = this.#volume;
-      candidates.push(durableAfter(candidates.at(-1) as Durable, effect));
-      this.#barriers.push({ messages: [], applies: 0 });
+      const before = candidates.at(-1) as Durable;
+      const isCut = effect.replaceFrom <= (before.entries.at(-1)?.index ?? 0);
+      candidates.push(durableAfter(before, effect));
+      this.#barriers.push({ messages: [], isCut, applies: 0 });
       if (effect.snapshot !== null) this.#checkSnapshot(effect.snapshot);
     }
     if (effect.kind === "send" && !effect.early) {
@@ -166,7 +171,8 @@ export class KernelWatch implements KernelCode {
     if (!isCommitDurable(disk, LOG_FILE)) this.#breaks("reports a write that is not durable");
     for (const key of barrier.messages) this.#free.add(key);
     this.mayApply = Math.max(this.mayApply, barrier.applies);
-    this.durableSteps++;
+    this.writes++;
+    if (barrier.isCut) this.onCut();
   }
 
   #takesPart(): void {

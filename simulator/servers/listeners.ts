@@ -108,17 +108,21 @@ export class Listeners {
     site.stage.count("events of subscribers");
     const skips = event.kind === "gap" ? event.after !== known : this.#callBetween(known, index);
     if (index <= known || skips) return this.#lies(`gives a subscriber ${index} after ${known}`);
-    if (event.kind === "gap") {
-      // Any other state is live.
-      const isFixed = site.program.form === "immutable" && this.#run.kernel.hasHeard;
-      if (isFixed) site.machines.showsAt(this.#run, event.state, index);
-      return;
-    }
+    if (event.kind === "gap") return this.#gap(event.state, index);
     const isReal = site.log.places.get(callOf(event.command)?.number ?? -1) === index;
     if (!isReal || site.log.at(index)?.term !== event.term) {
       return this.#lies(`gives a subscriber another entry ${index} than the log has`);
     }
     site.machines.outcome(id, index, event.kind === "applied" ? event.result : null);
+  }
+
+  #gap(state: OuterState, index: LogIndex): void {
+    const { site, kernel, status } = this.#run;
+    if (site.program.form === "stored" || !kernel.hasHeard) return;
+    if (site.program.form === "immutable") return site.machines.showsAt(this.#run, state, index);
+    // A live state may have commands whose outcomes are open.
+    const isPast = index < state.last && state.last <= (status?.appliedIndex ?? 0);
+    if (isPast) this.#lies(`gives a subscriber a gap up to ${index} that has entry ${state.last}`);
   }
 
   #callBetween(after: LogIndex, before: LogIndex): LogIndex | null {

@@ -16,14 +16,17 @@ export class Load {
   readonly #site: Site;
   readonly #dice: Dice;
   readonly #kinds: readonly CallKind[];
+  /** So many commands are plain at first: a server must not trust a machine for its past. */
+  readonly #plainCalls: number;
 
   constructor(site: Site) {
     const dice = site.stage.dice("load");
     this.#site = site;
     this.#dice = dice;
-    const odd = ODD_KINDS.filter(() => dice.chance(0.4));
+    const odd = ODD_KINDS.filter(() => dice.chance(0.5));
     if (site.options.hasUpgrade) odd.push("mended");
     this.#kinds = ["note", "note", "note", ...odd];
+    this.#plainCalls = dice.one([0, 0, 0, 100]);
   }
 
   *steadily(): Script {
@@ -31,15 +34,30 @@ export class Load {
     while (this.isOn) {
       const run = this.#site.target(this.#dice.below(1000)).run;
       for (let left = this.#dice.one([1, 1, 3]); left > 0; left--) this.#send(run, "");
+      if (this.#isPlain && run === this.#site.leader?.run) this.burst(run);
       yield this.#dice.below(pace);
+    }
+  }
+
+  /** Batches at the leader, a few milliseconds apart. */
+  *flurry(): Script {
+    const dice = this.#dice;
+    for (let batches = 1 + dice.below(4); batches > 0 && this.isOn; batches--) {
+      const run = this.#site.leader?.run ?? null;
+      for (let left = dice.one([1, 2, 5]); left > 0; left--) this.#send(run, "");
+      yield dice.below(dice.one([6, 40]));
     }
   }
 
   burst(run: ServerRun | null): void {
     const dice = this.#dice;
     for (let left = 10 + dice.below(40); left > 0; left--) {
-      this.#send(run, dice.chance(0.1) ? "x".repeat(dice.one(LONG_TEXTS)) : "");
+      this.#send(run, dice.chance(0.1) && !this.#isPlain ? "x".repeat(dice.one(LONG_TEXTS)) : "");
     }
+  }
+
+  get #isPlain(): boolean {
+    return this.#site.log.calls.size < this.#plainCalls;
   }
 
   #send(run: ServerRun | null, padding: string): void {
@@ -48,6 +66,6 @@ export class Load {
     if (dice.chance(0.3)) return read(run);
     const patience = dice.chance(0.1) ? 1 + dice.below(20) : undefined;
     const text = dice.chance(0.2) ? ODD_TEXT + padding : padding;
-    propose(run, { kind: dice.one(this.#kinds), text, patience });
+    propose(run, { kind: this.#isPlain ? "note" : dice.one(this.#kinds), text, patience });
   }
 }

@@ -62,6 +62,7 @@ export interface Release {
   readonly version: number;
   readonly faults: MachineFaults;
   readonly onAttempt: (attempt: Attempt) => void;
+  readonly onCapture: () => void;
 }
 
 export type OuterMachine = StateMachine<OuterState, Response>;
@@ -138,7 +139,8 @@ function inMemory(release: Release): OuterMachine {
     version: release.version,
     check,
     apply: (before, command, index, version = 0) => {
-      const state = isImmutable ? { ...before } : before;
+      const isPure = release.program.isMostlyPure && callOf(command)?.kind !== "throw";
+      const state = isImmutable || isPure ? { ...before } : before;
       return { state, response: change(release, state, { command, index, version }) };
     },
     afterRestore: (state, floor) => ({ ...state, floor }),
@@ -168,6 +170,7 @@ function inSqlite(release: Release, folder: string): object {
   });
   const capture: typeof machine.capture = () => {
     if (release.faults.givesNoSnapshot) throw new Error("no image now");
+    release.onCapture();
     return machine.capture();
   };
   return { ...machine, capture };

@@ -9,7 +9,7 @@ import { checkAtRest } from "./bounds.ts";
 import { Clients } from "./clients.ts";
 import { DRILLS } from "./drills.ts";
 import { blowOf, suffer } from "./faults.ts";
-import { healthy } from "./health.ts";
+import { forwarding, healthy } from "./health.ts";
 import { Load } from "./load.ts";
 import { deploy, Operator } from "./operator.ts";
 import type { ServerRun } from "./server-run.ts";
@@ -28,7 +28,7 @@ export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan
     stage,
     checker,
     hasEarlierMachine,
-    program: drawProgram(stage.dice("program")),
+    program: drawProgram(stage, stage.dice("program")),
     name: "simulated",
     founders: Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`),
     hasUpgrade: hasEarlierMachine || (plan.incidents ?? []).some(({ kind }) => kind === "upgrade"),
@@ -52,6 +52,7 @@ function* story(site: Site, clients: Clients): Script {
   const { stage } = site;
   const { orders, incidents = [] } = stage.plan;
   const load = new Load(site);
+  site.stir = () => stage.spawn(load.flurry());
   const backups: Backup[] = [];
   stage.count("runs on whole servers");
   stage.trace(`whole servers start, with a machine that is ${site.program.form}`);
@@ -70,12 +71,14 @@ function* story(site: Site, clients: Clients): Script {
     yield* DRILLS[kind](blowOf(site, incident));
   }
   load.isOn = false;
+  site.ambush = null;
   yield* atRest(site);
   const lost = incidents.find(({ kind }) => kind === "lost-majority");
   const survivor = lost && site.target(lost.pick);
   const stopped = site.target(stage.dice("end").below(1000));
-  if (stopped.run !== null) yield* stopped.run.stop();
+  if (stopped.run !== null && stopped !== survivor) yield* stopped.run.stop();
   for (const computer of site.computers) site.retire(computer);
+  survivor?.end("lost");
   if (survivor !== undefined) backups.push(yield* backUpDirectory(survivor));
   for (const backup of backups) yield* restore(site, backup);
 }
@@ -125,5 +128,6 @@ function unfinished({ id, open, listeners, status }: ServerRun): string | null |
 function* atRest(site: Site): Script {
   yield* site.stage.expect(() => site.runs.map(unfinished).find(Boolean));
   yield* checkAtRest(site);
+  yield* forwarding(site);
   yield* healthy(site);
 }

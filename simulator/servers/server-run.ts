@@ -70,6 +70,7 @@ export class ServerRun implements Replica {
     this.site = site;
     this.settings = settings;
     this.kernel = new KernelWatch(site.stage, site.log, volume, new TimerWatch(settings.timing));
+    this.kernel.onCut = () => site.ambush?.(this.id);
     this.process = computer.newProcess(this.kernel, (bytes) => this.kernel.sends(bytes));
     this.release = site.releaseFor(computer, (it) => this.#attempt(it));
     this.machine = outerMachine(this.release, MACHINE);
@@ -210,7 +211,11 @@ export class ServerRun implements Replica {
     if (event === "peer-found") this.reaches.add(String(peer));
     if (event === "peer-lost") this.reaches.delete(String(peer));
     if (event !== "snapshot") return;
-    if (text.includes("received a snapshot")) stage.trace(text, "snapshots installed");
+    if (text.includes("sent")) this.site.stir();
+    if (text.includes("received a snapshot")) {
+      stage.trace(text, "snapshots installed");
+      this.site.ambush?.(this.id);
+    }
     if (!text.includes("stored a snapshot")) return;
     stage.count("snapshots taken");
     if (lastIndex !== this.kernel.recovered?.snapshot.lastIndex) this.snapshotAt ??= stage.now;
@@ -238,11 +243,11 @@ function leftOpen({ id, process, open }: ServerRun): string | null {
   return resource === undefined ? null : `${id} has stopped, but keeps a ${resource.kind}`;
 }
 
-/** A journal has at least the steps that have reached the disk. */
+/** A journal has at least a step for each write. */
 function checkJournal({ id, site, settings, process, kernel, failure }: ServerRun): void {
   if (!settings.hasJournal || failure !== null) return;
   const { disk } = process.around;
   const files = disk.list(JOURNAL).map((name) => disk.fileAt(`${JOURNAL}/${name}`)?.bytes);
-  if (files.join("").split("\n").length >= kernel.durableSteps) return;
+  if (files.join("").split("\n").length >= kernel.writes) return;
   site.stage.find("Answers Are True", `the journal of ${id} lacks steps`);
 }

@@ -1,6 +1,7 @@
 /** Draws the settings of a cluster, and those of each server apart. */
 import type { KernelConfig } from "../../kernel/index.ts";
 import type { SnapshotPolicy, Timing, TransportLimits } from "../../shell/index.ts";
+import { CHUNK } from "../../shell/interfaces/snapshot-chunks.ts";
 import { hasSqliteMachine } from "../world/node-sqlite.ts";
 import type { Dice } from "./dice.ts";
 import type { Stage } from "./stage.ts";
@@ -8,8 +9,10 @@ import type { Stage } from "./stage.ts";
 /** What all servers have in common, because they run one program. */
 export interface Program {
   readonly form: "immutable" | "in-place" | "stored";
+  /** One that may change in place does so only before a throw, and otherwise gives new states. */
+  readonly isMostlyPure: boolean;
   readonly digest: "snapshot" | "function" | "none";
-  /** Characters that make each snapshot longer. */
+  /** Characters that make each snapshot longer than one chunk. */
   readonly ballast: number;
   /** Its later release declares a version, even if the machine under test has none. */
   readonly raisesVersion: boolean;
@@ -31,14 +34,16 @@ export interface Settings {
 const LEASE_SHARE = 0.625;
 const LEASED_TIMEOUT = 400;
 
-export function drawProgram(dice: Dice): Program {
-  const drawn = dice.one(["immutable", "immutable", "in-place", "in-place", "stored"]);
+export function drawProgram({ plan }: Stage, dice: Dice): Program {
+  const hasBackup = plan.incidents?.some(({ kind }) => kind === "backup");
+  const drawn = dice.one(["immutable", "in-place", "stored"]);
   const form = drawn === "stored" && !hasSqliteMachine() ? "in-place" : drawn;
   const digest = dice.one(["snapshot", "function", "function", "none"]);
   return {
     form,
+    isMostlyPure: dice.chance(0.4),
     digest: form === "stored" ? "none" : digest,
-    ballast: dice.chance(0.1) ? 100_000 : 0,
+    ballast: dice.chance(hasBackup ? 0.25 : 0.05) && form !== "stored" ? CHUNK : 0,
     raisesVersion: dice.chance(0.5),
     ignoresUnknownCommands: dice.chance(0.2),
   };

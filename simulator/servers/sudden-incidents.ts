@@ -17,7 +17,7 @@ export interface SuddenBlow extends Blow {
 type SuddenKind = Exclude<IncidentKind, DrillKind>;
 
 /** These begin before the first server starts. */
-export const FOUNDING: readonly IncidentKind[] = ["other-members", "wiped-founder"];
+export const FOUNDING: readonly IncidentKind[] = ["other-members", "wiped-founder", "ambush"];
 
 function* fillDisk({ stage, target, lasts }: Blow): Script {
   stage.trace(`the disk of ${target.id} is full for ${lasts} ms`, "disks full");
@@ -37,15 +37,15 @@ function* failDisk({ stage, target, lasts, dice }: Blow): Script {
   if (target.drive.fuse === fuse) target.drive.fuse = null;
 }
 
-function* cutPower({ stage, site, lasts, dice }: Blow): Script {
-  stage.trace(`all servers lose their power for up to ${lasts} ms`, "power cuts");
+export function* cutPower({ stage, site, lasts, dice }: Blow): Script {
+  stage.trace("all servers lose their power", "power cuts");
   const outages = site.computers.map((it) =>
     it.downFor(dice.one(["lost", "torn"]), () => stage.suffer(dice.below(lasts))),
   );
   yield* stage.together(outages);
 }
 
-function* resetConnections({ stage, site, lasts, dice }: Blow): Script {
+export function* resetConnections({ stage, site, lasts, dice }: Blow): Script {
   stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
   site.network.resetChance = dice.one([0.02, 0.1, 0.3]);
   yield* stage.suffer(lasts);
@@ -58,13 +58,25 @@ function* pause({ stage, target, lasts }: Blow): Script {
   yield* stage.suffer(2 * lasts);
 }
 
+/** Waits until the target has written, and its peers may have heard of that; a second at most. */
+function* untilWritten({ stage, site, target }: Blow): Script {
+  site.stir();
+  for (let left = 20; left > 0 && !target.run?.kernel.writes; left--) yield* stage.suffer(50);
+  yield* stage.suffer(target.settings.timing.heartbeatInterval);
+}
+
 function* restartOften(blow: Blow): Script {
   const { stage, target, dice } = blow;
-  const count = dice.one([2, 3, 5, 12]);
+  const count = dice.one([2, 3, 12, 12]);
+  const isPatient = dice.chance(0.5);
   for (let left = count; left > 0; left--) {
     const how = dice.one(["stop", "kill"]);
     stage.trace(`${target.id} is restarted by a ${how}`, "restarts");
     yield* target.downFor(how, () => undefined);
+    if (isPatient) {
+      yield* untilWritten(blow);
+      continue;
+    }
     const lasts = dice.below((2 * blow.lasts) / count);
     if (dice.chance(0.7)) yield* stage.suffer(lasts);
     else yield* crash({ ...blow, lasts }, dice.one(["kill", "lost", "torn"]));
@@ -79,7 +91,20 @@ function* snapshot({ stage, target, dice }: Blow): Script {
   yield* target.downFor(dice.one(["stop", "lost"]), () => undefined);
 }
 
-function* failSnapshots({ stage, target, lasts }: Blow): Script {
+function* ambush({ stage, site, dice }: Blow): Script {
+  let left = 3;
+  const restart = (id: string): void => {
+    const computer = site.named(id);
+    if (!computer?.run || computer.mistake !== null || site.ambush === null || left-- <= 0) return;
+    stage.trace(`${id} is restarted at once`, "ambushes");
+    computer.end(dice.one(["kill", "lost"]));
+    computer.start();
+  };
+  site.ambush = (id) => stage.events.after(dice.below(5), () => restart(id));
+  yield 0;
+}
+
+export function* failSnapshots({ stage, target, lasts }: Blow): Script {
   const text = `the machine of ${target.id} gives no snapshot for ${lasts} ms`;
   stage.trace(text, "times without snapshots");
   target.faults.givesNoSnapshot = true;
@@ -145,6 +170,7 @@ export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> 
   snapshot,
   "failed-snapshot": failSnapshots,
   burst,
+  ambush,
   "forgotten-join": ({ site, dice }) => site.exclusively(addWithoutJoin(site, dice)),
   "other-members": (blow) => blow.site.exclusively(giveOtherMembers(blow)),
   "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),

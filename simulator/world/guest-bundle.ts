@@ -1,21 +1,17 @@
 /** The text of `guest.ts` with all that it imports, but for the kernel and Node's modules. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
+import { type Context, Script } from "node:vm";
 import { gunzipSync } from "node:zlib";
 import type { BuildOptions } from "esbuild";
 
-/** A script whose value is a function of `require` and `module`. */
-export interface GuestScript {
-  readonly code: string;
-  readonly filename: string;
-}
+/** Whether this runs from a clone, and not from the built package. */
+export const HAS_SOURCES: boolean = import.meta.url.endsWith(".ts");
 
-const NAME = "simulated-server.js";
 const load = createRequire(import.meta.url);
 
-/** Needs the sources. */
+/** A script whose value is a function of `require` and `module`. Needs the sources. */
 export function bundleGuest(options: BuildOptions): string {
   const { buildSync } = load("esbuild") as typeof import("esbuild");
   const { outputFiles } = buildSync({
@@ -34,16 +30,18 @@ export function bundleGuest(options: BuildOptions): string {
   return outputFiles.map(({ text }) => text).join("");
 }
 
-export function guestScript(): GuestScript {
-  if (!import.meta.url.endsWith(".ts")) {
-    const packed = readFileSync(load.resolve("#simulated-server.js.gz"));
-    return { code: gunzipSync(packed).toString(), filename: NAME };
-  }
-  const coverage = process.env["NODE_V8_COVERAGE"];
-  if (!coverage) return { code: bundleGuest({}), filename: NAME };
-  // c8 reads the map from the file. It would take code that the bundle omits for executed.
-  const outfile = resolve(coverage, NAME);
-  const code = bundleGuest({ outfile, sourcemap: "inline", treeShaking: false });
-  writeFileSync(outfile, code);
-  return { code, filename: pathToFileURL(outfile).href };
+export function guestBundle(): string {
+  if (HAS_SOURCES) return bundleGuest({});
+  return gunzipSync(readFileSync(load.resolve("#simulated-server.js.gz"))).toString();
+}
+
+/** Returns its exports. `outside` gives the modules that it lacks. */
+export function runBundle(
+  code: string,
+  context: Context,
+  outside: (name: string) => unknown,
+): unknown {
+  const loaded = { exports: {} };
+  new Script(code, { filename: "simulated-server.js" }).runInContext(context)(outside, loaded);
+  return loaded.exports;
 }

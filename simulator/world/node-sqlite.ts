@@ -33,7 +33,7 @@ function access(): void {
 /** What one connection does to the durability of its files. */
 class Durability {
   readonly files: DatabaseFiles;
-  /** The length of the log when a reader began its transaction. */
+  /** The length of the log at the first read of a reader's transaction. */
   pinned: number | undefined;
   readonly #isReader: boolean;
   #syncsCommits = true;
@@ -63,7 +63,7 @@ class Durability {
     if (sql === "COMMIT" || isCheckpoint) access();
     const result = work();
     if (this.files.log === undefined || sql.includes("journal_mode")) this.files.follow();
-    if (this.#isReader) this.pinned = sql.includes("BEGIN") ? this.files.log?.size : undefined;
+    if (this.#isReader) this.pinned = /BEGIN.*SELECT/s.test(sql) ? this.files.log?.size : undefined;
     else if (this.#syncsCommits || isCheckpoint) this.files.synced();
     else if (sql === "COMMIT") this.files.committed();
     return result;

@@ -37,6 +37,7 @@ export interface Resource {
   readonly kind: "file" | "database" | "socket" | "timer";
   /** The process has ended. After a power cut, no peer is told. */
   readonly release?: (isPowerCut: boolean) => void;
+  readonly destroy?: (code: string) => void;
 }
 
 /** How often a suspended process looks whether it may go on, in milliseconds. */
@@ -107,6 +108,11 @@ export class Process {
     } finally {
       current = outer;
     }
+  }
+
+  /** What is on its way to this process is lost. */
+  dropConnections(): void {
+    for (const resource of [...this.resources]) resource.destroy?.("ECONNRESET");
   }
 
   end(isPowerCut: boolean): void {

@@ -6,7 +6,8 @@
 import { constants, createContext, Script } from "node:vm";
 import * as kernel from "../../kernel/index.ts";
 import type * as guest from "./guest.ts";
-import { guestScript } from "./guest-bundle.ts";
+import { guestBundle, HAS_SOURCES, runBundle } from "./guest-bundle.ts";
+import { loadGuestFiles } from "./guest-files.ts";
 import { fileModules } from "./node-files.ts";
 import { networkModules } from "./node-network.ts";
 import { sqliteModule } from "./node-sqlite.ts";
@@ -69,9 +70,10 @@ function makeSandbox(): Sandbox {
     if (Object.hasOwn(modules, name)) return modules[name];
     throw new Error(`the shell imports ${name}, which the simulator does not replace`);
   };
-  const { code, filename } = guestScript();
-  const loaded = { exports: {} as Shell };
-  new Script(code, { filename }).runInContext(context)(moduleNamed, loaded);
+  const isMeasured = HAS_SOURCES && Boolean(process.env["NODE_V8_COVERAGE"]);
+  const shell = isMeasured
+    ? loadGuestFiles(context, moduleNamed)
+    : runBundle(guestBundle(), context, moduleNamed);
   const nothing = new Script("");
-  return { shell: loaded.exports, runMicrotasks: () => nothing.runInContext(context) };
+  return { shell: shell as Shell, runMicrotasks: () => nothing.runInContext(context) };
 }
