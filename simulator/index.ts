@@ -1,6 +1,6 @@
 /**
- * Your own state machine on a cluster of real servers, in virtual time, while
- * disks, clocks and networks fail. Begin with `simulate`.
+ * Your own state machine on a cluster in virtual time, while disks, clocks, networks and
+ * operators fail. Begin with `simulate`.
  * @module quorate/simulator
  */
 export type { Finding } from "./agreement.ts";

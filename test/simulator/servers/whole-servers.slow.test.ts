@@ -1,0 +1,125 @@
+/** Runs on the servers of `startServer`: each incident happens, and planted bugs are found. */
+import { execFileSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { ROOT } from "../../../bench/shell-bugs/bugs.ts";
+import { allIncidents, type Incident, type IncidentKind } from "../../../simulator/incidents.ts";
+import { SimulationError, simulate } from "../../../simulator/index.ts";
+import { type Plan, planOf, tokenOf } from "../../../simulator/plan.ts";
+import { runPlan } from "../../../simulator/run.ts";
+import { counter } from "../machines.ts";
+
+const orders = [700, 800, 900].map((at, client) => ({ at, client, command: "up" }));
+
+function planWith(seed: number, kinds: readonly IncidentKind[], more: Partial<Plan> = {}): Plan {
+  const incidents = kinds.map((kind): Incident => ({ kind, at: 750, lasts: 600, pick: seed }));
+  return { seed, servers: 3, leases: false, orders, faults: [], incidents, ...more };
+}
+
+/** What must be counted in some run with the incident: the operator's remedy, if it needs one. */
+const SIGNS: Record<IncidentKind, string> = {
+  "full-disk": "disks mended",
+  "disk-error": "disks mended",
+  "power-cut": "power cuts",
+  "connection-reset": "times of broken connections",
+  pause: "pauses",
+  restarts: "restarts",
+  snapshot: "snapshots asked for",
+  ambush: "ambushes",
+  "failed-snapshot": "times without snapshots",
+  burst: "bursts",
+  "forgotten-join": "changes of members",
+  "other-members": "foundings repeated",
+  "wiped-founder": "founders wiped",
+  upgrade: "upgrades",
+  migration: "migrations",
+  backup: "restores",
+  "lost-disk": "servers replaced",
+  "old-copy": "disks put back",
+  "stray-copy": "stray copies",
+  "foreign-disk": "disks put back",
+  "damaged-file": "servers replaced",
+  "wrong-state": "servers replaced",
+  outage: "outages",
+  "catch-up": "snapshots installed",
+  "cold-start": "power cuts",
+  "lost-majority": "restores",
+};
+
+const seeds = (length: number) => Array.from({ length }, (_, at) => at + 1);
+
+it.each(allIncidents)("a cluster serves after %s", (kind) => {
+  const hasSign = seeds(20).some((seed) => {
+    const plan = planWith(seed, kind === "ambush" ? [kind, "catch-up"] : [kind]);
+    const { finding, counts } = runPlan({ machine: counter }, plan);
+    expect(finding, tokenOf(plan)).toBeNull();
+    return SIGNS[kind] in counts;
+  });
+  expect(hasSign).toBe(true);
+});
+
+it("a first start that is cut short anywhere can be repeated", () => {
+  for (const pick of seeds(60)) {
+    const incidents = [{ kind: "disk-error", at: 0, lasts: 50, pick }] as const;
+    const plan = planWith(1, [], { servers: 1, orders: [], incidents });
+    expect(runPlan({ machine: counter }, plan).finding, tokenOf(plan)).toBeNull();
+  }
+});
+
+describe("a planted bug is found", () => {
+  const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
+
+  function failureOf(more: object): SimulationError {
+    try {
+      simulate(counter, { ...options, ...more });
+    } catch (error) {
+      if (error instanceof SimulationError) return error;
+      throw error;
+    }
+    throw new Error("nothing was found");
+  }
+
+  it("in a disk; the run shrinks, and its token repeats it", () => {
+    const bugs = { neverSyncs: true };
+    const { report, replay } = failureOf({ bugs });
+    expect(report).toMatch(/^Assumptions Hold: n\d reports a write that is not durable/);
+    expect(planOf(replay)).toMatchObject({ orders: [], faults: [], incidents: [] });
+    expect(report).toContain(failureOf({ bugs, replay }).report);
+  });
+
+  it("in a machine, and is shown on bare drivers", () => {
+    const { rule, replay } = failureOf({ invariant: (count: number) => count < 2 });
+    expect([rule, planOf(replay).incidents]).toEqual(["Your Invariant", undefined]);
+  });
+
+  it("in the shell, between identity and Raft", () => {
+    const words = ["bench/shell-bugs/run.ts", "late-founders-elect-each-other"];
+    const report = execFileSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
+    expect(report).toMatch(/has other members at entry \d+ than its cluster\nfound 1 of 1/);
+  });
+});
+
+describe("the share of whole servers", () => {
+  const whole = (more: object) =>
+    simulate(counter, { commands: ["up"], seed: 1, length: 2, faults: [], ...more }).counts[
+      "runs on whole servers"
+    ];
+
+  it("is a tenth, unless it is given or an incident is named", () => {
+    expect(whole({ runs: 30 })).toBe(3);
+    expect(whole({ runs: 2, wholeServers: 0 })).toBeUndefined();
+    expect(whole({ runs: 2, faults: ["pause"] })).toBe(2);
+  });
+
+  it("must make sense", () => {
+    expect(() => whole({ wholeServers: true })).toThrow("not a share from 0 to 1");
+    expect(() => whole({ wholeServers: 0, faults: ["pause"] })).toThrow(
+      "pause needs whole servers",
+    );
+  });
+});
+
+it("a token with an unknown incident is refused", () => {
+  const plan = planWith(1, ["backup"]);
+  expect(planOf(tokenOf(plan))).toEqual(plan);
+  expect(() => planOf(tokenOf(planWith(1, ["flood" as never])))).toThrow("damaged");
+});
