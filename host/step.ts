@@ -1,5 +1,6 @@
 /** The core is one pure function. This file finds the rule for an input. */
 import { unreachable } from "../kernel/assert.ts";
+import { baseIndex, type LogIndex, type State, type Term, termAt } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
 import { onFlush } from "./flush.ts";
 import type { Answer, AppliedEntry, HostInput, KernelInput, Settled } from "./inputs.ts";
@@ -30,13 +31,16 @@ export function stepHost<T, R>(
     case "installed": {
       const { lastIndex, lastTerm } = input;
       assert(lastIndex <= host.kernel.commitIndex, "an installed snapshot is committed");
+      assert(mayHaveTerm(host.kernel, lastIndex, lastTerm), "a snapshot has its entry's term");
       return withProposals(host, settleProposals<T, R>(host.proposals, [], lastIndex, lastTerm));
     }
     case "serve-reads":
+      assert(input.appliedIndex >= 0, "serve-reads has an appliedIndex");
       return withReads(host, serveReads(host.reads, input.appliedIndex));
     case "abandon":
       return onAbandon(host);
     case "abandon-reads":
+      assert(input.count >= 0, "abandon-reads has a count");
       return withReads(host, abandonReads(host.reads, input.count));
     default:
       return noticeLeader(settings, afterLease(settings, host, input, clock));
@@ -103,7 +107,15 @@ function onApplied<T, R>(
   const hasNoGap = entries.every(({ index }, offset) => index === first + offset);
   assert(hasNoGap, "applied entries are consecutive");
   assert(last.index <= host.kernel.commitIndex, "an applied entry is committed");
+  const haveTerms = entries.every(({ index, term }) => mayHaveTerm(host.kernel, index, term));
+  assert(haveTerms, "an applied entry has its term");
   return withProposals(host, settleProposals(host.proposals, entries, last.index, last.term));
+}
+
+/** A wrong term would answer a committed proposal as displaced. The log may be compacted there. */
+function mayHaveTerm({ log }: State, index: LogIndex, term: Term): boolean {
+  const base = baseIndex(log);
+  return index < base ? term <= termAt(log, base) : term === termAt(log, index);
 }
 
 function onAbandon<T>(host: HostState<T>): HostResult<T> {

@@ -25,7 +25,8 @@ export interface ClusterOptions {
 export interface DepthOptions {
   /**
    * The share of the runs whose servers are those of `startServer`: 0.1, or 1 if `faults` names
-   * one of `incidentKinds`. The others have bare drivers, and are about ten times as fast.
+   * one of `incidentKinds`. The others have bare drivers, and are over ten times as fast.
+   * The number of runs is rounded.
    */
   readonly wholeServers?: number;
 }

@@ -123,7 +123,7 @@ function simulated<S, R>(
   const counts: Record<string, number> = {};
   let [milliseconds, hash] = [0, ""];
   // The fast runs come first: they find most bugs of a machine.
-  const firstWhole = runs - Math.ceil(runs * settings.wholeServers - Number.EPSILON * runs);
+  const firstWhole = runs - Math.round(runs * settings.wholeServers);
   for (let at = 0; at < runs; at++) {
     const incidents = at < firstWhole ? undefined : settings.incidents;
     const plan = drawPlan({ ...settings, incidents }, (Math.imul(seed, SEED_STRIDE) + at) | 0);

@@ -41,9 +41,10 @@ export class Worker<Request, Result, Progress = never> {
   }
 
   /** A process that runs `quorate ARGS`. It is detached, so only its parent gets a Ctrl-C. */
-  static process<Request, Result>(args: readonly string[]) {
+  static process<Request, Result>(args: readonly string[], env = process.env) {
     const it = spawn(process.execPath, [...process.execArgv, process.argv[1] as string, ...args], {
       detached: true,
+      env,
       // JSON would lose `Infinity`.
       serialization: "advanced",
       stdio: ["ignore", "inherit", "inherit", "ipc"],
@@ -78,6 +79,11 @@ export class Worker<Request, Result, Progress = never> {
     if (options.signal?.aborted) abort();
     options.signal?.addEventListener("abort", abort);
     return this.#call.promise.finally(() => options.signal?.removeEventListener("abort", abort));
+  }
+
+  /** Resolves when it has ended, for any reason. */
+  get exited(): Promise<void> {
+    return this.#exited;
   }
 
   /** Aborts the call and lets the worker exit. To kill a thread that is ending can crash Node. */

@@ -1,4 +1,7 @@
 /** Runs blocks in worker processes, and some in two. Equal hashes show that it is deterministic. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { Worker } from "../common/workers.ts";
 import type { Block } from "./simulate-block.ts";
 
@@ -11,6 +14,8 @@ export interface ParallelOptions {
   readonly bug: string | null;
   /** Asked before each block but the first. */
   readonly isOver: () => boolean;
+  /** Ends all blocks at once. */
+  readonly signal: AbortSignal;
   /** Called for each block without a failure. */
   readonly onBlock: (block: Block) => void;
 }
@@ -22,10 +27,14 @@ export type Found =
 
 /** Runs blocks until one fails or differs. Null if the time is over first. */
 export async function simulateInParallel(options: ParallelOptions): Promise<Found | null> {
-  const { workers, bug, isOver, onBlock } = options;
+  const { workers, bug, isOver, signal, onBlock } = options;
   const end = Promise.withResolvers<Found | null>();
   const args = ["simulate", "--worker", ...(bug === null ? [] : ["--bug", bug])];
-  const all = Array.from({ length: workers }, () => Worker.process<number, Block>(args));
+  signal.addEventListener("abort", () => end.resolve(null));
+  // A worker that is killed cannot delete its scratch files.
+  const scratch = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
+  const env = { ...process.env, TMPDIR: scratch };
+  const all = Array.from({ length: workers }, () => Worker.process<number, Block>(args, env));
   const idle = new Set<Worker<number, Block>>();
   /** Blocks that only one worker has run. */
   const waiting: { readonly block: Block; readonly by: Worker<number, Block> }[] = [];
@@ -57,9 +66,11 @@ export async function simulateInParallel(options: ParallelOptions): Promise<Foun
   try {
     const found = await end.promise;
     // A process that is killed writes no coverage.
-    if (found === null) await Promise.all(all.map((worker) => worker.end()));
+    if (found === null && !signal.aborted) await Promise.all(all.map((worker) => worker.end()));
     return found;
   } finally {
     for (const worker of all) worker.kill();
+    await Promise.all(all.map(({ exited }) => exited));
+    rmSync(scratch, { recursive: true });
   }
 }

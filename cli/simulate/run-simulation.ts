@@ -32,6 +32,7 @@ export async function runSimulation(settings: SimulateSettings): Promise<Conclus
       workers: Math.max(2, availableParallelism()),
       seed,
       bug,
+      signal,
       isOver: () => signal.aborted || elapsed() >= minutes * 60,
       onBlock: (block) => {
         add(total, block);

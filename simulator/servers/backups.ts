@@ -37,6 +37,7 @@ function collect(computer: Computer, file: string, index: LogIndex, least: LogIn
 }
 
 export function* backUp(computer: Computer, backups: Backup[]): Script {
+  for (let left = 20; left > 0 && !computer.run?.status?.leaderId; left--) yield 100;
   const { run, site } = computer;
   if (run === null) return;
   const file = `/backup-${site.stage.now}`;
@@ -45,7 +46,7 @@ export function* backUp(computer: Computer, backups: Backup[]): Script {
   const keep = ({ lastIndex }: BackupSummary): void => {
     backups.push(collect(computer, file, lastIndex, least));
   };
-  site.stir();
+  for (const delay of [0, 4, 8]) site.stage.events.after(delay, site.stir);
   yield* run.ask("backupServer", (it) => sandbox().shell.backupServer(file, it, options), keep);
 }
 

@@ -38,14 +38,16 @@ export function checkRunning(run: ServerRun, status: Status): void {
   }
 }
 
-function excessOfLog({ id, site, settings, kernel }: ServerRun): string | null {
+function excessOfLog({ id, site, settings, kernel, process }: ServerRun): string | null {
   const { every, trailing, maxLogChars } = settings.snapshots;
   const base = kernel.state === null ? site.log.lastIndex : baseIndex(kernel.state.log);
   const entries = site.log.lastIndex - base;
   let chars = 0;
   for (const [index, { text }] of site.log.calls) if (index > base) chars += text.length;
   const isLong = entries > every + 2 * trailing + SLACK_ENTRIES;
-  const isLarge = chars > 2 * Math.max(maxLogChars, site.program.ballast);
+  const { disk } = process.around;
+  const sizes = disk.list(SNAPSHOTS).map((name) => disk.fileAt(`${SNAPSHOTS}/${name}`)?.size ?? 0);
+  const isLarge = chars > 2 * Math.max(maxLogChars, ...sizes);
   return isLong || isLarge ? `${id} keeps ${entries} entries with ${chars} characters` : null;
 }
 

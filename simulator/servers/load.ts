@@ -24,9 +24,11 @@ export class Load {
     this.#site = site;
     this.#dice = dice;
     const odd = ODD_KINDS.filter(() => dice.chance(0.5));
+    const hidesChanges = site.program.form === "in-place" && site.program.isMostlyPure;
+    if (hidesChanges) odd.push("throw", "throw");
     if (site.options.hasUpgrade) odd.push("mended");
     this.#kinds = ["note", "note", "note", ...odd];
-    this.#plainCalls = dice.one([0, 0, 0, 100]);
+    this.#plainCalls = dice.chance(hidesChanges ? 0.7 : 0.1) ? 100 : 0;
   }
 
   *steadily(): Script {
@@ -35,7 +37,7 @@ export class Load {
       const run = this.#site.target(this.#dice.below(1000)).run;
       for (let left = this.#dice.one([1, 1, 3]); left > 0; left--) this.#send(run, "");
       if (this.#isPlain && run === this.#site.leader?.run) this.burst(run);
-      yield this.#dice.below(pace);
+      yield this.#dice.below(this.#isPlain ? 50 : pace);
     }
   }
 

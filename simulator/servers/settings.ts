@@ -43,7 +43,8 @@ export function drawProgram({ plan }: Stage, dice: Dice): Program {
     form,
     isMostlyPure: dice.chance(0.4),
     digest: form === "stored" ? "none" : digest,
-    ballast: dice.chance(hasBackup ? 0.25 : 0.05) && form !== "stored" ? CHUNK : 0,
+    ballast:
+      dice.chance(hasBackup && form === "in-place" ? 0.5 : 0.04) && form !== "stored" ? CHUNK : 0,
     raisesVersion: dice.chance(0.5),
     ignoresUnknownCommands: dice.chance(0.2),
   };

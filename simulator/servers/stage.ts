@@ -34,6 +34,15 @@ const POLL_MS = 20;
 const MOST_AT_ONCE = 200_000;
 const SPARE_NAMES = 32;
 
+function newScratchFolder(): string {
+  try {
+    return mkdtempSync(join(tmpdir(), "quorate-simulation-"));
+  } catch (cause) {
+    const advice = "set TMPDIR, or give `wholeServers: 0`";
+    throw new Error(`whole servers need to write in ${tmpdir()}: ${advice}`, { cause });
+  }
+}
+
 export class Stage {
   readonly plan: Plan;
   readonly bugs: Bugs;
@@ -46,7 +55,7 @@ export class Stage {
   finding: Finding | null = null;
   /** When the last of the faults ends that have begun. */
   calmAt = 0;
-  #folder: string | null = null;
+  #folder = "";
   #files = 0;
 
   constructor(plan: Plan, bugs: Bugs) {
@@ -115,7 +124,6 @@ export class Stage {
   }
 
   scratchFile(): string {
-    this.#folder ??= mkdtempSync(join(tmpdir(), "quorate-simulation-"));
     return join(this.#folder, String(this.#files++));
   }
 
@@ -127,6 +135,7 @@ export class Stage {
       isOver = true;
     };
     this.spawn(whole());
+    this.#folder = newScratchFolder();
     try {
       for (let atOnce = 0; !isOver && this.finding === null; atOnce++) {
         if (this.events.next > this.now) atOnce = 0;
@@ -137,7 +146,7 @@ export class Stage {
     } finally {
       for (const process of this.processes) process.end(true);
       sandbox().shell.openStores.clear();
-      if (this.#folder !== null) rmSync(this.#folder, { recursive: true });
+      rmSync(this.#folder, { recursive: true });
     }
   }
 }

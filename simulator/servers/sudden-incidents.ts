@@ -47,9 +47,11 @@ export function* cutPower({ stage, site, lasts, dice }: Blow): Script {
 
 export function* resetConnections({ stage, site, lasts, dice }: Blow): Script {
   stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
-  site.network.resetChance = dice.one([0.02, 0.1, 0.3]);
+  site.network.resetChance = dice.one([0, 0.02, 0.1, 0.3]);
+  site.network.lastResetChance = 0.6;
   yield* stage.suffer(lasts);
   site.network.resetChance = 0;
+  site.network.lastResetChance = 0;
 }
 
 function* pause({ stage, target, lasts }: Blow): Script {

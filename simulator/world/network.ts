@@ -36,6 +36,8 @@ export class Network {
   readonly dark: Set<string> = new Set();
   /** The chance that a connection breaks when bytes arrive. */
   resetChance = 0;
+  /** The chance that it breaks with its last bytes on their way, such as an acknowledgement. */
+  lastResetChance = 0;
   nextPort = 30_000;
   readonly random: () => number;
   readonly #injector: FaultInjector;

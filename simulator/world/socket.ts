@@ -81,6 +81,10 @@ export class Socket extends EventEmitter {
   }
 
   end(last: Buffer, done?: () => void): void {
+    const { network } = this.process.around;
+    if (network.lastResetChance > 0 && network.random() < network.lastResetChance) {
+      return this.destroy("ECONNRESET");
+    }
     this.write(last, done);
     if (this.writable) this.#send(null);
     this.writable = false;

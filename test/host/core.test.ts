@@ -98,6 +98,23 @@ it.each<[string, HostInput<number, number>]>([
   expect(() => feed(input)).toThrow(rule);
 });
 
+it.each([undefined, 0, 2])(
+  "does not call a proposal displaced that is applied in term %s",
+  (term) => {
+    let host = startHost<number>(settings, blank, clock);
+    const feed = (input: Parameters<typeof stepHost<number, null>>[2]): void => {
+      const result = stepHost(settings, host, input, clock);
+      host = result.host;
+      if (result.actions.some(({ kind }) => kind === "persist")) feed({ kind: "written" });
+      if (needsFlush(host)) feed({ kind: "flush" });
+    };
+    feed({ kind: "event", event: { kind: "campaign" } });
+    feed({ kind: "propose", proposals: [{ ticket: 1, command: "a" }] });
+    const entries = [{ index: 2, term: term as number, response: null }];
+    expect(() => feed({ kind: "applied", entries })).toThrow("an applied entry has its term");
+  },
+);
+
 it("refuses settings and clocks that would break reads or stop timers", () => {
   const timed = (leaseDuration: number) => () =>
     hostSettings(settings.config, "a", { ...defaultTiming, leaseDuration });

@@ -65,6 +65,12 @@ it("a first start that is cut short anywhere can be repeated", () => {
   }
 });
 
+it("a log may grow as large as the snapshot of the machine under test", () => {
+  const large = { ...counter, snapshot: (count: number) => String(count).padEnd(200_000) };
+  const options = { commands: ["x".repeat(50_000)], length: 3, faults: [], seed: 4 };
+  expect(simulate(large, { ...options, runs: 1, wholeServers: 1 }).runs).toBe(1);
+});
+
 describe("a planted bug is found", () => {
   const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
 
