@@ -121,10 +121,10 @@ export class Applier<S, R> {
 
   /** Takes the next committed entry. */
   apply(entry: Entry): void {
-    const { at } = this.replica;
-    // After a restart, a machine on disk has some entries already.
-    if (this.#options.disk && entry.index <= at.index) return;
-    this.#loop.queue.push(entry, this.#installing?.lastIndex ?? at.index);
+    const last = this.#installing?.lastIndex ?? this.replica.at.index;
+    // After a restart or an image that is ahead, a machine on disk has some entries already.
+    if (this.#options.disk && entry.index <= last) return;
+    this.#loop.queue.push(entry, last);
     if (this.#installing === null) this.replica.committed(entry);
   }
 
@@ -190,7 +190,11 @@ export class Applier<S, R> {
   /** Gives the state to all who wait for it. Returns whether a read was among them. */
   #serveState(): boolean {
     this.#answer();
-    if (this.replica.isPaused || !this.mayReveal()) return false;
+    if (this.replica.isPaused) {
+      if (this.#options.disk && this.mayReveal()) this.snapshots.considerAhead();
+      return false;
+    }
+    if (!this.mayReveal()) return false;
     const at = this.#at;
     const hasRead = this.#host.stepper.serveReads(this.replica.state, at.state);
     if (at.index !== this.#served) {
@@ -227,6 +231,7 @@ export class Applier<S, R> {
     this.#installing = null;
     this.#installed(snapshot, result);
     const { queue } = this.#loop;
+    if (queue.at(result.index + 1) === undefined) queue.clear();
     for (let entry = queue.at(result.index + 1); entry; entry = queue.at(entry.index + 1)) {
       this.replica.committed(entry);
     }
@@ -237,7 +242,7 @@ export class Applier<S, R> {
     this.replica.install(restored);
     this.monitor.installed();
     this.#options.subscriptions?.installed(restored);
-    this.#host.stepper.installed(restored.index, restored.term);
+    this.#host.stepper.installed(snapshot, restored.index);
     this.#host.count("snapshots_installed");
     const { lastIndex, lastTerm } = snapshot;
     const text = `received a snapshot up to entry ${lastIndex}`;
@@ -251,7 +256,7 @@ export class Applier<S, R> {
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);
     };
-    if (disk) disk.save(snapshot, ledger, isForPeer || !disk.canSkipImage);
+    if (disk) disk.save(snapshot, this.replica.reached, isForPeer || !disk.canSkipImage);
     else this.#host.saveSnapshot(snapshot, this.pin(parts()), preambleOf(ledger));
     this.#host.count("snapshots_taken");
   }

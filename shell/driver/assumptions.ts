@@ -81,6 +81,11 @@ export class Assumptions {
     this.#durable = this.#begun;
   }
 
+  /** A peer's machine had applied the entries up to `index`. */
+  installed(index: LogIndex): void {
+    this.#committed = Math.max(this.#committed, index);
+  }
+
   /** A read that was confirmed at `index` gets the machine's state. */
   reading(index: LogIndex, { at, held, needsRebuild }: MachineProgress): void {
     assert(at.index >= index, "a read gets a state at or after its index");

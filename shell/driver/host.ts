@@ -22,7 +22,6 @@ import type { PeerRegistry, SnapshotFiles, StorageError } from "../interfaces/se
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import type { Digested } from "../replica/checkpoints.ts";
-import type { Ledger } from "../replica/ledger.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
 import type { OnLeader } from "./announcements.ts";
@@ -115,8 +114,8 @@ export interface MachineDisk<S> {
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses: boolean;
   readonly view: () => S;
-  /** In the place of `Host.saveSnapshot`. */
-  readonly save: (snapshot: Snapshot, ledger: Ledger, hasImage: boolean) => void;
+  /** In the place of `Host.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
+  readonly save: (snapshot: Snapshot, at: Restored<S>, hasImage: boolean) => void;
   readonly install: (snapshot: Snapshot) => void;
 }
 

@@ -36,7 +36,7 @@ export interface SnapshotsHost extends Pick<Host, "snapshotFiles"> {
 export interface SnapshotsOptions {
   readonly policy: SnapshotPolicy;
   readonly canSkipImage: boolean;
-  /** Begins to store the machine's present state. Only `consider` calls it. */
+  /** Begins to store the machine's present state. */
   readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;
   /** Replaces the decision, so that tests can run seeded bugs. */
   readonly decide?: typeof nextSnapshotAction;
@@ -47,6 +47,9 @@ interface Caller {
   readonly index: LogIndex;
   readonly answer: Answer<Snapshot>;
 }
+
+/** One comes at each heartbeat. An image that is ahead is the last resort: 0.2.0 refuses it. */
+const STUCK_REQUESTS = 10;
 
 export class Snapshots {
   readonly #options: SnapshotsOptions;
@@ -61,6 +64,7 @@ export class Snapshots {
   #pending: (PendingSnapshot & { readonly imageBytes: number }) | null = null;
   #failed: FailedSnapshot | null = null;
   #isImageNeeded = false;
+  #imageRequests = 0;
   /** The callers that came since the machine was last usable. */
   readonly #newCallers: Answer<Snapshot>[] = [];
   /** In the order of their indexes. */
@@ -80,9 +84,21 @@ export class Snapshots {
 
   /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
   consider(applied: LogIndex): void {
+    if (applied > this.#host.state().commitIndex) return this.considerAhead();
+    this.#imageRequests = 0;
     if (this.#newCallers.length > 0) this.#admitCallers(applied);
-    // After a restart, a machine on disk is ahead of what the kernel knows to be committed.
-    this.#act(applied > this.#host.state().commitIndex ? null : applied);
+    this.#act(applied);
+  }
+
+  /**
+   * The log cannot be compacted up to a machine on disk that has restarted ahead of its kernel, or
+   * waits for a verdict. But the next commit may need a follower that needs an image. Then the
+   * snapshot at which the log begins gets one that is ahead of it.
+   */
+  considerAhead(): void {
+    if (!this.#isImageNeeded || this.#imageRequests < STUCK_REQUESTS) return;
+    if (this.#pending === null) this.#save(baseIndex(this.#host.state().log), true);
+    else if (this.#pending.isStored) this.#compact(this.#pending.index);
   }
 
   /** Answers when the log on disk begins no earlier than the machine is at the next `consider`. */
@@ -94,7 +110,9 @@ export class Snapshots {
     switch (input.kind) {
       case "image-needed": {
         const isCurrent = input.after === baseIndex(this.#host.state().log);
-        if (isCurrent && this.#host.hears(input.peer)) this.#isImageNeeded = true;
+        if (!isCurrent || !this.#host.hears(input.peer)) return;
+        this.#isImageNeeded = true;
+        this.#imageRequests++;
         return;
       }
       case "snapshot-saved":

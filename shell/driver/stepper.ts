@@ -25,9 +25,9 @@ import {
   type Event,
   type LogIndex,
   recover,
+  type Snapshot,
   type State,
   step,
-  type Term,
 } from "../../kernel/index.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { Journal } from "../interfaces/services.ts";
@@ -117,7 +117,9 @@ export class Stepper<S, R> {
     this.#answer(this.#advance({ kind: "applied", entries }), entries);
   }
 
-  installed(index: LogIndex, term: Term): void {
+  /** The machine is now at `appliedIndex`, which may be ahead of the snapshot. */
+  installed({ lastIndex: index, lastTerm: term }: Snapshot, appliedIndex: LogIndex): void {
+    this.#assumptions.installed(appliedIndex);
     const result = this.#advance({ kind: "installed", lastIndex: index, lastTerm: term });
     this.#answer(result, [{ index, term }]);
   }

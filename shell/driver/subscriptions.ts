@@ -76,6 +76,11 @@ export class Subscription<S, R> {
     this.#covered = index;
   }
 
+  dropLastGap(): void {
+    if ((this.#newer.at(-1) ?? this.#older[0])?.kind !== "gap") return;
+    if (this.#newer.pop() === undefined) this.#older.shift();
+  }
+
   /** The server applies no more entries. The subscriber still gets what is in the buffer. */
   stop(stopped: End): void {
     this.#end ??= stopped;
@@ -164,7 +169,11 @@ export class Subscriptions<S, R> {
   suspend(why: Stopped | null): void {
     this.#suspended = why;
     if (why === null) return;
-    for (const subscription of this.#all) subscription.stop(why);
+    for (const subscription of this.#all) {
+      // The replica may go on changing a live state, and the gap's index would not follow.
+      if (!this.#isImmutable) subscription.dropLastGap();
+      subscription.stop(why);
+    }
     this.#all.clear();
   }
 

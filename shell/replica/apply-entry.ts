@@ -17,6 +17,8 @@ export interface Restored<S> {
   readonly term: Term;
   readonly state: S;
   readonly ledger: Ledger;
+  /** The commands after this entry have succeeded, but had no verdict yet. */
+  readonly openAfter?: LogIndex | undefined;
 }
 
 /** The outcome of a command. A response may be any value, even one whose getters throw. */

@@ -81,7 +81,7 @@ export function replicaStateAt<S, R>(
     at,
     held: [],
     judgedAfter: index,
-    succeededAfter: index,
+    succeededAfter: at.openAfter ?? index,
     lastCommand: index,
     recorded: { term: 0, upTo: 0, isLast: false },
     resumed: null,

@@ -56,6 +56,13 @@ export class Replica<S, R> {
     return this.state.at;
   }
 
+  /** As `at`, with the successes that still wait for their verdict. */
+  get reached(): Restored<S> {
+    const { at, held } = this.state;
+    const last = held.findLast(({ step }) => step.outcome?.failure === null);
+    return last === undefined ? at : { ...last.step.at, openAfter: at.index };
+  }
+
   /** Why it applies no more entries; null if it does. */
   get halt(): string | null {
     return this.state.contradiction ?? this.state.halt;

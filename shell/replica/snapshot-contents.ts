@@ -1,7 +1,7 @@
 /**
  * The bytes of a snapshot. Version 1 is the machine's text in UTF-8. Version 2 has a line with the
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
- * earlier releases refuse it.
+ * earlier releases refuse it. Version 3 is the same with `ImageInfo.ahead`.
  */
 
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
@@ -15,6 +15,7 @@ const MARK = 0xff;
 /** What becomes of the mark in a storage or a transport that keeps snapshots as text. */
 const REPLACED = Buffer.from("\ufffdquorate-state/");
 const NAME = "quorate-state/2 ";
+const NAME_IF_AHEAD = "quorate-state/3 ";
 const NEWLINE = 0x0a;
 
 /** What the first line says in the snapshot of a machine on disk. */
@@ -25,6 +26,12 @@ export interface ImageInfo {
   readonly hasBytes: boolean;
   /** A random name of the image. */
   readonly id: string;
+  /** The image and the ledger are those after this committed entry, which follows the snapshot. */
+  readonly ahead?: Pick<Restored<unknown>, "index" | "term" | "openAfter"> | undefined;
+}
+
+function nameOf(image?: ImageInfo): string {
+  return image?.ahead ? NAME_IF_AHEAD : NAME;
 }
 
 interface Preamble {
@@ -41,7 +48,7 @@ function sumOf(said: object): string {
 export function preambleOf(ledger: Ledger, image?: ImageInfo): Uint8Array {
   if (!ledger.isInSnapshots && ledger.version === 0 && !image) return new Uint8Array();
   const said = { ...ledger, image };
-  const line = `${NAME}${JSON.stringify(image ? { ...said, sum: sumOf(said) } : said)}\n`;
+  const line = `${nameOf(image)}${JSON.stringify(image ? { ...said, sum: sumOf(said) } : said)}\n`;
   return Uint8Array.of(MARK, ...new TextEncoder().encode(line));
 }
 
@@ -77,7 +84,7 @@ function parsed(line: string): Preamble {
     const { sum, ...said } = JSON.parse(line.slice(NAME.length)) as Record<string, unknown>;
     const { image, ...ledger } = said as { image?: ImageInfo };
     const isWhole = (sum ?? image) === undefined || sum === sumOf(said);
-    if (line.startsWith(NAME) && isLedger(ledger) && isWhole)
+    if (line.startsWith(nameOf(image)) && isLedger(ledger) && isWhole)
       return { ledger, ...(image && { image }) };
   } catch {
     // Refused below.

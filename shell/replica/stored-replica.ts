@@ -80,7 +80,8 @@ export class StoredReplica<V, R> {
     const index = await this.#open(owner);
     const last = entries.at(-1)?.index ?? snapshot.lastIndex;
     const own = entries[index - snapshot.lastIndex - 1];
-    if (index > last || (own !== undefined && own.payload.kind !== "command")) {
+    const start = base?.image.ahead?.index ?? snapshot.lastIndex;
+    if (index > start && own?.payload.kind !== "command") {
       const log = index > last ? `ends at entry ${last}` : "has no command there";
       const what = `the stored machine has applied entry ${index}, but the log of ${owner} ${log}`;
       throw new Error(
@@ -98,8 +99,8 @@ export class StoredReplica<V, R> {
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
       );
     }
-    const applied = entries.slice(0, Math.max(0, index - snapshot.lastIndex));
-    return this.#skip(this.#at(snapshot, base?.ledger ?? emptyLedger), applied);
+    const applied = entries.filter((it) => start < it.index && it.index <= index);
+    return this.#skip(this.#at(snapshot, base), applied);
   }
 
   /** Passes `entries`, which the machine has applied already, for their ledger. */
@@ -115,7 +116,8 @@ export class StoredReplica<V, R> {
     return at;
   }
 
-  async install(snapshot: Snapshot, { ledger, image, rest }: OpenedImage): Promise<Restored<V>> {
+  async install(snapshot: Snapshot, source: OpenedImage): Promise<Restored<V>> {
+    const { image, rest } = source;
     let isWhole = false;
     const bytes = async function* (): AsyncGenerator<Uint8Array> {
       yield* rest;
@@ -125,15 +127,16 @@ export class StoredReplica<V, R> {
     // Only the end shows that the bytes were not damaged.
     if (!isWhole) throw new Error("`install` has ended before the end of its bytes");
     this.#lastCommand = image.lastCommand;
-    return this.#at(snapshot, ledger);
+    return this.#at(snapshot, source);
   }
 
   /** The snapshot of this moment. The capture begins at once. */
-  capture(ledger: Ledger): AsyncIterableIterator<Uint8Array> {
+  capture(ledger: Ledger, ahead?: ImageInfo["ahead"]): AsyncIterableIterator<Uint8Array> {
     const preamble = preambleOf(ledger, {
       lastCommand: this.#lastCommand,
       hasBytes: true,
       id: randomUUID(),
+      ahead,
     });
     const iterator = this.#own.capture()[Symbol.asyncIterator]();
     // The body of a generator runs only when it is asked.
@@ -201,8 +204,9 @@ export class StoredReplica<V, R> {
     );
   }
 
-  #at({ lastIndex, lastTerm }: Snapshot, ledger: Ledger): Restored<V> {
-    return { index: lastIndex, term: lastTerm, state: this.view, ledger };
+  #at({ lastIndex, lastTerm }: Snapshot, source: OpenedImage | null): Restored<V> {
+    const place = source?.image.ahead ?? { index: lastIndex, term: lastTerm };
+    return { ...place, state: this.view, ledger: source?.ledger ?? emptyLedger };
   }
 }
 

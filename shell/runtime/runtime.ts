@@ -11,7 +11,7 @@ import type { Input } from "../driver/host.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
-import { localCauseOf } from "../replica/shared-failure.ts";
+import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
 import { adviceFor } from "../storage/errors.ts";
 
 export interface Runtime<S, R> {
@@ -65,12 +65,17 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   return { driver, scope, inbox, failed, offer, fork, run, whenStored, stop, ended };
 });
 
+/** The message of a machine's error. One of its disk gets a way out. */
+export function withAdvice(error: unknown): string {
+  const local = localCauseOf(error);
+  return local === null ? messageOf(error) : `${messageOf(error)}; ${adviceFor(local)}`;
+}
+
 /** Why a server stops. Only unexpected errors get a stack trace. */
 export function failureIn(cause: Cause.Cause<unknown>): string {
   const error = Cause.squash(cause);
   if (error instanceof JournalError) return `the journal failed: ${error.message}`;
   if (error instanceof StorageError) return `the storage failed: ${error.message}`;
-  const local = localCauseOf(error);
-  if (local !== null) return `the server failed: ${messageOf(error)}; ${adviceFor(local)}`;
+  if (isLocal(error)) return `the server failed: ${withAdvice(error)}`;
   return `the server failed: ${Cause.pretty(cause)}`;
 }

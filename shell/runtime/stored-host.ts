@@ -24,14 +24,14 @@ import { collected, sourceOfBytes, untilAborted } from "../interfaces/snapshot-s
 import type { Restored } from "../replica/apply-entry.ts";
 import type { Ledger } from "../replica/ledger.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
-import type { Runtime } from "./runtime.ts";
+import { type Runtime, withAdvice } from "./runtime.ts";
 
 /** After a capture has failed, no peer gets another for so many milliseconds. */
 const REST_MS = 5_000;
 
 /** `work` calls the machine, so any error may come. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return abortable(work, (error) => Effect.fail(new StorageError({ message: messageOf(error) })));
+  return abortable(work, (error) => Effect.fail(new StorageError({ message: withAdvice(error) })));
 }
 
 function streamsOf(storage: typeof Storage.Service): SnapshotStreams {
@@ -100,7 +100,7 @@ export class StoredHost<V, R> {
     return {
       canSkipImage,
       view: () => this.replica.view,
-      save: (snapshot, ledger, hasImage) => this.#save(copyOf(snapshot), ledger, hasImage),
+      save: (snapshot, at, hasImage) => this.#save(copyOf(snapshot), at, hasImage),
       install: (snapshot) => this.#runtime.fork(this.#install(copyOf(snapshot))),
       storesOnlySuccesses: this.#own.storesOnlySuccesses === true,
     };
@@ -163,13 +163,13 @@ export class StoredHost<V, R> {
     });
   }
 
-  #save(snapshot: Snapshot, ledger: Ledger, hasImage: boolean): void {
+  #save(snapshot: Snapshot, at: Restored<V>, hasImage: boolean): void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#saving = promise;
     const made = { bytes: 0, failure: null as MachineFailed | null };
     const saved = hasImage
-      ? this.#saveImage(snapshot, ledger, made)
-      : this.#saveMark(snapshot, ledger);
+      ? this.#saveImage(snapshot, at, made)
+      : this.#saveMark(snapshot, at.ledger);
     this.#runtime.whenStored(Effect.ensuring(saved, Effect.sync(resolve)), () => {
       const { bytes, failure } = made;
       if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
@@ -190,7 +190,7 @@ export class StoredHost<V, R> {
   /** If the machine gives no image, the log stays and nothing is lost. */
   #saveImage(
     snapshot: Snapshot,
-    ledger: Ledger,
+    { index, term, ledger, openAfter }: Restored<V>,
     made: { bytes: number; failure: MachineFailed | null },
   ): Effect.Effect<void, StorageError> {
     const failed = (error: unknown): void => {
@@ -199,7 +199,8 @@ export class StoredHost<V, R> {
     };
     let image: AsyncIterable<Uint8Array>;
     try {
-      image = this.replica.capture(ledger);
+      const ahead = index > snapshot.lastIndex ? { index, term, openAfter } : undefined;
+      image = this.replica.capture(ledger, ahead);
     } catch (error) {
       return Effect.sync(() => failed(error));
     }

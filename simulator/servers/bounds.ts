@@ -40,10 +40,13 @@ export function checkRunning(run: ServerRun, status: Status): void {
 
 function excessOfLog({ id, site, settings, kernel, process }: ServerRun): string | null {
   const { every, trailing, maxLogChars } = settings.snapshots;
-  const base = kernel.state === null ? site.log.lastIndex : baseIndex(kernel.state.log);
-  const entries = site.log.lastIndex - base;
+  if (kernel.state === null) return null;
+  const { log, commitIndex } = kernel.state;
+  const base = baseIndex(log);
+  const entries = commitIndex - base;
   let chars = 0;
-  for (const [index, { text }] of site.log.calls) if (index > base) chars += text.length;
+  for (const [index, { text }] of site.log.calls)
+    if (base < index && index <= commitIndex) chars += text.length;
   const isLong = entries > every + 2 * trailing + SLACK_ENTRIES;
   const { disk } = process.around;
   const sizes = disk.list(SNAPSHOTS).map((name) => disk.fileAt(`${SNAPSHOTS}/${name}`)?.size ?? 0);

@@ -36,7 +36,7 @@ export class Load {
     while (this.isOn) {
       const run = this.#site.target(this.#dice.below(1000)).run;
       for (let left = this.#dice.one([1, 1, 3]); left > 0; left--) this.#send(run, "");
-      if (this.#isPlain && run === this.#site.leader?.run) this.burst(run);
+      if (this.#isPlain && run === this.#site.leader?.run && run?.open.size === 0) this.burst(run);
       yield this.#dice.below(this.#isPlain ? 50 : pace);
     }
   }

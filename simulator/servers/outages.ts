@@ -2,6 +2,7 @@
 import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault } from "../plan.ts";
 import { changeMembers, propose, read, takeSnapshot } from "./calls.ts";
+import type { Computer } from "./computer.ts";
 import { type Blow, suffer } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
 import type { Script } from "./stage.ts";
@@ -66,6 +67,26 @@ export function* outage(blow: Blow): Script {
   target.drive.isHanging = false;
 }
 
+/** The voters that the leader can spare go away, so the quorum needs the target. */
+function* needFollower(
+  { stage, site, target, dice }: Blow,
+  leader: Computer,
+  cut: ActiveFault,
+): Script {
+  const { voters } = site.members;
+  const others = site.computers.filter((it) => it !== leader && it !== target);
+  const away = others.slice(0, (voters.length - 1) >> 1);
+  yield* commitNote(site);
+  if (leader.run?.server) propose(leader.run, { kind: "throw" });
+  yield dice.below(12);
+  const restarts = dice.chance(0.5);
+  stage.trace(`only a bare majority runs${restarts ? `, and ${leader.id} restarts` : ""}`);
+  if (restarts) leader.end("kill");
+  stage.injector.end(cut);
+  yield* stage.together(away.map((it) => it.downFor("kill", () => commitNote(site))));
+  yield* healthy(site);
+}
+
 export function* catchUp(blow: Blow): Script {
   const { stage, site, dice } = blow;
   const target = dice.one(site.computers.filter((it) => it !== site.leader));
@@ -79,6 +100,10 @@ export function* catchUp(blow: Blow): Script {
     yield* commitNote(site);
     const leader = site.leader ?? target;
     yield* takeSnapshot(leader);
+    if (dice.chance(0.3)) {
+      yield* needFollower({ ...blow, target }, leader, cut);
+      continue;
+    }
     stage.injector.end(cut);
     const trouble = dice.one([amongFaults, resetConnections, resetConnections, failSnapshots]);
     yield* trouble({ ...blow, target: leader, lasts: blow.lasts / 2 });

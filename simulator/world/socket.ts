@@ -32,6 +32,7 @@ export class Socket extends EventEmitter {
   #isPumping = false;
   #isPaused = false;
   #idle: Timer | undefined;
+  #keepAlive: Timer | undefined;
 
   constructor(process: Process) {
     super();
@@ -45,9 +46,13 @@ export class Socket extends EventEmitter {
   }
 
   setNoDelay(): void {}
-  setKeepAlive(): void {}
   cork(): void {}
   uncork(): void {}
+
+  setKeepAlive(_: true, milliseconds: number): void {
+    const probe = (): unknown => this.peer && this.writable && this.#send(Buffer.alloc(0));
+    this.#keepAlive = new Timer(probe, milliseconds, true).unref();
+  }
 
   setTimeout(milliseconds: number, act?: () => void): this {
     this.#idle?.clear();
@@ -107,6 +112,7 @@ export class Socket extends EventEmitter {
     this.destroyed = true;
     this.writable = false;
     this.#idle?.clear();
+    this.#keepAlive?.clear();
     if (isPowerCut) this.#segments = [];
     else if (this.peer !== null) this.#send(null);
   }

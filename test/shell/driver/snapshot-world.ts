@@ -165,7 +165,7 @@ export class World {
       nextIndex: (this.#transfer ?? this.#match) + 1,
     };
     const role = { kind: "leader", peers: [peer] } as unknown as State["role"];
-    return { ...started, log: this.#log, role };
+    return { ...started, log: this.#log, commitIndex: lastIndex(this.#log), role };
   }
 
   #write(): void {

@@ -130,3 +130,30 @@ it("a received snapshot that the kernel does not install is deleted", async () =
   await until(() => server.stale() === 5 && storage.snapshotFiles?.list().length === 1);
   expect(storage.snapshotFiles?.list()).toEqual([5]);
 });
+
+it("a restarted leader gives an image to the follower without which it commits nothing", async () => {
+  const shop = await hosts(storedSum);
+  const { all } = shop;
+  const patient = { timing: { electionTimeout: 600_000, heartbeatInterval: 30 } };
+  await shop.found({ kernel: { checkQuorum: false } });
+  for (const id of ["n2", "n3"]) await shop.start(id, patient);
+  await all.n1.changeMembers({ voters: ["n1", "n2", "n3"], learners: [], force: true });
+  await all.n3.ready();
+  await all.n3.crash();
+  await all.n1.propose("1");
+  await all.n1.takeSnapshot();
+  await all.n1.propose("2");
+  await all.n2.crash();
+  await all.n1.crash();
+  await shop.start("n3", patient);
+  await (await shop.start("n1", { kernel: { checkQuorum: false } })).ready();
+  expect(await all.n1.propose("4")).toBe(7);
+  for (const id of ["n1", "n3"] as const) await all[id].crash();
+  await shop.start("n3", patient);
+  await shop.start("n1", { kernel: { checkQuorum: false } });
+  for (const id of ["n1", "n3"] as const) {
+    await all[id].ready();
+    expect(all[id].stale().prepare("SELECT n FROM t").get()).toEqual({ n: 7 });
+  }
+  expect(shop.errors).toEqual([]);
+});
