@@ -137,7 +137,7 @@ export class Replica<S, R> {
     if (command === null) return this.#pass(first);
     const standing = standingOf(state, leadership, step.at);
     const ruling = rulingOn(state, leadership, standing, step);
-    if (ruling === "wait" || ruling === "record") return null;
+    if (ruling === "wait" || ruling === "record") return this.#haltIfLastMust(leadership);
     if (ruling === "overruled") return this.#undo();
     if (ruling !== "stands") return this.#halt(ruling, step);
     if (standing === "failed") return this.#passFailure(first, command);
@@ -164,7 +164,7 @@ export class Replica<S, R> {
       return isOfTerm && recorded.isLast ? null : { after, upTo: at.index, isLast: true };
     }
     const last =
-      covered > at.index
+      covered > at.index || state.halt !== null
         ? undefined
         : held.findLast((it) => this.#ruling(it, leadership) === "record");
     if (last === undefined) {
@@ -255,6 +255,16 @@ export class Replica<S, R> {
   #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {
     if (commandOf(entry) === null) return "stands";
     return rulingOn(this.state, leadership, standingOf(this.state, leadership, step.at), step);
+  }
+
+  /**
+   * A judge that must leave a command to other code leaves it the held ones before that too. That
+   * code may throw at one of them, and could not get past a recorded success.
+   */
+  #haltIfLastMust(leadership: Leadership): null {
+    const last = this.state.held.at(-1) as Tried<S, R>;
+    const ruling = this.#ruling(last, leadership);
+    return typeof ruling === "string" ? null : this.#halt(ruling, last.step);
   }
 
   #pass(tried: Tried<S, R>): Tried<S, R> {

@@ -151,7 +151,7 @@ const bugs: readonly Bug[] = [
   {
     what: "followers skip a command that changed the state before it threw",
     file: "reruns.ts",
-    from: "isGuarded && saved === null",
+    from: "reruns.unrepeated.includes(at.index)",
     to: "true",
     scope: "a change in place before a throw",
     breaks: PAST,

@@ -71,6 +71,14 @@ it("a log may grow as large as the snapshot of the machine under test", () => {
   expect(simulate(large, { ...options, runs: 1, wholeServers: 1 }).runs).toBe(1);
 });
 
+it("new code leaves all open commands to the old, if it must leave one", () => {
+  const replay =
+    "2FclLCoAwDAXAu3T9BNNPEs8SsihVdFFEKr2_ONuxZVuTch" +
+    "TJIBDMYRbaqO8VUCKDkhByZnfcs_d_53OOuh8BKgWUWKEc3f0D";
+  const { counts } = simulate(counter, { commands: ["up"], replay });
+  expect(counts["outcomes left to other code"]).toBeGreaterThan(0);
+});
+
 describe("a planted bug is found", () => {
   const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
 
