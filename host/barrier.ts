@@ -1,78 +1,87 @@
 /** The order of effects: what follows a `persist` waits until it is durable (thesis §10.2.1). */
-import type { Effect, PersistEffect, RejectEffect } from "../kernel/index.ts";
+import type { Effect, PersistEffect } from "../kernel/index.ts";
 import { appendAll, at, slice, type Vector } from "../kernel/vector.ts";
 import { mergeWrites } from "./group-commit.ts";
-import { allOf, emptyQueue, sizeOf, withoutFirst } from "./queue.ts";
+import type { Action } from "./inputs.ts";
+import { emptyQueue, firstOf, sizeOf, withoutFirst } from "./queue.ts";
 
-/** An effect. A `reject` does not name its request, so it travels with the ticket. */
-export type Item<T> =
-  | Effect
-  | { readonly kind: "rejected"; readonly ticket: T; readonly rejection: RejectEffect };
-
-export interface Barrier<T> {
-  /** What the next `flush` hands out. */
-  readonly ready: Vector<Item<T>>;
-  /** The writes that are not durable, each followed by what waits for it. */
-  readonly held: Vector<Item<T>>;
-  /** How many of these writes the disk is making, as one. */
-  readonly inFlight: number;
+/** Each number counts effects from the head of the queue. */
+export interface Barrier {
+  /** The kernel's effects whose turn has not come. */
+  readonly queue: Vector<Effect>;
+  /** A flush has seen so many, and handed out those that overtake. */
+  readonly seen: number;
+  /** The writes among so many were given to the disk. */
+  readonly begun: number;
+  /** The writes among so many are durable. */
+  readonly durable: number;
 }
 
-interface WithWrite<T> {
-  readonly barrier: Barrier<T>;
+interface Released {
+  readonly barrier: Barrier;
+  /** The effects whose turn has come. */
+  readonly due: readonly Effect[];
+  readonly actions: readonly Action[];
+}
+
+interface WithWrite {
+  readonly barrier: Barrier;
   readonly write: PersistEffect;
 }
 
-export const emptyBarrier: Barrier<never> = { ready: emptyQueue, held: emptyQueue, inFlight: 0 };
+export const emptyBarrier: Barrier = { queue: emptyQueue, seen: 0, begun: 0, durable: 0 };
 
-function isWrite<T>(item: Item<T>): item is PersistEffect {
-  return item.kind === "persist";
+function overtakes(effect: Effect): effect is Action {
+  return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-function overtakes<T>(item: Item<T>): boolean {
-  return item.kind === "send" ? item.early : item.kind === "send-snapshot";
+/** The core itself has done the others. */
+function isForCaller({ kind }: Effect): boolean {
+  return kind !== "persist" && kind !== "reset-timer" && kind !== "read-ready";
 }
 
-/** Sorts the effects of one step into ready and held. Timers have started already. */
-export function sortEffects<T>(barrier: Barrier<T>, items: readonly Item<T>[]): Barrier<T> {
-  const ready: Item<T>[] = [];
-  const held: Item<T>[] = [];
-  let isBehindWrite = sizeOf(barrier.held) > 0;
-  for (const item of items) {
-    if (item.kind === "reset-timer") continue;
-    if (isWrite(item)) isBehindWrite = true;
-    if (isBehindWrite && !overtakes(item)) held.push(item);
-    else ready.push(item);
-  }
+export function addEffects(barrier: Barrier, effects: readonly Effect[]): Barrier {
+  return { ...barrier, queue: appendAll(barrier.queue, effects) };
+}
+
+/** Whether an effect has come, or a write has ended, since the last `release`. */
+export function needsRelease({ queue, seen, durable }: Barrier): boolean {
+  return seen < sizeOf(queue) || durable > 0;
+}
+
+/** All before the first write that is not durable, and what overtakes that write. */
+export function release({ queue, seen, begun, durable }: Barrier): Released {
+  let count = durable;
+  while (count < sizeOf(queue) && at(queue, queue.start + count).kind !== "persist") count += 1;
+  const due = firstOf(queue, count);
+  const inTurn = due.filter((it, k): it is Action => (overtakes(it) ? k >= seen : isForCaller(it)));
+  const unseen = slice(queue, queue.start + Math.max(seen, count), queue.length);
+  const rest = withoutFirst(queue, count);
   return {
-    ready: appendAll(barrier.ready, ready),
-    held: appendAll(barrier.held, held),
-    inFlight: barrier.inFlight,
+    barrier: { queue: rest, seen: sizeOf(rest), begun: Math.max(0, begun - count), durable: 0 },
+    due,
+    actions: inTurn.concat(unseen.filter(overtakes)),
   };
 }
 
-export function hasReady<T>(barrier: Barrier<T>): boolean {
-  return sizeOf(barrier.ready) > 0;
+/** After a `release`, the queue is empty or begins with a write. */
+export function canWrite({ queue, begun }: Barrier): boolean {
+  return begun === 0 && sizeOf(queue) > 0;
 }
 
-export function canWrite<T>(barrier: Barrier<T>): boolean {
-  return barrier.inFlight === 0 && sizeOf(barrier.held) > 0;
+/** All writes of the queue as one, which is in flight from now on. */
+export function beginWrite(barrier: Barrier): WithWrite {
+  const { queue } = barrier;
+  const first = at(queue, queue.start) as PersistEffect;
+  const write = mergeWrites(first, slice(queue, queue.start + 1, queue.length));
+  return { barrier: { ...barrier, begun: sizeOf(queue) }, write };
 }
 
-/** All held writes as one, which is in flight from now on. Needs `canWrite`. */
-export function beginWrite<T>({ ready, held }: Barrier<T>): WithWrite<T> {
-  const writes = allOf(held).filter(isWrite);
-  return { barrier: { ready, held, inFlight: writes.length }, write: mergeWrites(writes) };
+/** The writes in flight, and the effects between them. */
+export function inFlight({ queue, begun, durable }: Barrier): readonly Effect[] {
+  return slice(queue, queue.start + durable, queue.start + begun);
 }
 
-/** The oldest write in flight is durable: what waited only for it is ready. */
-export function releaseWrite<T>({ ready, held, inFlight }: Barrier<T>): WithWrite<T> {
-  let end = held.start + 1;
-  while (end < held.length && !isWrite(at(held, end))) end += 1;
-  const barrier = {
-    ready: appendAll(ready, slice(held, held.start + 1, end)),
-    held: withoutFirst(held, end - held.start),
-    inFlight: inFlight - 1,
-  };
-  return { barrier, write: at(held, held.start) as PersistEffect };
+export function endWrite(barrier: Barrier): Barrier {
+  return { ...barrier, durable: barrier.begun };
 }

@@ -1,12 +1,17 @@
-/** The answer to a change of members (thesis §4.3). Null means that it still waits. */
-import { type Entry, isJoint, type LogIndex, type Snapshot, type Term } from "../kernel/index.ts";
-import type { Answer } from "./inputs.ts";
+/** The answer to a change of members (thesis §4.3). It does not wait for the state machine. */
+import { type Effect, type Entry, isJoint, type LogIndex, type Term } from "../kernel/index.ts";
+import type { Answer, Settled } from "./inputs.ts";
 
 /** A change that the kernel has accepted, and its first entry. */
 export interface Change<T> {
   readonly ticket: T;
   readonly index: LogIndex;
   readonly term: Term;
+  readonly isCommitted: boolean;
+}
+
+function commits(effects: readonly Effect[], isSought: (entry: Entry) => boolean): boolean {
+  return effects.some((effect) => effect.kind === "apply" && effect.entries.some(isSought));
 }
 
 function displaces<T>(entry: Entry, { index, term }: Change<T>): boolean {
@@ -18,19 +23,25 @@ function completes<T>({ index, payload }: Entry, change: Change<T>): boolean {
   return !isJoint(payload.configuration);
 }
 
-/** `entries` are the next that are committed. A change does not wait for the state machine. */
-export function changeAfterEntries<T>(
-  change: Change<T>,
-  entries: readonly Entry[],
-): Answer<T> | null {
-  const { ticket, index, term } = change;
-  if (entries.some((it) => displaces(it, change)))
-    return { kind: "displaced", ticket, index, term };
-  return entries.some((it) => completes(it, change)) ? { kind: "done", ticket } : null;
+/** Null if it still waits. */
+function answerTo<T>(change: Change<T>, due: readonly Effect[]): Answer<T> | null {
+  const { ticket, index, term, isCommitted } = change;
+  const displaced: Answer<T> = { kind: "displaced", ticket, index, term };
+  if (commits(due, (it) => displaces(it, change))) return displaced;
+  if (isCommitted && commits(due, (it) => completes(it, change))) return { kind: "done", ticket };
+  const snapshot = due.findLast((it) => it.kind === "install-snapshot")?.snapshot;
+  if (snapshot === undefined) return null;
+  if (index <= snapshot.lastIndex) return { kind: "unknown", ticket, reason: "skipped" };
+  return term < snapshot.lastTerm ? displaced : null;
 }
 
-export function changeAfterSnapshot<T>(change: Change<T>, snapshot: Snapshot): Answer<T> | null {
-  const { ticket, index, term } = change;
-  if (index <= snapshot.lastIndex) return { kind: "unknown", ticket, reason: "skipped" };
-  return term < snapshot.lastTerm ? { kind: "displaced", ticket, index, term } : null;
+export function settleChange<T>(
+  change: Change<T> | null,
+  due: readonly Effect[],
+): Settled<Change<T> | null, T> {
+  if (change === null) return { waiting: null, answers: [] };
+  const isOwn = ({ index, term }: Entry): boolean => index === change.index && term === change.term;
+  const waiting = { ...change, isCommitted: change.isCommitted || commits(due, isOwn) };
+  const answer = answerTo(waiting, due);
+  return answer === null ? { waiting, answers: [] } : { waiting: null, answers: [answer] };
 }

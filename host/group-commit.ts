@@ -1,23 +1,27 @@
 /** Group commit: the writes that waited for the disk are made as one (thesis §10.2.2). */
-import type { Entry, PersistEffect, Snapshot } from "../kernel/index.ts";
+import type { Effect, Entry, PersistEffect } from "../kernel/index.ts";
+import { appendAll, dropBefore, emptyVector, truncate, type Vector } from "../kernel/vector.ts";
+import { allOf } from "./queue.ts";
 
-/** One write with the effect of all `writes` (at least one) in turn. O(their entries). */
-export function mergeWrites(writes: readonly PersistEffect[]): PersistEffect {
-  const last = writes[writes.length - 1] as PersistEffect;
-  if (writes.length === 1) return last;
-  let snapshot: Snapshot | null = null;
-  for (const write of writes) snapshot = write.snapshot ?? snapshot;
-  const base = snapshot?.lastIndex ?? 0;
-  // Backwards, so that each index gets its entry from the last write that has one.
-  const entries: Entry[] = [];
-  let replaceFrom = last.lastIndex + 1;
-  for (let position = writes.length - 1; position >= 0; position -= 1) {
-    const write = writes[position] as PersistEffect;
-    while (replaceFrom > Math.max(write.replaceFrom, base + 1)) {
-      replaceFrom -= 1;
-      entries.push(write.entries[replaceFrom - write.replaceFrom] as Entry);
-    }
+/** One write that does `first`, and then each write among `later`. O(their entries). */
+export function mergeWrites(first: PersistEffect, later: readonly Effect[]): PersistEffect {
+  let last = first;
+  let snapshot = first.snapshot;
+  // The position of an entry is its index.
+  let entries = appendAll(emptyVector<Entry>(first.replaceFrom), first.entries);
+  for (const effect of later) {
+    if (effect.kind !== "persist") continue;
+    last = effect;
+    snapshot = effect.snapshot ?? snapshot;
+    entries = appendAll(keptBy(effect, entries), effect.entries);
   }
-  entries.reverse();
-  return { ...last, snapshot, replaceFrom, entries };
+  return { ...last, snapshot, replaceFrom: entries.start, entries: allOf(entries) };
+}
+
+/** Those of `entries` that a write neither replaces nor compacts. */
+function keptBy({ snapshot, replaceFrom }: PersistEffect, entries: Vector<Entry>): Vector<Entry> {
+  const from = Math.max(entries.start, (snapshot?.lastIndex ?? 0) + 1);
+  if (from >= replaceFrom) return emptyVector(replaceFrom);
+  const kept = truncate(entries, replaceFrom);
+  return from > kept.start ? dropBefore(kept, from) : kept;
 }

@@ -1,7 +1,7 @@
 /** Steps of the kernel, and the events that the core makes itself: timeouts and `persisted`. */
 import type { Event, Timer } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
-import { type Item, releaseWrite, sortEffects } from "./barrier.ts";
+import { addEffects, endWrite, inFlight } from "./barrier.ts";
 import type { KernelStep } from "./inputs.ts";
 import type { HostSettings } from "./settings.ts";
 import { type HostResult, type HostState, joined, none, resultOf } from "./state.ts";
@@ -24,15 +24,14 @@ export function stepOf<T>(
   return { event, state, effects };
 }
 
-/** Takes over the state and the effects of `step`. `items` are these effects, with any ticket. */
+/** Takes over the state and the effects of `step`. */
 export function afterStep<T>(
   settings: HostSettings,
   host: HostState<T>,
   step: KernelStep,
   clock: Clock,
-  items: readonly Item<T>[] = step.effects,
 ): HostResult<T> {
-  const barrier = sortEffects(host.barrier, items);
+  const barrier = addEffects(host.barrier, step.effects);
   const timers = resetTimers(settings.timing, host.timers, step.effects, clock);
   const next = { ...host, kernel: step.state, barrier, timers };
   return { host: next, actions: none, answers: none, steps: [step] };
@@ -47,20 +46,21 @@ export function onEvent<T>(
   return afterStep(settings, host, stepOf(settings, host, event), clock);
 }
 
-/** The kernel hears of each write that was merged, after what waited for that write is ready. */
+/** The kernel hears of each write that was merged. */
 export function onWritten<T>(
   settings: HostSettings,
   host: HostState<T>,
   clock: Clock,
 ): HostResult<T> {
-  assert(host.barrier.inFlight > 0, "a write that ends was in flight");
+  const effects = inFlight(host.barrier);
+  assert(effects.length > 0, "a write that ends was in flight");
   const steps: KernelStep[] = [];
-  let next = host;
-  while (next.barrier.inFlight > 0) {
-    const { barrier, write } = releaseWrite(next.barrier);
-    const { currentTerm, lastIndex, lastTerm } = write;
+  let next = { ...host, barrier: endWrite(host.barrier) };
+  for (const effect of effects) {
+    if (effect.kind !== "persist") continue;
+    const { currentTerm, lastIndex, lastTerm } = effect;
     const step = stepOf(settings, next, { kind: "persisted", currentTerm, lastIndex, lastTerm });
-    next = afterStep(settings, { ...next, barrier }, step, clock).host;
+    next = afterStep(settings, next, step, clock).host;
     steps.push(step);
   }
   return { host: next, actions: none, answers: none, steps };

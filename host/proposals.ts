@@ -27,8 +27,7 @@ export function addProposals<T>(
   const places = added.map(({ ticket }, offset) => ({ index: first + offset, ticket }));
   const latest = proposals.at(-1);
   if (latest?.term !== term) return [...proposals, { term, queue: appendAll(emptyQueue, places) }];
-  const grown = { term, queue: appendAll(latest.queue, places) };
-  return proposals.map((it) => (it.term === term ? grown : it));
+  return proposals.with(-1, { term, queue: appendAll(latest.queue, places) });
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The answers to reads. All that wait share the next ReadIndex round (thesis §6.4). */
-import type { LogIndex, RejectEffect } from "../kernel/index.ts";
+import type { Effect, LogIndex, RejectEffect } from "../kernel/index.ts";
 import { appendAll, type Vector } from "../kernel/vector.ts";
 import type { Answer, Settled } from "./inputs.ts";
 import { allOf, countUpTo, emptyQueue, firstOf, sizeOf, withoutFirst } from "./queue.ts";
@@ -39,18 +39,24 @@ export function beginRound<T>(reads: Reads<T>, run: string): Reads<T> & { readon
   return { queued: emptyQueue, asked: queued, confirmed, round: `${run}.${rounds}`, rounds };
 }
 
-export function confirmRound<T>(reads: Reads<T>, name: string, index: LogIndex): Reads<T> {
-  if (name !== reads.round) return reads;
-  const added = allOf(reads.asked).map((ticket) => ({ index, ticket }));
-  return { ...reads, asked: emptyQueue, confirmed: appendAll(reads.confirmed, added), round: null };
+type EndOfRound = Extract<Effect, { kind: "read-ready" }> | RejectEffect;
+
+function ends(effect: Effect, round: string): effect is EndOfRound {
+  return (effect.kind === "read-ready" || effect.kind === "reject") && effect.read === round;
 }
 
-export function rejectRound<T>(reads: Reads<T>, rejection: RejectEffect): Settled<Reads<T>, T> {
-  if (rejection.read !== reads.round) return { waiting: reads, answers: [] };
-  return {
-    waiting: { ...reads, asked: emptyQueue, round: null },
-    answers: allOf(reads.asked).map((ticket) => ({ kind: "rejected", ticket, rejection })),
-  };
+/** Confirms or rejects the reads of the round, if one of these effects ends it. */
+export function settleRound<T>(reads: Reads<T>, due: readonly Effect[]): Settled<Reads<T>, T> {
+  const { round, asked, confirmed } = reads;
+  const end = round === null ? undefined : due.find((it) => ends(it, round));
+  if (end === undefined) return { waiting: reads, answers: [] };
+  const waiting = { ...reads, asked: emptyQueue, round: null };
+  if (end.kind === "reject") {
+    const rejected = (ticket: T): Answer<T> => ({ kind: "rejected", ticket, rejection: end });
+    return { waiting, answers: allOf(asked).map(rejected) };
+  }
+  const added = allOf(asked).map((ticket) => ({ index: end.index, ticket }));
+  return { waiting: { ...waiting, confirmed: appendAll(confirmed, added) }, answers: [] };
 }
 
 export function hasConfirmed<T>(reads: Reads<T>): boolean {

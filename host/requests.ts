@@ -1,6 +1,5 @@
 /** Gives requests to the kernel, and keeps the tickets of those that it accepts. */
 import { type Effect, type Event, lastIndex, type RejectEffect } from "../kernel/index.ts";
-import type { Item } from "./barrier.ts";
 import type { Answer, KernelInput, KernelStep, Proposal } from "./inputs.ts";
 import { afterStep, onEvent, stepOf } from "./kernel-steps.ts";
 import { addProposals } from "./proposals.ts";
@@ -13,23 +12,9 @@ function rejects(effect: Effect, event: Event): effect is RejectEffect {
   return effect.kind === "reject" && effect.request === event.kind;
 }
 
-/** Whether the kernel has refused the event of this very step. */
-export function isRejected({ event, effects }: KernelStep): boolean {
-  return effects.some((effect) => rejects(effect, event));
-}
-
-/** The answer takes the place of the `reject` in the order of effects. */
-function afterRejection<T>(
-  settings: HostSettings,
-  host: HostState<T>,
-  step: KernelStep,
-  ticket: T,
-  clock: Clock,
-): HostResult<T> {
-  const items = step.effects.map(
-    (it): Item<T> => (rejects(it, step.event) ? { kind: "rejected", ticket, rejection: it } : it),
-  );
-  return afterStep(settings, host, step, clock, items);
+/** A `reject` does not name its request: it refuses the event of its own step. */
+export function rejectionOf({ event, effects }: KernelStep): RejectEffect | undefined {
+  return effects.find((effect) => rejects(effect, event));
 }
 
 /** Accepted commands are the last entries of the log. */
@@ -49,11 +34,12 @@ export function onPropose<T>(
   clock: Clock,
 ): HostResult<T> {
   const steps: KernelStep[] = [];
+  const answers: Answer<T>[] = [];
   let next = host;
   if (proposals.length > 1 && host.kernel.role.kind === "leader") {
     const commands = proposals.map(({ command }) => command);
     const step = stepOf(settings, host, { kind: "propose-batch", commands });
-    if (!isRejected(step)) {
+    if (rejectionOf(step) === undefined) {
       return afterStep(settings, withAccepted(host, step, proposals), step, clock);
     }
     next = afterStep(settings, host, step, clock).host;
@@ -62,11 +48,13 @@ export function onPropose<T>(
   // One by one, so that a command that does not fit fails alone.
   for (const proposal of proposals) {
     const step = stepOf(settings, next, { kind: "propose", command: proposal.command });
-    if (isRejected(step)) next = afterRejection(settings, next, step, proposal.ticket, clock).host;
-    else next = afterStep(settings, withAccepted(next, step, [proposal]), step, clock).host;
+    const rejection = rejectionOf(step);
+    if (rejection === undefined) next = withAccepted(next, step, [proposal]);
+    else answers.push({ kind: "rejected", ticket: proposal.ticket, rejection });
+    next = afterStep(settings, next, step, clock).host;
     steps.push(step);
   }
-  return { host: next, actions: none, answers: none, steps };
+  return { host: next, actions: none, answers, steps };
 }
 
 /** Begins a round for the queued reads, unless one is in progress. */
@@ -95,10 +83,12 @@ export function onChange<T>(
   const { kind, ticket, voters, learners, force } = input;
   const event = { kind, voters, learners };
   const step = stepOf(settings, host, force === undefined ? event : { ...event, force });
-  if (isRejected(step)) return afterRejection(settings, host, step, ticket, clock);
-  const change = { ticket, index: lastIndex(step.state.log), term: step.state.currentTerm };
-  const result = afterStep(settings, { ...host, change }, step, clock);
-  return { ...result, answers: superseded(host.change) };
+  const result = afterStep(settings, host, step, clock);
+  const rejection = rejectionOf(step);
+  if (rejection) return { ...result, answers: [{ kind: "rejected", ticket, rejection }] };
+  const { log, currentTerm } = step.state;
+  const change = { ticket, index: lastIndex(log), term: currentTerm, isCommitted: false };
+  return { ...result, host: { ...result.host, change }, answers: superseded(host.change) };
 }
 
 export function onTransfer<T>(
@@ -108,8 +98,9 @@ export function onTransfer<T>(
   clock: Clock,
 ): HostResult<T> {
   const step = stepOf(settings, host, { kind, to });
-  if (isRejected(step)) return afterRejection(settings, host, step, ticket, clock);
+  const result = afterStep(settings, host, step, clock);
+  const rejection = rejectionOf(step);
+  if (rejection) return { ...result, answers: [{ kind: "rejected", ticket, rejection }] };
   const transfer = { ticket, to, term: step.state.currentTerm };
-  const result = afterStep(settings, { ...host, transfer }, step, clock);
-  return { ...result, answers: superseded(host.transfer) };
+  return { ...result, host: { ...result.host, transfer }, answers: superseded(host.transfer) };
 }

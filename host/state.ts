@@ -1,7 +1,7 @@
 /** The state of the core, and the result of an input. */
 import type { Durable, State } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
-import { type Barrier, canWrite, emptyBarrier, hasReady } from "./barrier.ts";
+import { type Barrier, canWrite, emptyBarrier, needsRelease } from "./barrier.ts";
 import type { Change } from "./change.ts";
 import type { Action, Answer, KernelStep } from "./inputs.ts";
 import type { Proposals } from "./proposals.ts";
@@ -14,7 +14,7 @@ import type { Transfer } from "./transfer.ts";
 export interface HostState<T> {
   readonly kernel: State;
   /** @hidden */
-  readonly barrier: Barrier<T>;
+  readonly barrier: Barrier;
   /** @hidden */
   readonly timers: Timers;
   /** @hidden */
@@ -60,7 +60,7 @@ export function startHost<T>(settings: HostSettings, durable: Durable, clock: Cl
 
 /** Whether a `flush` has work. After a batch of inputs, flush until it has none. */
 export function needsFlush<T>({ barrier }: HostState<T>): boolean {
-  return hasReady(barrier) || canWrite(barrier);
+  return needsRelease(barrier) || canWrite(barrier);
 }
 
 /** When the next `tick` is due. No timer runs out earlier, whichever inputs come meanwhile. */

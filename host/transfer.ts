@@ -1,6 +1,6 @@
-/** The answer to a transfer of leadership (thesis §3.10). Null means that it still waits. */
-import type { RejectEffect, ServerId, State, Term } from "../kernel/index.ts";
-import type { Answer } from "./inputs.ts";
+/** The answer to a transfer of leadership (thesis §3.10). */
+import type { Effect, ServerId, State, Term } from "../kernel/index.ts";
+import type { Answer, Settled } from "./inputs.ts";
 
 /** A transfer that the kernel has accepted as the leader of `term`. */
 export interface Transfer<T> {
@@ -9,7 +9,7 @@ export interface Transfer<T> {
   readonly term: Term;
 }
 
-/** A transfer ends when the server `id` knows the next leader. */
+/** A transfer ends when the server `id` knows the next leader. Null until then. */
 export function transferInState<T>(
   { ticket, to, term }: Transfer<T>,
   id: ServerId,
@@ -22,10 +22,16 @@ export function transferInState<T>(
 }
 
 /** With any other reason than `timed-out`, the kernel refuses a later transfer. */
-export function transferAfterReject<T>(
-  { ticket }: Transfer<T>,
-  { request, reason }: RejectEffect,
-): Answer<T> | null {
-  if (request !== "transfer-leadership" || reason !== "timed-out") return null;
-  return { kind: "unknown", ticket, reason };
+function givesUp(effect: Effect): boolean {
+  if (effect.kind !== "reject") return false;
+  return effect.request === "transfer-leadership" && effect.reason === "timed-out";
+}
+
+export function settleTransfer<T>(
+  transfer: Transfer<T> | null,
+  due: readonly Effect[],
+): Settled<Transfer<T> | null, T> {
+  if (transfer === null || !due.some(givesUp)) return { waiting: transfer, answers: [] };
+  const { ticket } = transfer;
+  return { waiting: null, answers: [{ kind: "unknown", ticket, reason: "timed-out" }] };
 }

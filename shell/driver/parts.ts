@@ -1,6 +1,6 @@
 /** Makes the parts of one server, and connects them. `driver.ts` says when each has its turn. */
 import type { KernelStep } from "../../host/index.ts";
-import { isRejected } from "../../host/requests.ts";
+import { rejectionOf } from "../../host/requests.ts";
 import { configurationOf, type Event, type ServerId, type State } from "../../kernel/index.ts";
 import { IdentityProposer } from "../identity/identity-proposer.ts";
 import type { LogFunction } from "../interfaces/log.ts";
@@ -156,7 +156,7 @@ export class Parts<S, R> {
 
   readonly #proposeRecord = (command: string): boolean => {
     const step = this.step({ kind: "propose", command });
-    return step !== undefined && !isRejected(step);
+    return step !== undefined && rejectionOf(step) === undefined;
   };
 
   /** A server that leads alone sends no entry, so every command fits. */

@@ -158,7 +158,7 @@ export class RequestBatcher<S, R> {
     const message = `the server stopped meanwhile: ${reason}`;
     this.#stepper.abandon(message);
     this.#stepper.abandonReads(Number.POSITIVE_INFINITY, reason);
-    // These were handled, but their answers still waited for a write.
+    // The core does not have these: snapshots, and the requests of an input at which it threw.
     const lost = new OutcomeUnknown({ message });
     for (const request of this.#open.keys())
       request.answer(

@@ -3,7 +3,7 @@
  * step of the kernel, and delivers actions and answers. A request is its own ticket.
  */
 import * as Effect from "effect/Effect";
-import { hasReady } from "../../host/barrier.ts";
+import { needsRelease } from "../../host/barrier.ts";
 import {
   type Action,
   type AppliedEntry,
@@ -90,7 +90,10 @@ export class Stepper<S, R> {
     if (!this.#host.mayStep()) return [];
     if (input.kind === "written") this.#assumptions.written();
     const result = this.#advance(input);
-    if (result.answers.length > 0) this.#answer(result);
+    if (result.answers.length > 0) {
+      this.#journal?.flush();
+      this.#answer(result);
+    }
     return result.steps;
   }
 
@@ -99,7 +102,7 @@ export class Stepper<S, R> {
   }
 
   get hasReady(): boolean {
-    return hasReady(this.#core.barrier);
+    return needsRelease(this.#core.barrier);
   }
 
   /** Performs all actions but the next write. */

@@ -56,7 +56,7 @@ it("a merged write equals its writes in turn, however they truncate and compact"
       writes.push(writeAfter(stored, term));
       stored = durableAfter(stored, writes.at(-1)!);
     }
-    expect(durableAfter(before, mergeWrites(writes))).toEqual(stored);
+    expect(durableAfter(before, mergeWrites(writes[0]!, writes.slice(1)))).toEqual(stored);
   }
 });
 

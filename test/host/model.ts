@@ -39,8 +39,6 @@ interface Pending {
   readonly effect: Effect;
   /** How many writes must be durable first. */
   readonly needs: number;
-  /** Of the request that the effect refuses. */
-  readonly ticket: number | undefined;
 }
 
 export class Model {
@@ -52,7 +50,7 @@ export class Model {
   #open: Request[] = [];
   #answers: Answer<number, string>[] = [];
   #held: Pending[] = [];
-  #ready: Pending[] = [];
+  #hasNews = false;
   #begun = 0;
   #durable = 0;
   #round: string | null = null;
@@ -65,7 +63,7 @@ export class Model {
 
   get needsFlush(): boolean {
     const canWrite = this.#begun === this.#durable && this.#begun < this.#writes.length;
-    return this.#ready.length > 0 || canWrite;
+    return this.#hasNews || canWrite;
   }
 
   check(input: Input, clock: Clock, result: HostResult<number, string>): void {
@@ -153,17 +151,14 @@ export class Model {
     // In these tests, a command is the text of its ticket.
     let ticket = "ticket" in input ? input.ticket : undefined;
     if (event.kind === "propose") ticket = Number(event.command);
+    if (refusal !== undefined && ticket !== undefined)
+      this.#end({ kind: "rejected", ticket, rejection: refusal as RejectEffect });
     for (const effect of effects) {
-      const pending = {
-        effect,
-        needs: this.#writes.length,
-        ticket: effect === refusal ? ticket : undefined,
-      };
+      this.#hasNews = true;
       const isEarly = effect.kind === "send-snapshot" || (effect.kind === "send" && effect.early);
       if (effect.kind === "persist") this.#writes.push(effect);
       else if (effect.kind === "reset-timer") this.#arm(effect.timer, clock);
-      else if (isEarly || pending.needs === this.#durable) this.#ready.push(pending);
-      else this.#held.push(pending);
+      else this.#held.push({ effect, needs: isEarly ? 0 : this.#writes.length });
     }
     const leader = state.role.kind === "leader" ? this.#id : state.leaderId;
     const [transfer] = this.#all("transfer-leadership");
@@ -180,8 +175,7 @@ export class Model {
       ok(this.#durable < this.#begun, "an unwritten write is reported");
       const { currentTerm, lastIndex, lastTerm } = this.#writes[this.#durable++]!;
       deepStrictEqual(event, { kind: "persisted", currentTerm, lastIndex, lastTerm });
-      this.#ready.push(...this.#held.filter(({ needs }) => needs === this.#durable));
-      this.#held = this.#held.filter(({ needs }) => needs > this.#durable);
+      this.#hasNews = true;
     } else if (event.kind === "read") {
       ok(this.#round === null && !this.#names.has(event.read), "a round is repeated");
       this.#names.add(event.read);
@@ -203,7 +197,7 @@ export class Model {
   }
 
   #flush(actions: readonly Action[]): void {
-    if (this.#ready.length === 0 && this.needsFlush) {
+    if (!this.#hasNews && this.needsFlush) {
       const [write] = actions;
       ok(actions.length === 1 && write?.kind === "persist");
       const stored = this.#writes.slice(0, this.#durable).reduce(durableAfter, this.#start);
@@ -212,11 +206,13 @@ export class Model {
       this.#begun = this.#writes.length;
       return;
     }
-    const ready = this.#ready.splice(0);
+    const ready = this.#held.filter(({ needs }) => needs <= this.#durable);
+    this.#held = this.#held.filter(({ needs }) => needs > this.#durable);
+    this.#hasNews = false;
     const expected = ready.map((it) => it.effect).filter(({ kind }) => kind !== "read-ready");
     deepStrictEqual(actions, expected);
-    for (const { effect, ticket } of ready) {
-      if (effect.kind === "reject") this.#rejected(effect, ticket);
+    for (const { effect } of ready) {
+      if (effect.kind === "reject") this.#rejected(effect);
       if (effect.kind === "apply") for (const entry of effect.entries) this.#committed(entry);
       if (effect.kind === "install-snapshot") this.#skip("propose-configuration", effect.snapshot);
       if (effect.kind === "read-ready") for (const it of this.#endRound()) it.index = effect.index;
@@ -229,8 +225,7 @@ export class Model {
     return reads;
   }
 
-  #rejected(rejection: RejectEffect, ticket: number | undefined): void {
-    if (ticket !== undefined) this.#end({ kind: "rejected", ticket, rejection });
+  #rejected(rejection: RejectEffect): void {
     if (rejection.reason === "timed-out")
       this.#unknown(this.#all("transfer-leadership"), "timed-out");
     if (rejection.request !== "read") return;

@@ -61,7 +61,7 @@ function leader(Class = Stepper, code: KernelCode = { step, recover }) {
 }
 
 it("a vote that overtakes its write is not sent", async () => {
-  const { stepper, perform } = leader(await planted("barrier.ts", "? item.early", "? true"));
+  const { stepper, perform } = leader(await planted("barrier.ts", "? effect.early", "? true"));
   const last = { lastLogIndex: 1, lastLogTerm: 1, leadershipTransfer: true };
   const message = { kind: "request-vote-request", from: "n2", to: "n1", term: 2, ...last } as const;
   stepper.step({ kind: "message", message });
@@ -70,9 +70,7 @@ it("a vote that overtakes its write is not sent", async () => {
 });
 
 it("a write that leaves out a later one is not made", async () => {
-  const { propose, store } = leader(
-    await planted("barrier.ts", "mergeWrites(writes)", "writes[0]"),
-  );
+  const { propose, store } = leader(await planted("group-commit.ts", "of later", "of []"));
   propose();
   propose();
   expect(store).toThrow("a write includes every earlier one");
