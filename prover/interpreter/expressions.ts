@@ -11,7 +11,7 @@ import type {
 import { bool, FALSE, not, num, ONE, str, TRUE, ZERO } from "../smt/terms.ts";
 import { Cell } from "../symbolic/execution.ts";
 import { Pattern } from "../symbolic/globals.ts";
-import { binary, someText, spread, typeName } from "../symbolic/operators.ts";
+import { binary, filledTemplate, spread, typeName } from "../symbolic/operators.ts";
 import {
   Builtin,
   isType,
@@ -35,9 +35,11 @@ export function evaluate(node: AnyNode, scope: Scope): Value {
   switch (node.type) {
     case "Literal":
       return literal(node, scope);
-    case "TemplateLiteral":
-      if (node.expressions.length === 0) return str(node.quasis[0]?.value.cooked as string);
-      return someText(run, node.expressions.map(of));
+    case "TemplateLiteral": {
+      const texts = node.quasis.map(({ value }) => value.cooked as string);
+      if (texts.length === 1) return str(texts[0] as string);
+      return filledTemplate(run, texts, node.expressions.map(of));
+    }
     case "Identifier": {
       const found = scope.find(node.name);
       if (!(found instanceof Cell)) return run.narrow(found);

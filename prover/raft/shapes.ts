@@ -61,8 +61,13 @@ const snapshot = record<Snapshot>({ lastIndex: integer, lastTerm: integer, confi
 const reads = array(record<ReadName>({ origin: text, read: text }));
 
 /** An entry whose index follows from its position. Else the solver's matching does not end. */
-function entryAfter(previous: Term, name: string, position: Term): Value {
-  const any = entry.any(name, [position]) as Rec;
+function entryAfter(
+  previous: Term,
+  name: string,
+  position: Term,
+  outer: readonly Term[] = [],
+): Value {
+  const any = entry.any(name, [...outer, position]) as Rec;
   return new Rec(any.keys, (key) =>
     key === "index" ? add(previous, position, ONE) : any.raw(key),
   );
@@ -77,9 +82,9 @@ function entriesAfter(previous: string): Shape<readonly Entry[]> {
 
 /** Each entry has the index of its position. */
 const vector: Shape<Vector<Entry>> = {
-  any: (name) =>
-    vectorOf(app(`${name}.start`, "Int"), app(`${name}.length`, "Int"), (k) =>
-      entryAfter(ZERO, `${name}[]`, k),
+  any: (name, outer) =>
+    vectorOf(app(`${name}.start`, "Int", outer), app(`${name}.length`, "Int", outer), (k) =>
+      entryAfter(ZERO, `${name}[]`, k, outer),
     ),
   fits(value) {
     if (!(value instanceof Rec) || !value.keys.includes(CONTENT)) return FALSE;

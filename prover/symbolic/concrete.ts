@@ -7,6 +7,7 @@ import {
   CONTENT,
   FRACTION,
   INFINITY,
+  Opaque,
   OTHER_FIELDS,
   Rec,
   Union,
@@ -20,6 +21,7 @@ export function concrete(value: Value, model: Model): unknown {
       concrete(at(num(from + k)), model),
     );
   if (value instanceof Term) return model(value);
+  if (value instanceof Opaque) return model(value.number);
   if (value instanceof Arr) return itemsOf(value, 0);
   if (value instanceof Union)
     return concrete(value.cases.find(([when]) => model(when))?.[1], model);

@@ -1,6 +1,7 @@
 /** The operators of JavaScript, and the reading and copying of records. */
 import {
   add,
+  app,
   chars,
   div,
   eq,
@@ -27,11 +28,13 @@ import {
   CONTENT,
   casesOf,
   FRACTION,
+  IDENTITY,
   INFINITY,
   isType,
   mapCases,
   merge,
   NOTHING,
+  Opaque,
   Quotient,
   Rec,
   rec,
@@ -60,7 +63,8 @@ export function field(run: Execution, object: Value, key: string): Value {
 
 function ownField(run: Execution, record: Rec, key: string): Value {
   const isHidden = record.keys.includes(CONTENT) && (key === CONTENT || !record.keys.includes(key));
-  if (isHidden) refuse(`the field ${key} of a value that the prover models`);
+  if (isHidden || key.startsWith(IDENTITY))
+    refuse(`the field ${key} of a value that the prover models`);
   if (key in Object.prototype) refuse(`the field ${key}, which every object inherits`);
   return mapCases(run.narrow(record.raw(key)), (it) => (it === ABSENT ? undefined : it));
 }
@@ -76,9 +80,9 @@ export function plainRecord(run: Execution, value: Value): Rec {
   if (casesOf(run.narrow(value)).every(([, it]) => !(it instanceof Rec)))
     refuse("this as a record");
   const record = run.expect(value, "Rec");
-  return record.keys.includes(CONTENT)
-    ? refuse("a copy of a value that the prover models")
-    : record;
+  if (record.keys.includes(CONTENT)) refuse("a copy of a value that the prover models");
+  const keys = record.keys.filter((key) => !key.startsWith(IDENTITY));
+  return keys.length < record.keys.length ? new Rec(keys, (key) => record.raw(key)) : record;
 }
 
 /** `{ ...into, ...source }`. */
@@ -159,7 +163,21 @@ export function truncated(a: Term, divisor: number): Term {
 export function someText(run: Execution, parts: readonly Value[]): Term {
   // Turning a record into text calls its `toString`. No record here has one of its own.
   if (parts.some((it) => typeOf(it) === "Effect")) refuse("an effect as text");
+  for (const [, it] of parts.flatMap(casesOf))
+    if (it instanceof Opaque) refuse(`${it.what} as text`);
   return run.fresh("Str", "text");
+}
+
+/** A template with `parts` between its `texts`. Equal strings and integers give an equal text. */
+export function filledTemplate(
+  run: Execution,
+  texts: readonly string[],
+  parts: readonly Value[],
+): Term {
+  const types = parts.map(typeOf);
+  if (!types.every((it) => it === "Str" || it === "Int")) return someText(run, parts);
+  const name = Buffer.from(JSON.stringify([texts, types])).toString("base64url");
+  return app(`text!${name}`, "Str", parts as readonly Term[]);
 }
 
 function arithmetic(run: Execution, operator: string, a: Value, b: Value): Value {

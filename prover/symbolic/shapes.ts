@@ -20,12 +20,15 @@ import {
   variable,
   ZERO,
 } from "../smt/terms.ts";
+import { identityIn, Listing } from "./identities.ts";
 import {
   ABSENT,
   Arr,
   arrayOfNames,
   casesOf,
+  type Family,
   INFINITY,
+  isOfFamily,
   isType,
   merge,
   NOTHING,
@@ -204,9 +207,22 @@ export function anyVariant<T extends { readonly kind: string }>(all: Variants<T>
   return oneOf(...Object.values<Shape<T>>(all)) as Shape<T>;
 }
 
+export function memberOf<T>(family: Family): Shape<T> {
+  return {
+    any: (name, positions) => family.at(app(name, "Int", positions)),
+    fits: (value) => (value === NOTHING ? TRUE : (identityIn(family, value)?.when ?? FALSE)),
+  };
+}
+
+/** Different members of `family`. A run has only one such list. */
+export function listingOf<T>(family: Family): Shape<readonly T[]> {
+  return { any: (name) => new Listing(len(app(name, "Names")), family), fits: () => FALSE };
+}
+
 /** A shape that `sample` fits: its numbers are arbitrary, and its literal strings stay. */
 export function shapeLike(sample: Value): Shape {
   const shapes = casesOf(sample).map(([, it]): Shape => {
+    if (isOfFamily(it)) return memberOf(it.family);
     if (it instanceof Term)
       return isConst(it) && it.sort === "Str" ? exactly(() => it) : ofSort(it.sort);
     if (it instanceof Arr) {

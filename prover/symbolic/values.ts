@@ -98,7 +98,7 @@ export class Rec {
   /** The field, which may be `ABSENT`. */
   raw(key: string): Value {
     if (!this.keys.includes(key)) {
-      const isOpen = this.keys.includes(OTHER_FIELDS);
+      const isOpen = this.keys.includes(OTHER_FIELDS) && !key.startsWith(IDENTITY);
       return isOpen ? refuse(`the field ${key}, which the type of an input lacks,`) : ABSENT;
     }
     if (!this.#fields.has(key)) this.#fields.set(key, this.#compute(key));
@@ -109,6 +109,47 @@ export class Rec {
   with(changed: string, value: Value): Rec {
     return new Rec(this.keys, (key) => (key === changed ? value : this.raw(key)));
   }
+}
+
+/** The start of the key under which a record has its number in a family. */
+export const IDENTITY = "(number as";
+
+/** Values that are told apart by a number: see `identities.ts`. */
+export interface Family {
+  readonly key: string;
+  readonly at: (number: Term) => Member | Opaque;
+}
+
+/** A record whose fields are functions of its number. */
+export class Member extends Rec {
+  readonly family: Family;
+  readonly number: Term;
+
+  constructor(family: Family, number: Term, fields: Rec) {
+    super([...fields.keys, family.key], (key) => (key === family.key ? number : fields.raw(key)));
+    this.family = family;
+    this.number = number;
+  }
+}
+
+/** A value of any type, which code may only pass on. */
+export class Opaque extends Builtin {
+  readonly family: Family;
+  readonly number: Term;
+
+  constructor(what: string, family: Family, number: Term) {
+    super(what);
+    this.family = family;
+    this.number = number;
+  }
+}
+
+export function isOfFamily(value: Value): value is Member | Opaque {
+  return value instanceof Member || value instanceof Opaque;
+}
+
+function refuseOpaque(value: Value): void {
+  for (const [, it] of casesOf(value)) if (it instanceof Opaque) refuse(`a test of ${it.what}`);
 }
 
 /** A record that lists its keys in their real order. Of other records the order is not known. */
@@ -184,10 +225,11 @@ export class Union {
 }
 
 /** Values of one type can be merged. Any other than a term, record or array is its own type. */
-export type Type = Sort | "Rec" | "Arr" | Value;
+export type Type = Sort | "Rec" | "Arr" | Family | Value;
 
 export function typeOf(value: Value): Type {
   if (value instanceof Term) return value.sort;
+  if (value instanceof Opaque) return value.family;
   return value instanceof Rec ? "Rec" : value instanceof Arr ? "Arr" : value;
 }
 
@@ -196,6 +238,7 @@ export function casesOf(value: Value): readonly Case[] {
 }
 
 export function isType(value: Value, ...types: readonly Type[]): Term {
+  if (types.some((it) => it !== ABSENT)) refuseOpaque(value);
   return or(...casesOf(value).flatMap(([when, it]) => (types.includes(typeOf(it)) ? when : [])));
 }
 
@@ -216,6 +259,9 @@ export function merge(when: Term, yes: Value, no: Value): Value {
   if (yes === no || no === NOTHING || (when === TRUE && yes !== NOTHING)) return yes;
   if (yes === NOTHING || when === FALSE) return no;
   if (yes instanceof Term && no instanceof Term && yes.sort === no.sort) return ite(when, yes, no);
+  if (isOfFamily(yes) && isOfFamily(no) && yes.family === no.family) {
+    return yes.family.at(ite(when, yes.number, no.number));
+  }
   if (yes instanceof Rec && no instanceof Rec) {
     const keys = [...new Set([...yes.keys, ...no.keys])];
     return new Rec(keys, (key) => merge(when, yes.raw(key), no.raw(key)));
@@ -247,6 +293,7 @@ export function substituted(value: Value, v: Term, by: Term): Value {
   const inside = (it: Value): Value => substituted(it, v, by);
   const inTerm = (t: Term): Term => substitute(t, v, by);
   if (value instanceof Term) return inTerm(value);
+  if (isOfFamily(value)) return value.family.at(inTerm(value.number));
   if (value instanceof Rec) return new Rec(value.keys, (key) => inside(value.raw(key)));
   if (value instanceof Union) return union(value.cases.map(([c, it]) => [inTerm(c), inside(it)]));
   if (value instanceof Arr) {
@@ -265,6 +312,8 @@ export function substituted(value: Value, v: Term, by: Term): Value {
 
 /** `===`. The identity of objects is not modelled. */
 export function same(a: Value, b: Value): Term {
+  refuseOpaque(a);
+  refuseOpaque(b);
   const equal = (x: Value, y: Value): Term => {
     const isObject = (it: Value): boolean =>
       (typeof it === "object" && it !== null && !(it instanceof Term)) ||
@@ -294,6 +343,7 @@ export class Quotient extends Builtin {
 
 /** Whether `if (value)` takes its first branch. */
 export function truthy(value: Value): Term {
+  refuseOpaque(value);
   const of = (one: Value): Term => {
     if (one === FRACTION || one instanceof Quotient)
       refuse("a test of a number that is no integer");
