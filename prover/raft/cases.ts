@@ -35,7 +35,7 @@ import {
   type Value,
 } from "../symbolic/values.ts";
 import * as shapes from "./shapes.ts";
-import { KERNEL, type Subject } from "./subject.ts";
+import { KERNEL, type Subject, type Told } from "./subject.ts";
 import { emitted } from "./transition.ts";
 
 export interface Case {
@@ -100,27 +100,30 @@ function stepCase(
         assumeGap(subject, field(run, message, "entries"), int(subject, message, "prevLogIndex"));
       }
       begin({ name: str("step"), config, state: s, event: e });
-      subject.startApplying(int(subject, s, "commitIndex"));
+      const told = subject.startStep(e, int(subject, s, "commitIndex"));
       const result = subject.kernel("step")(config, s, e);
       judgeStep(
         subject,
         rec({ config, s, event: e, n: field(run, result, "state"), past }),
         field(run, result, "effects"),
+        told,
       );
       return result;
     },
   };
 }
 
-function judgeStep(subject: Subject, step: Rec, effects: Value): void {
-  const { run, config, past, applied } = subject;
+function judgeStep(subject: Subject, step: Rec, effects: Value, told: Told): void {
+  const { run, config, past } = subject;
   const n = step.raw("n");
   run.require(shapes.state.fits(n), "the next state has its type");
   subject.claim("invariant.invariant", config, n, past);
   subject.claim("rules.rules", step);
   subject.claim("reads.readRules", step);
   subject.claim("rules.writeRules", step, writeIn(subject, effects));
-  subject.claim("effects.finalRules", step, applied && run.read(applied));
+  subject.claim("effects.finalRules", step, run.read(told.applied));
+  subject.claim("requests.requestRules", step);
+  subject.claim("requests.outcomeRules", step, run.read(told.isRejected));
   const { point, rounds } = run;
   for (const { value, when, known, rounds: own } of run.outputs) {
     // What is known on its path simplifies the goal. The facts that arise here only define symbols.
@@ -129,6 +132,7 @@ function judgeStep(subject: Subject, step: Rec, effects: Value): void {
     run.require(shapes.effect.fits(value), "an effect has its type");
     subject.claim("effects.effectRules", step, value);
     subject.claim("reads.readEffectRules", step, value);
+    subject.claim("requests.noticeRules", step, value);
   }
   [run.point, run.rounds] = [point, rounds];
 }

@@ -3,7 +3,7 @@ import type { AnyNode } from "acorn";
 import { Program } from "../interpreter/program.ts";
 import type { Hooks, StateInLoops } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
-import { and, eq, every, type Term, TRUE, ZERO } from "../smt/terms.ts";
+import { and, eq, every, FALSE, type Term, TRUE, ZERO } from "../smt/terms.ts";
 import { Cell, type Execution, type Mode } from "../symbolic/execution.ts";
 import { field, spread } from "../symbolic/operators.ts";
 import {
@@ -25,11 +25,25 @@ import { vectorModel } from "./vector.ts";
 export const KERNEL = "kernel/index.ts";
 export const HINTS = "prover/raft/hints.ts";
 /** The files of the contract that the prover reads. */
-export const CONTRACT = ["terms", "invariant", "rules", "effects", "reads", "storage"].map(
-  (name) => `spec/contract/${name}.ts`,
-);
+export const CONTRACT = [
+  "terms",
+  "invariant",
+  "rules",
+  "effects",
+  "reads",
+  "requests",
+  "storage",
+].map((name) => `spec/contract/${name}.ts`);
 
 export type Clause = readonly [name: string, holds: Term];
+
+/** What the effects of a step have told its host so far. */
+export interface Told {
+  readonly event: Value;
+  /** The last entry that the state machine gets. */
+  readonly applied: Cell;
+  readonly isRejected: Cell;
+}
 
 export class Subject {
   readonly run: Execution;
@@ -38,10 +52,9 @@ export class Subject {
   readonly past: Rec;
   /** Set once the kernel has begun one. */
   transition: Transition | null = null;
-  /** The last entry that the effects so far give the state machine. */
-  applied: Cell | null = null;
   /** Whether the kernel may throw here, by the functions that are running. */
   mayThrow: (calls: readonly string[]) => boolean = () => false;
+  #told: Told | null = null;
   #isLoaded = false;
 
   constructor(run: Execution, sources: Sources) {
@@ -137,19 +150,26 @@ export class Subject {
 
   #emit(effect: Value): void {
     const { run } = this;
-    const applied = this.applied ?? refuse("an effect outside a step");
-    const before = run.read(applied);
+    const { event, applied, isRejected } = this.#told ?? refuse("an effect outside a step");
     run.output(effect);
-    this.claim("effects.orderRules", before, effect);
-    const { value, isDefined } = run.formula("claim", () =>
-      this.contract("terms.appliedAfter")(before, effect),
-    );
-    run.require(isDefined, "appliedAfter is defined");
-    if (run.narrow(value) !== run.narrow(before)) run.write(applied, value);
+    this.claim("effects.orderRules", run.read(applied), effect);
+    this.claim("requests.rejectionRules", event, run.read(isRejected), effect);
+    this.#advance(applied, "terms.appliedAfter", run.read(applied), effect);
+    this.#advance(isRejected, "requests.rejectedAfter", event, run.read(isRejected), effect);
   }
 
-  startApplying(from: Value): void {
-    this.applied = this.run.write(new Cell("ghost"), from);
+  /** Gives `ghost` the value of a function of the contract. A loop forgets only what is written. */
+  #advance(ghost: Cell, name: string, ...args: readonly Value[]): void {
+    const { run } = this;
+    const { value, isDefined } = run.formula("claim", () => this.contract(name)(...args));
+    run.require(isDefined, `${name} is defined`);
+    if (run.narrow(value) !== run.narrow(run.read(ghost))) run.write(ghost, value);
+  }
+
+  startStep(event: Value, commitIndex: Value): Told {
+    const ghost = (value: Value): Cell => this.run.write(new Cell("ghost"), value);
+    this.#told = { event, applied: ghost(commitIndex), isRejected: ghost(FALSE) };
+    return this.#told;
   }
 
   /** A loop may change what a leader knows of its peers, but not who they are. */

@@ -6,7 +6,7 @@ import { areInLog, type Clauses, has, isBaseOf, last, leads, messageOf, termAt }
 
 /** For each effect after the write. */
 export function effectRules(step: Step, effect: Effect): Clauses {
-  const { config, s, event, n } = step;
+  const { config, s, n } = step;
   const out = effect.kind === "send" || effect.kind === "send-snapshot" ? effect.message : null;
   const waits = effect.kind === "send" && !effect.early;
   return {
@@ -23,11 +23,6 @@ export function effectRules(step: Step, effect: Effect): Clauses {
         at(effect.entries, 0).index > s.commitIndex &&
         at(effect.entries, 0).index + effect.entries.length - 1 <= n.commitIndex &&
         areInLog(n, at(effect.entries, 0).index, effect.entries)),
-    // §6.1. The theorem does not need it: a refused client takes it that its command never runs.
-    refusesOnlyANewProposal:
-      effect.kind !== "reject" ||
-      (effect.request !== "propose" && effect.request !== "propose-batch") ||
-      effect.request === event.kind,
     // §5.1
     installsItsBase: effect.kind !== "install-snapshot" || isBaseOf(n, effect.snapshot),
   };

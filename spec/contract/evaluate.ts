@@ -12,6 +12,13 @@ import type {
 import { effectRules, finalRules, orderRules } from "./effects.ts";
 import { given, invariant, settings } from "./invariant.ts";
 import { readEffectRules, readRules } from "./reads.ts";
+import {
+  noticeRules,
+  outcomeRules,
+  rejectedAfter,
+  rejectionRules,
+  requestRules,
+} from "./requests.ts";
 import { rules, type Step, writeRules } from "./rules.ts";
 import { appliedAfter, type Clauses, messageOf, type Past } from "./terms.ts";
 
@@ -29,13 +36,16 @@ export function unmetAssumptions({ config, s, event, past }: Omit<Step, "n">): r
 export function brokenClauses(step: Step, effects: readonly Effect[]): readonly string[] {
   const write = effects[0]?.kind === "persist" ? (effects[0] as PersistEffect) : null;
   const all = [invariant(step.config, step.n, step.past), rules(step), writeRules(step, write)];
-  all.push(readRules(step));
+  all.push(readRules(step), requestRules(step));
   let applied = step.s.commitIndex;
+  let isRejected = false;
   for (const effect of effects.slice(write === null ? 0 : 1)) {
     all.push(effectRules(step, effect), readEffectRules(step, effect), orderRules(applied, effect));
+    all.push(noticeRules(step, effect), rejectionRules(step.event, isRejected, effect));
     applied = appliedAfter(applied, effect);
+    isRejected = rejectedAfter(step.event, isRejected, effect);
   }
-  return falseIn(...all, finalRules(step, applied));
+  return falseIn(...all, finalRules(step, applied), outcomeRules(step, isRejected));
 }
 
 /** The least past in which a server is right to be in `s` and to get `event`. */

@@ -37,6 +37,8 @@ export function recovered(disk: Durable, n: State, effects: readonly Effect[]): 
     startsAsStored: holds(disk, n),
     // §3.8
     startsAsFollower: n.role.kind === "follower" && n.commitIndex === base(n),
+    // §6.2. The theorem does not need it: `leaderIdIsTrue` trusts what a server knew before.
+    startsWithoutLeader: n.leaderId === null,
     // §6.4
     startsWithoutReads: forwardedBy(n).length === 0,
     // §5.1: the state machine begins with the snapshot. Then only timers start.

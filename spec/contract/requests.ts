@@ -1,0 +1,237 @@
+/** What becomes of a request, and what clients and operators are told. */
+import type {
+  Configuration,
+  Effect,
+  Event,
+  LogIndex,
+  RejectEffect,
+  ServerId,
+  State,
+} from "../../kernel/index.ts";
+import { all, at, sameNames, some } from "./logic.ts";
+import { forwardedBy, isAmong, roundOf, waitingIn } from "./reads.ts";
+import type { Step } from "./rules.ts";
+import {
+  base,
+  type Clauses,
+  each,
+  entry,
+  last,
+  latest,
+  leads,
+  messageOf,
+  sameLog,
+} from "./terms.ts";
+
+/** Whether `effect` refuses the very event of its step. A step with such an effect is rejected. */
+export function rejects(event: Event, effect: Effect): boolean {
+  return effect.kind === "reject" && effect.request === event.kind;
+}
+
+/** Whether a step is rejected once it has `effect`. It is not before its first effect. */
+export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect): boolean {
+  return wasRejected || rejects(event, effect);
+}
+
+export function isProposal({ kind }: Event): boolean {
+  return kind === "propose" || kind === "propose-batch" || kind === "propose-configuration";
+}
+
+export function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boolean {
+  return each(a, (id) => b.includes(id)) && each(b, (id) => a.includes(id));
+}
+
+const targetOf = ({ role }: State): ServerId | null =>
+  role.kind === "leader" ? role.transferTo : null;
+
+/** For each effect. `wasRejected` is about the effects before it. */
+export function rejectionRules(event: Event, wasRejected: boolean, effect: Effect): Clauses {
+  // §6.1. The theorem does not need it: each such `reject` is an answer to the one who asked.
+  return { rejectsOnce: event.kind === "read" || !wasRejected || !rejects(event, effect) };
+}
+
+/** After the last effect. So a proposal is rejected exactly if it appends nothing. */
+export function outcomeRules({ s, event, n }: Step, isRejected: boolean): Clauses {
+  const staysLeader = leads(s) && leads(n) && n.currentTerm === s.currentTerm;
+  return {
+    // §6.1. The theorem does not need it: who is refused takes it that nothing happened.
+    rejectedChangesNothing: event.kind === "read" || !isRejected || isUnchanged(s, n),
+    // §3.5, §6.1. The theorem does not need it: a host waits for the last entry of the log.
+    acceptedIsAppended:
+      !isProposal(event) ||
+      isRejected ||
+      (staysLeader && last(n) > last(s) && entry(n, last(n)).term === n.currentTerm),
+    // §3.10. The theorem does not need it: an operator chooses the next leader.
+    acceptedTransferBegins:
+      event.kind !== "transfer-leadership" ||
+      isRejected ||
+      (staysLeader && targetOf(n) === event.to),
+    // §3.4. The theorem does not need it: an operator is told that the server campaigns.
+    acceptedCampaignBegins:
+      event.kind !== "campaign" ||
+      isRejected ||
+      n.role.kind === "pre-candidate" ||
+      n.role.kind === "candidate",
+  };
+}
+
+function isUnchanged(s: State, n: State): boolean {
+  return (
+    n.currentTerm === s.currentTerm &&
+    n.votedFor === s.votedFor &&
+    n.commitIndex === s.commitIndex &&
+    n.role.kind === s.role.kind &&
+    targetOf(n) === targetOf(s) &&
+    sameLog(s, n)
+  );
+}
+
+/** The state changes as was asked. */
+export function requestRules(step: Step): Clauses {
+  const { s, event, n } = step;
+  return {
+    // §4.1, §4.3. The theorem does not need it: an operator chooses the members.
+    changeIsTheProposed:
+      event.kind !== "propose-configuration" ||
+      last(n) === last(s) ||
+      beginsChange(s, n, event.voters, event.learners),
+    // §4.3. The theorem does not need it: a change ends with the members that it began with.
+    otherChangeLeavesTheJoint: event.kind === "propose-configuration" || onlyLeavesTheJoint(s, n),
+    // §5.1. The theorem does not need it: the host has the bytes of no other snapshot.
+    compactsAtTheSnapshot:
+      event.kind !== "snapshot-taken" ||
+      base(n) === base(s) ||
+      (base(n) === event.lastIndex && at(n.configurations, 0).configuration.voters.length > 0),
+    // §3.10, §6.2. The theorem does not need it: a transfer is done once its target is `leaderId`.
+    leaderIdIsTrue: n.leaderId === null || isKnownToLead(step, n.leaderId),
+  };
+}
+
+/** The configuration that a leader has appended, if any. By `rules` it is the only new entry. */
+export function appendedMembers(s: State, n: State): Configuration | null {
+  if (!leads(n) || last(n) <= last(s)) return null;
+  const { payload } = entry(n, last(n));
+  return payload.kind === "configuration" ? payload.configuration : null;
+}
+
+function beginsChange(
+  s: State,
+  n: State,
+  voters: readonly ServerId[],
+  learners: readonly ServerId[],
+): boolean {
+  const next = appendedMembers(s, n);
+  const before = latest(s).configuration;
+  return (
+    next !== null &&
+    last(n) === last(s) + 1 &&
+    before.outgoingVoters.length === 0 &&
+    isSameSet(next.voters, voters) &&
+    isSameSet(next.learners, learners) &&
+    (next.outgoingVoters.length === 0 || sameNames(next.outgoingVoters, before.voters))
+  );
+}
+
+function onlyLeavesTheJoint(s: State, n: State): boolean {
+  const next = appendedMembers(s, n);
+  if (next === null) return true;
+  const before = latest(s).configuration;
+  return (
+    before.outgoingVoters.length > 0 &&
+    next.outgoingVoters.length === 0 &&
+    sameNames(next.voters, before.voters) &&
+    sameNames(next.learners, before.learners)
+  );
+}
+
+/** Whether the server knows by the end of this step that `id` leads its term. */
+function isKnownToLead({ config, s, event, n }: Step, id: ServerId): boolean {
+  const m = messageOf(event);
+  const isFromLeader =
+    m?.kind === "append-entries-request" ||
+    m?.kind === "heartbeat-request" ||
+    m?.kind === "install-snapshot-request";
+  return (
+    (id === s.leaderId && n.currentTerm === s.currentTerm) ||
+    (id === config.id && leads(n)) ||
+    (isFromLeader && id === m.from && m.term === n.currentTerm)
+  );
+}
+
+/** For each effect. */
+export function noticeRules(step: Step, effect: Effect): Clauses {
+  const { config, s, event, n } = step;
+  const m = messageOf(event);
+  const out = effect.kind === "send" ? effect.message : null;
+  return {
+    // §3.10, §6.1. The theorem does not need it: a `reject` names no request but a read.
+    refusesOnlyANewRequest:
+      effect.kind !== "reject" ||
+      effect.request === "read" ||
+      (effect.reason === "timed-out" ? givesUpTransfer(step, effect) : rejects(event, effect)),
+    // §6.4. The theorem does not need it: a host finds the refused read by its name.
+    rejectNamesItsRead:
+      effect.kind !== "reject" ||
+      (effect.request === "read"
+        ? effect.read !== null && wasAsked(step, effect.read)
+        : effect.read === null),
+    // §6.2. The theorem does not need it: a refused client asks that server next.
+    rejectNamesTheLeader:
+      effect.kind !== "reject" ||
+      effect.leaderId === null ||
+      effect.leaderId === s.leaderId ||
+      effect.leaderId === n.leaderId,
+    // §3.10. The theorem does not need it: else a refused transfer could happen.
+    timeoutNowGoesToTheTarget:
+      out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
+    // §5.1. The theorem does not need it: only `send-snapshot` makes a host send the bytes.
+    snapshotGoesWithItsBytes: out?.kind !== "install-snapshot-request",
+    // §4.2.2. The theorem does not need it: an operator wipes a server that was removed.
+    removalIsCommitted:
+      (out?.kind !== "pre-vote-response" && out?.kind !== "request-vote-response") ||
+      out.removedAt === undefined ||
+      isRemovedAt(s, out.to, out.removedAt),
+    // §4.2.2. The theorem does not need it: as above.
+    removalWasReported:
+      effect.kind !== "removed" ||
+      ((m?.kind === "pre-vote-response" || m?.kind === "request-vote-response") &&
+        m.to === config.id &&
+        m.removedAt === effect.index &&
+        effect.index >= latest(s).index),
+  };
+}
+
+function givesUpTransfer({ s, event, n }: Step, effect: RejectEffect): boolean {
+  return (
+    effect.request === "transfer-leadership" &&
+    !rejects(event, effect) &&
+    targetOf(s) !== null &&
+    targetOf(n) === null
+  );
+}
+
+/** Whether `read` is that of the event, or a pending one of this server's own clients. */
+function wasAsked({ config, s, event }: Step, read: string): boolean {
+  const name = { origin: config.id, read };
+  return (
+    (event.kind === "read" && event.read === read) ||
+    forwardedBy(s).includes(read) ||
+    isAmong(waitingIn(s), name) ||
+    isAmong(roundOf(s)?.reads ?? [], name)
+  );
+}
+
+export function excludes(members: Configuration, id: ServerId): boolean {
+  const { voters, outgoingVoters, learners } = members;
+  return !voters.includes(id) && !outgoingVoters.includes(id) && !learners.includes(id);
+}
+
+/** Whether the last committed configuration is listed at `index`, and lacks `id`. */
+function isRemovedAt(s: State, id: ServerId, index: LogIndex): boolean {
+  const { configurations, commitIndex } = s;
+  const isIt = (k: number): boolean =>
+    at(configurations, k).index === index &&
+    excludes(at(configurations, k).configuration, id) &&
+    all(k + 1, configurations.length, (j) => at(configurations, j).index > commitIndex);
+  return index > 0 && index <= commitIndex && some(0, configurations.length, isIt);
+}
