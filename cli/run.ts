@@ -32,7 +32,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
     scopes: ["List the named scopes with their bounds", () => import("./check/scopes.ts")],
     replay: ["Replay a trace, such as a counterexample", () => import("./check/replay.ts")],
     explore: ["Step through the kernel in a browser", () => import("./check/explore.ts")],
-    prove: ["Prove that the kernel's source keeps its contract", () => import("./prove/prove.ts")],
+    prove: ["Prove that every cluster of the kernel is safe", () => import("./prove/prove.ts")],
     tla: ["Model-check TLA+, or prove an inductive invariant by SMT", () => import("./tla/tla.ts")],
     verify: ["Run the chain of evidence, and write a report", () => import("./verify/verify.ts")],
   },

@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
+import { SourceRefused } from "../../prover/interpreter/folder.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
 import { makeDirectory } from "../../shell/storage/files.ts";
@@ -52,16 +53,18 @@ function sourcesFor({ kernel, bug }: ProveSettings): Sources {
   if (kernel !== undefined && !existsSync(join(kernel, "index.ts"))) {
     throw new UsageError(`--kernel: ${kernel} has no index.ts: give a copy of the folder kernel/`);
   }
-  const own = sourcesOf();
-  let sources = own;
+  let sources: Sources;
   try {
-    if (kernel !== undefined) sources = sourcesOf(kernel);
+    sources = sourcesOf(kernel);
     if (bug !== undefined) sources = withBug(sources, bugGiven(bug));
   } catch (error) {
-    const isOfInput = error instanceof UnfitBugError || Object.hasOwn(error as object, "syscall");
+    const isOfInput =
+      error instanceof UnfitBugError ||
+      error instanceof SourceRefused ||
+      Object.hasOwn(error as object, "syscall");
     throw isOfInput ? new UsageError((error as Error).message) : error;
   }
-  if (sources.get(VECTOR) === own.get(VECTOR)) return sources;
+  if (sources.get(VECTOR) === sourcesOf().get(VECTOR)) return sources;
   throw new UsageError(
     `${VECTOR} is not that of this package. The proof does not read it, and only ours is tested`,
   );

@@ -26,11 +26,13 @@ import {
   type CountUse,
   changedCells,
   type Execution,
+  type Mode,
   PATH_ENDS,
 } from "../symbolic/execution.ts";
 import { first } from "../symbolic/searching.ts";
 import { type Shape, shapeLike } from "../symbolic/shapes.ts";
-import { type Arr, list, merge, Rec, rec, refuse, truthy, type Value } from "../symbolic/values.ts";
+import { type Arr, list, merge, rec, refuse, type Value } from "../symbolic/values.ts";
+import { type Clauses, clausesOf } from "./clauses.ts";
 import type { Frame, Scope } from "./scope.ts";
 import { loopsOf } from "./syntax.ts";
 
@@ -279,7 +281,7 @@ class Induction {
   }
 
   /** The clauses of the invariant after `round` rounds. */
-  #clauses(round: Term): readonly (readonly [string, Term])[] {
+  #clauses(mode: Mode, round: Term): Clauses {
     const [run, { items, scope }] = [this.#run, this.#loop];
     const { invariantOf, stateInLoops } = scope.interpreter.hooks;
     const changes = [...this.#changes];
@@ -291,14 +293,16 @@ class Induction {
       before: list(own.map(([, { before }]) => before)),
       now: list(own.map(([cell]) => run.read(cell))),
     });
-    const ofState = changes.filter(([cell]) => cell.role === "state");
-    const records = [
-      invariantOf?.(this.#label)?.(given),
-      ...ofState.map(([cell, { before }]) => stateInLoops?.invariant(before, run.read(cell))),
-    ];
-    return records.flatMap((it) =>
-      it instanceof Rec ? it.keys.map((key) => [key, truthy(it.raw(key))] as const) : [],
-    );
+    const hint = invariantOf?.(this.#label);
+    const parts = hint === undefined ? [] : [clausesOf(run, mode, () => hint(given))];
+    for (const [cell, { before }] of changes) {
+      if (cell.role !== "state") continue;
+      parts.push(clausesOf(run, mode, () => stateInLoops?.invariant(before, run.read(cell))));
+    }
+    return {
+      clauses: parts.flatMap((it) => it.clauses),
+      isDefined: and(...parts.map((it) => it.isDefined)),
+    };
   }
 
   #require(round: Term, when: string): void {
@@ -306,9 +310,9 @@ class Induction {
     if (run.isRepeating) return;
     const label = `loop ${this.#label}`;
     run.countsAs = "round";
-    const { value = [], isDefined } = run.formula("claim", () => this.#clauses(round));
+    const { clauses, isDefined } = this.#clauses("claim", round);
     requireForgettable(this.#loop, this.#changes, round, label);
-    for (const [name, holds] of value) run.require(holds, `${label}: ${name} ${when}`);
+    for (const [name, holds] of clauses) run.require(holds, `${label}: ${name} ${when}`);
     run.require(isDefined, `${label}: its invariant is defined ${when}`);
   }
 
@@ -317,7 +321,7 @@ class Induction {
     forget(this.#loop, this.#changes, round);
     run.assume(and(le(ZERO, round), items === null ? TRUE : le(round, items.length)));
     run.countsAs = countsAs;
-    const { value = [] } = run.formula("assumption", () => this.#clauses(round));
-    for (const [name, holds] of value) run.assume(holds, `${this.#label} ${name}`);
+    const { clauses } = this.#clauses("assumption", round);
+    for (const [name, holds] of clauses) run.assume(holds, `${this.#label} ${name}`);
   }
 }

@@ -13,6 +13,9 @@ import { firstVar, inWords, nodesOf, parseModule, type Sources } from "./syntax.
 /** An assertion that fails is reported where it was called. */
 const ASSERTIONS = /(^|\/)assert\.ts$/;
 
+/** It means the same as a path and as a URL, which is how Node reads it. */
+const PLAIN_PATH = /^(\.|\.\.(\/\.\.)*)(\/\w[\w.-]*)+$/;
+
 /** What a module exports: by name, and all of other modules. */
 interface Exports {
   readonly named: Map<string, () => Value | Cell>;
@@ -76,6 +79,13 @@ export class Program implements Interpreter {
     return (this.#find(file, name) ?? refuse(`${file} without the export ${name}`))() as Value;
   }
 
+  /** The names that a loaded module exports. */
+  exportedNames(file: string): readonly string[] {
+    const files = new Set([file]);
+    for (const it of files) for (const other of this.#exportsOf(it).allOf) files.add(other);
+    return [...files].flatMap((it) => [...this.#exportsOf(it).named.keys()]);
+  }
+
   function(file: string, name: string): Callable {
     const value = this.exported(file, name);
     return typeof value === "function" ? value : refuse(`an export ${name} that is no function`);
@@ -115,7 +125,7 @@ export class Program implements Interpreter {
 
   #imported({ value }: Literal, scope: Scope): string {
     const specifier = `${value}`;
-    if (!/^\.\.?\/[\w./-]+$/.test(specifier)) refuse(`an import of ${specifier}`);
+    if (!PLAIN_PATH.test(specifier)) refuse(`an import of ${specifier}`);
     const file = posix.join(scope.file, "..", specifier);
     this.#exportsOf(file);
     return file;

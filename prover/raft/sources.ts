@@ -1,10 +1,12 @@
 /** The files that the prover reads. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { importSources } from "../../lib/import-sources.ts";
 import type { ContractKernel } from "../../spec/contract/calls.ts";
+import { readFolder } from "../interpreter/folder.ts";
 import type { Sources } from "../interpreter/syntax.ts";
+import { demandSameInputs } from "./declared-types.ts";
 import { CONTRACT, HINTS, KERNEL } from "./subject.ts";
 
 const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
@@ -17,14 +19,16 @@ export const CLUSTER = ["link", "members", "messages", "moves", "reads", "theore
   (name) => `spec/cluster/${name}.ts`,
 );
 
-/** The kernel in `folder`, under `kernel/`, with this package's contract and hints. */
+/**
+ * The kernel in `folder`, under `kernel/`, with this package's contract and hints.
+ * @throws SourceRefused
+ */
 export function sourcesOf(folder = join(ROOT, "kernel")): Sources {
-  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  const kernel = names
-    .filter((name) => name.endsWith(".ts"))
-    .map((name) => [`kernel/${name.replaceAll("\\", "/")}`, join(folder, name)] as const);
-  const own = [...CONTRACT, ...CLUSTER, HINTS].map((path) => [path, join(ROOT, path)] as const);
-  return new Map([...kernel, ...own].map(([path, file]) => [path, readFileSync(file, "utf8")]));
+  const sources = new Map(readFolder(folder, "kernel"));
+  demandSameInputs(sources, readFolder(join(ROOT, "kernel"), "kernel"));
+  for (const path of [...CONTRACT, ...CLUSTER, HINTS])
+    sources.set(path, readFileSync(join(ROOT, path), "utf8"));
+  return sources;
 }
 
 /** The kernel of `sources` in Node. A name is loaded once. */
