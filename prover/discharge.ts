@@ -25,6 +25,8 @@ export interface DischargeOptions {
   readonly mostOpen: number;
   /** Asked before much is spent on a condition. If it is known to be false, the work ends. */
   readonly isFalse?: (condition: Condition) => boolean;
+  /** Told at once of each condition that is given up. */
+  readonly onOpen?: (label: string) => void;
 }
 
 export interface Discharged {
@@ -32,6 +34,8 @@ export interface Discharged {
   readonly open: readonly Condition[];
   /** The most steps that a successful attempt took. */
   readonly mostSteps: number;
+  /** The steps of all attempts at the open conditions. */
+  readonly lostSteps: number;
   /** A script of SMT-LIB with one `check-sat` for each proved condition. All must be `unsat`. */
   readonly script: string;
 }
@@ -85,15 +89,18 @@ class Problems {
  * new solvers, with more facts and other seeds. Nothing depends on time, or on other runs.
  */
 export function discharge(z3: Z3Package, run: Execution, options: DischargeOptions): Discharged {
-  const { steps, seed, mostOpen, isFalse } = options;
+  const { steps, seed, mostOpen, isFalse, onOpen } = options;
   const problems = new Problems(run, options.topics);
   const shared = new Session(z3, { isForProof: true, seed });
   const open: Condition[] = [];
   let [known, script, mostSteps] = ["", "(set-logic ALL)\n", 0];
+  let spent = 0;
+  let lostSteps = 0;
   const isUnsat = (session: Session, attempt: string, limit: number): boolean => {
     session.send(`(push)${attempt}`);
     const result = session.check(limit);
     session.send("(pop)");
+    spent += result.steps;
     if (result.answer === "unsat") mostSteps = Math.max(mostSteps, result.steps);
     return result.answer === "unsat";
   };
@@ -108,19 +115,27 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
     const { preamble, attempts } = problems.next(condition);
     [known, script] = [known + preamble, script + preamble];
     shared.send(preamble);
+    const before = spent;
     const quick = attempts.slice(0, 2).find((it) => isUnsat(shared, it, steps / 8));
     if (quick === undefined && isFalse?.(condition)) {
       open.push(condition);
       break;
     }
+    // Once a condition is open, no effort can prove the case.
+    const longest = open.length === 0 ? attempts.slice(0, 2) : [];
     const proving =
       quick ??
       attempts.find((it) => alone(it, steps / 4, 1)) ??
-      attempts.slice(0, 2).find((it) => alone(it, steps, 2));
-    if (proving === undefined) open.push(condition);
-    else script += `; ${JSON.stringify(condition.label)}\n(push 1)${proving}(check-sat)(pop 1)\n`;
+      longest.find((it) => alone(it, steps, 2));
+    if (proving === undefined) {
+      open.push(condition);
+      lostSteps += spent - before;
+      onOpen?.(condition.label);
+    } else {
+      script += `; ${JSON.stringify(condition.label)}\n(push 1)${proving}(check-sat)(pop 1)\n`;
+    }
     if (open.length >= mostOpen) break;
   }
   shared.close();
-  return { open, mostSteps, script };
+  return { open, mostSteps, lostSteps, script };
 }

@@ -2,14 +2,17 @@
 
 import type { Z3Package } from "../lib/z3.ts";
 import { TooLarge } from "./smt/expansion.ts";
-import { type Model, Search } from "./smt/search.ts";
+import { type Budget, type Model, Search } from "./smt/search.ts";
 import { add, and, eq, ite, lt, not, ONE, type Term, ZERO } from "./smt/terms.ts";
 import type { Condition, Execution } from "./symbolic/execution.ts";
 
 export interface SearchOptions {
   /** No list is longer. */
   readonly size: number;
+  /** For one question to the solver. */
   readonly steps: number;
+  /** For all of them. */
+  readonly budget?: Budget;
   readonly seed: number;
 }
 
@@ -29,10 +32,10 @@ export function findInputs<T>(
   z3: Z3Package,
   run: Execution,
   wishes: readonly Wish[],
-  { size, steps, seed }: SearchOptions,
+  { size, steps, seed, budget = { left: Number.POSITIVE_INFINITY } }: SearchOptions,
   read: (model: Model) => T | null,
 ): T | null {
-  const search = new Search(z3, size, seed);
+  const search = new Search(z3, size, seed, budget);
   try {
     for (const { total, length, holds } of run.counts) {
       const ones = search.positions.map((k) => ite(and(lt(k, length), holds(k)), ONE, ZERO));
@@ -40,6 +43,7 @@ export function findInputs<T>(
     }
     let told = 0;
     for (const { term, facts } of wishes) {
+      if (budget.left <= 0) break;
       search.assume(and(...run.facts.slice(told, facts).map((it) => it.term)));
       told = facts;
       const found = search.find(term, steps, read);

@@ -33,6 +33,8 @@ export interface ProgressHandle {
    * gets occasional lines that start with three dots.
    */
   readonly show: (line: string) => void;
+  /** A line of progress that is never skipped or overwritten. */
+  readonly tell: (line: string) => void;
 }
 
 /** What a command may use while it runs. */
@@ -57,8 +59,13 @@ export async function conclude(output: OutputSettings, run: Concluding): Promise
   const withProgress: Session["withProgress"] = async (work) => {
     const { signal, exitCode, dispose } = onInterruption();
     const isRewritten = !quiet && canRewrite();
+    const show = quiet ? () => {} : isRewritten ? rewrite : withBackoff();
+    const tell = (line: string): void => {
+      if (isRewritten) rewrite("");
+      if (!quiet) process.stderr.write(`... ${line}\n`);
+    };
     try {
-      return await work({ signal, show: quiet ? () => {} : isRewritten ? rewrite : withBackoff() });
+      return await work({ signal, show, tell });
     } finally {
       dispose();
       signalCode ??= exitCode();

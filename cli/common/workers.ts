@@ -4,6 +4,7 @@ import type { EventEmitter } from "node:events";
 import { extname } from "node:path";
 import { parentPort, Worker as Thread } from "node:worker_threads";
 import { UsageError } from "./exit-codes.ts";
+import { ownCommand } from "./own-command.ts";
 
 type ToWorker =
   | { readonly kind: "request"; readonly request: unknown }
@@ -41,8 +42,8 @@ export class Worker<Request, Result, Progress = never> {
   }
 
   /** A process that runs `quorate ARGS`. It is detached, so only its parent gets a Ctrl-C. */
-  static process<Request, Result>(args: readonly string[], env = process.env) {
-    const it = spawn(process.execPath, [...process.execArgv, process.argv[1] as string, ...args], {
+  static process<Request, Result, Progress = never>(args: readonly string[], env = process.env) {
+    const it = spawn(process.execPath, ownCommand(args), {
       detached: true,
       env,
       // JSON would lose `Infinity`.
@@ -50,7 +51,7 @@ export class Worker<Request, Result, Progress = never> {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
     const send = (message: ToWorker): void => void it.send(message);
-    return new Worker<Request, Result>(it, send, () => void it.kill("SIGKILL"));
+    return new Worker<Request, Result, Progress>(it, send, () => void it.kill("SIGKILL"));
   }
 
   private constructor(events: EventEmitter, send: (message: ToWorker) => void, kill: () => void) {

@@ -82,9 +82,12 @@ export function proofSentence(proof: Proof): string {
     return `Refuted: ${last.title} breaks the contract: ${last.refutation.broken.join(", ")}.`;
   if (last?.refusal) return `Refused: ${last.refusal.place}: ${last.refusal.reason}.`;
   if (verdictOf(proof) === "unknown") {
-    const why = stoppedBy === null ? "Nothing is refuted" : STOPPED[stoppedBy];
+    const limit = results.length < selected ? " within the limit of steps" : "";
+    const why = stoppedBy === null ? `Nothing is refuted${limit}` : STOPPED[stoppedBy];
+    const [first] = having(proof, "unknown");
+    const open = first === undefined ? "" : ` Not proved: ${first.title}: ${first.open[0]}.`;
     const proved = having(proof, "proved").length;
-    return `Unknown: ${proved} of ${counted(selected, "case")} proved. ${why}.`;
+    return `Unknown: ${proved} of ${counted(selected, "case")} proved. ${why}.${open}`;
   }
   if (selected < all) return `Proved in part: ${selected} of the ${all} cases ran, and hold.`;
   return "Proved: every cluster of this kernel is safe, under the assumptions on its hosts.";

@@ -9,21 +9,35 @@ export interface CaseRun {
   readonly workers: number;
   readonly signal: AbortSignal;
   readonly onResult: (result: CaseAnswer) => void;
+  readonly onOpen: (title: string, label: string) => void;
 }
 
-const isFinal = ({ verdict }: CaseResult): boolean =>
-  verdict === "refuted" || verdict === "refused";
+/** A run ends once its open conditions have cost the steps of so many attempts. */
+const LOST_ATTEMPTS = 6;
 
 /**
- * The results in the order of `titles`, up to the first that is refuted or refused: so they do not
- * depend on the number of workers. If `signal` aborts, those that are known by then.
+ * How many results count: all up to one that is refuted, refused, or spends the last of the steps.
+ * A result that is still missing can only make them fewer.
+ */
+function endOf(results: readonly (CaseResult | undefined)[], steps: number): number {
+  let left = LOST_ATTEMPTS * steps;
+  for (const [at, it] of results.entries()) {
+    left -= it?.lostSteps ?? 0;
+    if (it?.verdict === "refuted" || it?.verdict === "refused" || left <= 0) return at + 1;
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
+/**
+ * The results in the order of `titles`, up to `endOf` them: so they do not depend on the number of
+ * workers. If `signal` aborts, those that are known by then.
  */
 export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
-  const { titles, request, signal, onResult } = run;
+  const { titles, request, signal, onResult, onOpen } = run;
   const results: CaseAnswer[] = [];
   const count = Math.min(run.workers, titles.length);
   const workers = Array.from({ length: count }, () =>
-    Worker.process<CaseRequest, CaseAnswer>(["prove", "--worker"]),
+    Worker.process<CaseRequest, CaseAnswer, string>(["prove", "--worker"]),
   );
   const working = new Map<(typeof workers)[number], number>();
   let [next, end] = [0, titles.length];
@@ -35,15 +49,16 @@ export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
     while (next < end) {
       const at = next++;
       working.set(worker, at);
+      const title = titles[at] as string;
       const result = await worker
-        .call({ ...request, title: titles[at] as string })
+        .call({ ...request, title }, { onProgress: (label) => onOpen(title, label) })
         .catch((error) => {
           if (at < end) throw error;
         });
       if (result === undefined) return;
       results[at] = result;
       onResult(result);
-      if (isFinal(result)) endAt(at + 1);
+      endAt(endOf(results, request.steps));
     }
   };
   const abort = (): void => endAt(0);
@@ -58,5 +73,5 @@ export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
     process.off("exit", abort);
   }
   const known = results.filter(() => true);
-  return known.slice(0, known.findIndex(isFinal) + 1 || undefined);
+  return known.slice(0, endOf(known, request.steps));
 }

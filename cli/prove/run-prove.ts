@@ -104,7 +104,7 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
   const [folder, modules] = [join(ROOT, "tla"), hashOf(MODULE_FILES, ROOT)];
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
-  const proof = await settings.withProgress(async ({ signal, show }): Promise<Proof> => {
+  const proof = await settings.withProgress(async ({ signal, show, tell }): Promise<Proof> => {
     const timeout =
       maxSeconds === undefined
         ? []
@@ -116,6 +116,7 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
       request: { sources: [...sources], folder, steps, seed, wantsScript: smt !== undefined },
       workers,
       signal: stop,
+      onOpen: (title, label) => tell(`Not proved: ${title}: ${label}`),
       onResult({ title, script }) {
         if (smt !== undefined && script !== "") writeScript(smt, title, script);
         show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);

@@ -28,7 +28,8 @@ export function answerCases(): void {
   let [modules, solver] = [] as [Promise<Modules>?, ReturnType<typeof openSolver>?];
   // The threads of Z3 would keep this process running.
   process.once("disconnect", () => process.exit());
-  answerRequests<CaseRequest, CaseAnswer>(async ({ title, wantsScript, ...request }) => {
+  answerRequests<CaseRequest, CaseAnswer, string>(async (asked, _, onOpen) => {
+    const { title, wantsScript, ...request } = asked;
     loaded ??= loadZ3();
     const z3 = await loaded.catch((error: Error) => {
       throw error instanceof SolverMissing ? new UsageError(error.message) : error;
@@ -38,6 +39,7 @@ export function answerCases(): void {
     const result = await decide({
       ...request,
       z3,
+      onOpen,
       sources,
       load: () => kernelOf(sources, "the kernel"),
       modules: () => (modules ??= Modules.read(request.folder)),

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { EXIT } from "../common/exit-codes.ts";
 import { localUrls } from "../common/local-cluster.ts";
+import { ownCommand } from "../common/own-command.ts";
 
 export interface ClusterProcessesOptions {
   readonly servers: number;
@@ -85,7 +86,7 @@ export class ClusterProcesses {
       members: this.#memberList,
     };
     const flags = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
-    const words = [...process.execArgv, process.argv[1] as string, "serve", ...flags, "--insecure"];
+    const words = ownCommand(["serve", ...flags, "--insecure"]);
     // Signals of the terminal reach this process only, which stops them one after another.
     const child = spawn(process.execPath, words, {
       detached: true,

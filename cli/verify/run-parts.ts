@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { printableMessage } from "../../text/printable.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { ownCommand } from "../common/own-command.ts";
 import { duration } from "../common/progress.ts";
 import { Crash, type Outcome, outcome, type Part, type Printed } from "./part.ts";
 import { longestFirst } from "./plan.ts";
@@ -69,7 +70,7 @@ async function outcomeOf(part: Part, options: RunOptions): Promise<Outcome> {
 }
 
 function quorate<Data>(args: readonly string[], signal: AbortSignal): Promise<Printed<Data>> {
-  const words = [...process.execArgv, process.argv[1] as string, ...args];
+  const words = ownCommand(args);
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const child = execFile(

@@ -4,7 +4,7 @@ import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/co
 import { discharge } from "../discharge.ts";
 import { findInputs, toBreak } from "../inputs.ts";
 import type { Sources } from "../interpreter/syntax.ts";
-import type { Model } from "../smt/search.ts";
+import type { Budget, Model } from "../smt/search.ts";
 import { forgetTerms, InexactNumber, TRUE } from "../smt/terms.ts";
 import { concrete } from "../symbolic/concrete.ts";
 import { type Condition, Execution } from "../symbolic/execution.ts";
@@ -21,6 +21,8 @@ export interface Prover {
   /** The most steps of the solver for one attempt at one condition. */
   readonly steps: number;
   readonly seed: number;
+  /** Told at once of each condition that is given up. */
+  readonly onOpen?: (label: string) => void;
 }
 
 export interface Refutation {
@@ -36,6 +38,8 @@ export interface CaseResult {
   readonly conditions: number;
   /** The most steps that a successful attempt took. */
   readonly mostSteps: number;
+  /** The steps for what stayed open: to prove it, and to refute it. */
+  readonly lostSteps: number;
   /** What the solver did not prove. */
   readonly open: readonly string[];
   readonly refutation: Refutation | null;
@@ -58,6 +62,8 @@ export interface Explored {
 
 /** Conditions that stay open cost most, and a few are enough to look for a refutation. */
 const MOST_OPEN = 3;
+/** All searches for a refutation of one case get the steps of so many attempts. */
+const SEARCH_ATTEMPTS = 3;
 const WITNESS = "a witness: arguments that meet the assumptions";
 
 /** @throws Unsupported or InexactNumber, whose place is that of `run`. */
@@ -78,7 +84,7 @@ const isRefusal = (error: unknown): error is Error =>
   error instanceof Unsupported || error instanceof InexactNumber;
 
 export function emptyResult(title: string): Omit<CaseResult, "verdict"> {
-  const nothing = { conditions: 0, mostSteps: 0, open: [], unexecuted: [] };
+  const nothing = { conditions: 0, mostSteps: 0, lostSteps: 0, open: [], unexecuted: [] };
   return { title, ...nothing, refutation: null, refusal: null, script: "" };
 }
 
@@ -90,7 +96,7 @@ export function refused(title: string, { place }: Execution, error: unknown): Ca
 }
 
 export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
-  const { z3, sources, steps, seed } = prover;
+  const { z3, sources, steps } = prover;
   const run = new Execution();
   const empty = emptyResult(it.title);
   let explored: Explored;
@@ -101,22 +107,25 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
   }
   const kernel = await prover.load();
   let found: Refutation | null = null;
+  const budget = { left: SEARCH_ATTEMPTS * steps };
   const isFalse = (condition: Condition): boolean => {
-    found = breaking({ ...prover, steps: steps / 8 }, kernel, explored, [condition], 2);
+    found = breaking({ ...prover, steps: steps / 8 }, kernel, explored, [condition], 2, budget);
     return found !== null;
   };
-  const options = { topics: TOPICS, steps, seed, mostOpen: MOST_OPEN, isFalse };
-  const { open, mostSteps, script } = discharge(z3, run, options);
+  const options = { ...prover, topics: TOPICS, mostOpen: MOST_OPEN, isFalse };
+  const { open, mostSteps, lostSteps, script } = discharge(z3, run, options);
   const unexecuted = explored.subject.program.unexecuted("kernel/");
   const counted = { ...empty, conditions: run.conditions.length, mostSteps, script, unexecuted };
   // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
   const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
   if (witness?.broken.length === 0) return { ...counted, verdict: "proved" };
-  const positions = open.map((condition) => run.conditions.indexOf(condition));
-  const refutation = open.length > 0 ? (found ?? refute(prover, kernel, it, positions)) : witness;
+  const positions = new Map(open.map((one) => [run.conditions.indexOf(one), one.label]));
+  const refutation =
+    open.length > 0 ? (found ?? refute(prover, kernel, it, positions, budget)) : witness;
   const labels = open.length > 0 ? open.map(({ label }) => label) : [WITNESS];
   const verdict = refutation === null ? "unknown" : "refuted";
-  return { ...counted, verdict, open: labels, refutation };
+  const searched = SEARCH_ATTEMPTS * steps - budget.left;
+  return { ...counted, verdict, open: labels, refutation, lostSteps: lostSteps + searched };
 }
 
 /** Shows that the assumptions of the case can be met. */
@@ -137,9 +146,10 @@ function breaking(
   { run, callIn }: Explored,
   conditions: readonly Condition[],
   size: number,
+  budget: Budget,
 ): Refutation | null {
   const wishes = conditions.map((condition) => toBreak(run, condition));
-  return findInputs(z3, run, wishes, { size, steps, seed }, (model) => {
+  return findInputs(z3, run, wishes, { size, steps, seed, budget }, (model) => {
     const call = callIn(model);
     const { unmet: _, ...judged } = judgeCall(kernel, call);
     return judged.broken.length > 0 ? { call, ...judged } : null;
@@ -160,18 +170,34 @@ const SEARCHES: readonly (readonly [size: number, isUnrolled: boolean])[] = [
   [7, false],
 ];
 
-/** `open` has the positions of the conditions that are not proved. */
+/** The labels of the conditions that are not proved, by their positions. */
+type Open = ReadonlyMap<number, string>;
+
+/** The conditions of `run` that may be false. */
+function suspects({ conditions, unrolling }: Execution, open: Open): readonly Condition[] {
+  if (unrolling === null) return conditions.filter((_, at) => open.has(at));
+  const labels = [...open.values()];
+  const named = conditions.filter(({ label }) => labels.includes(label));
+  // An unrolled run has no condition of a hint. If one is open, all that rests on it is too.
+  const areHintsProved = labels.every((label) => named.some((it) => it.label === label));
+  return areHintsProved && open.size < MOST_OPEN ? named : conditions;
+}
+
 function refute(
   prover: Prover,
   kernel: ContractKernel,
   it: Case,
-  open: readonly number[],
+  open: Open,
+  budget: Budget,
 ): Refutation | null {
+  // One hard question must not take the whole budget.
+  const brief = { ...prover, steps: prover.steps / 4 };
   for (const [size, isUnrolled] of SEARCHES) {
+    if (budget.left <= 0) break;
     try {
       const explored = explore(prover.sources, it, new Execution(isUnrolled ? size : null));
-      const conditions = explored.run.conditions.filter((_, at) => isUnrolled || open.includes(at));
-      const found = breaking(prover, kernel, explored, conditions, size);
+      const conditions = suspects(explored.run, open);
+      const found = breaking(brief, kernel, explored, conditions, size, budget);
       if (found !== null) return found;
     } catch (error) {
       if (!isRefusal(error)) throw error;

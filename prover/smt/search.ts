@@ -8,7 +8,13 @@ import { and, le, num, type Term } from "./terms.ts";
 /** The value of each closed term. A string is its text, and a list of names some number. */
 export type Model = (t: Term) => number | boolean | string;
 
+/** The steps of the solver that some searches may still take together. */
+export interface Budget {
+  left: number;
+}
+
 export class Search {
+  readonly #budget: Budget;
   readonly #session: Session;
   readonly #script = new Script("inputs");
   readonly #expansion: Expansion;
@@ -17,7 +23,8 @@ export class Search {
   readonly #seen = new Set<Term>();
 
   /** No list is longer than `size`. */
-  constructor(z3: Z3Package, size: number, seed: number) {
+  constructor(z3: Z3Package, size: number, seed: number, budget: Budget) {
+    this.#budget = budget;
     this.#expansion = new Expansion(size);
     this.#session = new Session(z3, { isForProof: false, seed });
   }
@@ -40,9 +47,9 @@ export class Search {
     const tries = [isUpTo(0, 9), isUpTo(0, 2 ** 32), isUpTo(-(2 ** 32), 2 ** 32)];
     session.send(`(push)(assert ${text})`);
     let found: T | null = null;
-    for (const bound of session.check(steps).answer === "sat" ? tries : []) {
+    for (const bound of this.#isSat(steps) ? tries : []) {
       session.send(`(push)(assert ${bound})`);
-      if (session.check(steps).answer === "sat") found = read(this.#model());
+      if (this.#isSat(steps)) found = read(this.#model());
       session.send("(pop)");
       if (found !== null) break;
     }
@@ -52,6 +59,14 @@ export class Search {
 
   close(): void {
     this.#session.close();
+  }
+
+  #isSat(steps: number): boolean {
+    // To Z3, a limit of 0 is none.
+    if (this.#budget.left <= 0) return false;
+    const result = this.#session.check(Math.min(steps, this.#budget.left));
+    this.#budget.left -= result.steps;
+    return result.answer === "sat";
   }
 
   /** Tells the solver all that the text needs. */

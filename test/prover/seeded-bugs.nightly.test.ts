@@ -77,7 +77,7 @@ async function verdictOn(bug: Bug) {
   const title = await caseInScope(bug);
   let verdict = "proved";
   for (const it of [...CASES.filter((it) => it.title === title), ...casesFor(bug.find)]) {
-    const result = await proveCase({ z3, sources, load, steps: STEPS / 4, seed: 0 }, it);
+    const result = await proveCase({ z3, sources, load, steps: STEPS, seed: 0 }, it);
     if (result.verdict === "refuted" || result.verdict === "refused") return result.verdict;
     if (result.verdict === "unknown") verdict = "unknown";
   }

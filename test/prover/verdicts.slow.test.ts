@@ -1,9 +1,11 @@
 /** The other verdicts of `quorate prove`, and its flags. */
 
+import { execFile } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import * as realKernel from "../../kernel/index.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
@@ -106,4 +108,22 @@ it("refuses bad input", async () => {
       stderr: expect.stringContaining(message),
     });
   }
+});
+
+it("called by a script, it names an open clause at once, and ends when its steps are spent", async () => {
+  const folder = edited(
+    "commit.ts",
+    '"apply", entries',
+    '"apply", entries: entries.slice(0, 1024)',
+  );
+  const args = ["prove", "--kernel", folder, "--case", "heartbeat-request", "--steps", "50000"];
+  const script = `if (process.send) process.exit(9);
+    const { main } = await import("${new URL("../../cli/run.ts", import.meta.url)}");
+    await main(${JSON.stringify([...args, "--workers", "1", "--json"])});`;
+  const run = promisify(execFile)(process.execPath, ["--input-type=module", "-e", script]);
+  const { code, stdout, stderr } = await run.catch((error) => error);
+  const open = "Not proved: heartbeat-request to follower: finalRules appliesAllThatIsCommitted";
+  expect(code).toBe(3);
+  expect(stderr.match(/^\.\.\. .*/m)?.[0]).toContain(open);
+  expect(JSON.parse(stdout).summary).toContain(`within the limit of steps. ${open}`);
 });
