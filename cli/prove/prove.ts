@@ -15,6 +15,7 @@ const parameters = {
     Flag.atLeast(0),
   ),
   list: switchFlag("list", "Print the titles of the cases"),
+  explain: textFlag("explain", "CASE", "Print its premises and goals, and where each is proved"),
   smt: textFlag("smt", "DIR", "Write the proved conditions there, in SMT-LIB"),
   steps: limitFlag(
     "steps",
@@ -48,6 +49,7 @@ export const command = Command.make("prove", parameters, (input) =>
   Command.withExamples([
     { command: "quorate prove", description: "The whole proof" },
     { command: "quorate prove --case request-vote", description: "After an edit of one handler" },
+    { command: "quorate prove --explain recovers", description: "What one case rests on" },
     { command: "quorate prove --kernel my-kernel", description: "A kernel that you changed" },
   ]),
 );

@@ -1,5 +1,7 @@
 /** The outcome of `quorate prove`, as data and in words. */
 
+import { CONCLUSIONS } from "../../prover/argument/formulas.ts";
+import { Graph } from "../../prover/argument/graph.ts";
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { counted, wrapped } from "../../text/format.ts";
@@ -18,6 +20,8 @@ export interface Proof {
     readonly hash: string;
   };
   readonly results: readonly CaseAnswer[];
+  /** See `faultsOf`. */
+  readonly faults: readonly string[];
   /** How many cases were asked for, and how many there are. */
   readonly selected: number;
   readonly all: number;
@@ -47,7 +51,14 @@ const LINKS: Readonly<Record<LinkName, string>> = {
 const having = ({ results }: Proof, verdict: Verdict): readonly CaseAnswer[] =>
   results.filter((it) => it.verdict === verdict);
 
+/** Once every case is proved: the cycles and loose ends among their premises and goals. */
+export function faultsOf(results: readonly CaseResult[]): readonly string[] {
+  const proved = results.filter(({ verdict }) => verdict === "proved");
+  return proved.length < CHAIN.length ? [] : new Graph(proved).faults(CONCLUSIONS);
+}
+
 export function verdictOf(proof: Proof): Verdict {
+  if (proof.faults.length > 0) return "unknown";
   const found = (["refuted", "refused"] as const).find((it) => having(proof, it).length > 0);
   return found ?? (having(proof, "proved").length === proof.selected ? "proved" : "unknown");
 }
@@ -81,6 +92,8 @@ export function proofSentence(proof: Proof): string {
   if (last?.refutation)
     return `Refuted: ${last.title} breaks the contract: ${last.refutation.broken.join(", ")}.`;
   if (last?.refusal) return `Refused: ${last.refusal.place}: ${last.refusal.reason}.`;
+  if (proof.faults.length > 0)
+    return `Unknown: each case holds, but the proof has ${proof.faults[0]}.`;
   if (verdictOf(proof) === "unknown") {
     const limit = results.length < selected ? " within the limit of steps" : "";
     const why = stoppedBy === null ? `Nothing is refuted${limit}` : STOPPED[stoppedBy];
@@ -147,6 +160,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
     ...(last?.refusal ? ["prover/README.md says what the prover reads.", ""] : []),
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
     ...(links.length > 0 ? [...links, ""] : []),
+    ...(proof.faults.length > 0 ? listed("The cases do not join", proof.faults) : []),
     ...(hasTheorem(proof) ? [...theoremLines(), "", ...listed("Assumed of hosts", ASSUMED)] : []),
     ...listed("Trusted", TRUSTED),
     `Kernel ${kernel.hash.slice(0, 12)}: ${counts}${solver}, ${duration(seconds)}`,

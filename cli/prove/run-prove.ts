@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
+import { Modules } from "../../prover/cluster/modules.ts";
 import { SourceRefused } from "../../prover/interpreter/folder.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
@@ -13,8 +14,10 @@ import { type Conclusion, listing, type Session } from "../common/conclusion.ts"
 import { UsageError } from "../common/exit-codes.ts";
 import { hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
+import { explain } from "./explain.ts";
 import {
   EXIT_CODES,
+  faultsOf,
   type Proof,
   proofData,
   proofLines,
@@ -34,6 +37,7 @@ export interface ProveSettings extends Session {
   /** A case is selected if its title has one of these. None: all. */
   readonly cases: readonly string[];
   readonly list: boolean;
+  readonly explain: string | undefined;
   readonly smt: string | undefined;
   readonly steps: number | undefined;
   readonly seed: number | undefined;
@@ -41,11 +45,11 @@ export interface ProveSettings extends Session {
   readonly maxSeconds: number | undefined;
 }
 
-function titlesOf(words: readonly string[]): readonly string[] {
+function titlesOf(words: readonly string[], flag = "--case"): readonly string[] {
   const all = CHAIN.map(({ title }) => title);
   const unknown = words.find((word) => !all.some((title) => title.includes(word)));
   if (unknown !== undefined)
-    throw new UsageError(`--case: no title has "${unknown}": --list prints them`);
+    throw new UsageError(`${flag}: no title has "${unknown}": --list prints them`);
   return all.filter((title) => words.length === 0 || words.some((word) => title.includes(word)));
 }
 
@@ -88,6 +92,16 @@ function writeScript(folder: string, title: string, script: string): void {
   forSmt(() => writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script));
 }
 
+/** The case with this title, or else all with it in theirs. */
+async function explainCase(text: string, sources: Sources): Promise<Conclusion> {
+  const titles = titlesOf([text], "--explain");
+  const modules = await Modules.read(join(ROOT, "tla"));
+  return explain(titles.includes(text) ? [text] : titles, {
+    sources,
+    modules: async () => modules,
+  });
+}
+
 export async function runProve(settings: ProveSettings): Promise<Conclusion> {
   const {
     smt,
@@ -100,6 +114,7 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
   if (settings.list) return listing(titles, titles);
   assertFreshBuild();
   const sources = sourcesFor(settings);
+  if (settings.explain !== undefined) return explainCase(settings.explain, sources);
   if (smt !== undefined) forSmt(() => makeDirectory(smt));
   const [folder, modules] = [join(ROOT, "tla"), hashOf(MODULE_FILES, ROOT)];
   const started = performance.now();
@@ -129,6 +144,7 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
         hash: hashOfKernel(sources),
       },
       results,
+      faults: faultsOf(results),
       selected: titles.length,
       all: CHAIN.length,
       stoppedBy: signal.aborted ? "interrupted" : stop.aborted ? "seconds" : null,

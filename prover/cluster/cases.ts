@@ -5,10 +5,10 @@
 import { COUNTING_CASES } from "./counting.ts";
 import { HOST_CASES } from "./hosts.ts";
 import { LEADER_CASES } from "./leading.ts";
+import type { LinkCase } from "./link.ts";
 import { membersCase } from "./members.ts";
 import { READ_CASES } from "./reads.ts";
 import { SAFETY_CASES } from "./safety.ts";
-import type { LinkCase } from "./stage.ts";
 import { STEP_CASES } from "./steps.ts";
 
 export const LINK_CASES: readonly LinkCase[] = [

@@ -5,11 +5,13 @@ import { prove } from "../../tla-checker/proof/prove.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
 import { vacuityOf } from "../../tla-checker/proof/vacuity.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
+import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
 import { CASES } from "../raft/cases.ts";
 import {
   type CaseResult,
   emptyResult,
+  explore,
   type Prover,
   proveCase,
   refused,
@@ -17,11 +19,10 @@ import {
 import { forgetTerms } from "../smt/terms.ts";
 import { Execution } from "../symbolic/execution.ts";
 import { LINK_CASES } from "./cases.ts";
-import { Link } from "./link.ts";
+import { TOPICS } from "./hints.ts";
+import { Link, type LinkCase } from "./link.ts";
 import { type ModuleName, type Modules, readModule } from "./modules.ts";
 import { changedSource } from "./pinned.ts";
-import type { LinkCase } from "./stage.ts";
-import { TOPICS } from "./topics.ts";
 
 export interface ChainProver extends Prover {
   /** The folder with the modules of TLA+. */
@@ -34,10 +35,17 @@ export interface ChainProver extends Prover {
 
 export type LinkName = "kernel" | "link" | ModuleName;
 
+/** What the cases read. */
+export type Texts = Pick<ChainProver, "sources" | "modules">;
+
 export interface ChainCase {
   readonly title: string;
   readonly link: LinkName;
   readonly decide: (prover: ChainProver) => Promise<CaseResult>;
+  /** Its premises and goals, without a solver. No verdict rests on this, or on `family`. */
+  readonly argue: (texts: Texts) => Promise<readonly Line[]>;
+  /** Cases of one family have the same formulas as goals. */
+  readonly family?: string | undefined;
 }
 
 /** A symbolic run of a case of the link. */
@@ -46,17 +54,21 @@ export function exploreLink(
   modules: Modules,
   it: LinkCase,
   run: Execution,
-): void {
+): readonly Line[] {
   forgetTerms();
-  it.explore(new Link(run, prover.sources, modules, it.counts ?? false));
+  const link = new Link(run, prover.sources, modules, it.counts ?? false);
+  it.explore(link);
+  return link.lines;
 }
 
 async function decideLink(prover: ChainProver, title: string, it: LinkCase): Promise<CaseResult> {
   const refusal = changedSource(prover.sources);
   if (refusal !== null) return { ...emptyResult(title), verdict: "refused", refusal };
-  const [run, modules] = [new Execution(), await prover.modules()];
+  const run = new Execution();
+  const modules = await prover.modules();
+  let lines: readonly Line[];
   try {
-    exploreLink(prover, modules, it, run);
+    lines = exploreLink(prover, modules, it, run);
   } catch (error) {
     return refused(title, run, error);
   }
@@ -64,6 +76,7 @@ async function decideLink(prover: ChainProver, title: string, it: LinkCase): Pro
   return {
     ...emptyResult(title),
     ...spent,
+    lines,
     verdict: open.length === 0 ? "proved" : "unknown",
     conditions: run.conditions.length,
     open: open.map(({ label }) => label),
@@ -109,6 +122,7 @@ async function decideShare(
   return {
     ...emptyResult(title),
     verdict,
+    lines: (await prover.modules()).linesOf(name),
     conditions: count,
     open,
     script: isProved ? script : "",
@@ -119,6 +133,7 @@ function caseOf(
   link: LinkName,
   title: string,
   decide: (prover: ChainProver, title: string) => Promise<CaseResult>,
+  argue: ChainCase["argue"],
 ): ChainCase {
   const ofModules = (error: unknown): CaseResult => {
     if (!(error instanceof TlaError)) throw error;
@@ -129,18 +144,34 @@ function caseOf(
       refusal: { place, reason: error.reason },
     };
   };
-  return { title, link, decide: (prover) => decide(prover, title).catch(ofModules) };
+  return { title, link, argue, decide: (prover) => decide(prover, title).catch(ofModules) };
 }
 
 export const CHAIN: readonly ChainCase[] = [
-  ...CASES.map((it) => caseOf("kernel", it.title, (prover) => proveCase(prover, it))),
+  ...CASES.map((it) => ({
+    ...caseOf(
+      "kernel",
+      it.title,
+      (prover) => proveCase(prover, it),
+      async ({ sources }) => explore(sources, it, new Execution()).subject.lines,
+    ),
+    family: it.family,
+  })),
   ...LINK_CASES.map((it) =>
-    caseOf("link", `link: ${it.title}`, (prover, title) => decideLink(prover, title, it)),
+    caseOf(
+      "link",
+      `link: ${it.title}`,
+      (prover, title) => decideLink(prover, title, it),
+      async (texts) => exploreLink(texts, await texts.modules(), it, new Execution()),
+    ),
   ),
   ...(["RaftHosts", "RaftCore", "RaftReads"] as const).flatMap((name) =>
     Array.from({ length: SHARES[name] }, (_, index) =>
-      caseOf(name, `${name}.tla, part ${index + 1} of ${SHARES[name]}`, (prover, title) =>
-        decideShare(prover, title, name, index),
+      caseOf(
+        name,
+        `${name}.tla, part ${index + 1} of ${SHARES[name]}`,
+        (prover, title) => decideShare(prover, title, name, index),
+        async ({ modules }) => (await modules()).linesOf(name),
       ),
     ),
   ),

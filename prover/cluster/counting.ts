@@ -2,11 +2,15 @@
  * What the modules assume of quorums, and `quorums.ts` of the contract's text. It rests on
  * lemmas about counts. Z3 checks the base and the step of the induction for each.
  */
+import { haveSameVoters } from "../../spec/cluster/members.ts";
+import { areNear, isQuorum } from "../../spec/contract/terms.ts";
+import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import {
   add,
   and,
-  app,
   elem,
   eq,
   every,
@@ -24,30 +28,31 @@ import {
   ZERO,
 } from "../smt/terms.ts";
 import { countOf } from "../symbolic/searching.ts";
-import type { Arr, Callable, Rec, Value } from "../symbolic/values.ts";
-import type { Link } from "./link.ts";
-import { anyInt, type LinkCase } from "./stage.ts";
+import type { Arr, Value } from "../symbolic/values.ts";
+import type { Link, LinkCase } from "./link.ts";
+import { QUORUMS } from "./quorums.ts";
+import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
 
 type Holds = (position: Term) => Term;
 
 /** The definition of a count, at `k`. */
-function unfolds(a: Holds, k: Term): Term {
+function unfolds(a: Holds, k: Term): Premise {
   const next = eq(countOf(a, add(k, ONE)), add(countOf(a, k), ite(a(k), ONE, ZERO)));
-  return and(eq(countOf(a, ZERO), ZERO), implies(le(ZERO, k), next));
+  const both = and(eq(countOf(a, ZERO), ZERO), implies(le(ZERO, k), next));
+  return by(sentence("a count begins at 0, and rises where its test holds", both), DEFINITION);
 }
 
-const isBounded = (a: Holds, n: Term): Term => within(ZERO, countOf(a, n), add(n, ONE));
+const always: Holds = () => TRUE;
 
-const countsAll = (n: Term): Term =>
-  eq(
-    countOf(() => TRUE, n),
-    n,
-  );
+const isBounded = (a: Holds, n: Term): Sentence =>
+  sentence("a count is in its range", within(ZERO, countOf(a, n), add(n, ONE)));
+
+const countsAll = (n: Term): Sentence => sentence("all positions count", eq(countOf(always, n), n));
 
 /** Two sets that count more than there are positions share one. */
-function meet(a: Holds, b: Holds, n: Term): Term {
+function meet(a: Holds, b: Holds, n: Term): Sentence {
   const areApart = every(ZERO, n, (k) => not(and(a(k), b(k))));
-  return implies(areApart, le(add(countOf(a, n), countOf(b, n)), n));
+  return sentence("large sets meet", implies(areApart, le(add(countOf(a, n), countOf(b, n)), n)));
 }
 
 const without =
@@ -55,103 +60,94 @@ const without =
   (k) =>
     and(a(k), not(eq(k, x)));
 
-function removes(a: Holds, x: Term, n: Term): Term {
+function removes(a: Holds, x: Term, n: Term): Sentence {
   const fewer = add(countOf(without(a, x), n), ite(lt(x, n), ONE, ZERO));
-  return implies(and(le(ZERO, x), a(x)), eq(countOf(a, n), fewer));
+  return sentence(
+    "a position less counts one less",
+    implies(and(le(ZERO, x), a(x)), eq(countOf(a, n), fewer)),
+  );
 }
 
-/** If `f` takes the positions of `b` to different ones of `a`, then `a` counts as many. */
-function embeds([b, m]: readonly [Holds, Term], [a, n]: readonly [Holds, Term], f: Holds): Term {
+const EMBEDS = "a set counts as many as one that is embedded in it";
+
+/** `f` takes the positions of `b` below `m` to different ones of `a` below `n`. */
+function embeds(b: Holds, m: Term, a: Holds, n: Term, f: Holds): Sentence {
   const isInto = every(ZERO, m, (j) => implies(b(j), and(within(ZERO, f(j), n), a(f(j)))));
   const isOneToOne = every(ZERO, m, (j) => every(ZERO, j, (i) => not(eq(f(i), f(j)))));
-  return implies(and(isInto, isOneToOne), le(countOf(b, m), countOf(a, n)));
+  return sentence(EMBEDS, implies(and(isInto, isOneToOne), le(countOf(b, m), countOf(a, n))));
 }
+
+const LENGTH = "the length of a list";
 
 const lemmas: LinkCase = {
   title: "lemmas about counts",
   explore(link) {
-    const [a, b] = ["a", "b"].map(
-      (it): Holds =>
-        (k) =>
-          app(it, "Bool", [k]),
-    ) as [Holds, Holds];
-    const f: Holds = (k) => app("f", "Int", [k]);
-    const [k, n, x] = ["k", "n", "x"].map(anyInt) as [Term, Term, Term];
-    link.run.assume(and(le(ZERO, k), le(ZERO, n)));
-    const induction = (label: string, claim: (at: Term) => Term, ...given: Term[]): void => {
-      link.show(`${label}: the base`, claim(ZERO), and(...given));
-      link.show(`${label}: the step`, claim(add(k, ONE)), and(claim(k), ...given));
+    const a = unknown("a", "Bool");
+    const b = unknown("b", "Bool");
+    const f = unknown("f", "Int");
+    const k = anyInt("k");
+    const n = anyInt("n");
+    const x = anyInt("x");
+    link.given(sentence("k and n are lengths", and(le(ZERO, k), le(ZERO, n))), DEFINITION);
+    const induction = (
+      claim: (at: Term) => Sentence,
+      from: Premise[],
+      ...more: Sentence[]
+    ): void => {
+      link.show(claim(ZERO), { from, baseOf: LENGTH });
+      const hypotheses = [claim(k), ...more].map((it) => by(it, hypothesis(LENGTH)));
+      link.show(claim(add(k, ONE)), { from: [...hypotheses, ...from] });
     };
-    induction("a count is in its range", (at) => isBounded(a, at), unfolds(a, k));
-    induction(
-      "all positions count",
-      countsAll,
-      unfolds(() => TRUE, k),
-    );
-    induction("large sets meet", (at) => meet(a, b, at), unfolds(a, k), unfolds(b, k));
-    induction(
-      "a position less",
-      (at) => removes(a, x, at),
-      unfolds(a, k),
-      unfolds(without(a, x), k),
-    );
+    induction((at) => isBounded(a, at), [unfolds(a, k)]);
+    induction(countsAll, [unfolds(always, k)]);
+    induction((at) => meet(a, b, at), [unfolds(a, k), unfolds(b, k)]);
+    induction((at) => removes(a, x, at), [unfolds(a, k), unfolds(without(a, x), k)]);
     // This induction is for all `a` at once, so its step may assume the claim of another set too.
-    const less = without(a, f(k));
-    const ofLess = embeds([b, k], [less, n], f);
-    const given = [unfolds(b, k), isBounded(a, n), removes(a, f(k), n)];
-    link.show("an embedding: the base", embeds([b, ZERO], [a, n], f), and(...given));
-    link.show(
-      "an embedding: the step",
-      embeds([b, add(k, ONE)], [a, n], f),
-      and(embeds([b, k], [a, n], f), ofLess, ...given),
+    induction(
+      (at) => embeds(b, at, a, n, f),
+      [unfolds(b, k), by(isBounded(a, n), ABOVE), by(removes(a, f(k), n), ABOVE)],
+      embeds(b, k, without(a, f(k)), n, f),
     );
   },
 };
 
-const anyMembers = (name: string): Rec => shapes.configuration.any(name, []) as Rec;
-const anySet =
-  (name: string): Callable =>
-  (id) =>
-    app(name, "Bool", [id as Term]);
-const listOf = (members: Rec, key: string): Arr => members.raw(key) as Arr;
+/** Any two sets of names. */
+const P = named("P", (id: Value) => unknown("P", "Bool")(id));
+const Q = named("Q", (id: Value) => unknown("Q", "Bool")(id));
+
 const inList =
-  (list: Arr, set: Callable): Holds =>
+  (names: Arr, set: typeof P): Holds =>
   (k) =>
-    set(list.at(k)) as Term;
+    set(names.at(k));
 
-/** Instances of `embeds`: a list's positions go to the same ones, or to those of the same names. */
-function assumeEmbeddings(
-  link: Link,
-  [from, p]: readonly [Arr, Callable],
-  [to, q]: readonly [Arr, Callable],
-): void {
-  const byName: Holds = (k) => pos(to.names as Term, elem(from.names as Term, k));
-  const counts = [
-    [inList(from, p), from.length],
-    [inList(to, q), to.length],
-  ] as const;
-  link.run.assume(embeds(...counts, byName), "counting");
-  const isInto = every(ZERO, from.length, (k) => implies(counts[0][0](k), counts[1][0](k)));
-  const isLess = le(countOf(...counts[0]), countOf(...counts[1]));
-  link.run.assume(implies(and(le(from.length, to.length), isInto), isLess), "counting");
+/** Instances of `embeds`: a list's positions go to those of the same names, or to the same ones. */
+function givenEmbeddings(link: Link, from: Arr, p: typeof P, to: Arr, q: typeof P): void {
+  const byName: Holds = (k) => pos(termOf(to.names), elem(termOf(from.names), k));
+  const b = inList(from, p);
+  const a = inList(to, q);
+  link.given(embeds(b, from.length, a, to.length, byName), proved());
+  const isInto = every(ZERO, from.length, (k) => implies(b(k), a(k)));
+  const isLess = le(countOf(b, from.length), countOf(a, to.length));
+  link.given(sentence(EMBEDS, implies(and(le(from.length, to.length), isInto), isLess)), proved());
 }
-
-const isQuorum = (link: Link, members: Value, set: Callable): Term =>
-  link.holds("terms.isQuorum", members, set);
 
 const near: LinkCase = {
   title: "the quorums of near configurations meet",
   counts: true,
   explore(link) {
-    const [c, d, p, q] = [anyMembers("c"), anyMembers("d"), anySet("P"), anySet("Q")];
-    const voters = listOf(c, "voters");
-    link.run.assume(forAllNames((id) => not(and(p(id) as Term, q(id) as Term))));
-    link.run.assume(meet(inList(voters, p), inList(voters, q), voters.length), "counting");
-    link.run.assume(isQuorum(link, c, p));
-    link.show("those of one configuration meet", not(isQuorum(link, c, q)));
+    const c = any(shapes.configuration, "c");
+    const d = any(shapes.configuration, "d");
+    const voters = listOf(c.raw("voters"));
+    const areApart = forAllNames((id) => not(and(P(id), Q(id))));
+    link.given(sentence("P and Q share no name", areApart), DEFINITION);
+    link.given(meet(inList(voters, P), inList(voters, Q), voters.length), proved());
+    link.given(that(isQuorum, c, P), DEFINITION);
+    link.show(sentence(QUORUMS.meet, not(link.term(isQuorum, c, Q))));
     for (const key of ["voters", "outgoingVoters"])
-      assumeEmbeddings(link, [listOf(d, key), q], [voters, q]);
-    link.show("those of two meet", not(isQuorum(link, d, q)), link.holds("terms.areNear", c, d));
+      givenEmbeddings(link, listOf(d.raw(key)), Q, voters, Q);
+    link.show(sentence(QUORUMS.meetIfNear, not(link.term(isQuorum, d, Q))), {
+      when: that(areNear, c, d),
+    });
   },
 };
 
@@ -159,22 +155,23 @@ const monotone: LinkCase = {
   title: "a quorum has a member, may grow, and does not depend on the order of voters",
   counts: true,
   explore(link) {
-    const [c, d, p, q] = [anyMembers("c"), anyMembers("d"), anySet("P"), anySet("Q")];
-    const voters = listOf(c, "voters");
-    link.run.assume(isQuorum(link, c, p));
-    link.show("it has voters", lt(ZERO, voters.length));
-    const isEmpty = forAllNames((id) => not(p(id) as Term));
-    const [counted, all] = [inList(voters, p), (): Term => TRUE];
-    const given = [meet(counted, all, voters.length), countsAll(voters.length)];
-    link.show("it has a member", not(isEmpty), and(...given));
+    const c = any(shapes.configuration, "c");
+    const d = any(shapes.configuration, "d");
+    const voters = listOf(c.raw("voters"));
+    link.given(that(isQuorum, c, P), DEFINITION);
+    link.show(sentence(QUORUMS.haveVoters, lt(ZERO, voters.length)));
+    const isEmpty = forAllNames((id) => not(P(id)));
+    const used = [meet(inList(voters, P), always, voters.length), countsAll(voters.length)];
+    link.show(sentence(QUORUMS.haveAMember, not(isEmpty)), {
+      from: used.map((it) => by(it, proved())),
+    });
     for (const key of ["voters", "outgoingVoters"])
-      assumeEmbeddings(link, [listOf(c, key), p], [listOf(d, key), q]);
-    link.run.assume(forAllNames((id) => implies(p(id) as Term, q(id) as Term)));
-    link.show(
-      "a larger set is one of the same voters",
-      link.goal("terms.isQuorum", d, q),
-      link.holds("cluster/members.haveSameVoters", c, d),
-    );
+      givenEmbeddings(link, listOf(c.raw(key)), P, listOf(d.raw(key)), Q);
+    const isLarger = forAllNames((id) => implies(P(id), Q(id)));
+    link.given(sentence("Q has all of P", isLarger), DEFINITION);
+    link.show(sentence(QUORUMS.grow, link.goal(that(isQuorum, d, Q))), {
+      when: that(haveSameVoters, c, d),
+    });
   },
 };
 

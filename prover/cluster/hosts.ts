@@ -1,10 +1,31 @@
 /** The cases for what is no step of this kernel: starts, writes, and the steps of others. */
+import { areVoters, isLinked, pastOf, sameView, wasReached } from "../../spec/cluster/link.ts";
+import {
+  changesNameTheirVoters,
+  staysOrChanges,
+  votersFollowChanges,
+} from "../../spec/cluster/members.ts";
+import {
+  hasEnded,
+  isPromised,
+  isTrue,
+  mayHappen,
+  sendsTheTruth,
+} from "../../spec/cluster/messages.ts";
+import { plainView } from "../../spec/cluster/moves.ts";
+import { effectRules } from "../../spec/contract/effects.ts";
+import { invariant } from "../../spec/contract/invariant.ts";
+import { writeRules } from "../../spec/contract/rules.ts";
+import { bootstrapped, holds, written } from "../../spec/contract/storage.ts";
+import { by, type Formula, named, sentence } from "../argument/argument.ts";
+import { nameOf, restated, that } from "../argument/formulas.ts";
+import { assumed, BEFORE, BY_STEP, DEFINITION, earlier, proved, RUN } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import {
   add,
   and,
-  app,
   eq,
+  FALSE,
   implies,
   le,
   lt,
@@ -16,84 +37,77 @@ import {
   within,
   ZERO,
 } from "../smt/terms.ts";
-import type { Arr, Rec, Value } from "../symbolic/values.ts";
-import { agreement, grown, partOf } from "./growth.ts";
-import { anyEvent } from "./leading.ts";
-import type { Link } from "./link.ts";
+import type { Rec } from "../symbolic/values.ts";
+import { agreement, anyLaterCore, GROWS, grown } from "./growth.ts";
+import type { LinkCase } from "./link.ts";
+import { anyEarlierState, anyServer, anyStart, anyStep, STORED_IS_A_NUMBER } from "./premises.ts";
 import { takeOwnMove } from "./queues.ts";
-import { anyInt, anyName, anyServer, anyStep, higher, type LinkCase, Server } from "./stage.ts";
-import { anyCore, anyView, type Cluster, founding } from "./states.ts";
-import { eventShapes, takeStep } from "./steps.ts";
+import { anyCore, anyView, founding, inKernel, inModules } from "./states.ts";
+import { takeStep } from "./steps.ts";
 import { Members } from "./tla-values.ts";
-
-/** A server after `recover`, with what the kernel's proof shows of it. */
-export function recovered(link: Link, core: Value, disk: Value): { n: Server; effects: Value } {
-  const n = new Server(link, core, shapes.state.any("n", []));
-  const effects = shapes.effectList.any("effects", []);
-  link.assume("invariant.invariant", link.config, n.state, n.past);
-  link.assume("storage.recovered", disk, n.state, effects);
-  return { n, effects };
-}
+import { any, anyEvent, anyInt, anyName, eventShapes, listOf, partOf, unknown } from "./values.ts";
 
 const start: LinkCase = {
   title: "the cluster begins",
   explore(link) {
-    const [disk, members] = [
-      shapes.durable.any("disk", []),
-      shapes.configuration.any("members", []),
-    ];
-    const [now, t] = [link.cluster("g", anyCore("g")), anyInt("t")];
-    const instances = { Server: [link.id], Term: [ZERO, t], Nat: [ZERO] };
-    link.run.assume(link.read("HostInit", now, instances));
-    link.recall("FoundingStays", now, instances);
-    // What the theorem assumes of the first start of a server.
-    link.assume("storage.bootstrapped", members, disk);
-    link.assume("cluster/link.areVoters", founding(), members);
-    const { n } = recovered(link, now.core, disk);
+    const { id } = link;
+    const disk = any(shapes.durable, "disk");
+    const members = any(shapes.configuration, "members");
+    const now = link.cluster("g");
+    const t = anyInt("t");
+    const instances = { Server: [id], Term: [ZERO, t], Nat: [ZERO] };
+    link.given(link.definition("HostInit", { now, instances }), DEFINITION);
+    link.recall(["FoundingStays"], { now, instances });
+    link.given(that(bootstrapped, members, disk), proved(), assumed("founders"));
+    link.given(that(areVoters, founding(), members), assumed("founders"));
+    const { n } = anyStart(link, now.core, disk);
+    const atFirst = { baseOf: RUN };
     for (const at of ["now", "done"] as const)
-      link.claim("cluster/link.sameView", now.view(link.id, at), n.view("n"));
-    link.show("it has the first role", eq(now.role(link.id) as Term, n.role));
-    link.show(
-      "no write is pending",
-      eq(now.position("done", link.id), now.position("now", link.id)),
+      link.show(that(sameView, now.view(id, at), n.view("n")), atFirst);
+    link.show(sentence("it has the first role", eq(now.role(id), n.role)), atFirst);
+    const isIdle = eq(now.position("done", id), now.position("now", id));
+    link.show(sentence("no write is pending", isIdle), atFirst);
+    link.show(that(isLinked, now.core, n.state), atFirst);
+    link.show(that(holds, disk, n.state), atFirst);
+    link.where(sentence("t is a term", le(ZERO, t)), () =>
+      link.show(that(votersFollowChanges, now.core, t), atFirst),
     );
-    link.claim("cluster/link.isLinked", now.core, n.state);
-    link.claim("storage.holds", disk, n.state);
-    link.where(le(ZERO, t), () => link.claim("cluster/members.votersFollowChanges", now.core, t));
   },
 };
 
 const crash: LinkCase = {
   title: "a server crashes",
   explore(link) {
-    const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
-    const effect = takeOwnMove(link, { lemma: "ServersCanCrash", does: "crash", now, next });
-    link.show("it is a follower", eq(next.role(link.id) as Term, str("follower")), effect);
+    const now = link.cluster("g");
+    const next = link.cluster("h");
+    const from = takeOwnMove(link, { lemma: "ServersCanCrash", does: "crash", now, next });
+    link.show(sentence("it is a follower", eq(next.role(link.id), str("follower"))), { from });
   },
 };
 
 const restart: LinkCase = {
   title: "a server recovers",
   explore(link) {
-    // The state whose write is on the disk. It may have had other settings.
-    const before = (shapes.config.any("before", []) as Rec).with("id", link.id);
-    const s = new Server(link, anyCore("g"), shapes.state.any("s", [])).assumeLinked(before);
-    const disk = shapes.durable.any("disk", []);
-    link.assume("storage.holds", disk, s.state);
-    const { n } = recovered(link, s.core, disk);
+    // The state whose write is on the disk.
+    const s = anyEarlierState(link, anyCore("g"), "s", link.id);
+    const disk = any(shapes.durable, "disk");
+    link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
+    const { n } = anyStart(link, s.core, disk);
+    link.given(restated(sameView), BEFORE, assumed("names"));
     const now = link.cluster("g", s.core, { at: "now", view: s.view("g"), role: str("follower") });
-    takeStep(link, now, link.value("cluster/moves.plainView", n.state), n.role);
-    link.claim("cluster/link.isLinked", s.core, n.state);
-    link.claim("storage.holds", disk, n.state);
+    takeStep(link, now, link.record(plainView, n.state), n.role);
+    link.show(that(isLinked, s.core, n.state));
+    link.show(that(holds, disk, n.state));
   },
 };
 
 const writeEnds: LinkCase = {
   title: "a write ends",
   explore(link) {
-    const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
-    const [done, end] = [now.position("done", link.id), now.position("now", link.id)];
-    link.run.assume(lt(done, end));
+    const now = link.cluster("g");
+    const next = link.cluster("h");
+    const isPending = lt(now.position("done", link.id), now.position("now", link.id));
+    link.given(sentence("the write is the oldest of the queue", isPending), assumed("order"));
     takeOwnMove(link, { lemma: "WritesCanEnd", does: "pop", now, next });
   },
 };
@@ -103,46 +117,52 @@ const diskFollows: LinkCase = {
   explore(link) {
     const s = anyServer(link);
     const { n, step } = anyStep(link, s, anyEvent(), shapes.role);
-    const [disk, result] = ["disk", "result"].map((it) => shapes.durable.any(it, []));
-    const write = shapes.effects.persist.any("write", []);
-    link.assume("storage.holds", disk, s.state);
-    const holds = (it: Value): Term => link.goal("storage.holds", it, n.state);
-    link.show("without a write", holds(disk), link.holds("rules.writeRules", step, null));
-    link.assume("rules.writeRules", step, write);
+    const disk = any(shapes.durable, "disk");
+    const result = any(shapes.durable, "result");
+    const write = any(shapes.effects.persist, "write");
+    link.given(that(holds, disk, s.state), BEFORE);
+    link.show(that(holds, disk, n.state), {
+      from: [by(that(writeRules, step, null), BY_STEP)],
+      inParts: "without a write",
+    });
+    link.given(that(writeRules, step, write), BY_STEP);
     // The kernel's case is about a disk and a write without a gap.
-    const hasNoGap = (entries: Value, first: Term): Term => {
-      const [{ length, at }, k] = [entries as Arr, anyInt("k")];
+    const hasNoGap = (of: Rec, first: Term): Term => {
+      const { length, at } = listOf(of.raw("entries"));
+      const k = anyInt("k");
       return implies(within(ZERO, k, length), eq(link.field(at(k), "index"), add(first, k)));
     };
-    link.show(
-      "the disk has no gap",
-      hasNoGap(link.field(disk, "entries"), higher(link.field(disk, "snapshot", "lastIndex"))),
-    );
-    link.show(
-      "the write has no gap",
-      hasNoGap(link.field(write, "entries"), link.field(write, "replaceFrom")),
-    );
-    link.assume("storage.written", s.state, n.state, disk, write, result);
-    link.show("after durableAfter", holds(result));
-    link.show("there is no second write", not(link.holds("effects.effectRules", step, write)));
-    // At any later time the disk of the modules has the view of that state.
+    const first = add(link.field(disk, "snapshot", "lastIndex"), ONE);
+    link.show(sentence("the disk has no gap", hasNoGap(disk, first)));
+    link.show(sentence("the write has no gap", hasNoGap(write, link.field(write, "replaceFrom"))));
+    link.given(that(written, s.state, n.state, disk, write, result), proved(), assumed("writes"));
+    link.show(that(holds, result, n.state), { inParts: "after durableAfter" });
+    link.show(sentence("there is no second write", FALSE), {
+      from: [by(that(effectRules, step, write), BY_STEP)],
+    });
+    // When the write has ended, the disk of the modules has the view of that state.
+    link.given(restated(sameView), BEFORE);
     const later = link.cluster("h", anyCore("h"), { at: "done", view: n.view("h") });
-    link.recall("DisksKnow", later, {});
-    link.claim("cluster/messages.hasEnded", later.core, link.id, write);
+    link.recall(["DisksKnow"], { now: later });
+    link.show(that(hasEnded, later.core, link.id, write));
   },
 };
 
 const promises: LinkCase = {
   title: "a message that waited for its write is true",
   explore(link) {
-    const [view, position] = [anyView("b"), anyInt("position")];
+    const view = named("b", anyView("b"));
+    const position = anyInt("position");
     const now = link.cluster("g", anyCore("g"), { at: position, view });
-    link.run.assume(and(le(ZERO, position), le(position, now.position("done", link.id))));
-    link.recall("EndedWritesKeepTheirPromise", now, { Nat: [position] });
+    const isOver = and(le(ZERO, position), le(position, now.position("done", link.id)));
+    link.given(sentence("the write of the view b has ended", isOver), assumed("order"));
+    link.recall(["EndedWritesKeepTheirPromise"], { now, instances: { Nat: [position] } });
     for (const [kind, shape] of Object.entries(shapes.messages)) {
-      const m = shape.any("m", []);
-      const isPromised = link.holds("cluster/messages.isPromised", link.id, view, m);
-      link.show(kind, link.goal("cluster/messages.isTrue", now.core, m), isPromised);
+      const m = any(shape, "m");
+      link.show(that(isTrue, now.core, m), {
+        from: [by(that(isPromised, link.id, view, m), earlier(nameOf(sendsTheTruth)))],
+        inParts: kind,
+      });
     }
   },
 };
@@ -150,59 +170,77 @@ const promises: LinkCase = {
 const grows: LinkCase = {
   title: "the core only grows",
   explore(link) {
-    const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
+    const now = link.cluster("g");
+    const next = link.cluster("h");
     const { clauses, instances } = agreement(link, next.core, grown(now.core, next.core), now.core);
-    link.recall("CoreGrows CommittedOnlyGrows", now, instances, next);
-    for (const [label, holds] of clauses) link.run.require(holds, label);
+    link.recall(["CoreGrows", "CommittedOnlyGrows"], { now, next, instances });
+    link.show({ file: null, name: GROWS, clauses });
   },
 };
 
 const othersAct: LinkCase = {
   title: "what is true stays true when the core grows",
   explore(link) {
-    const s = anyServer(link);
-    const [g, h] = [s.core as Rec, grown(s.core as Rec, anyCore("h"))];
-    link.claim("cluster/link.isLinked", h, s.state);
-    link.claim("invariant.invariant", link.config, s.state, new Server(link, h, s.state).past);
-    const stays = (label: string, name: string, ...args: Value[]): void =>
-      link.show(label, link.goal(name, h, ...args), link.holds(name, g, ...args));
-    stays("wasReached", "cluster/link.wasReached", link.id, s.state);
-    for (const [kind, shape] of eventShapes())
-      stays(kind, "cluster/messages.mayHappen", link.id, shape.any("event", []));
-    const [t, i, j] = ["t", "i", "j"].map(anyInt) as [Term, Term, Term];
-    link.where(eq(partOf(g, "last", t), partOf(h, "last", t)), () => {
-      stays("votersFollow changes", "cluster/members.changesNameTheirVoters", t);
-      stays("votersFollow others", "cluster/members.staysOrChanges", t, i, j);
+    const { id, config } = link;
+    const { core: g, state: s } = anyServer(link);
+    const h = anyLaterCore(link, g);
+    link.show(that(isLinked, h, s));
+    link.show(that(invariant, config, s, link.record(pastOf, h, id)));
+    const stays = (inParts: string, of: (core: Rec) => Formula): unknown =>
+      link.show(of(h), { when: of(g), inParts });
+    stays("wasReached", (core) => that(wasReached, core, id, s));
+    for (const [kind, shape] of eventShapes()) {
+      const event = any(shape, "event");
+      stays(kind, (core) => that(mayHappen, core, id, event));
+    }
+    const t = anyInt("t");
+    const isSame = eq(partOf(g, "last", t), partOf(h, "last", t));
+    link.where(sentence("the log of the leader of t stays", isSame), () => {
+      stays("votersFollow changes", (core) => that(changesNameTheirVoters, core, t));
+      stays("votersFollow others", (core) =>
+        that(staysOrChanges, core, t, anyInt("i"), anyInt("j")),
+      );
     });
   },
 };
 
-/** `stored` of the modules is a set. The highest index in it says as much. */
+/** `stored` of the modules is a set. Only here are indexes those of the modules. */
 const storedIsANumber: LinkCase = {
   title: "what is stored is a number",
   explore(link) {
-    const [id, t, i] = [anyName("p"), anyInt("t"), anyInt("i")];
-    const cluster = link.cluster("g", anyCore("g"));
-    const isIn = (...parts: Term[]): Term => app("isInStored", "Bool", parts);
-    const set = new Members((it) => isIn(...(it as Term[])));
-    const highest = higher(partOf(cluster.core, "stored", id, t));
-    const instances = { Server: [id], Term: [t], Index: [i, highest] };
-    link.recall("StoredEntriesWereSent StoredHasNoGaps", cluster.with("stored", set), instances);
-    link.run.assume(and(le(ZERO, t), le(ZERO, i)));
-    const isBounded = and(le(ONE, i), le(i, higher(partOf(cluster.core, "last", t))));
-    link.show("there is a highest index", isBounded, isIn(id, t, i));
+    const id = anyName("p");
+    const t = anyInt("t");
+    const i = anyInt("i");
+    const isIn = unknown("isInStored", "Bool");
+    const now = link.cluster("g").with("stored", new Members((it) => isIn(...(it as Term[]))));
+    const stored = partOf(now.core, "stored", id, t);
+    const highest = inModules(stored);
+    const instances = { Server: [id], Term: [t], Index: [inKernel(i), stored] };
+    link.recall(["StoredEntriesWereSent", "StoredHasNoGaps"], { now, instances });
+    link.given(sentence("t is a term, and i an index", and(le(ZERO, t), le(ZERO, i))), DEFINITION);
+    const isBounded = and(le(ONE, i), le(i, inModules(partOf(now.core, "last", t))));
+    link.show(sentence("there is a highest index", isBounded), {
+      when: sentence("i is stored", isIn(id, t, i)),
+    });
     const isHighest = and(
       or(eq(highest, ONE), isIn(id, t, highest)),
       implies(isIn(id, t, i), le(i, highest)),
     );
-    link.show(
-      "it tells the rest",
-      eq(isIn(id, t, i), cluster.isStored(id, t, i)),
-      and(isHighest, not(eq(i, ONE))),
-    );
+    link.show(sentence(STORED_IS_A_NUMBER, eq(isIn(id, t, i), now.isStored(id, t, i))), {
+      from: [by(sentence("the core has the highest index", isHighest), DEFINITION)],
+      when: sentence("i is not that of the founding entry", not(eq(i, ONE))),
+    });
   },
 };
 
 export const HOST_CASES: readonly LinkCase[] = [
-  ...[start, crash, restart, writeEnds, diskFollows, promises, grows, othersAct, storedIsANumber],
+  start,
+  crash,
+  restart,
+  writeEnds,
+  diskFollows,
+  promises,
+  grows,
+  othersAct,
+  storedIsANumber,
 ];

@@ -1,46 +1,65 @@
-/** The contract, `spec/cluster/` and the modules of TLA+, loaded for one symbolic run. */
+/** An `Argument` about the contract, `spec/cluster/` and the modules of TLA+. */
+import { sameEntry } from "../../spec/contract/terms.ts";
 import type { Expression } from "../../tla-checker/syntax/tree.ts";
+import {
+  Argument,
+  by,
+  type Claim,
+  conjunction,
+  type Formula,
+  type GoalOptions,
+  named,
+  type Premise,
+  type Sentence,
+  sentence,
+} from "../argument/argument.ts";
+import { nameOf, that, type Values } from "../argument/formulas.ts";
+import { proved } from "../argument/grounds.ts";
 import { Program } from "../interpreter/program.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import { logicModel } from "../raft/logic.ts";
 import * as shapes from "../raft/shapes.ts";
 import { CLUSTER } from "../raft/sources.ts";
-import { type Clause, CONTRACT } from "../raft/subject.ts";
+import { CONTRACT } from "../raft/subject.ts";
 import { vectorModel } from "../raft/vector.ts";
-import { and, eq, forAllNames, implies, Term, TRUE, ZERO } from "../smt/terms.ts";
-import type { Execution, Mode } from "../symbolic/execution.ts";
+import { and, eq, type Term, ZERO } from "../smt/terms.ts";
+import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
-import {
-  type Callable,
-  type Rec,
-  rec,
-  refuse,
-  same,
-  truthy,
-  type Value,
-} from "../symbolic/values.ts";
+import { type Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import type { Modules } from "./modules.ts";
 import { Quorums } from "./quorums.ts";
-import { Cluster, CodedEntry, type Known } from "./states.ts";
+import { anyCore, Cluster, CodedEntry, inModules, type Known } from "./states.ts";
 import { type Context, type Instances, namesOf, rigidBinding, TlaReader } from "./tla-reader.ts";
+import { any, recordOf, termOf } from "./values.ts";
 
-/** The clauses that `name` gives for its arguments. A truth value is one clause. */
-export type Formula = readonly [name: string, ...args: Value[]];
+export interface LinkCase {
+  readonly title: string;
+  /** It reads the contract's quorums as they are written, by counting. */
+  readonly counts?: true;
+  readonly explore: (link: Link) => void;
+}
 
-export class Link {
-  readonly run: Execution;
-  readonly config = shapes.config.any("config", []) as Rec;
-  readonly id = this.config.raw("id") as Term;
+/** Where a definition of the modules is read. Indexes among the instances are the kernel's. */
+export interface Reading {
+  readonly now: Cluster;
+  readonly next?: Cluster;
+  readonly instances?: Instances;
+}
+
+export class Link extends Argument {
+  readonly config = any(shapes.config, "config");
+  readonly id = termOf(this.config.raw("id"));
+  readonly #run: Execution;
   readonly #program: Program;
   readonly #quorums: Quorums;
   readonly #modules: Modules;
   readonly #reader: TlaReader;
 
-  /** `counts`: the contract's quorums are read as they are written, by counting. */
   constructor(run: Execution, sources: Sources, modules: Modules, counts: boolean) {
-    this.run = run;
+    super(run, (file, name) => this.#program.function(file, name));
+    this.#run = run;
     this.#modules = modules;
-    const quorums = new Quorums(run);
+    const quorums = new Quorums(run, this);
     this.#quorums = quorums;
     this.#program = new Program(run, sources, {
       models: {
@@ -61,87 +80,95 @@ export class Link {
     });
   }
 
+  /** A sentence of one clause is always shown in parts. */
+  override show(claim: Claim, options: GoalOptions = {}): Sentence {
+    const [only, other] = "clauses" in claim ? claim.clauses : [];
+    return super.show(claim, only && !other ? { inParts: only[0], ...options } : options);
+  }
+
+  /** Takes invariants, lemmas or properties of steps that the modules prove as premises. */
+  recall(names: readonly string[], reading: Reading): void {
+    const instances = { Server: [this.id], ...reading.instances };
+    for (const name of names) {
+      this.#modules.provedBodyOf(name);
+      this.given(this.definition(name, { ...reading, instances }), proved());
+    }
+  }
+
   /**
-   * A function of the contract by `FILE.NAME`, or one of `spec/cluster/` by `cluster/FILE.NAME`.
+   * Takes a step by a lemma `\A parameters : guard => ENABLED (action /\ effect)`. It shows the
+   * guard, and returns the effect.
    */
-  #function(name: string): Callable {
-    const [file = "", exported = ""] = name.split(".");
-    return this.#program.function(
-      `spec/${file.includes("/") ? "" : "contract/"}${file}.ts`,
-      exported,
-    );
+  take(name: string, args: readonly Value[], reading: Reading): Premise {
+    const reader = this.#reader;
+    const left = [...args];
+    let context = contextOf(reading);
+    let e = this.#modules.provedBodyOf(name);
+    const bounds: (readonly [string, Expression])[] = [];
+    const show = (label: string, formula: () => Term): unknown =>
+      this.show(sentence(`${name}: ${label}`, this.within(formula)));
+    for (; e.kind === "forall"; e = e.body) {
+      for (const [parameter, set] of namesOf(e.bounds)) {
+        const given = left.length > 0 ? left.shift() : refuse(`${name} with more parameters`);
+        const value = set.kind === "apply" && set.name === "Index" ? inModules(given) : given;
+        show(`${parameter} has its type`, () => reader.isIn(value, set, context));
+        bounds.push([parameter, set]);
+        context = rigidBinding(context, parameter, value);
+      }
+    }
+    if (e.kind === "apply" && e.name === "=>") {
+      const [guard, rest] = e.arguments as readonly [Expression, Expression];
+      show("its guard", () => reader.formula(guard, context, -1));
+      e = rest;
+    }
+    const step = e.kind === "enabled" && e.operand.kind === "and" ? e.operand.operands : [];
+    const [action, ...effects] = step;
+    if (left.length > 0 || action === undefined) return refuse(`${name} in another form`);
+    this.#modules.assertIsStep(bounds, action);
+    const effect = this.within(() => and(...effects.map((it) => reader.formula(it, context, 1))));
+    return by({ ...this.#modules.nameOf(name), clauses: [[name, effect]] }, proved());
+  }
+
+  // The methods below state nothing: they only make values.
+
+  /** A consequence of a definition of the modules. */
+  definition(name: string, reading: Reading): Sentence {
+    const body = this.#modules.bodyOf(name);
+    const holds = this.within(() => this.#reader.formula(body, contextOf(reading), 1));
+    return { ...this.#modules.nameOf(name), clauses: [[name, holds]] };
   }
 
   /** What `evaluate` gives. A function that it returns is still to be called in here. */
   within<T>(evaluate: () => T): T {
-    return this.run.formula("assumption", evaluate).value ?? refuse("a formula without a value");
+    return this.#run.formula("assumption", evaluate).value ?? refuse("a formula without a value");
   }
 
-  value(...[name, ...args]: Formula): Value {
-    return this.within(() => [this.#function(name)(...args)])[0];
+  #value({ file, name, args }: Formula): Value {
+    return this.within(() => this.#program.function(file, name)(...args));
   }
 
-  /** A formula as a premise. */
-  holds(...formula: Formula): Term {
-    return and(...this.clauses("assumption", ...formula).map(([, it]) => it));
+  term<P extends unknown[]>(
+    f: (...args: P) => number | string | boolean,
+    ...args: Values<P>
+  ): Term {
+    return termOf(this.#value(that(f, ...args)));
   }
 
-  /** A formula as a goal: it must be defined too. */
-  goal(...formula: Formula): Term {
-    return and(...this.clauses("claim", ...formula).map(([, it]) => it));
+  record<P extends unknown[]>(f: (...args: P) => object, ...args: Values<P>): Rec {
+    return named(`${nameOf(f).name}(…)`, recordOf(this.#value(that(f, ...args))));
   }
 
   field(object: Value, ...path: readonly string[]): Term {
-    const [it] = this.within(() => [
-      path.reduce((inner, key) => field(this.run, inner, key), object),
-    ]);
-    return it as Term;
+    return termOf(this.within(() => path.reduce((it, key) => field(this.#run, it, key), object)));
   }
 
-  /** As a claim, the last clause says that the others are defined. */
-  clauses(mode: Mode, ...[name, ...args]: Formula): readonly Clause[] {
-    const [, own] = name.split(".") as [string, string];
-    const { value = refuse("a formula without a value"), isDefined } = this.run.formula(
-      mode,
-      () => {
-        const result = this.#function(name)(...args);
-        if (result instanceof Term) return [[own, truthy(result)] as const];
-        const record = this.run.expect(result, "Rec");
-        return record.keys.map((key): Clause => [key, truthy(field(this.run, record, key))]);
-      },
-    );
-    return mode === "claim" ? [...value, ["is defined", isDefined]] : value;
+  /** A formula as a part of a goal: it holds, and is defined. */
+  goal(formula: Formula): Term {
+    return conjunction(this.evaluate(formula, "claim"));
   }
 
-  assume(...formula: Formula): void {
-    for (const [label, holds] of this.clauses("assumption", ...formula))
-      this.run.assume(holds, label);
-  }
-
-  /** Makes a condition of each clause. */
-  claim(...formula: Formula): readonly Clause[] {
-    const [, group] = formula[0].split(".");
-    const clauses = this.clauses("claim", ...formula);
-    for (const [label, holds] of clauses)
-      this.run.require(holds, label === group ? label : `${group} ${label}`);
-    return clauses;
-  }
-
-  /** The same, and later conditions may rest on them. */
-  establish(...formula: Formula): void {
-    for (const [label, holds] of this.claim(...formula).slice(0, -1)) this.run.assume(holds, label);
-  }
-
-  /** Does `work` on the paths where `when` holds. */
-  where(when: Term, work: () => void): void {
-    const { run } = this;
-    const toItsEnd = (): Value =>
-      (run.attempt(() => void work()) ?? refuse("a case that ends early")).value;
-    run.branch(when, toItsEnd, () => undefined);
-  }
-
-  cluster(name: string, core: Value, known?: Omit<Known, "id">): Cluster {
-    return new Cluster(name, core as Rec, this.#quorums, known && { id: this.id, ...known });
+  cluster(name: string, core = anyCore(name), known?: Omit<Known, "id">): Cluster {
+    return new Cluster(name, core, this.#quorums, known && { id: this.id, ...known });
   }
 
   sameRecord(a: Rec, b: Rec): Term {
@@ -149,80 +176,12 @@ export class Link {
     if (a.keys.toSorted().join() !== b.keys.toSorted().join()) refuse("records with other fields");
     const asEntry = (it: Rec): Value => rec({ index: ZERO, term: ZERO, payload: it.raw("value") });
     const sameAt = (key: string): Term =>
-      key === "value"
-        ? this.holds("terms.sameEntry", asEntry(a), asEntry(b))
-        : same(a.raw(key), b.raw(key));
+      key === "value" ? this.term(sameEntry, asEntry(a), asEntry(b)) : same(a.raw(key), b.raw(key));
     return and(...a.keys.map(sameAt));
   }
+}
 
-  #weakened(e: Expression, now: Cluster, instances: Instances, next?: Cluster): Term {
-    const context = { now, next, instances, bound: new Map(), rigid: [] };
-    return this.within(() => this.#reader.formula(e, context, 1));
-  }
-
-  /** A consequence of the definition `name`, in the state `now` or the step to `next`. */
-  read(name: string, now: Cluster, instances: Instances, next?: Cluster): Term {
-    return this.#weakened(this.#modules.bodyOf(name), now, instances, next);
-  }
-
-  /** Assumes invariants, lemmas or properties of steps that `tla prove` has shown. */
-  recall(names: string, now: Cluster, instances: Instances, next?: Cluster): void {
-    for (const name of names.split(" ")) {
-      const body = this.#modules.provedBodyOf(name);
-      this.run.assume(this.#weakened(body, now, { Server: [this.id], ...instances }, next), name);
-    }
-  }
-
-  /**
-   * Takes a step from `now` to `next` by a lemma `\A parameters : guard => ENABLED (action /\
-   * effect)`. It claims the guard, and returns what the effect says.
-   */
-  take(
-    name: string,
-    args: readonly Value[],
-    now: Cluster,
-    next: Cluster,
-    instances: Instances,
-  ): Term {
-    const [reader, given] = [this.#reader, [...args]];
-    let context: Context = { now, next, instances, bound: new Map(), rigid: [] };
-    let e = this.#modules.provedBodyOf(name);
-    const bounds: (readonly [string, Expression])[] = [];
-    const claim = (label: string, formula: () => Term): void =>
-      this.show(`${name}: ${label}`, this.within(formula));
-    for (; e.kind === "forall"; e = e.body) {
-      for (const [parameter, set] of namesOf(e.bounds)) {
-        const value = given.length > 0 ? given.shift() : refuse(`${name} with more parameters`);
-        claim(`${parameter} has its type`, () => reader.isIn(value, set, context));
-        bounds.push([parameter, set]);
-        context = rigidBinding(context, parameter, value);
-      }
-    }
-    if (e.kind === "apply" && e.name === "=>") {
-      const [guard, rest] = e.arguments as readonly [Expression, Expression];
-      claim("its guard", () => reader.formula(guard, context, -1));
-      e = rest;
-    }
-    const step = e.kind === "enabled" && e.operand.kind === "and" ? e.operand.operands : [];
-    const [action, ...effects] = step;
-    if (given.length > 0 || action === undefined) return refuse(`${name} in another form`);
-    this.#modules.assertIsStep(bounds, action);
-    return this.within(() => and(...effects.map((it) => reader.formula(it, context, 1))));
-  }
-
-  /**
-   * Claims `goal` of an arbitrary name, for which `recall` may assume lemmas. Then it holds of all.
-   */
-  establishForAll(label: string, goal: (name: Term) => Term, recall: (name: Term) => void): void {
-    const name = this.run.fresh("Str", "any");
-    recall(name);
-    this.run.require(goal(name), label);
-    this.run.assume(forAllNames(goal), label);
-  }
-
-  /** Makes a condition of each conjunct of `goal`: the solver is steadier with small ones. */
-  show(label: string, goal: Term, premise: Term = TRUE): void {
-    for (const part of goal.op === "and" ? goal.args : [goal])
-      this.run.require(implies(premise, part), label);
-  }
+function contextOf({ now, next, instances = {} }: Reading): Context {
+  const Index = instances["Index"]?.map(inModules) ?? [];
+  return { now, next, instances: { ...instances, Index }, bound: new Map(), rigid: [] };
 }

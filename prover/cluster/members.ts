@@ -1,34 +1,66 @@
-/** The lemma of `spec/cluster/members.ts`. Each of its steps has only the facts that it names. */
+/** The lemma of `spec/cluster/members.ts`. Each step has only the premises that it names. */
+import { isLinked } from "../../spec/cluster/link.ts";
+import {
+  areInRange,
+  beginsRight,
+  changesAreListed,
+  isInForce,
+  lastIsInForce,
+  latestIsInForce,
+  noChangeBetween,
+  votersFollowChanges,
+} from "../../spec/cluster/members.ts";
+import { invariant } from "../../spec/contract/invariant.ts";
+import { by, type Formula, type Premise } from "../argument/argument.ts";
+import { nameOf, that } from "../argument/formulas.ts";
+import { ABOVE, BEFORE, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { and, type Term } from "../smt/terms.ts";
-import type { Value } from "../symbolic/values.ts";
-import { anyInt, type LinkCase, Server } from "./stage.ts";
+import type { LinkCase } from "./link.ts";
+import { Server } from "./premises.ts";
 import { anyCore } from "./states.ts";
+import { any, anyInt } from "./values.ts";
 
 export const membersCase: LinkCase = {
   title: "the listed configurations are in force",
   explore(link) {
-    const server = new Server(link, anyCore("g"), shapes.state.any("s", []));
-    const [{ core: g, state: s }, k, i] = [server, anyInt("k"), anyInt("i")];
-    const known = new Map([
-      ...link.clauses("assumption", "invariant.invariant", link.config, s, server.past),
-      ...link.clauses("assumption", "cluster/link.isLinked", g, s),
-      ...link.clauses("assumption", "cluster/members.votersFollowChanges", g, server.lastTerm),
-    ]);
-    const facts = (names: string): Term =>
-      and(...names.split(" ").flatMap((it) => known.get(it) ?? []));
-    const show = (name: string, args: readonly Value[], using: string): void => {
-      link.show(name, link.goal(`cluster/members.${name}`, ...args), facts(using));
-      known.set(name, link.holds(`cluster/members.${name}`, ...args));
+    const server = new Server(link, anyCore("g"), any(shapes.state, "s"));
+    const { core: g, state: s } = server;
+    const k = anyInt("k");
+    const i = anyInt("i");
+    const known = [
+      that(invariant, link.config, s, server.past),
+      that(isLinked, g, s),
+      that(votersFollowChanges, g, server.lastTerm),
+    ].map((it) => link.evaluate(it));
+    const clauses = (...labels: string[]): readonly Premise[] =>
+      known
+        .map((it) => ({ ...it, clauses: it.clauses.filter(([label]) => labels.includes(label)) }))
+        .filter((it) => it.clauses.length > 0)
+        .map((it) => by(it, BEFORE));
+    const step = (goal: Formula, ...from: Premise[]): Premise => {
+      link.show(goal, { from, inParts: goal.name });
+      return by(link.evaluate(goal), ABOVE);
     };
-    link.run.assume(facts("commitIsInLog configurationsBegin length"));
-    show("areInRange", [s], "configurationsAreInLog");
-    show("changesAreListed", [g, s], "entries configurationsAreComplete");
-    show("beginsRight", [g, s, k], "entries baseVoters configurationsAreInLog changes");
-    show("noChangeBetween", [g, s, k, i], "changesAreListed areInRange configurationsAscend");
-    show("isInForce", [g, s, k, i], "noChangeBetween beginsRight areInRange others");
+    for (const { claim } of clauses("commitIsInLog", "configurationsBegin", "length"))
+      link.given(claim, BEFORE);
+    const inRange = step(that(areInRange, s), ...clauses("configurationsAreInLog"));
+    const listed = step(
+      that(changesAreListed, g, s),
+      ...clauses("entries", "configurationsAreComplete"),
+    );
+    const begins = step(
+      that(beginsRight, g, s, k),
+      ...clauses("entries", "baseVoters", "configurationsAreInLog", "changes"),
+    );
+    const stays = step(
+      that(noChangeBetween, g, s, k, i),
+      listed,
+      inRange,
+      ...clauses("configurationsAscend"),
+    );
+    step(that(isInForce, g, s, k, i), stays, begins, inRange, ...clauses("others"));
     // Since `k` and `i` are arbitrary, that holds for all of them.
-    known.set("everywhere", link.holds("cluster/members.lastIsInForce", g, s));
-    show("latestIsInForce", [g, s], "everywhere areInRange");
+    const everywhere = by(that(lastIsInForce, g, s), proved("", nameOf(isInForce)));
+    step(that(latestIsInForce, g, s), everywhere, inRange);
   },
 };

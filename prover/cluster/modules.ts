@@ -3,10 +3,13 @@
  * modules' proofs show, and take only steps that `HostNext` allows.
  */
 import { createHash } from "node:crypto";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { type ModuleProof, provedBy, readProof } from "../../tla-checker/proof/module-proof.ts";
 import type { Definition, Scope } from "../../tla-checker/scopes/scope.ts";
 import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
+import type { Line } from "../argument/argument.ts";
+import { type Ground, type Name, proved } from "../argument/grounds.ts";
+import { QUORUMS } from "./quorums.ts";
 import { namesOf } from "./tla-reader.ts";
 
 /** Each assumes what is proved of the one before. */
@@ -60,8 +63,12 @@ function signatureOf(
   return JSON.stringify([bounds, action], (key, value) => (key === "at" ? undefined : value));
 }
 
+const namesProvedBy = (proof: ModuleProof): readonly string[] =>
+  Object.values(provedBy(proof)).flat();
+
 export class Modules {
   readonly scope: Scope;
+  readonly #proofs: readonly ModuleProof[];
   readonly #proved: ReadonlySet<string>;
 
   static async read(folder: string): Promise<Modules> {
@@ -79,7 +86,8 @@ export class Modules {
       const isPlain = unit.kind !== "instance" && !("local" in unit && unit.local);
       if (!isPlain) throw new TlaError("these modules must have no LOCAL and no INSTANCE", unit.at);
     }
-    this.#proved = new Set(proofs.flatMap((it) => Object.values(provedBy(it)).flat()));
+    this.#proofs = proofs;
+    this.#proved = new Set(proofs.flatMap(namesProvedBy));
     const assumptions = linked.linker.assumptions.map(({ body }) => body);
     for (const [name, [digest, says]] of Object.entries(READ_BY_EYE)) {
       const texts = name === "ASSUME" ? assumptions : [this.#definitionOf(name).body];
@@ -94,6 +102,28 @@ export class Modules {
     const meaning = this.scope.lookup(name);
     if (meaning?.kind === "definition") return meaning.definition;
     throw new TlaError(`the modules do not define ${name}`, null);
+  }
+
+  nameOf(name: string): Name {
+    return { file: `tla/${basename(this.#definitionOf(name).at.file)}`, name };
+  }
+
+  /** What the proof of a module takes and shows. `tla prove` does the induction itself. */
+  linesOf(module: ModuleName): readonly Line[] {
+    const position = MODULES.findIndex(({ name }) => name === module);
+    const before = new Set(this.#proofs.slice(0, position).flatMap(namesProvedBy));
+    const own = namesProvedBy(this.#proofs[position] as ModuleProof).filter(
+      (it) => !before.has(it),
+    );
+    const line = (name: Name, ...grounds: Ground[]): Line => {
+      return { ...name, grounds, args: [], clauses: [], where: [], baseOf: null };
+    };
+    return [
+      // The `ASSUME`s.
+      ...Object.values(QUORUMS).map((name) => line({ file: null, name }, proved())),
+      ...[...before].map((it) => line(this.nameOf(it), proved())),
+      ...own.map((it) => line(this.nameOf(it))),
+    ];
   }
 
   /** The text of a definition without parameters. */

@@ -3,6 +3,8 @@
  * `Near` the pairs whose quorums meet. The cases of `counting.ts` prove each fact that is used
  * here.
  */
+import { type Argument, sentence } from "../argument/argument.ts";
+import { proved } from "../argument/grounds.ts";
 import {
   and,
   app,
@@ -19,7 +21,17 @@ import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { namesOf } from "../symbolic/searching.ts";
 import { type Callable, refuse, truthy, type Value } from "../symbolic/values.ts";
-import { areNear } from "./states.ts";
+import { isInNear } from "./states.ts";
+import { termOf } from "./values.ts";
+
+/** The goals of `counting.ts`. */
+export const QUORUMS = {
+  haveVoters: "a quorum has voters",
+  haveAMember: "a quorum has a member",
+  grow: "a larger set is a quorum of the same voters",
+  meet: "the quorums of one configuration meet",
+  meetIfNear: "the quorums of near configurations meet",
+};
 
 interface Use {
   readonly voters: Term;
@@ -29,10 +41,16 @@ interface Use {
 
 export class Quorums {
   readonly #run: Execution;
+  readonly #argument: Argument;
   readonly #uses: Use[] = [];
 
-  constructor(run: Execution) {
+  constructor(run: Execution, argument: Argument) {
     this.#run = run;
+    this.#argument = argument;
+  }
+
+  #given(lemma: string, instance: Term): void {
+    this.#argument.given({ ...sentence(lemma, instance), isGlobal: true }, proved());
   }
 
   readonly votersOf = (members: Value): Term => {
@@ -48,14 +66,15 @@ export class Quorums {
   /** `{ name : isMember(name) } \in Quorums[voters]`. */
   readonly isQuorum = (voters: Term, given: Callable): Term => {
     const run = this.#run;
-    const [v, before] = [variable("Str"), run.symbols];
+    const v = variable("Str");
+    const before = run.symbols;
     const body = truthy(given(v));
     if (run.binders.length > 0 || run.symbols !== before) refuse("a quorum of this set");
     const isMember = (name: Term): Term => substitute(body, v, name);
     const holds = app(`isQuorum${isMember(app("name", "Str")).id}`, "Bool", [voters]);
     if (this.#uses.some((it) => it.holds === holds)) return holds;
     const use = { voters, isMember, holds };
-    run.state(implies(holds, isMember(run.fresh("Str", "member"))), "a quorum has a member");
+    this.#given(QUORUMS.haveAMember, implies(holds, isMember(run.fresh("Str", "member"))));
     for (const other of this.#uses) {
       this.#compare(use, other);
       this.#compare(other, use);
@@ -68,7 +87,7 @@ export class Quorums {
   #compare(a: Use, b: Use): void {
     const more = this.#run.fresh("Str", "more");
     const isOnly = and(eq(a.voters, b.voters), a.holds, not(b.holds));
-    this.#run.state(implies(isOnly, and(a.isMember(more), not(b.isMember(more)))), "quorums grow");
+    this.#given(QUORUMS.grow, implies(isOnly, and(a.isMember(more), not(b.isMember(more)))));
   }
 
   /** What runs in the place of a function of `spec/contract/terms.ts`. */
@@ -77,15 +96,16 @@ export class Quorums {
     if (name === "isQuorum") {
       return (members, isMember) => {
         const holds = this.isQuorum(this.votersOf(members), isMember as Callable);
-        const count = field(run, field(run, members, "voters"), "length") as Term;
-        run.state(implies(holds, lt(ZERO, count)), "a quorum has voters");
+        const count = termOf(field(run, field(run, members, "voters"), "length"));
+        this.#given(QUORUMS.haveVoters, implies(holds, lt(ZERO, count)));
         return holds;
       };
     }
     if (name !== "areNear") return declared;
     return (c, d) => {
       const holds = truthy(declared(c, d));
-      run.assume(implies(holds, areNear(this.votersOf(c), this.votersOf(d))), "quorums meet");
+      const meet = implies(holds, isInNear(this.votersOf(c), this.votersOf(d)));
+      this.#argument.given(sentence(QUORUMS.meetIfNear, meet), proved());
       return holds;
     };
   }

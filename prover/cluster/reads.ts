@@ -1,143 +1,154 @@
 /** The cases for `spec/cluster/reads.ts`. They assume that no server sets `leaseReads`. */
-import * as shapes from "../raft/shapes.ts";
-import { and, eq, le, not, type Term } from "../smt/terms.ts";
-import { oneOf } from "../symbolic/shapes.ts";
-import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
-import { partOf } from "./growth.ts";
-import { recovered } from "./hosts.ts";
-import { anyEvent, linkedLeaderStep } from "./leading.ts";
-import type { Link } from "./link.ts";
 import {
-  anyInt,
-  anyName,
-  anyServer,
-  anyStep,
-  higher,
-  type LinkCase,
-  recallServer,
-  type Server,
-} from "./stage.ts";
-import { anyCore, anyMoment, type Cluster, termOf, unknown } from "./states.ts";
-import { sendings } from "./steps.ts";
+  areReadsLinked,
+  hasBegun,
+  isTrueOfReads,
+  isWatchRight,
+  mayHappenToReads,
+  sendsTheTruthOfReads,
+  watchAfter,
+} from "../../spec/cluster/reads.ts";
+import { reading } from "../../spec/cluster/theorem.ts";
+import { effectRules } from "../../spec/contract/effects.ts";
+import { readEffectRules, readRules, sameRead } from "../../spec/contract/reads.ts";
+import { by, named, type Premise, sentence } from "../argument/argument.ts";
+import { nameOf, restated, that } from "../argument/formulas.ts";
+import { assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
+import * as shapes from "../raft/shapes.ts";
+import { and, eq, FALSE, not, type Term } from "../smt/terms.ts";
+import { type Callable, Rec, rec, type Value } from "../symbolic/values.ts";
+import { recallReads, recallServer } from "./hints.ts";
+import { linkedLeaderStep } from "./leading.ts";
+import type { Link, LinkCase } from "./link.ts";
+import { anyServer, anyStart, anyStep, type Server } from "./premises.ts";
+import { anyCore, anyMoment } from "./states.ts";
+import { any, anyEvent, anyName, NO_LEADER, partOf, sendings, termOf, unknown } from "./values.ts";
 
 const anyRead = (name: string): Rec =>
-  rec({ origin: anyName(`${name}.origin`), read: anyName(`${name}.read`) });
+  named(name, rec({ origin: anyName(`${name}.origin`), read: anyName(`${name}.read`) }));
 
 function partsOf(name: Value): readonly Term[] {
-  return ["origin", "read"].map((key) => termOf((name as Rec).raw?.(key)));
+  return ["origin", "read"].map((key) => termOf(name instanceof Rec ? name.raw(key) : undefined));
 }
 
 /** Any watch of which `isWatchRight` holds. */
 function anyWatch(link: Link): Rec {
+  link.given(restated(isWatchRight), BEFORE);
   const read = anyRead("watched");
-  const wasAsked: Callable = (name) => unknown("wasAsked", "Bool")(...partsOf(name));
+  const wasAsked = (name: Value): Term => unknown("wasAsked", "Bool")(...partsOf(name));
   const isEarly: Callable = (leader, name) =>
     and(
       unknown("isEarly", "Bool")(leader, ...partsOf(name)),
-      wasAsked(name) as Term,
-      not(link.holds("reads.sameRead", name, read)),
+      wasAsked(name),
+      not(link.term(sameRead, name, read)),
     );
-  return rec({ read, moment: anyMoment(), wasAsked, isEarly });
+  return named("watch", rec({ read, moment: anyMoment(), wasAsked, isEarly }));
 }
 
-/** What `RaftReads.tla` shows of a leader or another server, once the watched read is asked. */
-function recallReads(link: Link, s: Server, now: Cluster, indexes: readonly Term[]): void {
-  const wasNotBeyond: Callable = (id) => le(partOf(anyMoment(), "termOnDisk", id), s.term);
-  const instances = { Quorum: [wasNotBeyond], Term: [s.term], Index: indexes.map(higher) };
-  link.recall("AnswersShowTheTermThen AQuorumRulesOutLaterCommits", now, instances);
-  link.recall("TheIndexCoversEarlierCommits ReadsAreFresh", now, instances);
+function givenReadEvent(link: Link, watch: Rec, id: Term, event: Value): void {
+  const wasTrue = earlier(nameOf(sendsTheTruthOfReads), nameOf(isTrueOfReads));
+  link.given(
+    that(mayHappenToReads, watch, id, event),
+    wasTrue,
+    assumed("messages"),
+    assumed("reads"),
+  );
 }
 
-function readStep(
-  link: Link,
-  s: Server,
-  n: Server,
-  step: Rec,
-  states: readonly (readonly [Server, Cluster])[],
-): void {
-  const [{ id, config }, event, before] = [link, step.raw("event"), anyWatch(link)];
-  link.run.assume(not(link.field(config, "leaseReads")));
-  link.assume("cluster/reads.areReadsLinked", before, id, s.state);
-  link.assume("cluster/reads.mayHappenToReads", before, id, event);
-  link.assume("reads.readRules", step);
-  const watch = link.value("cluster/reads.watchAfter", before, id, event, n.state) as Rec;
-  const ready = shapes.effects["read-ready"].any("effect", []);
-  const indexes = [
-    link.field(ready, "index"),
-    anyInt("out.index"),
-    anyInt("n.role.reads.round.index"),
+/** `recall` takes the lemmas of `RaftReads.tla`, which say nothing before the read is asked. */
+function showReads(link: Link, s: Server, n: Server, step: Rec, recall: () => void): void {
+  const { id, config } = link;
+  const event = step.raw("event");
+  const before = anyWatch(link);
+  link.given(
+    sentence("leaseReads is off", not(link.field(config, "leaseReads"))),
+    assumed("reads"),
+  );
+  link.given(that(areReadsLinked, before, id, s.state), BEFORE);
+  givenReadEvent(link, before, id, event);
+  link.given(that(readRules, step), BY_STEP);
+  const watch = link.record(watchAfter, before, id, event, n.state);
+  link.where(that(hasBegun, watch), recall);
+  link.show(that(isWatchRight, watch, anyName("leader"), anyRead("name")));
+  link.show(that(areReadsLinked, watch, id, n.state));
+  const allowing = (effect: Value): readonly Premise[] => [
+    by(that(effectRules, step, effect), BY_STEP),
+    by(that(readEffectRules, step, effect), BY_STEP),
   ];
-  link.where(link.holds("cluster/reads.hasBegun", watch), () => {
-    for (const [server, cluster] of states) recallReads(link, server, cluster, indexes);
-  });
-  link.claim("cluster/reads.isWatchRight", watch, anyName("leader"), anyRead("name"));
-  link.claim("cluster/reads.areReadsLinked", watch, id, n.state);
-  const allows = (effect: Value): Term =>
-    and(
-      link.holds("effects.effectRules", step, effect),
-      link.holds("reads.readEffectRules", step, effect),
-    );
-  for (const [kind, effect] of sendings())
-    link.show(
-      `sends ${kind}`,
-      link.goal("cluster/reads.sendsTheTruthOfReads", watch, effect),
-      allows(effect),
-    );
+  for (const [kind, effect] of sendings()) {
+    const from = allowing(effect);
+    link.show(that(sendsTheTruthOfReads, watch, effect), { from, inParts: `sends ${kind}` });
+  }
+  const ready = any(shapes.effects["read-ready"], "effect");
   const committed = link.field(watch, "moment", "lastCommitted");
-  const isFresh = link.goal("cluster/theorem.reading", id, watch.raw("read"), committed, ready);
-  link.show("reading readsAreLinearizable", isFresh, allows(ready));
+  link.show(that(reading, id, watch.raw("read"), committed, ready), { from: allowing(ready) });
 }
 
 const ofLeader: LinkCase = {
   title: "a leader's step keeps reads fresh",
   explore(link) {
     const { s, n, step, now } = linkedLeaderStep(link);
-    readStep(link, s, n, step, [
-      [s, now],
-      [n, n.inMemory("h")],
-    ]);
+    const next = n.inMemory("h", proved("a leader's step"));
+    showReads(link, s, n, step, () => {
+      recallReads(link, now, s);
+      recallReads(link, next, n);
+    });
   },
 };
 
 const ofOthers: LinkCase = {
   title: "any other step keeps reads fresh",
   explore(link) {
-    const { leader: _, ...others } = shapes.roles;
     const s = anyServer(link);
-    const { n, step } = anyStep(link, s, anyEvent(), oneOf(...Object.values(others)));
-    s.recallInForce();
-    readStep(link, s, n, step, [[s, recallServer(link, s, [], [])]]);
+    const { n, step } = anyStep(link, s, anyEvent(), NO_LEADER);
+    s.givenInForce();
+    const now = s.inMemory("g");
+    recallServer(link, now, s);
+    showReads(link, s, n, step, () => recallReads(link, now, s));
   },
 };
 
 const othersAct: LinkCase = {
   title: "what is true of reads stays true",
   explore(link) {
-    const [before, other] = [anyWatch(link), anyName("other")];
-    const [s, n, event] = [shapes.state.any("s", []), shapes.state.any("n", []), anyEvent()];
-    const after = link.value("cluster/reads.watchAfter", before, other, event, n);
-    link.assume("cluster/reads.mayHappenToReads", before, other, event);
+    const before = anyWatch(link);
+    const other = anyName("other");
+    const s = any(shapes.state, "s");
+    const event = anyEvent();
+    const after = link.record(watchAfter, before, other, event, any(shapes.state, "n"));
+    givenReadEvent(link, before, other, event);
     for (const [kind, shape] of Object.entries(shapes.messages)) {
-      const [name, m] = ["cluster/reads.isTrueOfReads", shape.any("m", [])];
-      link.show(kind, link.goal(name, after, m), link.holds(name, before, m));
+      const m = any(shape, "m");
+      link.show(that(isTrueOfReads, after, m), {
+        when: that(isTrueOfReads, before, m),
+        inParts: kind,
+      });
     }
-    link.run.assume(not(eq(other, link.id)));
-    link.assume("cluster/reads.areReadsLinked", before, link.id, s);
-    link.claim("cluster/reads.areReadsLinked", after, link.id, s);
+    link.given(
+      sentence("another server has another name", not(eq(other, link.id))),
+      assumed("names"),
+    );
+    link.given(that(areReadsLinked, before, link.id, s), BEFORE);
+    link.show(that(areReadsLinked, after, link.id, s));
   },
 };
 
 const begins: LinkCase = {
   title: "a server starts without reads, and a read notes what is committed",
   explore(link) {
-    const { n } = recovered(link, anyCore("g"), shapes.durable.any("disk", []));
-    link.claim("cluster/reads.areReadsLinked", anyWatch(link), link.id, n.state);
-    const [now, next] = ["g", "h"].map((it) => link.cluster(it, anyCore(it))) as [Cluster, Cluster];
-    const isNoted = eq(
-      anyMoment().raw("lastCommitted") as Term,
-      now.core.raw("lastCommitted") as Term,
+    const never = (): Term => FALSE;
+    const blank = named(
+      "blank",
+      rec({ read: anyRead("watched"), wasAsked: never, isEarly: never }),
     );
-    link.show("Ask notes the last committed index", isNoted, link.read("Ask", now, {}, next));
+    link.show(that(isWatchRight, blank, anyName("leader"), anyRead("name")), { baseOf: RUN });
+    const { n } = anyStart(link, anyCore("g"), any(shapes.durable, "disk"));
+    link.show(that(areReadsLinked, anyWatch(link), link.id, n.state), { baseOf: RUN });
+    const now = link.cluster("g");
+    const isNoted = eq(partOf(anyMoment(), "lastCommitted"), partOf(now.core, "lastCommitted"));
+    link.show(sentence("Ask notes the last committed index", isNoted), {
+      when: link.definition("Ask", { now, next: link.cluster("h") }),
+    });
   },
 };
 

@@ -1,49 +1,43 @@
 /** The cases that draw `spec/cluster/theorem.ts` from the invariant of the cluster. */
+import { wasReached } from "../../spec/cluster/link.ts";
+import { application, safety, stepSafety } from "../../spec/cluster/theorem.ts";
+import { effectRules, finalRules, orderRules } from "../../spec/contract/effects.ts";
+import { appliedAfter } from "../../spec/contract/terms.ts";
+import { by, named, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { assumed, BY_STEP, DEFINITION, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { and, eq, le, lt, not, ONE, str, type Term, ZERO } from "../smt/terms.ts";
-import { type Arr, type Rec, rec } from "../symbolic/values.ts";
-import { recovered } from "./hosts.ts";
-import { anyEvent } from "./leading.ts";
-import {
-  anyInt,
-  anyName,
-  anyServer,
-  anyStep,
-  higher,
-  type LinkCase,
-  recallServer,
-  Server,
-} from "./stage.ts";
+import { eq, lt, not, ONE, str, within, ZERO } from "../smt/terms.ts";
+import { rec } from "../symbolic/values.ts";
+import { recallServer, recallTwoStates } from "./hints.ts";
+import type { LinkCase } from "./link.ts";
+import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
 import { anyCore } from "./states.ts";
+import { any, anyEvent, anyInt, anyName } from "./values.ts";
 
 const reached: LinkCase = {
   title: "a memory has only what the cluster has committed",
   explore(link) {
     const s = anyServer(link);
-    const now = recallServer(link, s, [], []);
-    link.recall("LeadersAreAtTheirEnd MemoriesCommitOneSequence", now, {});
-    link.claim("cluster/link.wasReached", s.core, link.id, s.state);
+    const now = s.inMemory("g");
+    recallServer(link, now, s);
+    link.recall(["LeadersAreAtTheirEnd", "MemoriesCommitOneSequence"], { now });
+    link.show(that(wasReached, s.core, link.id, s.state));
   },
 };
 
-const safety: LinkCase = {
+const twoStates: LinkCase = {
   title: "the four properties of two states",
   explore(link) {
-    const [b, id] = [anyServer(link), anyName("earlier")];
-    const a = new Server(link, b.core, shapes.state.any("a", []), id);
-    a.assumeLinked((shapes.config.any("before", []) as Rec).with("id", id));
-    link.assume("cluster/link.wasReached", a.core, id, a.state);
-    link.assume("cluster/link.wasReached", b.core, link.id, b.state);
-    const now = b.inMemory("g");
-    link.recall("ElectionSafety", now, { Server: [id, link.id], Term: [b.term] });
-    link.recall("LeaderLogsMatch", now, { Term: [a.lastTerm, b.lastTerm] });
-    link.recall("LeadersHaveTheCommitted", now, {
-      Term: [a.term, b.term],
-      Index: [higher(a.commit)],
-    });
-    link.recall("LeadersAreAtTheirEnd ServersKnow CommittedIsALeadersLog", now, { Term: [b.term] });
-    const servers = [rec({ id, state: a.state }), rec({ id: link.id, state: b.state })];
-    link.claim("cluster/theorem.safety", ...servers);
+    const b = anyServer(link);
+    const id = anyName("earlier");
+    const a = anyEarlierState(link, b.core, "a", id);
+    link.given(that(wasReached, a.core, id, a.state), proved());
+    link.given(that(wasReached, b.core, link.id, b.state), proved(reached.title));
+    recallTwoStates(link, b.inMemory("g"), id, a, b);
+    const past = named("a", rec({ id, state: a.state }));
+    const present = named("s", rec({ id: link.id, state: b.state }));
+    link.show(that(safety, past, present));
   },
 };
 
@@ -52,33 +46,40 @@ const applies: LinkCase = {
   explore(link) {
     const s = anyServer(link);
     const { n, step } = anyStep(link, s, anyEvent(), shapes.role);
-    const [effect, applied] = [shapes.effect.any("effect", []), anyInt("applied")];
-    const isAll = link.holds("effects.finalRules", step, applied);
-    link.show("the next step goes on where this one ends", eq(applied, n.commit), isAll);
-    link.where(not(n.leads), () => link.claim("cluster/theorem.stepSafety", s.state, n.state));
-    link.assume("effects.effectRules", step, effect);
-    link.assume("effects.orderRules", applied, effect);
-    link.claim("cluster/theorem.application", n.state, applied, effect);
+    const effect = any(shapes.effect, "effect");
+    const applied = anyInt("applied");
+    link.show(sentence("the next step goes on where this one ends", eq(applied, n.commit)), {
+      from: [by(that(finalRules, step, applied), BY_STEP)],
+    });
+    link.where(sentence("it does not end as a leader", not(n.leads)), () =>
+      link.show(that(stepSafety, s.state, n.state)),
+    );
+    link.given(that(effectRules, step, effect), BY_STEP);
+    link.given(that(orderRules, applied, effect), BY_STEP, assumed("order"), assumed("snapshots"));
+    link.show(that(application, n.state, applied, effect));
   },
 };
 
 const loads: LinkCase = {
   title: "a restart loads the snapshot",
   explore(link) {
-    const { n, effects } = recovered(link, anyCore("g"), shapes.durable.any("disk", []));
-    const [{ length, at }, k] = [effects as Arr, anyInt("k")];
-    const after = (applied: Term, position: Term): Term =>
-      link.value("terms.appliedAfter", applied, at(position)) as Term;
+    const { n, effects } = anyStart(link, anyCore("g"), any(shapes.durable, "disk"));
+    const { length, at } = effects;
+    const k = anyInt("k");
     // The state machine is empty before the first effect, and at the commit index after it.
-    link.show("without effects there is nothing to load", eq(n.commit, ZERO), eq(length, ZERO));
-    link.where(lt(ZERO, length), () => {
-      link.claim("cluster/theorem.application", n.state, ZERO, at(ZERO));
-      link.show("the first effect loads all", eq(after(ZERO, ZERO), n.commit));
+    link.show(sentence("there is nothing to load", eq(n.commit, ZERO)), {
+      when: sentence("there is no effect", eq(length, ZERO)),
     });
-    link.run.assume(and(le(ZERO, k), lt(k, length)));
-    const kind = link.field(at(k), "kind");
-    link.show("later ones only start timers", eq(kind, str("reset-timer")), le(ONE, k));
+    link.where(sentence("there is an effect", lt(ZERO, length)), () => {
+      link.show(that(application, n.state, ZERO, named("effects[0]", at(ZERO))));
+      const applied = link.term(appliedAfter, ZERO, at(ZERO));
+      link.show(sentence("the first effect loads all", eq(applied, n.commit)));
+    });
+    link.given(sentence("k is the position of a later effect", within(ONE, k, length)), DEFINITION);
+    link.show(
+      sentence("it only starts a timer", eq(link.field(at(k), "kind"), str("reset-timer"))),
+    );
   },
 };
 
-export const SAFETY_CASES: readonly LinkCase[] = [reached, safety, applies, loads];
+export const SAFETY_CASES: readonly LinkCase[] = [reached, twoStates, applies, loads];

@@ -2,12 +2,14 @@
  * Symbolic states of `RaftReads.tla`, and how its variables stand to `spec/cluster/core.ts`. An
  * index of the modules is one higher than the kernel's.
  */
+import { named } from "../argument/argument.ts";
 import { payload } from "../raft/shapes.ts";
 import {
   add,
   and,
   app,
   eq,
+  ite,
   le,
   lt,
   max,
@@ -15,23 +17,14 @@ import {
   or,
   type Sort,
   sub,
-  Term,
+  type Term,
   TRUE,
   ZERO,
 } from "../smt/terms.ts";
-import { PATH_ENDS } from "../symbolic/execution.ts";
-import {
-  type Callable,
-  casesOf,
-  merge,
-  Rec,
-  rec,
-  refuse,
-  truthy,
-  type Value,
-} from "../symbolic/values.ts";
+import { type Callable, merge, Rec, rec, truthy, type Value } from "../symbolic/values.ts";
 import type { TlaState } from "./tla-reader.ts";
 import { Fn, Members, notRead, Sequence, type Tla } from "./tla-values.ts";
+import { fieldAt, partOf, recordOf, termOf, unknown } from "./values.ts";
 
 /** Any entry of the core. Its parts are functions of one number, so equality is cheap. */
 export class CodedEntry extends Rec {
@@ -45,26 +38,13 @@ export class CodedEntry extends Rec {
   }
 }
 
-export const founding = (): Rec => new CodedEntry(app("founding", "Int"));
-
-/** A field that some kinds of a record lack is read only where it is there: `tsc` checks that. */
-export function termOf(value: Value): Term {
-  const [only, other] = casesOf(value).filter(([, it]) => it instanceof Term);
-  if (only === undefined) throw PATH_ENDS;
-  return other === undefined ? (only[1] as Term) : refuse("an argument of two types");
-}
-
-export const unknown =
-  (name: string, sort: Sort) =>
-  (...args: Value[]): Term =>
-    app(name, sort, args.map(termOf));
+export const founding = (): Rec => named("Founding", new CodedEntry(app("founding", "Int")));
 
 /** A `Core & History` of which nothing is known. */
 export function anyCore(name: string): Rec {
-  const [int, bool] = (["Int", "Bool"] as const).map((sort) => {
-    return (key: string) => unknown(`${name}.${key}`, sort);
-  }) as [(key: string) => (...args: Value[]) => Term, (key: string) => Callable];
-  return rec({
+  const int = (key: string) => unknown(`${name}.${key}`, "Int");
+  const bool = (key: string) => unknown(`${name}.${key}`, "Bool");
+  const core = rec({
     last: int("last"),
     entry: (term, index) => new CodedEntry(int("entry")(term, index)),
     hasLeader: bool("hasLeader"),
@@ -77,6 +57,7 @@ export function anyCore(name: string): Rec {
     committed: (index) => new CodedEntry(int("committed")(index)),
     lastCommitted: int("lastCommitted")(),
   });
+  return named(name, core);
 }
 
 /** A `Moment` of which nothing is known. No step of a host changes it. */
@@ -103,16 +84,18 @@ export interface Known {
   /** `now`: its memory. `done`: its disk. A number: any position. */
   readonly at: "now" | "done" | Term;
   readonly view: Value;
-  readonly role?: Value;
+  readonly role?: Term;
 }
 
 export interface Constants {
   readonly isQuorum: (voters: Term, isMember: Callable) => Term;
 }
 
-export const areNear = (a: Term, b: Term): Term => app("Near", "Bool", [a, b]);
+export const isInNear = (a: Term, b: Term): Term => app("Near", "Bool", [a, b]);
 
-const lower = (index: Value): Term => sub(index as Term, ONE);
+export const inKernel = (index: Value): Term => sub(termOf(index), ONE);
+export const inModules = (index: Value): Term => add(termOf(index), ONE);
+
 const tuples = (factors: string, has: (...parts: Term[]) => Term): Members =>
   new Members((it) => has(...(it as Term[])), factors.split(" "));
 
@@ -146,9 +129,9 @@ export class Cluster implements TlaState {
   operatorOf(name: string): ((...args: Term[]) => Term) | undefined {
     return new Map<string, (...args: Term[]) => Term>([
       ["HasLeader", (t) => truthy(this.#part("hasLeader", t))],
-      ["IsCommitted", (t, i) => truthy(this.#part("isCommitted", t, lower(i)))],
+      ["IsCommitted", (t, i) => truthy(this.#part("isCommitted", t, inKernel(i)))],
       ["WasLatest", unknown("then.wasLatest", "Bool")],
-      ["CoversUpTo", (t, i) => (anyMoment().raw("coversUpTo") as Callable)(t, lower(i)) as Term],
+      ["CoversUpTo", (t, i) => partOf(anyMoment(), "coversUpTo", t, inKernel(i))],
     ]).get(name);
   }
 
@@ -156,9 +139,10 @@ export class Cluster implements TlaState {
     return this.#viewAt(id, this.position(at, id));
   }
 
-  role(id: Value): Value {
-    const [known, any] = [this.#known, unknown(`${this.#name}.role`, "Str")(id)];
-    return known?.role === undefined ? any : merge(eq(id as Term, known.id), known.role, any);
+  role(id: Value): Term {
+    const known = this.#known;
+    const other = unknown(`${this.#name}.role`, "Str")(id);
+    return known?.role === undefined ? other : ite(eq(termOf(id), known.id), known.role, other);
   }
 
   /**
@@ -169,13 +153,13 @@ export class Cluster implements TlaState {
     const hasFounding = and(eq(index, ONE), unknown(`${this.#name}.founding`, "Bool")(id, term));
     return or(
       hasFounding,
-      and(lt(ONE, index), le(lower(index), this.#part("stored", id, term) as Term)),
+      and(lt(ONE, index), le(inKernel(index), partOf(this.core, "stored", id, term))),
     );
   }
 
   #part(key: string, ...args: Value[]): Value {
     const core = this.core.keys.includes(key) ? this.core : anyCore(this.#name);
-    return args.length === 0 ? core.raw(key) : (core.raw(key) as Callable)(...args);
+    return fieldAt(core, key, ...args);
   }
 
   position(at: Known["at"], id: Value): Term {
@@ -183,19 +167,20 @@ export class Cluster implements TlaState {
   }
 
   #viewAt(id: Value, position: Value): Rec {
-    const [known, any] = [this.#known, anyView(`${this.#name}.queue`, id, position)];
-    if (known === undefined) return any;
+    const known = this.#known;
+    const other = anyView(`${this.#name}.queue`, id, position);
+    if (known === undefined) return other;
     const isIt = and(
-      eq(id as Term, known.id),
-      eq(position as Term, this.position(known.at, known.id)),
+      eq(termOf(id), known.id),
+      eq(termOf(position), this.position(known.at, known.id)),
     );
-    return merge(isIt, known.view, any) as Rec;
+    return recordOf(merge(isIt, known.view, other));
   }
 
   #ofCore(): Readonly<Record<string, Tla>> {
     const holds = (key: string, ...args: Value[]): Term => truthy(this.#part(key, ...args));
     const log = (last: Value, at: (index: Term) => Value): Sequence =>
-      new Sequence(add(last as Term, ONE), (i) => at(lower(i)));
+      new Sequence(inModules(last), (i) => at(inKernel(i)));
     const anyLog = (key: string, id: Value): Sequence =>
       log(unknown(`${this.#name}.${key}.last`, "Int")(id), (i) => {
         return new CodedEntry(unknown(`${this.#name}.${key}`, "Int")(id, i));
@@ -206,7 +191,7 @@ export class Cluster implements TlaState {
       currentTerm: new Fn("Server", (id) => this.#part("termOnDisk", id)),
       votes: tuples("Server Term Server", (...parts) => holds("voted", ...parts)),
       requests: tuples("Server Term Index Term", (c, t, i, u) =>
-        holds("requested", c, t, lower(i), u),
+        holds("requested", c, t, inKernel(i), u),
       ),
       leaders: tuples("Term Server", (term, id) => holds("hasLed", id, term)),
       stored: tuples("Server Term Index", (id, t, i) => this.isStored(id, t, i)),
@@ -216,7 +201,10 @@ export class Cluster implements TlaState {
       committed: log(this.#part("lastCommitted"), (i) => this.#part("committed", i)),
       log: new Fn("Server", (id) => anyLog("log", id)),
       applied: new Fn("Server", (id) => anyLog("applied", id)),
-      ...{ elections: unread, changes: unread, commits: unread, commitsThen: unread },
+      elections: unread,
+      changes: unread,
+      commits: unread,
+      commitsThen: unread,
     };
   }
 
@@ -232,10 +220,10 @@ export class Cluster implements TlaState {
 
 function ofThen(): Readonly<Record<string, Tla>> {
   const then = anyMoment();
-  const entryAt = (i: Term): Value => new CodedEntry(unknown("then.committed", "Int")(lower(i)));
+  const entryAt = (i: Term): Value => new CodedEntry(unknown("then.committed", "Int")(inKernel(i)));
   return {
-    termsThen: new Fn("Server", then.raw("termOnDisk") as Callable),
-    committedThen: new Sequence(add(then.raw("lastCommitted") as Term, ONE), entryAt),
+    termsThen: new Fn("Server", (id) => partOf(then, "termOnDisk", id)),
+    committedThen: new Sequence(inModules(then.raw("lastCommitted")), entryAt),
   };
 }
 
@@ -243,9 +231,12 @@ function ofThen(): Readonly<Record<string, Tla>> {
 function constantsOf({ isQuorum }: Constants): Readonly<Record<string, Tla>> {
   const all = new Members(() => TRUE);
   return {
-    ...{ Server: all, Value: all, Config: all, Quorum: all },
-    Quorums: new Fn("Config", (c) => new Members((it) => isQuorum(c as Term, it as Callable))),
-    Near: new Members((it) => areNear(...(it as [Term, Term]))),
+    Server: all,
+    Value: all,
+    Config: all,
+    Quorum: all,
+    Quorums: new Fn("Config", (c) => new Members((it) => isQuorum(termOf(c), it as Callable))),
+    Near: new Members((it) => isInNear(...(it as [Term, Term]))),
     Founding: founding(),
   };
 }

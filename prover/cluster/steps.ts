@@ -1,36 +1,21 @@
 /** The cases for a step that does not end as a leader, and for what a step may assume. */
-import * as shapes from "../raft/shapes.ts";
+import { isLinked, sameView } from "../../spec/cluster/link.ts";
+import { sendsTheTruth } from "../../spec/cluster/messages.ts";
+import { nextView } from "../../spec/cluster/moves.ts";
+import { effectRules } from "../../spec/contract/effects.ts";
+import { given } from "../../spec/contract/invariant.ts";
+import { by } from "../argument/argument.ts";
+import { restated, that } from "../argument/formulas.ts";
+import { ABOVE, BY_STEP } from "../argument/grounds.ts";
 import { and, eq, type Term } from "../smt/terms.ts";
-import { literal, oneOf, record, type Shape } from "../symbolic/shapes.ts";
-import type { Rec, Value } from "../symbolic/values.ts";
-import type { Link } from "./link.ts";
+import { oneOf, type Shape } from "../symbolic/shapes.ts";
+import type { Rec } from "../symbolic/values.ts";
+import { APART, numbersIn, recallMessage, recallServer } from "./hints.ts";
+import type { Link, LinkCase } from "./link.ts";
+import { anyServer, anyStep, givenEvent } from "./premises.ts";
 import { takeOwnMove } from "./queues.ts";
-import { anyServer, anyStep, higher, type LinkCase, recallServer, type Server } from "./stage.ts";
-import { anyCore, type Cluster } from "./states.ts";
-
-const arrival = (message: Shape): Shape =>
-  record<{ kind: "message"; message: never }>({ kind: literal("message"), message });
-
-/** These kinds of event get a case each. All others share one. */
-const APART = [
-  "request-vote-request",
-  "request-vote-response",
-  "append-entries-request",
-  "append-entries-accepted",
-  "heartbeat-request",
-  "install-snapshot-request",
-  "persisted",
-  "snapshot-taken",
-];
-
-/** Every kind of event, by name. */
-export function eventShapes(): readonly (readonly [string, Shape])[] {
-  const { message: _, ...local } = shapes.events;
-  const messages = Object.entries(shapes.messages).map(
-    ([kind, it]) => [kind, arrival(it)] as const,
-  );
-  return [...messages, ...Object.entries(local)];
-}
+import type { Cluster } from "./states.ts";
+import { any, eventShapes, NO_LEADER, sendings } from "./values.ts";
 
 function events(): readonly (readonly [string, Shape])[] {
   const others = eventShapes().flatMap(([kind, it]) => (APART.includes(kind) ? [] : it));
@@ -40,111 +25,62 @@ function events(): readonly (readonly [string, Shape])[] {
   ];
 }
 
-/** The terms and indexes that an event names. The lemmas of the modules are used for these. */
-function numbersIn(kind: string, event: Rec): readonly [terms: Value[], indexes: Value[]] {
-  if (!APART.includes(kind)) return [[], []];
-  const it = (event.keys.includes("message") ? event.raw("message") : event) as Rec;
-  const fields = (from: Rec, ...keys: string[]): Value[] =>
-    keys.filter((key) => from.keys.includes(key)).map((key) => from.raw(key));
-  const snapshot = fields(it, "snapshot").flatMap((each) => fields(each as Rec, "lastIndex"));
-  return [
-    fields(it, "term"),
-    [...fields(it, "leaderCommit", "lastLogIndex", "lastIndex"), ...snapshot],
-  ];
-}
-
 /** The cluster gives what the kernel's proof assumes of an event. */
 function givenCase(kind: string, shape: Shape): LinkCase {
   return {
     title: `${kind} is as the contract assumes`,
     explore(link) {
-      const [s, event] = [anyServer(link), shape.any("event", []) as Rec];
-      recallServer(link, s, ...numbersIn(kind, event));
-      link.assume("cluster/messages.mayHappen", s.core, link.id, event);
-      link.claim("invariant.given", link.config, s.state, event, s.past);
+      const s = anyServer(link);
+      const event = any(shape, "event");
+      recallServer(link, s.inMemory("g"), s, numbersIn(kind, event));
+      givenEvent(link, s.core, event);
+      link.show(that(given, link.config, s.state, event, s.past));
     },
   };
 }
 
-/** An effect for each way to send each kind of message. */
-export function sendings(): readonly (readonly [string, Value])[] {
-  const { send, "send-snapshot": sendSnapshot } = shapes.effects;
-  const sends = Object.entries(shapes.messages).map(([kind, shape]) => {
-    return [kind, (send.any("effect", []) as Rec).with("message", shape.any("out", []))] as const;
-  });
-  return [...sends, ["a snapshot", sendSnapshot.any("effect", [])]];
-}
-
-/**
- * Each effect that the contract allows sends only what is true in `core`, or promised by `view`.
- */
-export function claimMessages(link: Link, step: Rec, core: Value, view: Value): void {
+/** Each effect that the contract allows sends what is true in `core`, or promised by `view`. */
+export function showMessages(link: Link, step: Rec, core: Rec, view: Rec): void {
   for (const [kind, effect] of sendings()) {
-    const isTrue = link.goal("cluster/messages.sendsTheTruth", core, link.id, view, effect);
-    link.show(`sends ${kind}`, isTrue, link.holds("effects.effectRules", step, effect));
+    link.show(that(sendsTheTruth, core, link.id, view, effect), {
+      from: [by(that(effectRules, step, effect), BY_STEP)],
+      inParts: `sends ${kind}`,
+    });
   }
 }
 
-/**
- * Claims that the step is one `Step` of the module, to the view `b`. It keeps the leaders' logs.
- */
-export function takeStep(link: Link, now: Cluster, b: Value, role: Term): void {
-  const [{ id }, next] = [link, link.cluster("h", anyCore("h"))];
+/** Shows that one `Step` of the module leads to the view `b`. It keeps the leaders' logs. */
+export function takeStep(link: Link, now: Cluster, b: Rec, role: Term): void {
+  const { id } = link;
+  const next = link.cluster("h");
   const move = { lemma: "ServersCanStep", args: [b, role], does: "push", now, next } as const;
-  const isThere = and(
-    link.sameRecord(next.view(id, "now"), b as Rec),
-    eq(next.role(id) as Term, role),
-  );
-  link.show("the step leads to the view", isThere, takeOwnMove(link, move));
+  const isThere = and(link.sameRecord(next.view(id, "now"), b), eq(next.role(id), role));
+  const from = takeOwnMove(link, move);
+  link.show(restated(sameView, isThere, "the step leads to the view"), { from });
 }
 
 function stepCase(kind: string, shape: Shape): LinkCase {
-  const { leader: _, ...others } = shapes.roles;
   return {
     title: `${kind} is a step of the hosts`,
     explore(link) {
-      const [s, event] = [anyServer(link), shape.any("event", []) as Rec];
-      link.assume("cluster/messages.mayHappen", s.core, link.id, event);
-      const { n, step } = anyStep(link, s, event, oneOf(...Object.values(others)));
-      const [terms, indexes] = numbersIn(kind, event);
-      const now = recallServer(link, s, terms, [...indexes, n.commit]);
-      recallOfEvent(link, kind, event, now, s, n);
-      const b = link.value("cluster/moves.nextView", s.state, event, n.state);
+      const s = anyServer(link);
+      const event = any(shape, "event");
+      givenEvent(link, s.core, event);
+      const { n, step } = anyStep(link, s, event, NO_LEADER);
+      const { terms, indexes } = numbersIn(kind, event);
+      const now = s.inMemory("g");
+      recallServer(link, now, s, { terms, indexes: [...indexes, n.commit] });
+      recallMessage(link, now, kind, event, n);
+      if (kind === "snapshot-taken") {
+        s.givenVoters();
+        s.givenInForce(n.base);
+      }
+      const b = link.record(nextView, s.state, event, n.state);
       takeStep(link, now, b, n.role);
-      link.establish("cluster/link.isLinked", s.core, n.state);
-      claimMessages(link, step, s.core, b);
+      link.given(link.show(that(isLinked, s.core, n.state)), ABOVE);
+      showMessages(link, step, s.core, b);
     },
   };
-}
-
-export function recallRequest(link: Link, now: Cluster, request: Value): void {
-  const said = (key: string): Term => link.field(request, key);
-  link.recall("RequestsAreOfLaterTerms", now, {
-    Server: [said("from")],
-    Term: [said("term"), said("lastLogTerm")],
-    Index: [higher(said("lastLogIndex"))],
-  });
-}
-
-function recallOfEvent(
-  link: Link,
-  kind: string,
-  event: Rec,
-  now: Cluster,
-  s: Server,
-  n: Server,
-): void {
-  const said = (key: string): Term => link.field(event, "message", key);
-  if (kind === "request-vote-request") {
-    recallRequest(link, now, event.raw("message"));
-  } else if (kind === "append-entries-request" || kind === "install-snapshot-request") {
-    link.recall("LeaderLogsMatch LeaderLogsComeFromLeaders", now, {
-      Term: [n.lastTerm, said("term")],
-    });
-  } else if (kind === "snapshot-taken") {
-    s.assumeVoters();
-    s.recallInForce(n.base);
-  }
 }
 
 export const STEP_CASES: readonly LinkCase[] = events().flatMap(([kind, shape]) => [

@@ -4,6 +4,23 @@
  */
 import type { Event, Message, Role } from "../../kernel/index.ts";
 import type { ContractCall } from "../../spec/contract/calls.ts";
+import { effectRules, finalRules } from "../../spec/contract/effects.ts";
+import { given, invariant, settings } from "../../spec/contract/invariant.ts";
+import { readEffectRules, readRules } from "../../spec/contract/reads.ts";
+import { noticeRules, outcomeRules, requestRules } from "../../spec/contract/requests.ts";
+import { rules, writeRules } from "../../spec/contract/rules.ts";
+import {
+  bootstrapped,
+  configured,
+  ofNewcomer,
+  recovered,
+  reported,
+  written,
+} from "../../spec/contract/storage.ts";
+import { type Clauses, latest } from "../../spec/contract/terms.ts";
+import { builtIn, named, type Sentence, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { assumed, BEFORE, proved, RUN, side } from "../argument/grounds.ts";
 import {
   add,
   and,
@@ -40,6 +57,8 @@ import { emitted } from "./transition.ts";
 
 export interface Case {
   readonly title: string;
+  /** See `ChainCase`. */
+  readonly family?: string;
   /** Gives `begin` the fields of a `ContractCall`, after all assumptions. Returns the result. */
   readonly explore: (subject: Subject, begin: (call: Record<string, Value>) => void) => Value;
 }
@@ -64,16 +83,21 @@ const NEWER: Cut = {
 const JOINT: Cut = {
   words: "joint",
   holds(it, s) {
-    const { value } = it.run.formula("assumption", () => it.contract("terms.latest")(s));
+    const { value } = it.value("assumption", that(latest, s));
     return lt(ZERO, int(it, value, "configuration", "outgoingVoters", "length"));
   },
 };
 
-/** Assumes that some entry of `entries` does not have the index that follows from `previous`. */
-function assumeGap(subject: Subject, entries: Value, previous: Term): void {
-  const { run } = subject;
-  const [k, { length, at }] = [run.fresh("Int", "gap"), entries as Arr];
-  run.assume(
+const any = (shape: Shape, name: string): Value => named(name, shape.any(name, []));
+
+const GAP = "an entry lacks the index that follows from its position";
+
+/** `previous` is the index before `entries`. The other side of this split has its own shape. */
+function gapIn(subject: Subject, entries: Value, previous: Term): Sentence {
+  const k = subject.run.fresh("Int", "gap");
+  const { length, at } = entries as Arr;
+  return sentence(
+    GAP,
     and(within(ZERO, k, length), not(eq(int(subject, at(k), "index"), add(previous, k, ONE)))),
   );
 }
@@ -85,26 +109,39 @@ function stepCase(
   sides: readonly (readonly [Cut, boolean])[],
 ): Case {
   const words = sides.flatMap(([cut, isTaken]) => (isTaken ? ` (${cut.words})` : []));
+  const addressee = `${role}${words.join("")}`;
   return {
-    title: `${name} to ${role}${words.join("")}`,
+    title: `${name} to ${addressee}`,
+    family: "step",
     explore(subject, begin) {
       const { run, config, past } = subject;
-      const [s, e] = [shapes.stateWith(shapes.roles[role]).any("s", []), event.any("event", [])];
-      subject.assume("invariant.settings", config);
-      subject.assume("invariant.invariant", config, s, past);
-      subject.assume("invariant.given", config, s, e, past);
-      for (const [cut, isTaken] of sides)
-        run.assume(isTaken ? cut.holds(subject, s, e) : not(cut.holds(subject, s, e)));
+      const s = any(shapes.stateWith(shapes.roles[role]), "s");
+      const e = any(event, "event");
+      subject.given(that(settings, config), proved(), assumed("states"));
+      subject.given(that(invariant, config, s, past), BEFORE, assumed("states"));
+      subject.given(that(given, config, s, e, past), proved());
+      let split = `${name} to ${role}`;
+      for (const [cut, isTaken] of sides) {
+        const holds = cut.holds(subject, s, e);
+        subject.given(sentence(cut.words, isTaken ? holds : not(holds)), side(split, isTaken));
+        split += `, ${cut.words}: ${isTaken}`;
+      }
       if (name === WITH_GAP) {
         const message = field(run, e, "message");
-        assumeGap(subject, field(run, message, "entries"), int(subject, message, "prevLogIndex"));
-      }
+        const gap = gapIn(
+          subject,
+          field(run, message, "entries"),
+          int(subject, message, "prevLogIndex"),
+        );
+        subject.given(gap, side(addressee, true));
+      } else if (name === "append-entries-request")
+        subject.given(builtIn(GAP), side(addressee, false));
       begin({ name: str("step"), config, state: s, event: e });
       const told = subject.startStep(e, int(subject, s, "commitIndex"));
       const result = subject.kernel("step")(config, s, e);
       judgeStep(
         subject,
-        rec({ config, s, event: e, n: field(run, result, "state"), past }),
+        named("step", rec({ config, s, event: e, n: field(run, result, "state"), past })),
         field(run, result, "effects"),
         told,
       );
@@ -115,24 +152,24 @@ function stepCase(
 
 function judgeStep(subject: Subject, step: Rec, effects: Value, told: Told): void {
   const { run, config, past } = subject;
-  const n = step.raw("n");
-  run.require(shapes.state.fits(n), "the next state has its type");
-  subject.claim("invariant.invariant", config, n, past);
-  subject.claim("rules.rules", step);
-  subject.claim("reads.readRules", step);
-  subject.claim("rules.writeRules", step, writeIn(subject, effects));
-  subject.claim("effects.finalRules", step, run.read(told.applied));
-  subject.claim("requests.requestRules", step);
-  subject.claim("requests.outcomeRules", step, run.read(told.isRejected));
+  const n = named("n", step.raw("n"));
+  subject.show(sentence("the next state has its type", shapes.state.fits(n)));
+  subject.show(that(invariant, config, n, past));
+  subject.show(that(rules, step));
+  subject.show(that(readRules, step));
+  subject.show(that(writeRules, step, writeIn(subject, effects)));
+  subject.show(that(finalRules, step, run.read(told.applied)));
+  subject.show(that(requestRules, step));
+  subject.show(that(outcomeRules, step, run.read(told.isRejected)));
   const { point, rounds } = run;
   for (const { value, when, known, rounds: own } of run.outputs) {
     // What is known on its path simplifies the goal. The facts that arise here only define symbols.
     run.point = { ...point, condition: when, known: new Set([...point.known, ...known]) };
     run.rounds = own;
-    run.require(shapes.effect.fits(value), "an effect has its type");
-    subject.claim("effects.effectRules", step, value);
-    subject.claim("reads.readEffectRules", step, value);
-    subject.claim("requests.noticeRules", step, value);
+    subject.show(sentence("an effect has its type", shapes.effect.fits(value)));
+    subject.show(that(effectRules, step, value));
+    subject.show(that(readEffectRules, step, value));
+    subject.show(that(noticeRules, step, value));
   }
   [run.point, run.rounds] = [point, rounds];
 }
@@ -141,7 +178,8 @@ function judgeStep(subject: Subject, step: Rec, effects: Value, told: Told): voi
  * Requires that a step returns perhaps a write, and then exactly the effects that were emitted, in
  * their order. Returns that write, or null.
  */
-function writeIn({ run, transition }: Subject, value: Value): Value {
+function writeIn(subject: Subject, value: Value): Value {
+  const { run, transition } = subject;
   const own = (transition ?? refuse("a step that begins no transition")).effects;
   const effects = run.each(value, (it) =>
     it instanceof Builtin ? it.elements() : run.expect(it, "Arr"),
@@ -152,17 +190,15 @@ function writeIn({ run, transition }: Subject, value: Value): Value {
     typeOf(it) === "Effect" ? and(when, eq(it as Term, emitted(k))) : [],
   );
   const isInOrder = implies(within(ZERO, k, own.length), or(...found));
-  run.require(
-    and(or(eq(writes, ZERO), eq(writes, ONE)), isInOrder),
-    "the effects are those that were emitted",
-  );
+  const isAll = and(or(eq(writes, ZERO), eq(writes, ONE)), isInOrder);
+  subject.show(sentence("the effects are those that were emitted", isAll));
   const [first, hasWrite] = [effects.at(ZERO), eq(writes, ONE)];
   const write = casesOf(first).find(([, it]) => typeOf(it) === "Rec")?.[1];
   const isWrite =
     write === undefined
       ? isType(null, "Rec")
       : and(isType(first, "Rec"), shapes.effects.persist.fits(write));
-  run.require(implies(hasWrite, isWrite), "only a write comes before the other effects");
+  subject.show(sentence("only a write comes before the other effects", implies(hasWrite, isWrite)));
   return write === undefined ? null : merge(hasWrite, write, null);
 }
 
@@ -206,24 +242,22 @@ function recoverCase(hasGap: boolean): Case {
     title: hasGap ? "recover with a gap" : "recover",
     explore(subject, begin) {
       const { run, config, past } = subject;
-      const disk = open(hasGap ? shapes.durable : shapes.durableWithoutGap).any("disk", []);
-      if (hasGap)
-        assumeGap(
-          subject,
-          field(run, disk, "entries"),
-          int(subject, disk, "snapshot", "lastIndex"),
-        );
+      const disk = any(open(hasGap ? shapes.durable : shapes.durableWithoutGap), "disk");
+      const gap = hasGap
+        ? gapIn(subject, field(run, disk, "entries"), int(subject, disk, "snapshot", "lastIndex"))
+        : builtIn(GAP);
+      subject.given(gap, side("recover", hasGap));
       begin({ name: str("recover"), config, disk });
       // It checks its arguments, and throws if it refuses them.
       subject.mayThrow = (calls) =>
         calls.includes("checkSettings") || calls.slice(-2).join() === "recover,assert";
       const result = subject.kernel("recover")(config, disk);
       if (hasGap) run.fail("a log with a gap is accepted");
-      const n = field(run, result, "state");
-      run.require(shapes.state.fits(n), "the first state has its type");
-      subject.claim("invariant.settings", config);
-      subject.claim("invariant.invariant", config, n, past);
-      subject.claim("storage.recovered", disk, n, field(run, result, "effects"));
+      const n = named("n", field(run, result, "state"));
+      subject.show(sentence("the first state has its type", shapes.state.fits(n)));
+      subject.show(that(settings, config));
+      subject.show(that(invariant, config, n, past), { baseOf: RUN });
+      subject.show(that(recovered, disk, n, field(run, result, "effects")));
       return result;
     },
   };
@@ -232,15 +266,14 @@ function recoverCase(hasGap: boolean): Case {
 const durableAfter: Case = {
   title: "durableAfter",
   explore(subject, begin) {
-    const { run } = subject;
-    const [s, n] = [shapes.state.any("s", []), shapes.state.any("n", [])];
-    const [disk, write] = [
-      open(shapes.durableWithoutGap).any("disk", []),
-      shapes.writeWithoutGap.any("write", []),
-    ];
-    // The link shows that a disk and a write have no gap.
-    for (const state of [s, n])
-      subject.assume("invariant.invariant", subject.config, state, subject.past);
+    const { run, config, past } = subject;
+    const s = any(shapes.state, "s");
+    const n = any(shapes.state, "n");
+    const disk = any(open(shapes.durableWithoutGap), "disk");
+    const write = any(shapes.writeWithoutGap, "write");
+    subject.given(builtIn("the disk has no gap"), proved());
+    subject.given(builtIn("the write has no gap"), proved());
+    for (const state of [s, n]) subject.given(that(invariant, config, state, past), BEFORE);
     begin({ name: str("durableAfter"), state: s, next: n, disk, write });
     const result = subject.kernel("durableAfter")(disk, write);
     const entries = run.expect(field(run, result, "entries"), "Arr");
@@ -254,22 +287,27 @@ const durableAfter: Case = {
         sub(int(subject, write, "replaceFrom"), first),
       );
     }
-    run.require(open(shapes.durable).fits(result), "the disk has its type");
-    subject.claim("storage.written", s, n, disk, write, result);
+    subject.show(sentence("the disk has its type", open(shapes.durable).fits(result)));
+    subject.show(that(written, s, n, disk, write, result));
     return result;
   },
 };
 
 /** A function of one argument, and the clauses about its argument and its result. */
-function simpleCase(name: ContractCall["name"], from: Shape, to: Shape, clauses: string): Case {
+function simpleCase(
+  name: ContractCall["name"],
+  from: Shape,
+  to: Shape,
+  clauses: (argument: never, result: never) => Clauses,
+): Case {
   return {
     title: name,
     explore(subject, begin) {
-      const argument = from.any("argument", []);
+      const argument = any(from, "argument");
       begin({ name: str(name), argument });
       const result = subject.kernel(name)(argument);
-      subject.run.require(to.fits(result), "the result has its type");
-      subject.claim(clauses, argument, result);
+      subject.show(sentence("the result has its type", to.fits(result)));
+      subject.show(that(clauses, argument, result));
       return result;
     },
   };
@@ -284,8 +322,8 @@ function settingsCase(hasOptions: boolean): Case {
       begin({ name: str("kernelConfig"), id, options });
       subject.mayThrow = (calls) => calls.includes("checkSettings");
       const config = subject.kernel("kernelConfig")(id, options);
-      subject.run.require(shapes.config.fits(config), "the result has its type");
-      subject.claim("storage.configured", id, options, config);
+      subject.show(sentence("the result has its type", shapes.config.fits(config)));
+      subject.show(that(configured, id, options, config));
       return config;
     },
   };
@@ -296,8 +334,8 @@ const noConfiguration: Case = {
   explore(subject, begin) {
     begin({ name: str("noConfiguration") });
     const members = subject.program.exported(KERNEL, "noConfiguration");
-    subject.run.require(shapes.configuration.fits(members), "it has its type");
-    subject.claim("storage.ofNewcomer", members);
+    subject.show(sentence("it has its type", shapes.configuration.fits(members)));
+    subject.show(that(ofNewcomer, members));
     return members;
   },
 };
@@ -307,13 +345,8 @@ export const CASES: readonly Case[] = [
   recoverCase(false),
   recoverCase(true),
   durableAfter,
-  simpleCase("initialDurable", shapes.configuration, shapes.durable, "storage.bootstrapped"),
-  simpleCase(
-    "transferOf",
-    shapes.messages["install-snapshot-request"],
-    shapes.transfer,
-    "storage.reported",
-  ),
+  simpleCase("initialDurable", shapes.configuration, shapes.durable, bootstrapped),
+  simpleCase("transferOf", shapes.messages["install-snapshot-request"], shapes.transfer, reported),
   settingsCase(true),
   settingsCase(false),
   noConfiguration,

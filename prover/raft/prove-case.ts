@@ -1,6 +1,7 @@
 /** Decides one case: proves it, or finds a call that breaks the contract in Node. */
 import type { Z3Package } from "../../lib/z3.ts";
 import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/contract/calls.ts";
+import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
 import { findInputs, toBreak } from "../inputs.ts";
 import type { Sources } from "../interpreter/syntax.ts";
@@ -35,6 +36,8 @@ export interface Refutation {
 export interface CaseResult {
   readonly title: string;
   readonly verdict: "proved" | "refuted" | "unknown" | "refused";
+  /** Its premises and goals. */
+  readonly lines: readonly Line[];
   readonly conditions: number;
   /** The most steps that a successful attempt took. */
   readonly mostSteps: number;
@@ -84,7 +87,14 @@ const isRefusal = (error: unknown): error is Error =>
   error instanceof Unsupported || error instanceof InexactNumber;
 
 export function emptyResult(title: string): Omit<CaseResult, "verdict"> {
-  const nothing = { conditions: 0, mostSteps: 0, lostSteps: 0, open: [], unexecuted: [] };
+  const nothing = {
+    lines: [],
+    conditions: 0,
+    mostSteps: 0,
+    lostSteps: 0,
+    open: [],
+    unexecuted: [],
+  };
   return { title, ...nothing, refutation: null, refusal: null, script: "" };
 }
 
@@ -115,7 +125,15 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
   const options = { ...prover, topics: TOPICS, mostOpen: MOST_OPEN, isFalse };
   const { open, mostSteps, lostSteps, script } = discharge(z3, run, options);
   const unexecuted = explored.subject.program.unexecuted("kernel/");
-  const counted = { ...empty, conditions: run.conditions.length, mostSteps, script, unexecuted };
+  const { lines } = explored.subject;
+  const counted = {
+    ...empty,
+    lines,
+    conditions: run.conditions.length,
+    mostSteps,
+    script,
+    unexecuted,
+  };
   // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
   const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
   if (witness?.broken.length === 0) return { ...counted, verdict: "proved" };

@@ -1,21 +1,27 @@
 /** The kernel and its contract, loaded for one symbolic run. */
 import type { AnyNode } from "acorn";
+import { orderRules } from "../../spec/contract/effects.ts";
+import { rejectedAfter, rejectionRules } from "../../spec/contract/requests.ts";
+import { appliedAfter } from "../../spec/contract/terms.ts";
+import {
+  Argument,
+  type Claim,
+  type Formula,
+  type GoalOptions,
+  IS_DEFINED,
+  named,
+  type Sentence,
+  sentence,
+} from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { ABOVE } from "../argument/grounds.ts";
 import { Program } from "../interpreter/program.ts";
 import type { Hooks, StateInLoops } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import { and, eq, every, FALSE, type Term, TRUE, ZERO } from "../smt/terms.ts";
 import { Cell, type Execution, type Mode } from "../symbolic/execution.ts";
 import { field, spread } from "../symbolic/operators.ts";
-import {
-  Arr,
-  type Callable,
-  Rec,
-  rec,
-  refuse,
-  same,
-  truthy,
-  type Value,
-} from "../symbolic/values.ts";
+import { Arr, type Callable, Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import { anyPast, logicModel } from "./logic.ts";
 import * as shapes from "./shapes.ts";
 import { returnsNewTransition, Transition } from "./transition.ts";
@@ -35,8 +41,6 @@ export const CONTRACT = [
   "storage",
 ].map((name) => `spec/contract/${name}.ts`);
 
-export type Clause = readonly [name: string, holds: Term];
-
 /** What the effects of a step have told its host so far. */
 export interface Told {
   readonly event: Value;
@@ -45,10 +49,10 @@ export interface Told {
   readonly isRejected: Cell;
 }
 
-export class Subject {
+export class Subject extends Argument {
   readonly run: Execution;
   readonly program: Program;
-  readonly config = shapes.config.any("config", []);
+  readonly config = named("config", shapes.config.any("config", []));
   readonly past: Rec;
   /** Set once the kernel has begun one. */
   transition: Transition | null = null;
@@ -58,8 +62,9 @@ export class Subject {
   #isLoaded = false;
 
   constructor(run: Execution, sources: Sources) {
+    super(run, (file, name) => this.program.function(file, name));
     this.run = run;
-    this.past = anyPast(run);
+    this.past = named("past", anyPast(run));
     const hooks: Hooks = {
       models: { "kernel/vector.ts": vectorModel(run), "spec/contract/logic.ts": logicModel(run) },
       replace: (name, declared, node) =>
@@ -78,32 +83,14 @@ export class Subject {
     return this.program.function(KERNEL, name);
   }
 
-  /** A function of the contract, by `FILE.NAME`. */
-  contract(name: string): Callable {
-    const [file, exported = ""] = name.split(".");
-    return this.program.function(`spec/contract/${file}.ts`, exported);
+  /** What a function of the contract gives. */
+  value(mode: Mode, { file, name, args }: Formula): { value: Value; isDefined: Term } {
+    return this.run.formula(mode, () => this.program.function(file, name)(...args));
   }
 
-  /** The clauses that `formula` gives. As a claim, the last says that they are defined. */
-  clauses(mode: Mode, formula: () => Value): readonly Clause[] {
-    const { value = [], isDefined } = this.run.formula(mode, () => {
-      const record = this.run.expect(formula(), "Rec");
-      return record.keys.map((name): Clause => [name, truthy(field(this.run, record, name))]);
-    });
-    return mode === "claim" ? [...value, ["is defined", isDefined]] : value;
-  }
-
-  assume(name: string, ...args: readonly Value[]): void {
-    const clauses = this.clauses("assumption", () => this.contract(name)(...args));
-    for (const [label, holds] of clauses) this.run.assume(holds, label);
-  }
-
-  /** Makes a condition of each clause. It may rest on all facts so far. */
-  claim(name: string, ...args: readonly Value[]): void {
-    this.run.countsAs = "goal";
-    const clauses = this.clauses("claim", () => this.contract(name)(...args));
-    const [, group] = name.split(".");
-    for (const [label, holds] of clauses) this.run.require(holds, `${group} ${label}`);
+  override show(claim: Claim, options?: GoalOptions): Sentence {
+    if (!("clauses" in claim)) this.run.countsAs = "goal";
+    return super.show(claim, options);
   }
 
   #hint(table: string, key: string): Callable | undefined {
@@ -117,9 +104,11 @@ export class Subject {
       const { run } = this;
       const lemma = this.#isLoaded && run.mode === "code" ? this.#hint(table, name) : undefined;
       if (lemma === undefined || run.unrolling !== null) return;
-      for (const [label, holds] of this.clauses("claim", () => lemma(...args))) {
-        run.require(holds, `lemma of ${name}: ${label}`);
-        if (label !== "is defined") run.assume(holds, `${name} ${label}`);
+      const { clauses } = this.evaluate({ file: HINTS, name, args, callable: lemma }, "claim");
+      for (const [label, holds] of clauses) {
+        const words = `lemma of ${name}: ${label}`;
+        this.show(sentence(words, holds));
+        if (label !== IS_DEFINED) this.given(sentence(words, holds, `${name} ${label}`), ABOVE);
       }
     };
     return (...args) => {
@@ -151,18 +140,18 @@ export class Subject {
   #emit(effect: Value): void {
     const { run } = this;
     const { event, applied, isRejected } = this.#told ?? refuse("an effect outside a step");
-    run.output(effect);
-    this.claim("effects.orderRules", run.read(applied), effect);
-    this.claim("requests.rejectionRules", event, run.read(isRejected), effect);
-    this.#advance(applied, "terms.appliedAfter", run.read(applied), effect);
-    this.#advance(isRejected, "requests.rejectedAfter", event, run.read(isRejected), effect);
+    run.output(named("effect", effect));
+    this.show(that(orderRules, run.read(applied), effect));
+    this.show(that(rejectionRules, event, run.read(isRejected), effect));
+    this.#advance(applied, that(appliedAfter, run.read(applied), effect));
+    this.#advance(isRejected, that(rejectedAfter, event, run.read(isRejected), effect));
   }
 
   /** Gives `ghost` the value of a function of the contract. A loop forgets only what is written. */
-  #advance(ghost: Cell, name: string, ...args: readonly Value[]): void {
+  #advance(ghost: Cell, formula: Formula): void {
     const { run } = this;
-    const { value, isDefined } = run.formula("claim", () => this.contract(name)(...args));
-    run.require(isDefined, `${name} is defined`);
+    const { value, isDefined } = this.value("claim", formula);
+    this.show(sentence(`${formula.name} is defined`, isDefined));
     if (run.narrow(value) !== run.narrow(run.read(ghost))) run.write(ghost, value);
   }
 

@@ -1,0 +1,114 @@
+/** `quorate prove --explain`: the premises and goals of cases, and what each premise rests on. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isPremise, type Line } from "../../prover/argument/argument.ts";
+import { type Argued, Graph, type Node } from "../../prover/argument/graph.ts";
+import type { Ground } from "../../prover/argument/grounds.ts";
+import { CHAIN, type Texts } from "../../prover/cluster/chain.ts";
+import { Unsupported } from "../../prover/symbolic/values.ts";
+import { ASSUMPTIONS } from "../../spec/assumptions.ts";
+import { wrapped } from "../../text/format.ts";
+import { type Conclusion, listing } from "../common/conclusion.ts";
+import { UsageError } from "../common/exit-codes.ts";
+import { ROOT } from "../common/package-files.ts";
+
+/** Runs the cases without a solver. Of a family, one stands for all that were not asked for. */
+async function graphFor(titles: readonly string[], texts: Texts): Promise<Graph> {
+  const known = new Map<string, readonly Line[]>();
+  const cases: Argued[] = [];
+  for (const { title, family = title, argue } of CHAIN) {
+    const key = titles.includes(title) ? title : family;
+    try {
+      if (!known.has(key)) known.set(key, await argue(texts));
+    } catch (error) {
+      if (!(error instanceof Unsupported)) throw error;
+      throw new UsageError(`--explain: "${title}" is refused: --case says where and why`);
+    }
+    cases.push({ title, lines: known.get(key) ?? [] });
+  }
+  return new Graph(cases);
+}
+
+/** What the ledger of the contract says of each clause. */
+function ledger(): ReadonlyMap<string, string> {
+  const page = readFileSync(join(ROOT, "spec/contract/README.md"), "utf8");
+  const rows = page.matchAll(/^\| `(\w+)` \|[^|]*\| ([^|]+) \|$/gm);
+  return new Map([...rows].map(([, name = "", says = ""]) => [name, says.replaceAll("`", "")]));
+}
+
+function someOf(titles: readonly string[] = []): string {
+  const shown = titles.slice(0, 3).map((it) => `"${it}"`);
+  if (titles.length > 3) shown.push(`and ${titles.length - 3} more`);
+  return shown.join(", ") || "NO CASE";
+}
+
+function groundWords(ground: Ground, cases: Readonly<Record<string, readonly string[]>>): string {
+  switch (ground.kind) {
+    case "proved": {
+      const how = ground.as === null ? "proved" : `proved as ${ground.as.name}`;
+      return `${how} in ${someOf(cases["proof"])}`;
+    }
+    case "above":
+      return "a goal of this case, shown before it is used";
+    case "hypothesis": {
+      const parts = `Base: ${someOf(cases["base"])}. Steps: ${someOf(cases["step"])}`;
+      return `the hypothesis of the induction on ${ground.induction}. ${parts}`;
+    }
+    case "earlier": {
+      const goals = Object.entries(cases).map(([goal, titles]) => `${goal} of ${someOf(titles)}`);
+      return `shown at an earlier event, by the ${goals.join("; the ")}`;
+    }
+    case "side":
+      return `one side of a split, where this is ${ground.isTaken}. Another case has the other`;
+    case "definition":
+      return "a definition: it says which values the case is about";
+    case "assumed":
+      return `ASSUMED: ${ASSUMPTIONS[ground.assumption]}`;
+  }
+}
+
+function explained(graph: Graph, node: Node, says: ReadonlyMap<string, string>) {
+  const { line } = node;
+  const grounds = line.grounds.map((ground) => {
+    const cases: Record<string, readonly string[]> = {};
+    // The other side may be among the cases that did not run.
+    const sources = ground.kind === "side" ? {} : graph.sourcesOf(node, ground);
+    for (const [what, nodes] of Object.entries(sources))
+      cases[what] = [...new Set(nodes.map(({ title }) => title))];
+    return { ...ground, cases, says: groundWords(ground, cases) };
+  });
+  const clauses = line.clauses.map((name) => ({ name, says: says.get(name) ?? null }));
+  return { ...line, clauses, grounds };
+}
+
+function textOf(it: ReturnType<typeof explained>): readonly string[] {
+  const call = it.args?.length ? `${it.name}(${it.args.join(", ")})` : it.name;
+  const isByHand = it.args === null && it.file?.endsWith(".ts");
+  const place = it.file === null ? "" : `  [${it.file}${isByHand ? ", restated by the case" : ""}]`;
+  const notes = [
+    ...it.where.map((words) => `if ${words}`),
+    ...it.grounds.map(({ says }) => says),
+    ...it.clauses.map(({ name, says }) => (says === null ? `- ${name}` : `- ${name}: ${says}`)),
+  ];
+  if (it.baseOf !== null) notes.unshift(`a base of the induction on ${it.baseOf}`);
+  return [`  ${call}${place}`, ...notes.flatMap((note) => wrapped(note, 6, 100, 2))];
+}
+
+export async function explain(titles: readonly string[], texts: Texts): Promise<Conclusion> {
+  const graph = await graphFor(titles, texts);
+  const says = ledger();
+  const cases = titles.map((title) => {
+    const own = graph.nodes.filter((it) => it.title === title);
+    const distinct = new Map(own.map((it) => [JSON.stringify(it.line), it]));
+    const all = [...distinct.values()].map((it) => explained(graph, it, says));
+    return { title, premises: all.filter(isPremise), goals: all.filter((it) => !isPremise(it)) };
+  });
+  const lines = cases.flatMap(({ title, premises, goals }) => [
+    `${title}\n\nPremises:`,
+    ...premises.flatMap(textOf),
+    "\nGoals:",
+    ...goals.flatMap(textOf),
+    "",
+  ]);
+  return listing(cases, [...lines, "No solver ran: --case decides whether the goals follow."]);
+}

@@ -1,0 +1,56 @@
+/**
+ * Cases name a formula by importing its function, so that `tsc` and editors follow it. The prover
+ * never calls that function: it reads the one of the same file and name in the given sources.
+ */
+import * as link from "../../spec/cluster/link.ts";
+import * as members from "../../spec/cluster/members.ts";
+import * as messages from "../../spec/cluster/messages.ts";
+import * as moves from "../../spec/cluster/moves.ts";
+import * as clusterReads from "../../spec/cluster/reads.ts";
+import * as theorem from "../../spec/cluster/theorem.ts";
+import * as effects from "../../spec/contract/effects.ts";
+import * as invariant from "../../spec/contract/invariant.ts";
+import * as reads from "../../spec/contract/reads.ts";
+import * as requests from "../../spec/contract/requests.ts";
+import * as rules from "../../spec/contract/rules.ts";
+import * as storage from "../../spec/contract/storage.ts";
+import * as terms from "../../spec/contract/terms.ts";
+import type { Term } from "../smt/terms.ts";
+import type { Value } from "../symbolic/values.ts";
+import type { Formula, Sentence } from "./argument.ts";
+
+const FOLDERS = {
+  "spec/contract": { effects, invariant, reads, requests, rules, storage, terms },
+  "spec/cluster": { link, members, messages, moves, reads: clusterReads, theorem },
+};
+
+type Imported = (...args: never[]) => unknown;
+type Place = Pick<Formula, "file" | "name">;
+/** A symbolic value for each parameter. */
+export type Values<Parameters extends unknown[]> = { [K in keyof Parameters]: Value };
+
+const PLACES = new Map<unknown, Place>();
+for (const [folder, modules] of Object.entries(FOLDERS)) {
+  for (const [module, exports] of Object.entries<object>(modules)) {
+    for (const [name, it] of Object.entries(exports))
+      PLACES.set(it, { file: `${folder}/${module}.ts`, name });
+  }
+}
+
+export function nameOf(imported: Imported): Place {
+  const place = PLACES.get(imported);
+  if (place === undefined) throw new Error(`${imported.name} is in no module of formulas.ts`);
+  return place;
+}
+
+export function that<P extends unknown[]>(f: (...args: P) => unknown, ...args: Values<P>): Formula {
+  return { ...nameOf(f), args };
+}
+
+/** What a case makes of `f` by hand. Without a term, it has built `f` into its fresh values. */
+export function restated(f: Imported, holds?: Term, label = nameOf(f).name): Sentence {
+  return { ...nameOf(f), clauses: holds === undefined ? [] : [[label, holds]] };
+}
+
+/** What the theorem says. Each must be a goal. */
+export const CONCLUSIONS: readonly Place[] = [...Object.values(theorem)].map(nameOf);

@@ -1,0 +1,65 @@
+/** Arbitrary values for the cases, and checked ways into them. */
+import { named } from "../argument/argument.ts";
+import * as shapes from "../raft/shapes.ts";
+import { app, type Sort, Term } from "../smt/terms.ts";
+import { PATH_ENDS } from "../symbolic/execution.ts";
+import { literal, oneOf, record, type Shape } from "../symbolic/shapes.ts";
+import { Arr, casesOf, Rec, refuse, type Value } from "../symbolic/values.ts";
+
+export const anyInt = (name: string): Term => app(name, "Int");
+export const anyName = (name: string): Term => app(name, "Str");
+export const any = (shape: Shape, name: string): Rec => named(name, recordOf(shape.any(name, [])));
+
+/** A function of which nothing is known. */
+export const unknown =
+  (name: string, sort: Sort) =>
+  (...args: Value[]): Term =>
+    app(name, sort, args.map(termOf));
+
+/** A field that some kinds of a record lack is read only where it is there: `tsc` checks that. */
+export function termOf(value: Value): Term {
+  const [only, other] = casesOf(value).flatMap(([, it]) => (it instanceof Term ? it : []));
+  if (only === undefined) throw PATH_ENDS;
+  return other === undefined ? only : refuse("an argument of two types");
+}
+
+export const recordOf = (it: Value): Rec =>
+  it instanceof Rec ? it : refuse("a value that is no record");
+export const listOf = (it: Value): Arr =>
+  it instanceof Arr ? it : refuse("a value that is no list");
+
+/** A field of a core or a moment. If it is a function, its value for `args`. */
+export function fieldAt(of: Rec, key: string, ...args: Value[]): Value {
+  const it = of.raw(key);
+  return typeof it === "function" ? it(...args) : it;
+}
+
+/** The same, for a number or a truth value. */
+export const partOf = (of: Rec, key: string, ...args: Value[]): Term =>
+  termOf(fieldAt(of, key, ...args));
+
+const arrival = (message: Shape): Shape =>
+  record<{ kind: "message"; message: never }>({ kind: literal("message"), message });
+
+/** Every kind of event, by name. */
+export function eventShapes(): readonly (readonly [string, Shape])[] {
+  const { message: _, ...local } = shapes.events;
+  const messages = Object.entries(shapes.messages).map(
+    ([kind, it]) => [kind, arrival(it)] as const,
+  );
+  return [...messages, ...Object.entries(local)];
+}
+
+export const anyEvent = (): Rec => any(oneOf(...eventShapes().map(([, it]) => it)), "event");
+
+/** An effect for each way to send each kind of message. */
+export function sendings(): readonly (readonly [string, Rec])[] {
+  const { send, "send-snapshot": sendSnapshot } = shapes.effects;
+  const sends = Object.entries(shapes.messages).map(([kind, shape]) => {
+    return [kind, named("effect", any(send, "effect").with("message", any(shape, "out")))] as const;
+  });
+  return [...sends, ["a snapshot", any(sendSnapshot, "effect")]];
+}
+
+const { leader: _, ...otherRoles } = shapes.roles;
+export const NO_LEADER = oneOf(...Object.values(otherRoles));
