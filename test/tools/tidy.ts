@@ -93,7 +93,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   service: ["machines", "api", "client"],
   simulator: ["host", "stored", "drivers", "world", "servers"],
   spec: ["contract", "cluster"],
-  prover: ["smt", "symbolic", "interpreter", "raft", "cluster"],
+  prover: ["smt", "symbolic", "interpreter", "argument", "raft", "cluster"],
   shell: [
     "participation",
     "interfaces",
