@@ -7,12 +7,14 @@
  *    it throws at a success.
  * 4. A successor never overrules other code that may have revealed a success. So that it seldom
  *    has to stop for that, a success waits for its verdict while members run different code.
+ * 5. So that the other code can still go on, a successor records none of its open commands before
+ *    it has tried them all, or has met a failure that it may record.
  *
  * `test/shell/replica/model.ts` model-checks it.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";
-import { isRehearsedIn, judgeIn, type Ledger } from "./ledger.ts";
+import { isRehearsedIn, type Judge, judgeIn, type Ledger } from "./ledger.ts";
 import { rangeOf, type Verdicts } from "./verdicts.ts";
 
 /** What a server knows of the leader of its current `term`. */
@@ -86,7 +88,7 @@ export function rulingOn(
   }
   if (standing === "failed") return "stands";
   if (standing === "succeeded") return haltAt(own, step, "the log has that command as a success");
-  if (isPrompt(own, at) && at.ledger.judge?.source !== own.source) {
+  if (isPrompt(own, at) && at.ledger.judge?.source !== own.source && !followsOpenFailure(own, at)) {
     return haltAt(
       own,
       step,
@@ -105,6 +107,16 @@ export function rulingOn(
 /** Whether the command's own leader reveals its success without a verdict. */
 export function isPrompt({ verdicts }: Knowledge, { term, ledger }: Place): boolean {
   return judgeIn(ledger, term)?.isPrompt === true && !verdicts.endedTerms.includes(term);
+}
+
+/** Whether `judge` may have revealed successes that the code `source` must not overrule. */
+export function isForeign(judge: Judge | undefined, source: string): boolean {
+  return judge?.isPrompt === true && judge.source !== source;
+}
+
+/** A leader has revealed nothing after a command whose failure it left to a successor. */
+function followsOpenFailure({ verdicts }: Knowledge, { index, term }: Place): boolean {
+  return verdicts.inherited.some((it) => it.hasFailure && it.term > term && it.upTo < index);
 }
 
 function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {

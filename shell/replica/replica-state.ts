@@ -5,7 +5,7 @@ import { sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
 import { judgeIn, verdictOf } from "./ledger.ts";
-import type { Knowledge } from "./outcome-rule.ts";
+import { isForeign, type Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import { noVerdicts } from "./verdicts.ts";
 
@@ -44,6 +44,8 @@ export interface ReplicaState<S, R> extends Knowledge {
   succeededAfter: LogIndex;
   /** The last entry up to `at` that may be a command. */
   lastCommand: LogIndex;
+  /** The last committed term whose leader ran other code, and revealed successes at once. */
+  foreignTerm: Term | null;
   /** The last verdict that this server has appended. */
   recorded: { readonly term: Term; readonly upTo: LogIndex; readonly isLast: boolean };
   /** What a machine on disk had applied at the start. */
@@ -83,6 +85,7 @@ export function replicaStateAt<S, R>(
     judgedAfter: index,
     succeededAfter: at.openAfter ?? index,
     lastCommand: index,
+    foreignTerm: isForeign(ledger.judge, source) ? ledger.term : null,
     recorded: { term: 0, upTo: 0, isLast: false },
     resumed: null,
     reruns,

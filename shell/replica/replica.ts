@@ -15,6 +15,7 @@ import {
 } from "./apply-entry.ts";
 import { isRehearsedIn, judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
 import {
+  isForeign,
   isJudge,
   isPrompt,
   type Leadership,
@@ -87,6 +88,9 @@ export class Replica<S, R> {
 
   committed(entry: Entry): void {
     const { verdicts, at, judgedAfter } = this.state;
+    const record = ledgerRecordOf(entry);
+    const judge = record !== "unknown" && record?.kind === "opening" ? record.judge : undefined;
+    if (isForeign(judge, this.state.source)) this.state.foreignTerm = entry.term;
     const verdict = readEntry(verdicts, entry);
     if (verdict === undefined) return;
     forgetBefore(verdicts, judgedAfter, at.term);
@@ -108,14 +112,14 @@ export class Replica<S, R> {
 
   /** Whether the host must let the entry `next` run within `withStackMargin`. */
   needsMargin(entry: Entry): boolean {
-    if (!judgeIn(this.state.at.ledger, entry.term)?.hasStackMargin) return false;
+    if (!judgeIn(this.#tip.ledger, entry.term)?.hasStackMargin) return false;
     return commandOf(entry) !== null && !this.state.reruns.wholeStack.includes(entry.index);
   }
 
   /** Runs the entry `next`, after `mayTry`. Throws at an error that is local to this server. */
   try(entry: Entry, leadership: Leadership): void {
     const { state } = this;
-    const before = state.held.at(-1)?.step.at ?? state.at;
+    const before = this.#tip;
     const isKnownFailure = this.#standing(entry, leadership) === "failed";
     const step = isKnownFailure ? this.#repeatFailure(before, entry) : this.#apply(before, entry);
     const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
@@ -164,7 +168,7 @@ export class Replica<S, R> {
       return isOfTerm && recorded.isLast ? null : { after, upTo: at.index, isLast: true };
     }
     const last =
-      covered > at.index || state.halt !== null
+      covered > at.index || state.halt !== null || this.#isAmidForeignTerm
         ? undefined
         : held.findLast((it) => this.#ruling(it, leadership) === "record");
     if (last === undefined) {
@@ -202,11 +206,25 @@ export class Replica<S, R> {
     else this.state.at = { ...this.state.at, state: result.state };
   }
 
-  /** Null if the entry has no command. No held entry changes the ledger. */
+  /** After the last entry that was tried. */
+  get #tip(): Restored<S> {
+    return this.state.held.at(-1)?.step.at ?? this.state.at;
+  }
+
+  /**
+   * Whether a command may still come that only other code can decide. That code may throw at a held
+   * one, and could not get past its recorded success. So the verdict waits for the term's end.
+   */
+  get #isAmidForeignTerm(): boolean {
+    const last = this.state.held.at(-1);
+    return last?.entry.term === this.state.foreignTerm && !last.step.outcome?.failure;
+  }
+
+  /** Null if the entry has no command. */
   #standing(entry: Entry, leadership: Leadership): Standing | null {
     if (commandOf(entry) === null) return null;
     const { index, term } = entry;
-    return standingOf(this.state, leadership, { index, term, ledger: this.state.at.ledger });
+    return standingOf(this.state, leadership, { index, term, ledger: this.#tip.ledger });
   }
 
   /** A judge runs many commands for one verdict, but none after a throw. */
@@ -215,13 +233,15 @@ export class Replica<S, R> {
     const { step } = held.at(-1) as Tried<S, R>;
     if (step.outcome?.failure || step.halt !== undefined) return false;
     if (recorded.term === leadership.term && recorded.upTo > at.index) return false;
+    if (this.#isAmidForeignTerm) return true;
     if (standing !== null) return standing === "open";
-    // A digest needs the state as it is at its checkpoint.
     return ledgerRecordOf(entry) === null || verdictOf(entry) !== undefined;
   }
 
   #apply(before: Restored<S>, entry: Entry): Step<S, R> {
     const step = applyEntry(this.#machine, before, entry);
+    // A digest needs the state as it is at its checkpoint, and later commands may join this one.
+    if (step.mark === "checkpoint" && this.state.held.length > 0) return { at: step.at };
     if (!step.outcome?.failure || this.settings.kind !== "in-place") return step;
     const { ledger, term } = step.at;
     const { reruns } = this.state;
@@ -253,14 +273,11 @@ export class Replica<S, R> {
   }
 
   #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {
-    if (commandOf(entry) === null) return "stands";
+    if (commandOf(entry) === null) return step.halt ?? "stands";
     return rulingOn(this.state, leadership, standingOf(this.state, leadership, step.at), step);
   }
 
-  /**
-   * A judge that must leave a command to other code leaves it the held ones before that too. That
-   * code may throw at one of them, and could not get past a recorded success.
-   */
+  /** A judge that must leave an entry to other code leaves it the held ones before that too. */
   #haltIfLastMust(leadership: Leadership): null {
     const last = this.state.held.at(-1) as Tried<S, R>;
     const ruling = this.#ruling(last, leadership);

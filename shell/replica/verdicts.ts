@@ -28,8 +28,8 @@ export interface Verdicts {
   lastNeeded: LogIndex;
   /** Their commands have succeeded, but for `failures`. They are sorted, and none touch. */
   settled: readonly Range[];
-  /** The commands that the leader of a later `term` has decided. */
-  inherited: readonly (Range & { readonly term: Term })[];
+  /** The commands that the leader of a later `term` has decided. Only the last can have failed. */
+  inherited: readonly (Range & { readonly term: Term; readonly hasFailure: boolean })[];
   waiting: readonly Notice[];
   /** The terms whose leaders have given their last verdict. */
   endedTerms: readonly Term[];
@@ -58,7 +58,9 @@ export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
   const verdict = verdictOf(entry);
   if (verdict !== undefined) {
     if (verdict.isInherited) {
-      known.inherited = [...known.inherited, { after: known.closedUpTo, upTo: verdict.upTo, term }];
+      const hasFailure = verdict.failure !== undefined;
+      const decided = { after: known.closedUpTo, upTo: verdict.upTo, term, hasFailure };
+      known.inherited = [...known.inherited, decided];
     }
     known.closedUpTo = Math.max(known.closedUpTo, verdict.upTo);
     settle(known, verdict);

@@ -1,0 +1,100 @@
+/** A leader has crashed with open commands, and its successors run other code. */
+import { describe, expect, it } from "vitest";
+import type { Entry, Payload } from "../../../kernel/index.ts";
+import { beginningOf } from "../../../shell/replica/apply-entry.ts";
+import { type LedgerRecord, ledgerCommand } from "../../../shell/replica/ledger.ts";
+import { Replica } from "../../../shell/replica/replica.ts";
+import type { Tried } from "../../../shell/replica/replica-state.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+
+type Code = "old" | "new";
+
+const machineOf = (code: Code): StateMachine<string, null> => ({
+  initial: "",
+  version: code === "old" ? 1 : 0,
+  apply(state, command) {
+    if (command === "bad" || (command === "mended" && code === "old")) throw new Error("a bug");
+    return { state: `${state}${command};`, response: null };
+  },
+  snapshot: String,
+  restore: String,
+});
+
+const opening = (isPrompt: boolean, version = 0): LedgerRecord => ({
+  kind: "opening",
+  version,
+  by: "n1",
+  code: 1,
+  isRehearsed: false,
+  isInSnapshots: true,
+  judge: { source: "old", isPrompt },
+});
+const PROMPT = opening(true);
+const DEFERRED = opening(false);
+const CHECKPOINT: LedgerRecord = { kind: "checkpoint" };
+
+const payloadOf = (item: string | LedgerRecord): Payload => ({
+  kind: "command",
+  command: typeof item === "string" ? item : ledgerCommand("id", item),
+});
+const logOf = (items: readonly (string | LedgerRecord)[]): Entry[] =>
+  items.map((item, at) => ({ index: at + 1, term: 1, payload: payloadOf(item) }));
+
+/** Leads the next term of `log` as far as it can, and tries `slice` entries at a time. */
+function lead(log: Entry[], code: Code, slice: number) {
+  const machine = machineOf(code);
+  const settings = { kind: "immutable", source: code, mayLackLedger: false } as const;
+  const replica = new Replica(machine, settings, beginningOf(machine));
+  const term = log.at(-1)!.term + 1;
+  const leadership = { term, isOwn: true, canJudge: true, appliedByPeers: 0 };
+  const released: Tried<string, null>[] = [];
+  const release = () => {
+    for (let it = replica.release(leadership); it; it = replica.release(leadership))
+      released.push(it);
+  };
+  log.push({ index: log.length + 1, term, payload: { kind: "no-op" } });
+  for (let round = 0; round < 30; round++) {
+    for (const entry of log.slice(replica.state.verdicts.index)) replica.committed(entry);
+    for (let left = slice; left > 0; left--) {
+      release();
+      const entry = log[replica.next - 1];
+      if (entry && replica.mayTry(entry, leadership)) replica.try(entry, leadership);
+    }
+    release();
+    const verdict = replica.dueVerdict(leadership, "paused");
+    if (verdict === null) continue;
+    log.push({ index: log.length + 1, term, payload: payloadOf({ kind: "checkpoint", verdict }) });
+    replica.appended(verdict, term);
+  }
+  return { halt: replica.halt, state: replica.at.state, released };
+}
+
+describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
+  it.each([
+    { between: "nothing", items: [PROMPT, "mended", "bad"] },
+    { between: "a checkpoint", items: [PROMPT, "mended", CHECKPOINT, "bad"] },
+    { between: "an opening", items: [DEFERRED, "mended", PROMPT, "bad"] },
+    { between: "a version that it lacks", items: [PROMPT, "mended", opening(true, 1), "bad"] },
+  ])("leaves a success and a throw to the old, with $between between them", ({ items }) => {
+    const log = logOf([...items, "last"]);
+    expect(lead(log, "new", slice).halt).toMatch(/may have answered|is in force/);
+    expect(lead(log, "old", slice)).toMatchObject({ halt: null, state: "last;" });
+  });
+
+  it("decides all that follows a failure which the old leader never got past", () => {
+    const log = logOf([DEFERRED, "mended", "bad", PROMPT, "bad", "last"]);
+    expect(lead(log, "new", slice)).toMatchObject({ halt: null, state: "mended;last;" });
+  });
+
+  it("leaves what follows a failure which the old leader has recorded", () => {
+    const verdict = { after: 0, upTo: 2, failure: { message: "", isExhausted: false } };
+    const log = logOf([PROMPT, "bad", { kind: "checkpoint", verdict }, "bad"]);
+    expect(lead(log, "new", slice).halt).toContain("entry 4: a bug, but a leader with other code");
+  });
+
+  it("records successes, and takes no digest at a checkpoint that it has run past", () => {
+    const { state, released } = lead(logOf([PROMPT, "mended", CHECKPOINT, "last"]), "new", slice);
+    expect(state).toBe("mended;last;");
+    expect(released.filter(({ step }) => step.mark)).toEqual([]);
+  });
+});
