@@ -46,6 +46,20 @@ export type DrillKind = keyof typeof DRILLS;
 
 export const allIncidents = Object.keys(incidentKinds) as readonly IncidentKind[];
 
+/** These need a peer that notices them, or a majority without their target. */
+export const LEAST_SERVERS: Readonly<Partial<Record<IncidentKind, number>>> = {
+  "other-members": 2,
+  "lost-disk": 2,
+  "old-copy": 2,
+  "stray-copy": 2,
+  "foreign-disk": 2,
+  "wiped-founder": 3,
+  "damaged-file": 3,
+  "wrong-state": 3,
+  outage: 3,
+  "catch-up": 3,
+};
+
 export interface Incident {
   readonly kind: IncidentKind;
   /** When it begins at the earliest, in milliseconds from the start. */

@@ -4,7 +4,7 @@ import { validateMachine } from "../state-machine/contract.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
-import { allIncidents } from "./incidents.ts";
+import { allIncidents, LEAST_SERVERS } from "./incidents.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
@@ -85,6 +85,11 @@ export function serverSettingsOf(options: ClusterOptions & DepthOptions) {
   }
   if (isNamed && wholeServers === 0) {
     throw new RangeError(`faults: ${incidents[0]} needs whole servers, but wholeServers is 0`);
+  }
+  const unfit = incidents.find((kind) => settings.servers < (LEAST_SERVERS[kind] ?? 1));
+  if (isNamed && unfit !== undefined) {
+    const needs = `${unfit} needs ${LEAST_SERVERS[unfit]} servers`;
+    throw new RangeError(`faults: ${needs}, but servers is ${settings.servers}`);
   }
   return { ...settings, incidents, wholeServers };
 }

@@ -5,7 +5,7 @@ import { File } from "../world/disk.ts";
 import { sandbox } from "../world/sandbox.ts";
 import { read } from "./calls.ts";
 import type { Computer } from "./computer.ts";
-import { healthy } from "./health.ts";
+import { type Attempt, healthy, succeed } from "./health.ts";
 import { Operator } from "./operator.ts";
 import { type OuterMachine, outerMachine } from "./outer-machine.ts";
 import { Site } from "./site.ts";
@@ -36,10 +36,10 @@ function collect(computer: Computer, file: string, index: LogIndex, least: LogIn
   return { bytes, index };
 }
 
-export function* backUp(computer: Computer, backups: Backup[]): Script {
+export function* backUp(computer: Computer, backups: Backup[]): Script<boolean> {
   for (let left = 20; left > 0 && !computer.run?.status?.leaderId; left--) yield 100;
   const { run, site } = computer;
-  if (run === null) return;
+  if (run === null) return false;
   const file = `/backup-${site.stage.now}`;
   const options = { cluster: site.name, machine: run.machine };
   const least = site.machines.told;
@@ -47,7 +47,8 @@ export function* backUp(computer: Computer, backups: Backup[]): Script {
     backups.push(collect(computer, file, lastIndex, least));
   };
   for (const delay of [0, 4, 8]) site.stage.events.after(delay, site.stir);
-  yield* run.ask("backupServer", (it) => sandbox().shell.backupServer(file, it, options), keep);
+  const { backupServer } = sandbox().shell;
+  return yield* run.ask("backupServer", (it) => backupServer(file, it, options), keep);
 }
 
 /** The server has stopped, and has all commands of its cluster. */
@@ -80,14 +81,15 @@ export function* restore(old: Site, { bytes, index }: Backup): Script {
   }
   stage.spawn(new Operator(site).rounds());
   yield* healthy(site);
-  for (const run of site.runs) {
+  const inspect: Attempt = (run, done) =>
     read(run, (outcome) => {
+      done(outcome);
       if ("error" in outcome) return;
       const { state } = outcome.value;
       old.machines.checkMended(run.id, state.mended, index);
       if (state.floor === 0) stage.find("Replicas Agree", `${run.id} has not run afterRestore`);
     });
-  }
+  yield* succeed(site, "read", () => site.computers, inspect);
   yield* healthy(site);
   for (const computer of site.computers) site.retire(computer);
 }

@@ -1,12 +1,13 @@
 /** The calls of clients and operators. Each answer is compared with what has really happened. */
 import type { ServerId } from "../../kernel/index.ts";
-import type { MembersWanted, RequestError } from "../../shell/index.ts";
+import type { MembersWanted } from "../../shell/index.ts";
 import type { Settled } from "../world/guest.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";
 import { type CallKind, commandOf } from "./envelope.ts";
 import type { Shown } from "./machine-watch.ts";
 import { type Response, type Server, stateIn } from "./outer-machine.ts";
+import { tagOf } from "./rejections.ts";
 import type { ServerRun } from "./server-run.ts";
 import type { Script } from "./stage.ts";
 
@@ -16,10 +17,6 @@ export interface Proposal {
   /** The caller aborts after so many milliseconds. */
   readonly patience?: number | undefined;
 }
-
-const CERTAIN = ["NotLeader", "Refused", "Stopped"];
-
-const tagOf = (error: Error): string => (error as RequestError)._tag;
 
 export function propose(
   run: ServerRun,
@@ -39,9 +36,8 @@ export function propose(
     const index = log.places.get(call.number);
     if ("error" in outcome && tagOf(outcome.error) !== "MachineFailed") {
       const answer = `${run.id} has answered its proposal with ${outcome.error}`;
-      if (CERTAIN.includes(tagOf(outcome.error))) log.refused(call, answer);
-      else if (tagOf(outcome.error) === "OutcomeUnknown") stage.count("outcomes unknown");
-      else stage.find("Answers Are True", answer);
+      if (tagOf(outcome.error) === "OutcomeUnknown") stage.count("outcomes unknown");
+      else log.refused(call, answer);
     } else if (index === undefined) {
       const what = `${run.id} has answered a command that is not committed`;
       stage.find("Nothing Acknowledged Is Lost", what);
@@ -54,17 +50,13 @@ export function propose(
 }
 
 export function read(run: ServerRun, done: (outcome: Settled<Shown>) => void = () => {}): void {
-  const { stage, machines } = run.site;
+  const { machines } = run.site;
   const least = machines.told;
   run.call(
     "read",
     (server) => server.read(),
     (outcome) => {
-      if ("error" in outcome) {
-        const isKnown = [...CERTAIN, "OutcomeUnknown"].includes(tagOf(outcome.error));
-        if (!isKnown) stage.find("Answers Are True", `${run.id} fails a read: ${outcome.error}`);
-        return done(outcome);
-      }
+      if ("error" in outcome) return done(outcome);
       const shown = machines.shows(run, stateIn(run.release, outcome.value), least);
       machines.told = Math.max(machines.told, shown.index);
       done({ value: shown });
@@ -72,17 +64,17 @@ export function read(run: ServerRun, done: (outcome: Settled<Shown>) => void = (
   );
 }
 
-export function* takeSnapshot({ run, volume, site }: Computer): Script {
+export function* takeSnapshot({ run, volume, site }: Computer): Script<boolean> {
   const applied = run?.status?.appliedIndex ?? 0;
   const check = (): void => {
     const base = volume.candidates[0]?.snapshot.lastIndex ?? 0;
     const what = `takeSnapshot of ${run?.id} has answered, but its stored log begins at ${base}`;
     if (base < applied) site.stage.find("Answers Are True", `${what}, before ${applied}`);
   };
-  if (run !== null) yield* run.ask("takeSnapshot", (it) => it.takeSnapshot(), check);
+  return run !== null && (yield* run.ask("takeSnapshot", (it) => it.takeSnapshot(), check));
 }
 
-export function* transfer(run: ServerRun, to: ServerId): Script {
+export function* transfer(run: ServerRun, to: ServerId): Script<boolean> {
   const { stage, log } = run.site;
   const before = run.kernel.state?.currentTerm ?? 0;
   const check = (): void => {
@@ -90,7 +82,7 @@ export function* transfer(run: ServerRun, to: ServerId): Script {
     stage.find("Answers Are True", `${run.id} has handed over to ${to}, which did not lead`);
   };
   stage.trace(`${run.id} is asked to hand leadership to ${to}`, "leadership transfers");
-  yield* run.ask("transfer", (it) => it.transfer(to), check);
+  return yield* run.ask("transfer", (it) => it.transfer(to), check);
 }
 
 export function* changeMembers(run: ServerRun, wanted: MembersWanted): Script<boolean> {

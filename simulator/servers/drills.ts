@@ -2,7 +2,7 @@
 import type { DrillKind } from "../incidents.ts";
 import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
-import type { Blow } from "./faults.ts";
+import { type Blow, skip, untilBack } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
 import { amongFaults, catchUp, isSpare, outage } from "./outages.ts";
 import { Site } from "./site.ts";
@@ -26,9 +26,8 @@ function mount(blow: Blow, computer: Computer, volume: Volume, isOwnLost: boolea
   const { stage, site, lasts } = blow;
   computer.end("kill");
   const own = isOwnLost ? undefined : computer.volume;
-  computer.mistake = { kind: "disk", own, noticedAt: stage.now + lasts };
+  site.blame(computer, { kind: "disk", own, noticedAt: stage.now + lasts });
   computer.volume = volume;
-  site.hadMistake = true;
   stage.trace(`${computer.id} starts on ${volume.flaw ?? "that disk"}`);
   computer.start();
 }
@@ -48,7 +47,7 @@ function* startOn(blow: Blow, volume: Volume): Script {
 
 function* loseDisks(blow: Blow): Script {
   const { stage, site, target, dice } = blow;
-  if (site.computers.length < 2) return;
+  if (site.computers.length < 2) return skip(blow);
   yield* leaveMarks(blow);
   stage.count("disks lost");
   const survivor = dice.one(site.computers.filter((it) => it !== target));
@@ -62,7 +61,7 @@ function* loseDisks(blow: Blow): Script {
 
 function* putBackOldCopy(blow: Blow): Script {
   const { stage, site, target, dice } = blow;
-  if (site.members.voters.length < 2) return;
+  if (site.members.voters.length < 2) return skip(blow);
   const copy = copyOfVolume(target.volume, "an old copy of its disk");
   stage.trace(`the disk of ${target.id} is copied`, "old copies");
   for (let left = dice.below(3); left > 0; left--) {
@@ -84,13 +83,13 @@ function* rehearse(elsewhere: Site): Script {
 
 function* runStrayCopy(blow: Blow): Script {
   const { stage, site, target } = blow;
-  if (site.members.voters.length < 2) return;
+  if (site.members.voters.length < 2) return skip(blow);
   stage.trace("all disks are copied, and the copies run elsewhere", "stray copies");
   const elsewhere = site.fork();
   yield* stage.together([rehearse(elsewhere), leaveMarks(blow)]);
   const stray = elsewhere.named(target.id) as Computer;
   stage.trace(`the copy of ${target.id} dials the real servers`);
-  site.hadMistake = true;
+  site.mistakes.set("stray", Number.POSITIVE_INFINITY);
   elsewhere.network = site.network;
   stray.listen = "127.0.0.1:9000";
   stray.volume.flaw = "a stray copy of its disk";
@@ -99,11 +98,12 @@ function* runStrayCopy(blow: Blow): Script {
   yield* commitNote(site);
   stage.trace(`the copy of ${target.id} is stopped`);
   stray.end("kill");
+  site.mistakes.set("stray", stage.now);
 }
 
 function* mountForeignDisk(blow: Blow): Script {
   const { stage, site, target, dice } = blow;
-  if (site.members.voters.length < 2) return;
+  if (site.members.voters.length < 2) return skip(blow);
   stage.count("foreign disks");
   if (dice.chance(0.3)) {
     const other = dice.one(site.computers.filter((it) => it !== target));
@@ -119,7 +119,7 @@ function* mountForeignDisk(blow: Blow): Script {
 
 function* damageFile(blow: Blow): Script {
   const { stage, target, dice } = blow;
-  if (!isSpare(blow)) return;
+  if (!isSpare(blow)) return skip(blow);
   yield* leaveMarks(blow);
   const volume = copyOfVolume(target.volume, null);
   const { disk } = volume;
@@ -134,18 +134,15 @@ function* damageFile(blow: Blow): Script {
   stage.trace(`${path} of ${target.id} is ${how} at byte ${at}`, "files damaged");
   mount(blow, target, volume, true);
   // Nothing may read that byte.
-  const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
-  yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
-  target.mistake = null;
+  yield* untilBack(blow);
 }
 
 function* skewState(blow: Blow): Script {
   const { stage, site, target, lasts } = blow;
-  if (!isSpare(blow) || site.program.digest === "none") return;
+  if (!isSpare(blow) || site.program.digest === "none") return skip(blow);
   stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
   target.faults.skews = true;
-  target.mistake = { kind: "state", noticedAt: Number.POSITIVE_INFINITY };
-  site.hadMistake = true;
+  site.blame(target, { kind: "state", noticedAt: Number.POSITIVE_INFINITY });
   yield* stage.expect(() => {
     const status = target.run?.status;
     const said = site.program.digest === "function" ? status?.trouble : status?.alarms?.join();
@@ -153,7 +150,7 @@ function* skewState(blow: Blow): Script {
       !(said ?? status?.trouble)?.includes("differs") && `${target.id} goes on as if it agreed`
     );
   });
-  target.mistake = { kind: "state", noticedAt: stage.now + lasts };
+  site.blame(target, { kind: "state", noticedAt: stage.now + lasts });
   yield* untilMended(blow);
 }
 

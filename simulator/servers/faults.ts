@@ -11,6 +11,7 @@ import type { Script, Stage } from "./stage.ts";
 
 /** A fault or an incident at its beginning. */
 export interface Blow {
+  readonly kind: string;
   readonly stage: Stage;
   readonly site: Site;
   readonly target: Computer;
@@ -38,7 +39,27 @@ export function blowOf(
   { kind, lasts, pick }: Omit<Fault, "kind"> & { kind: string },
 ): Blow {
   const { stage } = site;
-  return { stage, site, target: site.target(pick), lasts, pick, dice: stage.dice(kind + pick) };
+  return {
+    kind,
+    stage,
+    site,
+    target: site.target(pick),
+    lasts,
+    pick,
+    dice: stage.dice(kind + pick),
+  };
+}
+
+/** The blow does not fit the cluster as it is now. */
+export function skip({ stage, kind }: Blow): void {
+  stage.trace(`${kind} does not fit the cluster, and is skipped`, `skipped: ${kind}`);
+}
+
+/** For a mistake that may do no harm: the target takes part, or the operator has mended it. */
+export function* untilBack({ stage, target }: Blow): Script {
+  const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
+  yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
+  target.mistake = null;
 }
 
 /** Ends the target now, or between two of its next calls on files, until the blow is over. */

@@ -7,13 +7,13 @@ import type { ServerRun } from "./server-run.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 
-type Attempt = (run: ServerRun, done: (outcome: Settled<unknown>) => void) => void;
+export type Attempt = (run: ServerRun, done: (outcome: Settled<unknown>) => void) => void;
 
 /** A caller waits so many milliseconds before it tries again. */
 const PATIENCE_MS = 100;
 
 /** Repeats a call until it has succeeded at each of `computers`. */
-function* succeed(
+export function* succeed(
   site: Site,
   what: string,
   computers: () => readonly (Computer | undefined)[],

@@ -30,6 +30,8 @@ export class Listeners {
   readonly #run: Listened;
   /** The last entry that the subscriber knows; null if there is no subscriber. */
   #known: LogIndex | null = null;
+  /** Only a server that stops may end the subscription. */
+  #hasEnded = false;
   #leader: ServerId | null = null;
   #work: { readonly signal: AbortSignal; readonly term: Term } | null = null;
 
@@ -69,6 +71,7 @@ export class Listeners {
     if (this.#leader !== leaderId) return `${id} does not tell onLeader of ${leaderId}`;
     const isWorking = this.#work?.signal.aborted === false;
     if (role === "leader" && !isWorking) return `${id} leads, but does not call whileLeader`;
+    if (this.#hasEnded) return `${id} runs, but has ended a subscription`;
     const missed = this.#known !== null && this.#callBetween(this.#known, appliedIndex + 1);
     return missed ? `the subscriber of ${id} does not get entry ${missed}` : null;
   }
@@ -89,7 +92,7 @@ export class Listeners {
         () => events.next(),
         (outcome) => {
           if ("error" in outcome || outcome.value.done) {
-            this.#known = null;
+            this.#hasEnded = true;
             return;
           }
           this.#event(outcome.value.value);

@@ -3,7 +3,7 @@
  * cause in this run is a finding, and so is one whose ways out do not fit its cause.
  */
 import { isMember, type LogIndex } from "../../kernel/index.ts";
-import { type Row, rowOf } from "../../shell/participation/explain.ts";
+import { rowOf } from "../../shell/participation/explain.ts";
 import type { WayOut } from "../../shell/participation/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
 import type { Computer } from "./computer.ts";
@@ -13,6 +13,8 @@ import type { Script } from "./stage.ts";
 import { emptyVolume } from "./volume.ts";
 
 const ROUND_MS = 100;
+/** An alarm outlasts its cause by ten seconds, of a clock that may drift or sleep. */
+const AFTERMATH_MS = 15_000;
 const NEEDS_OTHER_CODE = "a leader with other code may have answered";
 
 /** Returns false if this way out does not fit what has happened to the server. */
@@ -44,7 +46,8 @@ export class Operator {
   }
 
   #look(computer: Computer): void {
-    const { stage } = this.#site;
+    const { stage, mistakes } = this.#site;
+    if (computer.mistake !== null) mistakes.set(computer.mistake.kind, stage.now);
     computer.start();
     const { run } = computer;
     if (run === null || run.isStopping || run.process.isStalled) return;
@@ -53,7 +56,8 @@ export class Operator {
     if (status === undefined || status.role === "stopped") return;
     checkRunning(run, status);
     run.listeners.check(status);
-    const message = status.trouble ?? run.complaint ?? status.alarms?.[0];
+    const alarm = status.alarms?.find((it) => !this.#mayWait(computer, it));
+    const message = status.trouble ?? run.complaint ?? alarm;
     if (message !== undefined) return this.#attend(computer, message);
     if (status.removedAt !== null && status.lastIndex > 0)
       this.#removed(computer, status.removedAt);
@@ -74,19 +78,24 @@ export class Operator {
 
   #attend(computer: Computer, message: string): void {
     const { stage } = this.#site;
+    if (this.#mayWait(computer, message)) return;
     const row = rowOf(message);
-    if (row !== null && this.#mayWait(computer, row)) return;
     if (row?.waysOut.some((way) => this.#remedies[way]?.(computer, message))) return;
     const why = row ? "has no cause for this, or its way out does not fit" : "names no way out";
     stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
   }
 
-  #mayWait({ mistake, run }: Computer, { reason }: Row): boolean {
-    const { hadMistake, stage } = this.#site;
+  #mayWait({ mistake, run }: Computer, message: string): boolean {
+    const { mistakes, stage } = this.#site;
+    const reason = rowOf(message)?.reason;
+    if (reason === undefined) return false;
     if (mistake !== null) return stage.now < mistake.noticedAt;
     // A healthy server complains of its peer, or is left without a quorum by it.
     const isAccused = reason === "excluded" && !run?.wasExcluded;
-    return hadMistake && (reason === "alarm" || reason === "isolated" || isAccused);
+    if (reason !== "alarm" && reason !== "isolated" && !isAccused) return false;
+    const isOfState = message.includes("its state after entry");
+    const recent = [...mistakes].filter(([, at]) => stage.now < at + AFTERMATH_MS);
+    return recent.some(([kind]) => (kind === "state") === isOfState);
   }
 
   readonly #remedies: Partial<Record<WayOut, Remedy>> = {

@@ -3,7 +3,7 @@ import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault } from "../plan.ts";
 import { changeMembers, propose, read, takeSnapshot } from "./calls.ts";
 import type { Computer } from "./computer.ts";
-import { type Blow, suffer } from "./faults.ts";
+import { type Blow, skip, suffer } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
 import type { Script } from "./stage.ts";
 import { failSnapshots, resetConnections } from "./sudden-incidents.ts";
@@ -42,7 +42,7 @@ function* proposeFatalChange({ site, target }: Blow): Script {
 export function* outage(blow: Blow): Script {
   const { stage, site, target, dice } = blow;
   const { run } = target;
-  if (!isSpare(blow) || !run?.server) return;
+  if (!isSpare(blow) || !run?.server) return skip(blow);
   const how = dice.one(["is down", "is cut off", "has a disk that hangs"]);
   stage.trace(`${target.id} ${how}, until the others have served`, "outages");
   const serve = function* (): Script {
@@ -90,7 +90,7 @@ function* needFollower(
 export function* catchUp(blow: Blow): Script {
   const { stage, site, dice } = blow;
   const target = dice.one(site.computers.filter((it) => it !== site.leader));
-  if (target === undefined || !isSpare({ ...blow, target })) return;
+  if (target === undefined || !isSpare({ ...blow, target })) return skip(blow);
   for (let left = dice.one([1, 2, 3]); left > 0; left--) {
     stage.trace(`${target.id} is cut off, until the leader has compacted its log`, "catch-ups");
     const cut = isolationOf({ ...blow, target });

@@ -68,6 +68,7 @@ export interface Release {
 export type OuterMachine = StateMachine<OuterState, Response>;
 export type Server = EmbeddedServer<OuterState, Response>;
 
+export const NO_SNAPSHOT = "no snapshot now";
 const SLOW_MS = 30;
 
 function applyInner(release: Release, attempt: Attempt): InnerStep | null {
@@ -130,7 +131,7 @@ function inMemory(release: Release): OuterMachine {
   const isImmutable = release.program.form === "immutable";
   const snapshotParts = function* (state: OuterState): Generator<string> {
     yield " ".repeat(release.program.ballast);
-    if (release.faults.givesNoSnapshot) throw new Error("no snapshot now");
+    if (release.faults.givesNoSnapshot) throw new Error(NO_SNAPSHOT);
     yield textOf(release, state);
   };
   return {
@@ -169,7 +170,7 @@ function inSqlite(release: Release, folder: string): object {
     afterRestore: (db, floor) => changing(db, (state) => Object.assign(state, { floor })),
   });
   const capture: typeof machine.capture = () => {
-    if (release.faults.givesNoSnapshot) throw new Error("no image now");
+    if (release.faults.givesNoSnapshot) throw new Error(NO_SNAPSHOT);
     release.onCapture();
     return machine.capture();
   };

@@ -6,6 +6,7 @@ import type { Run } from "../result.ts";
 import type { SystemUnderTest } from "../system-under-test.ts";
 import { type Backup, backUpDirectory, restore } from "./backups.ts";
 import { checkAtRest } from "./bounds.ts";
+import { doChores } from "./chores.ts";
 import { Clients } from "./clients.ts";
 import { DRILLS } from "./drills.ts";
 import { blowOf, suffer } from "./faults.ts";
@@ -76,7 +77,7 @@ function* story(site: Site, clients: Clients): Script {
   const lost = incidents.find(({ kind }) => kind === "lost-majority");
   const survivor = lost && site.target(lost.pick);
   const stopped = site.target(stage.dice("end").below(1000));
-  if (stopped.run !== null && stopped !== survivor) yield* stopped.run.stop();
+  if (stopped !== survivor) yield* doChores(site, stopped);
   for (const computer of site.computers) site.retire(computer);
   survivor?.end("lost");
   if (survivor !== undefined) backups.push(yield* backUpDirectory(survivor));
@@ -122,6 +123,7 @@ function* upgraded(site: Site): Script {
 function unfinished({ id, open, listeners, status }: ServerRun): string | null | undefined {
   const [call] = open;
   if (call !== undefined) return `a call of ${call.name} at ${id} does not end`;
+  if (status?.alarms) return `${id} keeps an alarm: ${status.alarms[0]}`;
   return status && listeners.lack(status);
 }
 

@@ -6,6 +6,7 @@ import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
 import type { Cluster } from "./cluster.ts";
+import type { FaultyDrive } from "./drive.ts";
 import { KernelWatch } from "./kernel-watch.ts";
 import { Listeners } from "./listeners.ts";
 import type { Replica, View } from "./machine-watch.ts";
@@ -19,6 +20,7 @@ import {
   type Release,
   type Server,
 } from "./outer-machine.ts";
+import { type CallName, mayReject } from "./rejections.ts";
 import type { Settings } from "./settings.ts";
 import type { Script } from "./stage.ts";
 import { TimerWatch } from "./timer-watch.ts";
@@ -30,6 +32,7 @@ export interface Launch extends Pick<Release, "isEarlier" | "faults"> {
   readonly site: Cluster;
   readonly settings: Settings;
   readonly volume: Volume;
+  readonly drive: FaultyDrive;
   readonly members: readonly ServerId[] | null;
   readonly listen: string | null;
   readonly joins: boolean;
@@ -63,12 +66,17 @@ export class ServerRun implements Replica {
   isStopping = false;
   /** When it first stored a new snapshot of its own. */
   snapshotAt: number | null = null;
+  readonly #drive: FaultyDrive;
+  /** The files of the journal that earlier runs have left. */
+  readonly #earlierFiles: readonly string[];
 
   constructor(computer: Launch) {
     const { site, settings, volume } = computer;
     this.id = computer.id;
     this.site = site;
     this.settings = settings;
+    this.#drive = computer.drive;
+    this.#earlierFiles = volume.disk.list(JOURNAL);
     this.kernel = new KernelWatch(site.stage, site.log, volume, new TimerWatch(settings.timing));
     this.kernel.onCut = () => site.ambush?.(this.id);
     this.process = computer.newProcess(this.kernel, (bytes) => this.kernel.sends(bytes));
@@ -109,11 +117,14 @@ export class ServerRun implements Replica {
   }
 
   /** Calls the server, which has started. `done` runs unless the process ends first. */
-  call<A>(name: string, work: (it: Server) => Promise<A>, done: (it: Settled<A>) => void): void {
+  call<A>(name: CallName, work: (it: Server) => Promise<A>, done: (it: Settled<A>) => void): void {
     const call = { name };
     this.open.add(call);
     const ended = (outcome: Settled<A>): void => {
       this.open.delete(call);
+      if ("error" in outcome && !mayReject(name, outcome.error, this.#drive)) {
+        this.site.stage.find("Answers Are True", `${this.id} fails ${name} with ${outcome.error}`);
+      }
       done(outcome);
     };
     this.process.after(0, () => this.settle(() => work(this.server as Server), ended));
@@ -121,7 +132,7 @@ export class ServerRun implements Replica {
 
   /** As `call`, and waits. `check` sees a success at once. Returns whether there was one. */
   *ask<A>(
-    name: string,
+    name: CallName,
     work: (it: Server) => Promise<A>,
     check?: (it: A) => void,
   ): Script<boolean> {
@@ -142,7 +153,19 @@ export class ServerRun implements Replica {
     if (!(yield* this.ask("stop", (it) => it.stop()))) return;
     const { stage } = this.site;
     yield* stage.expect(() => this.process.isAlive && leftOpen(this), "Resources Are Bounded");
-    if (this.process.isAlive) checkJournal(this);
+    if (this.process.isAlive) this.#checkJournal();
+  }
+
+  /** The journal of this run has a step for each write. */
+  #checkJournal(): void {
+    if (!this.settings.hasJournal || this.#drive.hasFailed) return;
+    const { disk } = this.process.around;
+    const own = disk.list(JOURNAL).filter((name) => !this.#earlierFiles.includes(name));
+    const text = own.map((name) => disk.fileAt(`${JOURNAL}/${name}`)?.bytes).join("");
+    const steps = text.match(/"kind":"persisted"/g)?.length ?? 0;
+    if (steps === this.kernel.writes) return;
+    const what = `the journal of ${this.id} has ${steps} of ${this.kernel.writes} writes`;
+    this.site.stage.find("Answers Are True", what);
   }
 
   #options({ members, joins, listen }: Launch): SimpleOptions<OuterMachine> {
@@ -241,13 +264,4 @@ function leftOpen({ id, process, open }: ServerRun): string | null {
   const [resource] = process.resources;
   if (call !== undefined) return `${id} has stopped, but its call of ${call.name} does not end`;
   return resource === undefined ? null : `${id} has stopped, but keeps a ${resource.kind}`;
-}
-
-/** A journal has at least a step for each write. */
-function checkJournal({ id, site, settings, process, kernel, failure }: ServerRun): void {
-  if (!settings.hasJournal || failure !== null) return;
-  const { disk } = process.around;
-  const files = disk.list(JOURNAL).map((name) => disk.fileAt(`${JOURNAL}/${name}`)?.bytes);
-  if (files.join("").split("\n").length >= kernel.writes) return;
-  site.stage.find("Answers Are True", `the journal of ${id} lacks steps`);
 }

@@ -1,7 +1,7 @@
 /** The computers of one cluster, as its operator has them. */
 import type { ServerId } from "../../kernel/index.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
-import { Computer } from "./computer.ts";
+import { Computer, type Mistake } from "./computer.ts";
 import type { ServerRun } from "./server-run.ts";
 import type { Script } from "./stage.ts";
 import { copyOfVolume } from "./volume.ts";
@@ -9,8 +9,8 @@ import { copyOfVolume } from "./volume.ts";
 export class Site extends Cluster {
   /** Those that the operator has not retired. */
   computers: readonly Computer[];
-  /** Healthy servers may have had to refuse a peer. */
-  hadMistake = false;
+  /** When each kind was last present. Healthy servers may have had to refuse a peer for it. */
+  readonly mistakes: Map<Mistake["kind"] | "stray", number> = new Map();
   #isBusy = false;
 
   constructor(options: ClusterOptions) {
@@ -54,6 +54,11 @@ export class Site extends Cluster {
       return computer;
     });
     return copy;
+  }
+
+  blame(computer: Computer, mistake: Mistake): void {
+    computer.mistake = mistake;
+    this.mistakes.set(mistake.kind, this.stage.now);
   }
 
   named(id: ServerId): Computer | undefined {

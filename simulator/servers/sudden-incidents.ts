@@ -2,7 +2,7 @@
 import type { DrillKind, IncidentKind } from "../incidents.ts";
 import { type Backup, backUp } from "./backups.ts";
 import { takeSnapshot } from "./calls.ts";
-import { type Blow, crash } from "./faults.ts";
+import { type Blow, crash, skip, untilBack } from "./faults.ts";
 import type { Load } from "./load.ts";
 import { addWithoutJoin } from "./membership.ts";
 import { deploy } from "./operator.ts";
@@ -120,27 +120,25 @@ function* burst({ stage, target, load }: SuddenBlow): Script {
   yield 0;
 }
 
-function* giveOtherMembers({ stage, site, target, lasts }: Blow): Script {
-  if (site.computers.length < 2 || target.run !== null || site.hadMistake) return;
+function* giveOtherMembers(blow: Blow): Script {
+  const { stage, site, target, lasts } = blow;
+  if (site.computers.length < 2 || target.run !== null || site.mistakes.size > 0) return skip(blow);
   stage.trace(`${target.id} has one name too many in its members`, "other members");
   target.members = [...site.ids, "n0"];
-  target.mistake = { kind: "members", noticedAt: stage.now + lasts / 4 };
-  site.hadMistake = true;
+  site.blame(target, { kind: "members", noticedAt: stage.now + lasts / 4 });
   yield* stage.expect(() => target.mistake && `${target.id} does not say that its members differ`);
 }
 
-function* wipeFounder({ stage, site, target, lasts, dice }: Blow): Script {
+function* wipeFounder(blow: Blow): Script {
+  const { stage, site, target, lasts, dice } = blow;
   yield dice.below(dice.one([30, 300]));
-  if (site.computers.length < 3 || site.log.hasTerm || site.hadMistake) return;
+  if (site.computers.length < 3 || site.log.hasTerm || site.mistakes.size > 0) return skip(blow);
   stage.trace(`${target.id} loses its disk, and starts again`, "founders wiped");
   target.end("kill");
   target.volume = emptyVolume();
-  target.mistake = { kind: "disk", noticedAt: stage.now + lasts };
-  site.hadMistake = true;
+  site.blame(target, { kind: "disk", noticedAt: stage.now + lasts });
   target.start();
-  const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
-  yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
-  target.mistake = null;
+  yield* untilBack(blow);
 }
 
 function* upgrade({ stage, site, lasts, dice }: Blow): Script {
@@ -150,9 +148,10 @@ function* upgrade({ stage, site, lasts, dice }: Blow): Script {
   }
 }
 
-function* migrate({ stage, target, dice }: Blow): Script {
+function* migrate(blow: Blow): Script {
+  const { stage, target, dice } = blow;
   const work = function* (): Script {
-    if (target.volume.candidates.length === 0 || target.mistake !== null) return;
+    if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(blow);
     const { faults, format } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
     for (const it of faults) stage.find("Servers Run", `${target.id} is healthy, but: ${it}`);
     const other = format === 1 ? 2 : 1;
@@ -160,6 +159,10 @@ function* migrate({ stage, target, dice }: Blow): Script {
     yield* target.tool("migrate", (it) => it.migrateStorage(DATA, other));
   };
   yield* target.downFor(dice.one(["stop", "kill"]), work);
+}
+
+function* backUpTarget({ stage, target, backups }: SuddenBlow): Script {
+  if (!(yield* backUp(target, backups))) stage.count("backups failed");
 }
 
 export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> = {
@@ -178,5 +181,5 @@ export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> 
   "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),
   upgrade,
   migration: (blow) => blow.site.exclusively(migrate(blow)),
-  backup: ({ target, backups }) => backUp(target, backups),
+  backup: backUpTarget,
 };

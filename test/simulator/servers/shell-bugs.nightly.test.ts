@@ -5,6 +5,7 @@ import { ROOT } from "../../../bench/shell-bugs/bugs.ts";
 it.each([
   { set: "put-back", least: 9 },
   { set: "blind", least: 17 },
+  { set: "quiet", least: 8 },
 ])(
   "quorate simulate finds $least of the $set edits of the shell",
   ({ set, least }) => {

@@ -132,6 +132,14 @@ describe("the share of whole servers", () => {
   });
 });
 
+it("a drill that does not fit is refused if it is named, and otherwise counted", () => {
+  expect(() => simulate(counter, { commands: ["up"], servers: 2, faults: ["outage"] })).toThrow(
+    "outage needs 3 servers, but servers is 2",
+  );
+  const { counts } = runPlan({ machine: counter }, planWith(1, ["outage"], { servers: 2 }));
+  expect(counts["skipped: outage"]).toBe(1);
+});
+
 it("a token with an unknown incident is refused", () => {
   const plan = planWith(1, ["backup"]);
   expect(planOf(tokenOf(plan))).toEqual(plan);
