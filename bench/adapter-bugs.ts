@@ -7,7 +7,6 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { quoted } from "../cli/common/shell-quote.ts";
-import { Chance } from "../model-checker/raft/adapter/chance.ts";
 import {
   checkRandomly,
   DEFAULT_RUNS,
@@ -16,6 +15,7 @@ import {
 import { DEFAULT_TIMEOUT_SECONDS, withAdapter } from "../model-checker/raft/adapter/connection.ts";
 import { AdapterError } from "../model-checker/raft/adapter/wire.ts";
 import { bugGroups, bugNamed } from "../model-checker/raft/catalog/bugs/index.ts";
+import { Chance } from "../tables/chance.ts";
 import { randomNumbers } from "../tables/random-numbers.ts";
 import { median, timedRun } from "./measure.ts";
 

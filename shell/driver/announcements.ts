@@ -28,7 +28,7 @@ export class Announcements {
       this.#campaign = term;
       this.#log("info", "election", `asks for votes in term ${term}`, { term });
     }
-    this.#leads(role.kind === "leader" ? this.#id : leaderId, term);
+    this.#leads(leaderId, term);
   }
 
   /** The server has withdrawn, so it knows no leader. The reason is logged elsewhere. */

@@ -41,12 +41,10 @@ export function fullStatus<S, R>(sources: StatusSources<S, R>): Status {
 }
 
 export function currentRoute<S, R>({ options, state, participant }: StatusSources<S, R>): Route {
-  const { id } = options.config;
-  const leaderId = state.role.kind === "leader" ? id : state.leaderId;
   return {
-    id,
+    id: options.config.id,
     term: state.currentTerm,
-    leaderId: participant.is("stopped") ? null : leaderId,
+    leaderId: participant.is("stopped") ? null : state.leaderId,
     configuration: configurationOf(state),
     trouble: participant.whyNot("forward") ?? undefined,
   };

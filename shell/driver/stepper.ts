@@ -183,9 +183,6 @@ export class Stepper<S, R> {
       if (answer.kind === "displaced") this.#assumptions.displaced(answer);
     }
     for (const entry of applied) this.#assumptions.applied(entry);
-    for (const answer of answers) {
-      const { role, leaderId } = this.state;
-      deliver(answer, role.kind === "leader" ? this.#settings.config.id : leaderId);
-    }
+    for (const answer of answers) deliver(answer, this.state.leaderId);
   }
 }

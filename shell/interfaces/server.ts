@@ -186,7 +186,7 @@ export function statusOf(
     id,
     role: role.kind,
     term: currentTerm,
-    leaderId: role.kind === "leader" ? id : leaderId,
+    leaderId,
     commitIndex,
     appliedIndex,
     lastIndex: lastIndex(log),

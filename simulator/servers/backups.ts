@@ -66,8 +66,8 @@ export function* backUpDirectory(computer: Computer): Script<Backup> {
 
 export function* restore(old: Site, { bytes, index }: Backup): Script {
   const { stage } = old;
-  const dice = stage.dice("restore");
-  const founders = dice.one([["n1"], ["n1", "n2"], ["n1", "n2", "n3"]]);
+  const chance = stage.chance("restore");
+  const founders = chance.pick([["n1"], ["n1", "n2"], ["n1", "n2", "n3"]]);
   const origin = { index, state: old.machines.expectedAt(index) };
   const site = new Site({ ...old.options, name: "restored", founders, hasUpgrade: false, origin });
   const members = Object.fromEntries(site.addresses(founders));

@@ -21,7 +21,7 @@ function* handOver(site: Site): Script<boolean> {
   const run = site.leader?.run;
   if (!run) return false;
   const others = site.members.voters.filter((id) => id !== run.id);
-  return yield* transfer(run, site.stage.dice("successor").one(others));
+  return yield* transfer(run, site.stage.chance("successor").pick(others));
 }
 
 /** The last of them stops `computer`. */

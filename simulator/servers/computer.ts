@@ -48,12 +48,12 @@ export class Computer {
   run: ServerRun | null = null;
 
   constructor(site: Cluster, id: ServerId) {
-    const dice = site.stage.dice(`settings of ${id}`);
+    const chance = site.stage.chance(`settings of ${id}`);
     this.id = id;
     this.site = site;
-    this.clock = new Clock(dice.below(CLOCK_ERROR));
+    this.clock = new Clock(chance.below(CLOCK_ERROR));
     this.drive = new FaultyDrive(site.stage, id);
-    this.settings = drawSettings(site.stage, site.program, dice);
+    this.settings = drawSettings(site.stage, site.program, chance);
     this.isEarlier = site.deploysEarlier;
   }
 
@@ -70,8 +70,8 @@ export class Computer {
   end(how: Ending): void {
     const { stage, network } = this.site;
     const { volume } = this;
-    const dice = stage.dice(`power of ${this.id}`);
-    const share = (): number => (how === "lost" ? 0 : dice.one([0, 1, dice.next()]));
+    const chance = stage.chance(`power of ${this.id}`);
+    const share = (): number => (how === "lost" ? 0 : chance.pick([0, 1, chance.next()]));
     volume.disk = how === "kill" ? volume.disk.copy() : volume.disk.afterPowerCut(share);
     if (how === "torn" && stage.bugs.writesInPlace) volume.disk.link(`${LOG_FILE}-wal`, null);
     if (how !== "kill") network.dark.add(this.id);
@@ -99,7 +99,7 @@ export class Computer {
       drive,
       network,
       kernel,
-      random: stage.dice(`process of ${this.id}`).next,
+      random: stage.chance(`process of ${this.id}`).next,
       scratchFile: () => stage.scratchFile(),
       runMicrotasks: sandbox().runMicrotasks,
       onUncaught: (error) => stage.find("Servers Run", `${this.id} dies of ${error}`),

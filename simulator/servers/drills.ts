@@ -40,36 +40,37 @@ function* untilMended({ stage, site }: Blow): Script {
 }
 
 function* startOn(blow: Blow, volume: Volume): Script {
-  mount(blow, blow.target, volume, isSpare(blow) && blow.dice.chance(0.5));
+  mount(blow, blow.target, volume, isSpare(blow) && blow.chance.happens(0.5));
   yield* amongFaults(blow);
   yield* untilMended(blow);
 }
 
 function* loseDisks(blow: Blow): Script {
-  const { stage, site, target, dice } = blow;
+  const { stage, site, target, chance } = blow;
   if (site.computers.length < 2) return skip(blow);
   yield* leaveMarks(blow);
   stage.count("disks lost");
-  const survivor = dice.one(site.computers.filter((it) => it !== target));
+  const survivor = chance.pick(site.computers.filter((it) => it !== target));
   for (const computer of site.computers) {
-    computer.joins = dice.chance(0.5);
-    if (computer === target || computer === survivor || dice.chance(0.6)) continue;
+    computer.joins = chance.happens(0.5);
+    if (computer === target || computer === survivor || chance.happens(0.6)) continue;
     mount(blow, computer, emptyVolume("an empty disk"), false);
   }
   yield* startOn(blow, emptyVolume("an empty disk"));
 }
 
 function* putBackOldCopy(blow: Blow): Script {
-  const { stage, site, target, dice } = blow;
+  const { stage, site, target, chance } = blow;
   if (site.members.voters.length < 2) return skip(blow);
   const copy = copyOfVolume(target.volume, "an old copy of its disk");
   stage.trace(`the disk of ${target.id} is copied`, "old copies");
-  for (let left = dice.below(3); left > 0; left--) {
+  for (let left = chance.below(3); left > 0; left--) {
     yield* target.downFor("stop", () => undefined);
     yield* healthy(site);
   }
   yield* leaveMarks(blow);
-  for (const other of site.computers) if (other !== target && dice.chance(0.3)) other.end("kill");
+  for (const other of site.computers)
+    if (other !== target && chance.happens(0.3)) other.end("kill");
   yield* startOn(blow, copy);
 }
 
@@ -102,11 +103,11 @@ function* runStrayCopy(blow: Blow): Script {
 }
 
 function* mountForeignDisk(blow: Blow): Script {
-  const { stage, site, target, dice } = blow;
+  const { stage, site, target, chance } = blow;
   if (site.members.voters.length < 2) return skip(blow);
   stage.count("foreign disks");
-  if (dice.chance(0.3)) {
-    const other = dice.one(site.computers.filter((it) => it !== target));
+  if (chance.happens(0.3)) {
+    const other = chance.pick(site.computers.filter((it) => it !== target));
     mount(blow, target, copyOfVolume(other.volume, `a copy of the disk of ${other.id}`), false);
     return yield* untilMended(blow);
   }
@@ -118,17 +119,17 @@ function* mountForeignDisk(blow: Blow): Script {
 }
 
 function* damageFile(blow: Blow): Script {
-  const { stage, target, dice } = blow;
+  const { stage, target, chance } = blow;
   if (!isSpare(blow)) return skip(blow);
   yield* leaveMarks(blow);
   const volume = copyOfVolume(target.volume, null);
   const { disk } = volume;
-  const path = dice.one(
+  const path = chance.pick(
     [...disk.names.keys()].filter((it) => it.startsWith(DATA) && disk.fileAt(it)),
   );
   const bytes = Buffer.from(disk.fileAt(path)?.bytes ?? "");
-  const at = dice.below(bytes.length);
-  const how = dice.one(["changed", "cut short"]);
+  const at = chance.below(bytes.length);
+  const how = chance.pick(["changed", "cut short"]);
   if (how === "changed" && at < bytes.length) bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   disk.link(path, new File(how === "changed" ? bytes : bytes.subarray(0, at)));
   stage.trace(`${path} of ${target.id} is ${how} at byte ${at}`, "files damaged");

@@ -1,6 +1,7 @@
 /** The hardware under one server's files, with its faults. */
+
+import type { Chance } from "../../tables/chance.ts";
 import type { Drive } from "../world/process.ts";
-import type { Dice } from "./dice.ts";
 import type { Stage } from "./stage.ts";
 
 const HANG_STEP_MS = 50;
@@ -18,14 +19,14 @@ export class FaultyDrive implements Drive {
   fuse: { calls: number; readonly act: () => "EIO" | null } | null = null;
   readonly #stage: Stage;
   readonly #id: string;
-  readonly #dice: Dice;
+  readonly #chance: Chance;
   readonly #writeTimeout: number;
 
   constructor(stage: Stage, id: string) {
     const { writeTimeout, writePatience } = stage.bugs;
     this.#stage = stage;
     this.#id = id;
-    this.#dice = stage.dice(`drive of ${id}`);
+    this.#chance = stage.chance(`drive of ${id}`);
     this.#writeTimeout = writeTimeout ?? writePatience ?? Number.POSITIVE_INFINITY;
   }
 
@@ -41,7 +42,7 @@ export class FaultyDrive implements Drive {
     if (this.isHanging) return events.after(HANG_STEP_MS, () => this.wait(isSync, done));
     if (isSync)
       return events.after(Math.min(injector.writeTime(this.#id), this.#writeTimeout), done);
-    events.after(this.#dice.chance(0.15) ? QUEUED_MS : 1, done);
+    events.after(this.#chance.happens(0.15) ? QUEUED_MS : 1, done);
   }
 
   lies(milliseconds: number): boolean {

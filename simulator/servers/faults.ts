@@ -1,9 +1,10 @@
 /** The faults of processes, disks, clocks and the network, each from its beginning to its end. */
+
+import type { Chance } from "../../tables/chance.ts";
 import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault, FaultKind } from "../plan.ts";
 import { transfer } from "./calls.ts";
 import type { Computer, Ending } from "./computer.ts";
-import type { Dice } from "./dice.ts";
 import { changeAnyMember } from "./membership.ts";
 import { type Settings, timingFor } from "./settings.ts";
 import type { Site } from "./site.ts";
@@ -17,7 +18,7 @@ export interface Blow {
   readonly target: Computer;
   readonly lasts: number;
   readonly pick: number;
-  readonly dice: Dice;
+  readonly chance: Chance;
 }
 
 /** The relative error of a drifting clock. */
@@ -46,7 +47,7 @@ export function blowOf(
     target: site.target(pick),
     lasts,
     pick,
-    dice: stage.dice(kind + pick),
+    chance: stage.chance(kind + pick),
   };
 }
 
@@ -63,7 +64,7 @@ export function* untilBack({ stage, target }: Blow): Script {
 }
 
 /** Ends the target now, or between two of its next calls on files, until the blow is over. */
-export function* crash({ stage, target, lasts, dice }: Blow, how: Ending): Script {
+export function* crash({ stage, target, lasts, chance }: Blow, how: Ending): Script {
   let isDown = false;
   const act = (): null => {
     isDown = true;
@@ -72,8 +73,8 @@ export function* crash({ stage, target, lasts, dice }: Blow, how: Ending): Scrip
     stage.trace(`${target.id} ${ENDINGS[how].text}`, ENDINGS[how].counter);
     return null;
   };
-  const fuse = { calls: dice.below(dice.one([4, MOST_CALLS])), act };
-  if (dice.chance(0.3)) act();
+  const fuse = { calls: chance.below(chance.pick([4, MOST_CALLS])), act };
+  if (chance.happens(0.3)) act();
   else target.drive.fuse = fuse;
   yield* stage.suffer(lasts);
   if (target.drive.fuse === fuse) target.drive.fuse = null;
@@ -151,8 +152,8 @@ const SCRIPTS: Readonly<Record<FaultKind, (blow: Blow, active: ActiveFault) => S
   "message-delay": (blow, active) => inject(blow, active, "messages overtake each other"),
   "message-repeat": (blow, active) => inject(blow, active, "messages arrive twice"),
   "clock-drift": drift,
-  "member-change": ({ site, target, dice }) =>
-    site.exclusively(changeAnyMember(site, target, dice)),
+  "member-change": ({ site, target, chance }) =>
+    site.exclusively(changeAnyMember(site, target, chance)),
   "leader-change": changeLeader,
   "settings-change": changeSettings,
   suspend,
@@ -160,9 +161,9 @@ const SCRIPTS: Readonly<Record<FaultKind, (blow: Blow, active: ActiveFault) => S
 
 export function* suffer(site: Site, fault: Fault): Script {
   const blow = blowOf(site, fault);
-  if (CUTTING.includes(fault.kind) && blow.dice.chance(0.5)) {
+  if (CUTTING.includes(fault.kind) && blow.chance.happens(0.5)) {
     site.stir();
-    yield blow.dice.below(10);
+    yield blow.chance.below(10);
   }
   yield* SCRIPTS[fault.kind](blow, { fault, server: blow.target.id });
 }

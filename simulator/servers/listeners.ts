@@ -1,6 +1,7 @@
 /** Checks what a server tells its program: subscriptions, `onLeader` and `whileLeader`. */
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { AppliedEvent, Status } from "../../shell/index.ts";
+import { rowOf } from "../../shell/participation/explain.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import type { Cluster } from "./cluster.ts";
@@ -30,7 +31,7 @@ export class Listeners {
   readonly #run: Listened;
   /** The last entry that the subscriber knows; null if there is no subscriber. */
   #known: LogIndex | null = null;
-  /** Only a server that stops may end the subscription. */
+  /** The subscription has ended without a reason of the manual's table, as only at a stop. */
   #hasEnded = false;
   #leader: ServerId | null = null;
   #work: { readonly signal: AbortSignal; readonly term: Term } | null = null;
@@ -41,12 +42,14 @@ export class Listeners {
 
   attach(server: Server): void {
     const { site, process, id } = this.#run;
-    const dice = site.stage.dice(`subscriber of ${id}`);
+    const chance = site.stage.chance(`subscriber of ${id}`);
     server.whileLeader((signal, term) => this.#run.guarded(() => this.#works(signal, term)));
-    if (dice.chance(0.5)) return;
-    const pause = dice.one([0, 0, 40]);
-    const capacity = dice.one([2, 10_000]);
-    process.after(dice.one([0, dice.below(2000)]), () => this.#subscribe(server, capacity, pause));
+    if (chance.happens(0.5)) return;
+    const pause = chance.pick([0, 0, 40]);
+    const capacity = chance.pick([2, 10_000]);
+    process.after(chance.pick([0, chance.below(2000)]), () =>
+      this.#subscribe(server, capacity, pause),
+    );
   }
 
   onLeader(leader: ServerId | null, term: Term): void {
@@ -92,7 +95,8 @@ export class Listeners {
         () => events.next(),
         (outcome) => {
           if ("error" in outcome || outcome.value.done) {
-            this.#hasEnded = true;
+            this.#known = null;
+            this.#hasEnded = "value" in outcome || rowOf(outcome.error.message) === null;
             return;
           }
           this.#event(outcome.value.value);

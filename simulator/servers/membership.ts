@@ -1,10 +1,10 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { MembersWanted } from "../../shell/index.ts";
+import type { Chance } from "../../tables/chance.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";
-import type { Dice } from "./dice.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 
@@ -55,31 +55,31 @@ export function* replace(site: Site, old: Computer): Script {
   yield* reach(site, { voters: swapped(voters), learners: swapped(learners) });
 }
 
-export function* changeAnyMember(site: Site, target: Computer, dice: Dice): Script {
+export function* changeAnyMember(site: Site, target: Computer, chance: Chance): Script {
   const { voters, learners } = site.members;
   const mayGrow = site.computers.length < site.stage.plan.servers + MOST_ADDED;
   const others = without(voters, target.id);
-  const force = dice.chance(0.5);
-  if (learners.length > 0 && dice.chance(0.7)) {
+  const force = chance.happens(0.5);
+  if (learners.length > 0 && chance.happens(0.7)) {
     return yield* reach(site, { voters: [...voters, ...learners], learners: [], force });
   }
-  if (others.length > 1 && (!mayGrow || dice.chance(0.4))) {
-    const demoted = voters.includes(target.id) && dice.chance(0.3) ? [target.id] : [];
+  if (others.length > 1 && (!mayGrow || chance.happens(0.4))) {
+    const demoted = voters.includes(target.id) && chance.happens(0.3) ? [target.id] : [];
     const rest = [...without(learners, target.id), ...demoted];
     return yield* reach(site, { voters: others, learners: rest, force });
   }
   if (!mayGrow) return;
-  const added = yield* startNew(site, dice.one([1, 1, 2]), true);
+  const added = yield* startNew(site, chance.pick([1, 1, 2]), true);
   if (!force) yield* addLearners(site, added);
-  const staying = dice.chance(0.5) ? others : voters;
+  const staying = chance.happens(0.5) ? others : voters;
   yield* reach(site, { voters: [...staying, ...added.map(({ id }) => id)], learners, force });
 }
 
-export function* addWithoutJoin(site: Site, dice: Dice): Script {
+export function* addWithoutJoin(site: Site, chance: Chance): Script {
   if (site.computers.length >= site.stage.plan.servers + MOST_ADDED) return;
   site.stage.count("joins forgotten");
-  const added = yield* startNew(site, dice.one([1, 2]), false);
-  yield dice.below(300);
+  const added = yield* startNew(site, chance.pick([1, 2]), false);
+  yield chance.below(300);
   yield* addLearners(site, added);
-  if (dice.chance(0.5)) yield* takeSnapshot(dice.one(added));
+  if (chance.happens(0.5)) yield* takeSnapshot(chance.pick(added));
 }

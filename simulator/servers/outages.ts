@@ -15,14 +15,14 @@ export function isSpare({ site, target }: Blow): boolean {
 }
 
 /** Some faults of the plan come again. */
-export function* amongFaults({ stage, site, lasts, dice }: Blow): Script {
+export function* amongFaults({ stage, site, lasts, chance }: Blow): Script {
   const faults = stage.plan.faults.filter(({ kind }) => kind !== "member-change");
   const again = function* (fault: Fault): Script {
-    yield dice.one([0, dice.below(lasts)]);
+    yield chance.pick([0, chance.below(lasts)]);
     yield* suffer(site, fault);
   };
-  const count = faults.length === 0 ? 0 : dice.below(4);
-  const scripts = Array.from({ length: count }, () => again(dice.one(faults)));
+  const count = faults.length === 0 ? 0 : chance.below(4);
+  const scripts = Array.from({ length: count }, () => again(chance.pick(faults)));
   yield* stage.together([stage.suffer(lasts), ...scripts]);
 }
 
@@ -40,19 +40,19 @@ function* proposeFatalChange({ site, target }: Blow): Script {
 }
 
 export function* outage(blow: Blow): Script {
-  const { stage, site, target, dice } = blow;
+  const { stage, site, target, chance } = blow;
   const { run } = target;
   if (!isSpare(blow) || !run?.server) return skip(blow);
-  const how = dice.one(["is down", "is cut off", "has a disk that hangs"]);
+  const how = chance.pick(["is down", "is cut off", "has a disk that hangs"]);
   stage.trace(`${target.id} ${how}, until the others have served`, "outages");
   const serve = function* (): Script {
-    for (let left = dice.one([1, 12]); left > 0; left--) yield* commitNote(site);
-    if (how !== "has a disk that hangs" && dice.chance(0.5)) yield* proposeFatalChange(blow);
+    for (let left = chance.pick([1, 12]); left > 0; left--) yield* commitNote(site);
+    if (how !== "has a disk that hangs" && chance.happens(0.5)) yield* proposeFatalChange(blow);
   };
   if (how === "is down") return yield* target.downFor("lost", serve);
   const cut = isolationOf(blow);
   propose(run, { kind: "note" });
-  yield dice.below(7);
+  yield chance.below(7);
   if (how === "is cut off") stage.injector.begin(cut);
   else target.drive.isHanging = true;
   propose(run, { kind: "note" });
@@ -69,7 +69,7 @@ export function* outage(blow: Blow): Script {
 
 /** The voters that the leader can spare go away, so the quorum needs the target. */
 function* needFollower(
-  { stage, site, target, dice }: Blow,
+  { stage, site, target, chance }: Blow,
   leader: Computer,
   cut: ActiveFault,
 ): Script {
@@ -78,8 +78,8 @@ function* needFollower(
   const away = others.slice(0, (voters.length - 1) >> 1);
   yield* commitNote(site);
   if (leader.run?.server) propose(leader.run, { kind: "throw" });
-  yield dice.below(12);
-  const restarts = dice.chance(0.5);
+  yield chance.below(12);
+  const restarts = chance.happens(0.5);
   stage.trace(`only a bare majority runs${restarts ? `, and ${leader.id} restarts` : ""}`);
   if (restarts) leader.end("kill");
   stage.injector.end(cut);
@@ -88,10 +88,10 @@ function* needFollower(
 }
 
 export function* catchUp(blow: Blow): Script {
-  const { stage, site, dice } = blow;
-  const target = dice.one(site.computers.filter((it) => it !== site.leader));
+  const { stage, site, chance } = blow;
+  const target = chance.pick(site.computers.filter((it) => it !== site.leader));
   if (target === undefined || !isSpare({ ...blow, target })) return skip(blow);
-  for (let left = dice.one([1, 2, 3]); left > 0; left--) {
+  for (let left = chance.pick([1, 2, 3]); left > 0; left--) {
     stage.trace(`${target.id} is cut off, until the leader has compacted its log`, "catch-ups");
     const cut = isolationOf({ ...blow, target });
     stage.injector.begin(cut);
@@ -100,12 +100,12 @@ export function* catchUp(blow: Blow): Script {
     yield* commitNote(site);
     const leader = site.leader ?? target;
     yield* takeSnapshot(leader);
-    if (dice.chance(0.3)) {
+    if (chance.happens(0.3)) {
       yield* needFollower({ ...blow, target }, leader, cut);
       continue;
     }
     stage.injector.end(cut);
-    const trouble = dice.one([amongFaults, resetConnections, resetConnections, failSnapshots]);
+    const trouble = chance.pick([amongFaults, resetConnections, resetConnections, failSnapshots]);
     yield* trouble({ ...blow, target: leader, lasts: blow.lasts / 2 });
     yield* healthy(site);
   }

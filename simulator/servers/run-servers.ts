@@ -29,7 +29,7 @@ export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan
     stage,
     checker,
     hasEarlierMachine,
-    program: drawProgram(stage, stage.dice("program")),
+    program: drawProgram(stage, stage.chance("program")),
     name: "simulated",
     founders: Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`),
     hasUpgrade: hasEarlierMachine || (plan.incidents ?? []).some(({ kind }) => kind === "upgrade"),
@@ -76,7 +76,7 @@ function* story(site: Site, clients: Clients): Script {
   yield* atRest(site);
   const lost = incidents.find(({ kind }) => kind === "lost-majority");
   const survivor = lost && site.target(lost.pick);
-  const stopped = site.target(stage.dice("end").below(1000));
+  const stopped = site.target(stage.chance("end").below(1000));
   if (stopped !== survivor) yield* doChores(site, stopped);
   for (const computer of site.computers) site.retire(computer);
   survivor?.end("lost");

@@ -3,6 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Chance } from "../../tables/chance.ts";
 import type { Finding } from "../agreement.ts";
 import { EventQueue } from "../event-queue.ts";
 import { type Counts, FaultInjector } from "../fault-injector.ts";
@@ -11,7 +12,6 @@ import type { Line } from "../result.ts";
 import type { Bugs } from "../system-under-test.ts";
 import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
-import { Dice } from "./dice.ts";
 
 /** A procedure in virtual time. It yields the milliseconds that it waits. */
 export type Script<A = void> = Generator<number, A, undefined>;
@@ -70,8 +70,8 @@ export class Stage {
   }
 
   /** Each purpose has its own stream, so that a shrunk plan changes little else. */
-  dice(purpose: string): Dice {
-    return new Dice(this.injector.prng(purpose));
+  chance(purpose: string): Chance {
+    return new Chance(this.injector.prng(purpose));
   }
 
   count(name: string): void {

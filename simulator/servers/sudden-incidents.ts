@@ -26,28 +26,28 @@ function* fillDisk({ stage, target, lasts }: Blow): Script {
   target.drive.fullness--;
 }
 
-function* failDisk({ stage, target, lasts, dice }: Blow): Script {
+function* failDisk({ stage, target, lasts, chance }: Blow): Script {
   const act = (): "EIO" => {
     stage.trace(`a call on the disk of ${target.id} fails`, "disk errors");
     return "EIO";
   };
-  const fuse = { calls: dice.below(40), act };
+  const fuse = { calls: chance.below(40), act };
   target.drive.fuse = fuse;
   yield* stage.suffer(lasts);
   if (target.drive.fuse === fuse) target.drive.fuse = null;
 }
 
-export function* cutPower({ stage, site, lasts, dice }: Blow): Script {
+export function* cutPower({ stage, site, lasts, chance }: Blow): Script {
   stage.trace("all servers lose their power", "power cuts");
   const outages = site.computers.map((it) =>
-    it.downFor(dice.one(["lost", "torn"]), () => stage.suffer(dice.below(lasts))),
+    it.downFor(chance.pick(["lost", "torn"]), () => stage.suffer(chance.below(lasts))),
   );
   yield* stage.together(outages);
 }
 
-export function* resetConnections({ stage, site, lasts, dice }: Blow): Script {
+export function* resetConnections({ stage, site, lasts, chance }: Blow): Script {
   stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
-  site.network.resetChance = dice.one([0, 0.02, 0.1, 0.3]);
+  site.network.resetChance = chance.pick([0, 0.02, 0.1, 0.3]);
   site.network.lastResetChance = 0.6;
   yield* stage.suffer(lasts);
   site.network.resetChance = 0;
@@ -68,41 +68,41 @@ function* untilWritten({ stage, site, target }: Blow): Script {
 }
 
 function* restartOften(blow: Blow): Script {
-  const { stage, target, dice } = blow;
-  const count = dice.one([2, 3, 12, 12]);
-  const isPatient = dice.chance(0.5);
+  const { stage, target, chance } = blow;
+  const count = chance.pick([2, 3, 12, 12]);
+  const isPatient = chance.happens(0.5);
   for (let left = count; left > 0; left--) {
-    const how = dice.one(["stop", "kill"]);
+    const how = chance.pick(["stop", "kill"]);
     stage.trace(`${target.id} is restarted by a ${how}`, "restarts");
     yield* target.downFor(how, () => undefined);
     if (isPatient) {
       yield* untilWritten(blow);
       continue;
     }
-    const lasts = dice.below((2 * blow.lasts) / count);
-    if (dice.chance(0.7)) yield* stage.suffer(lasts);
-    else yield* crash({ ...blow, lasts }, dice.one(["kill", "lost", "torn"]));
+    const lasts = chance.below((2 * blow.lasts) / count);
+    if (chance.happens(0.7)) yield* stage.suffer(lasts);
+    else yield* crash({ ...blow, lasts }, chance.pick(["kill", "lost", "torn"]));
   }
 }
 
-function* snapshot({ stage, target, dice }: Blow): Script {
+function* snapshot({ stage, target, chance }: Blow): Script {
   stage.trace(`${target.id} is asked for a snapshot`, "snapshots asked for");
   yield* takeSnapshot(target);
-  if (dice.chance(0.5)) return;
+  if (chance.happens(0.5)) return;
   stage.trace(`${target.id} is restarted`, "restarts");
-  yield* target.downFor(dice.one(["stop", "lost"]), () => undefined);
+  yield* target.downFor(chance.pick(["stop", "lost"]), () => undefined);
 }
 
-function* ambush({ stage, site, dice }: Blow): Script {
+function* ambush({ stage, site, chance }: Blow): Script {
   let left = 3;
   const restart = (id: string): void => {
     const computer = site.named(id);
     if (!computer?.run || computer.mistake !== null || site.ambush === null || left-- <= 0) return;
     stage.trace(`${id} is restarted at once`, "ambushes");
-    computer.end(dice.one(["kill", "lost"]));
+    computer.end(chance.pick(["kill", "lost"]));
     computer.start();
   };
-  site.ambush = (id) => stage.events.after(dice.below(5), () => restart(id));
+  site.ambush = (id) => stage.events.after(chance.below(5), () => restart(id));
   yield 0;
 }
 
@@ -130,8 +130,8 @@ function* giveOtherMembers(blow: Blow): Script {
 }
 
 function* wipeFounder(blow: Blow): Script {
-  const { stage, site, target, lasts, dice } = blow;
-  yield dice.below(dice.one([30, 300]));
+  const { stage, site, target, lasts, chance } = blow;
+  yield chance.below(chance.pick([30, 300]));
   if (site.computers.length < 3 || site.log.hasTerm || site.mistakes.size > 0) return skip(blow);
   stage.trace(`${target.id} loses its disk, and starts again`, "founders wiped");
   target.end("kill");
@@ -141,15 +141,15 @@ function* wipeFounder(blow: Blow): Script {
   yield* untilBack(blow);
 }
 
-function* upgrade({ stage, site, lasts, dice }: Blow): Script {
+function* upgrade({ stage, site, lasts, chance }: Blow): Script {
   for (let left = 2 * site.computers.length; left > 0; left--) {
-    yield* deploy(dice.one(site.computers), dice.chance(0.25), dice.one(["stop", "kill"]));
-    yield* stage.suffer(dice.below(lasts / 2));
+    yield* deploy(chance.pick(site.computers), chance.happens(0.25), chance.pick(["stop", "kill"]));
+    yield* stage.suffer(chance.below(lasts / 2));
   }
 }
 
 function* migrate(blow: Blow): Script {
-  const { stage, target, dice } = blow;
+  const { stage, target, chance } = blow;
   const work = function* (): Script {
     if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(blow);
     const { faults, format } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
@@ -158,7 +158,7 @@ function* migrate(blow: Blow): Script {
     stage.trace(`the log of ${target.id} gets format ${other}`, "migrations");
     yield* target.tool("migrate", (it) => it.migrateStorage(DATA, other));
   };
-  yield* target.downFor(dice.one(["stop", "kill"]), work);
+  yield* target.downFor(chance.pick(["stop", "kill"]), work);
 }
 
 function* backUpTarget({ stage, target, backups }: SuddenBlow): Script {
@@ -176,7 +176,7 @@ export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> 
   "failed-snapshot": failSnapshots,
   burst,
   ambush,
-  "forgotten-join": ({ site, dice }) => site.exclusively(addWithoutJoin(site, dice)),
+  "forgotten-join": ({ site, chance }) => site.exclusively(addWithoutJoin(site, chance)),
   "other-members": (blow) => blow.site.exclusively(giveOtherMembers(blow)),
   "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),
   upgrade,

@@ -3,8 +3,9 @@
  * after each step, the schedule looks for an opening in the views, and tries to use it. With fixed
  * members, a correct library gives no opening for an election, and these cost no step.
  */
+
+import type { Chance } from "../../../tables/chance.ts";
 import { type Action, actorOf } from "./actions.ts";
-import type { Chance } from "./chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { EXCHANGE, type Moves, type Script, star } from "./moves.ts";
 import { firstLostIndex, isUpToDate, lastIndexOf, ledTerm } from "./views.ts";

@@ -1,8 +1,9 @@
 /** Runs random schedules on a library's servers, and shrinks the first that violates a property. */
+
+import { Chance } from "../../../tables/chance.ts";
 import { randomIntegers, randomNumbers } from "../../../tables/random-numbers.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import { type AdapterBounds, boundsFor, setupOf } from "./bounds.ts";
-import { Chance } from "./chance.ts";
 import { drawBounds, drawnBoundsOf } from "./drawn-bounds.ts";
 import { endRun } from "./ending.ts";
 import { refusingImpossibleViews } from "./impossible-views.ts";

@@ -2,10 +2,11 @@
  * Chooses actions one at a time, by weight. Each run draws its own weights (swarm testing), and
  * isolates servers for a while: often a leader that was just elected, or has just committed.
  */
+
+import type { Chance } from "../../../tables/chance.ts";
 import type { Action, Input } from "./actions.ts";
 import type { Allowance } from "./allowance.ts";
 import { isEnabled } from "./bounds.ts";
-import type { Chance } from "./chance.ts";
 import { factsOf } from "./history.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import type { Script } from "./moves.ts";

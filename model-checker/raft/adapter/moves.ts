@@ -1,9 +1,10 @@
 /** The moves of which a reign consists. They read views and terms, never the kind of a message. */
+
+import type { Chance } from "../../../tables/chance.ts";
 import type { Packet } from "../../protocol/protocol.ts";
 import type { Action, Envelope, Input } from "./actions.ts";
 import type { Allowance } from "./allowance.ts";
 import { isEnabled } from "./bounds.ts";
-import type { Chance } from "./chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { isUpToDate, lastIndexOf, snapshotIndexOf } from "./views.ts";
 import type { View } from "./wire.ts";

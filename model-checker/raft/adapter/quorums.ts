@@ -3,8 +3,9 @@
  * when it has won. A leader does the same until it commits. That finds the library's smallest
  * quorums, whatever its members are. A quorum often begins with those that the last one left out.
  */
+
+import type { Chance } from "../../../tables/chance.ts";
 import type { Envelope } from "./actions.ts";
-import type { Chance } from "./chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { EXCHANGE, type Moves, type Script, star } from "./moves.ts";
 import type { Odds } from "./themes.ts";

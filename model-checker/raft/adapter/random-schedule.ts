@@ -1,8 +1,9 @@
 /** The faulty part of a random run: reigns, memoryless steps, or both in turn. */
+
+import type { Chance } from "../../../tables/chance.ts";
 import { Allowance } from "./allowance.ts";
 import { Ambushes } from "./ambushes.ts";
 import type { AdapterBounds } from "./bounds.ts";
-import type { Chance } from "./chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { MemorylessSteps } from "./memoryless-steps.ts";
 import { Moves, type Script } from "./moves.ts";

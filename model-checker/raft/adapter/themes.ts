@@ -2,8 +2,9 @@
  * The probabilities of a run of reigns (swarm testing). A deep bug needs several of them to be high
  * or low together, so a run draws a theme, and then one value from each of the theme's lists.
  */
+
+import type { Chance } from "../../../tables/chance.ts";
 import type { Setup } from "./bounds.ts";
-import type { Chance } from "./chance.ts";
 
 const ANY = {
   /** A server crashes before it gets messages. */

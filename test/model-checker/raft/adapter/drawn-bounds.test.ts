@@ -3,9 +3,9 @@ import {
   type AdapterBounds,
   validateAdapterBounds,
 } from "../../../../model-checker/raft/adapter/bounds.ts";
-import { Chance } from "../../../../model-checker/raft/adapter/chance.ts";
 import { drawBounds } from "../../../../model-checker/raft/adapter/drawn-bounds.ts";
 import type { Greeting } from "../../../../model-checker/raft/adapter/wire.ts";
+import { Chance } from "../../../../tables/chance.ts";
 import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { kernelAdapter } from "./in-process.ts";
 

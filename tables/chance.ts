@@ -1,4 +1,4 @@
-/** Random choices from a seeded source. */
+/** Random choices from a seeded source. Tokens and traces depend on how each draws its numbers. */
 
 export class Chance {
   /** From 0 up to 1. */
@@ -12,8 +12,12 @@ export class Chance {
     return this.next() < probability;
   }
 
-  pick<T>(items: readonly T[]): T {
-    return items[Math.floor(this.next() * items.length)] as T;
+  below(end: number): number {
+    return Math.floor(this.next() * end);
+  }
+
+  pick<const T>(items: readonly T[]): T {
+    return items[this.below(items.length)] as T;
   }
 
   shuffled<T>(items: readonly T[]): T[] {
