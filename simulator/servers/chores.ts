@@ -24,10 +24,8 @@ function* handOver(site: Site): Script<boolean> {
   return yield* transfer(run, site.stage.chance("successor").pick(others));
 }
 
-/** The last of them stops `computer`. */
 export function* doChores(site: Site, computer: Computer): Script {
   yield* insist(site, `backupServer of ${computer.id}`, () => backUp(computer, []));
   yield* insist(site, `takeSnapshot of ${computer.id}`, () => takeSnapshot(computer));
   if (site.members.voters.length > 1) yield* insist(site, "transfer", () => handOver(site));
-  yield* computer.run?.stop() ?? [];
 }

@@ -78,6 +78,11 @@ function* story(site: Site, clients: Clients): Script {
   const survivor = lost && site.target(lost.pick);
   const stopped = site.target(stage.chance("end").below(1000));
   if (stopped !== survivor) yield* doChores(site, stopped);
+  for (const run of site.runs) {
+    // Only a stop completes a journal, so that it can be checked.
+    const isStopped = run === stopped.run || run.settings.hasJournal;
+    if (isStopped && run !== survivor?.run) yield* run.stop();
+  }
   for (const computer of site.computers) site.retire(computer);
   survivor?.end("lost");
   if (survivor !== undefined) backups.push(yield* backUpDirectory(survivor));
