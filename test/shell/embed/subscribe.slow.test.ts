@@ -134,6 +134,13 @@ it("with Effect, a subscription is a stream", async () => {
   expect(events).toMatchObject([{ kind: "applied", command: "4", result: 4 }]);
 });
 
+it("a replica that has diverged gives no gap whose live state may change", async () => {
+  const subscriptions = new Subscriptions({ index: 3, state: { count: 3 } }, false);
+  const subscription = subscriptions.open({ after: 0 });
+  subscriptions.suspend(new Stopped({ message: "diverged" }));
+  await expect(subscription.next()).rejects.toThrow("diverged");
+});
+
 it("events and gaps cover each index once, whenever the subscriber reads", async () => {
   const steps = fc.array(fc.constantFrom("apply", "install", "read"), {
     maxLength: 60,

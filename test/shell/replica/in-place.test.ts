@@ -40,6 +40,18 @@ function bank(amountOf = whole, size = 0): StateMachine<Accounts, number> {
   };
 }
 
+it("a slow rebuild ends with a snapshot, so that the next replays less", async () => {
+  const slowly = (text: string) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 21);
+    return whole(text);
+  };
+  const { all } = await cluster([bank(slowly)]);
+  for (let left = 6; left > 0; left--) await all.n1.propose("open ann 1");
+  await expect(all.n1.propose("sink ann")).rejects.toThrow(MachineFailed);
+  await until(() => all.n1.status().snapshotIndex > 6);
+  expect([...(await all.n1.read())]).toEqual([["ann", 1]]);
+});
+
 describe("a change before a throw", () => {
   it("is the same on all replicas, also after a restart of all", async () => {
     const { all, start, errors } = await cluster(ids.map(() => bank()));

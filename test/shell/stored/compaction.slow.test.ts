@@ -157,3 +157,19 @@ it("a restarted leader gives an image to the follower without which it commits n
   }
   expect(shop.errors).toEqual([]);
 });
+
+it("a machine that has restarted ahead of its kernel takes no snapshot without a leader", async () => {
+  const shop = await hosts(storedSum);
+  const { all } = shop;
+  const patient = { timing: { electionTimeout: 600_000, heartbeatInterval: 30 } };
+  await shop.found({ kernel: { checkQuorum: false } });
+  await shop.start("n2", patient);
+  await all.n1.changeMembers({ voters: ["n1", "n2"], learners: [], force: true });
+  await all.n1.propose("1");
+  await all.n2.crash();
+  await all.n1.crash();
+  const alone = await shop.start("n1", { timing, snapshots: { every: 1, trailing: 0 } });
+  await until(() => alone.counters()["kernel_steps"]! > 3);
+  expect(alone.status().appliedIndex).toBeGreaterThan(alone.status().commitIndex);
+  expect(alone.counters()["snapshots_taken"] ?? 0).toBe(0);
+});
