@@ -4,26 +4,19 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { createReadStream, existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { open, rm } from "node:fs/promises";
+import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { backup, DatabaseSync, type StatementSync } from "node:sqlite";
+import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
 import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
-import { Flusher, makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
+import { makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
+import { FORMAT, positionOf, SET_OWNER, TABLES } from "./sqlite-tables.ts";
 
-const FORMAT = 1;
-const TABLES = `
-  CREATE TABLE quorate_machine (format INTEGER, owner TEXT, applied INTEGER);
-  CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT, used INTEGER);
-  CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
-const PAGES_A_STEP = 1024;
-const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
 const SQLITE_FULL = 13;
 
 interface Connections {
@@ -51,6 +44,14 @@ export class SqliteFile {
     }
     this.#path = resolve(path);
     this.#schema = schema;
+  }
+
+  get path(): string {
+    return this.#path;
+  }
+
+  get owner(): string {
+    return this.#owner;
   }
 
   get #writer(): OwnConnection {
@@ -169,52 +170,6 @@ export class SqliteFile {
     }
   }
 
-  /** A read transaction fixes the image. SQLite copies it to a file, off the main thread. */
-  async *capture(): AsyncGenerator<Uint8Array> {
-    const copy = this.#temporary();
-    const flushed = new Flusher();
-    const source = new DatabaseSync(this.#path, { readOnly: true });
-    try {
-      const copying = async (): Promise<void> => {
-        try {
-          source.exec("BEGIN; SELECT applied FROM quorate_machine");
-          await using written = await open(copy, "wx", 0o600);
-          const progress = (): void =>
-            void flushed.add(written, PAGES_A_STEP * 4096).catch(() => {});
-          await backup(source, copy, { rate: PAGES_A_STEP, progress });
-        } finally {
-          source.close();
-        }
-      };
-      await this.#holding(copying());
-      yield* createReadStream(copy, { highWaterMark: CHUNK });
-    } finally {
-      for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
-    }
-  }
-
-  async install(bytes: AsyncIterable<Uint8Array>): Promise<void> {
-    const copy = this.#temporary();
-    try {
-      {
-        await using file = await open(copy, "wx", 0o600);
-        const flushed = new Flusher();
-        for await (const chunk of bytes) {
-          await file.writeFile(chunk);
-          await flushed.add(file, chunk.length);
-        }
-        await file.sync();
-      }
-      this.#adopt(copy);
-      // While a descriptor holds the old file, no call on the main thread has to free its blocks.
-      await using _old = await open(this.#path, "r");
-      while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
-      this.#replaceBy(copy);
-    } finally {
-      for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
-    }
-  }
-
   /** A checkpoint syncs the database by itself, so the write-ahead log is all that is left. */
   sync(): Promise<void> {
     const syncing = async (): Promise<void> => {
@@ -222,7 +177,7 @@ export class SqliteFile {
       await log.sync();
       await syncDirectoryAsync(dirname(this.#path));
     };
-    return this.#holding(syncing());
+    return this.holding(syncing());
   }
 
   async close(): Promise<void> {
@@ -264,14 +219,11 @@ export class SqliteFile {
     if (connections?.writer.isOpen) connections.writer.close();
   }
 
-  /** Checks that the image is a machine's, and makes it this server's. */
-  #adopt(copy: string): void {
-    using image = new DatabaseSync(copy);
-    positionOf(image, copy);
-    image.prepare(SET_OWNER).run(this.#owner);
-  }
-
-  #replaceBy(copy: string): void {
+  /** Moves `copy` into the place of the database. */
+  async replaceBy(copy: string): Promise<void> {
+    // While a descriptor holds the old file, no call on the main thread has to free its blocks.
+    await using _old = await open(this.#path, "r");
+    while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
     const path = this.#path;
     const folder = dirname(this.#path);
     this.#disconnect();
@@ -286,28 +238,19 @@ export class SqliteFile {
     }
   }
 
-  #holding<A>(work: Promise<A>): Promise<A> {
+  /** The file stays in its place until `work` ends. */
+  holding<A>(work: Promise<A>): Promise<A> {
     const held = work.finally(() => this.#pending.delete(held));
     this.#pending.add(held);
     return held;
   }
 
-  #temporary(): string {
+  /** A new name beside the database. The next `open` removes what is left there. */
+  temporary(): string {
     return join(dirname(this.#path), `.${basename(this.#path)}.tmp-${randomUUID()}`);
   }
 }
 
 function isFull(error: unknown): boolean {
   return (localCauseOf(error) as { errcode?: number } | null)?.errcode === SQLITE_FULL;
-}
-
-function positionOf(database: OwnConnection, path: string): OpenedMachine {
-  const has = "SELECT 1 FROM sqlite_schema WHERE name = 'quorate_machine'";
-  const row =
-    database.prepare(has).get() && database.prepare("SELECT * FROM quorate_machine").get();
-  if (!row) fail(path, "it has data that no log has made", "give the name of a new file");
-  if (row["format"] !== FORMAT) {
-    fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
-  }
-  return { index: Number(row["applied"]), owner: String(row["owner"]) };
 }

@@ -15,6 +15,7 @@ import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { SqliteFile } from "./sqlite-file.ts";
+import { capture, install } from "./sqlite-image.ts";
 
 export interface SqliteMachineOptions<R, C = string> {
   /** The database. It and its folder are made if they do not exist. Nothing else may write it. */
@@ -101,8 +102,8 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
         sessions?.afterRestore(floor, index);
         file.command((db) => afterRestore?.(db, floor));
       }),
-    capture: () => file.capture(),
-    install: (bytes) => file.install(bytes),
+    capture: () => capture(file),
+    install: (bytes) => install(file, bytes),
     sync: () => file.sync(),
     view: () => file.reader,
     close: () => file.close(),

@@ -1,0 +1,22 @@
+/** The tables that `sqliteMachine` keeps beside the program's. */
+import type { OpenedMachine } from "../../state-machine/index.ts";
+import { fail } from "../storage/errors.ts";
+import type { OwnConnection } from "./sqlite-guard.ts";
+
+export const FORMAT = 1;
+export const TABLES = `
+  CREATE TABLE quorate_machine (format INTEGER, owner TEXT, applied INTEGER);
+  CREATE TABLE quorate_sessions (key INTEGER PRIMARY KEY, text TEXT, used INTEGER);
+  CREATE INDEX quorate_sessions_used ON quorate_sessions (used);`;
+export const SET_OWNER = "UPDATE quorate_machine SET owner = ?";
+
+export function positionOf(database: OwnConnection, path: string): OpenedMachine {
+  const has = "SELECT 1 FROM sqlite_schema WHERE name = 'quorate_machine'";
+  const row =
+    database.prepare(has).get() && database.prepare("SELECT * FROM quorate_machine").get();
+  if (!row) fail(path, "it has data that no log has made", "give the name of a new file");
+  if (row["format"] !== FORMAT) {
+    fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
+  }
+  return { index: Number(row["applied"]), owner: String(row["owner"]) };
+}
