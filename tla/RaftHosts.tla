@@ -394,7 +394,12 @@ LeadersOnlyAppend ==
         /\ b.term = a.term /\ a.last <= b.last
         /\ \A i \in 1..a.last : leaderLog'[b.lastTerm][i] = leaderLog[a.lastTerm][i]
 
-HostSteps == CoreGrows /\ CommittedOnlyGrows /\ LeadersOnlyAppend
+(* So no index is filled twice in one term. *)
+NewLeadersBeginALog ==
+    \A s \in Server :
+      role[s] # "leader" /\ role'[s] = "leader" => Len(leaderLog[Memory(s).term]) = 0
+
+HostSteps == CoreGrows /\ CommittedOnlyGrows /\ LeadersOnlyAppend /\ NewLeadersBeginALog
 
 (* Nobody votes before the candidate's write has ended. *)
 ElectedHaveTheirTermOnDisk ==
@@ -455,6 +460,13 @@ RequestsAreOfLaterTerms ==
     \A c \in Server : \A t, u \in Term : \A i \in Index :
       <<c, t, i, u>> \in requests => t <= currentTerm[c] /\ u < t
 
+(* Each committed entry is in the log of the leader of its term. *)
+CommittedEntriesArePlaces ==
+    \A i \in 1..Len(committed) : 0 <= committed[i].term /\ Place(committed[i].term, i)
+
+CommittedTermsGrow ==
+    \A i \in 1..Len(committed) : \A j \in 1..i : committed[j].term <= committed[i].term
+
 HostLemmas ==
     /\ Lemmas
     /\ DisksArePlaces
@@ -479,6 +491,8 @@ HostLemmas ==
     /\ DisksKnow
     /\ CommittedIsMonotone
     /\ RequestsAreOfLaterTerms
+    /\ CommittedEntriesArePlaces
+    /\ CommittedTermsGrow
 
 (* A step keeps what the server has of the log of its new term. *)
 StepLemma(s, b, is) ==

@@ -2,11 +2,13 @@
  * Cases name a formula by importing its function, so that `tsc` and editors follow it. The prover
  * never calls that function: it reads the one of the same file and name in the given sources.
  */
+import * as history from "../../spec/cluster/history.ts";
 import * as link from "../../spec/cluster/link.ts";
 import * as members from "../../spec/cluster/members.ts";
 import * as messages from "../../spec/cluster/messages.ts";
 import * as moves from "../../spec/cluster/moves.ts";
 import * as clusterReads from "../../spec/cluster/reads.ts";
+import * as clusterRequests from "../../spec/cluster/requests.ts";
 import * as theorem from "../../spec/cluster/theorem.ts";
 import * as effects from "../../spec/contract/effects.ts";
 import * as invariant from "../../spec/contract/invariant.ts";
@@ -21,7 +23,16 @@ import type { Formula, Sentence } from "./argument.ts";
 
 const FOLDERS = {
   "spec/contract": { effects, invariant, reads, requests, rules, storage, terms },
-  "spec/cluster": { link, members, messages, moves, reads: clusterReads, theorem },
+  "spec/cluster": {
+    history,
+    link,
+    members,
+    messages,
+    moves,
+    reads: clusterReads,
+    requests: clusterRequests,
+    theorem,
+  },
 };
 
 type Imported = (...args: never[]) => unknown;
@@ -53,4 +64,7 @@ export function restated(f: Imported, holds?: Term, label = nameOf(f).name): Sen
 }
 
 /** What the theorem says. Each must be a goal. */
-export const CONCLUSIONS: readonly Place[] = [...Object.values(theorem)].map(nameOf);
+export const CONCLUSIONS: readonly Place[] = [
+  ...Object.values(theorem),
+  ...Object.values(clusterRequests),
+].map(nameOf);

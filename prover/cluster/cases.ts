@@ -7,7 +7,9 @@ import { HOST_CASES } from "./hosts.ts";
 import { LEADER_CASES } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { membersCase } from "./members.ts";
+import { NOTICE_CASES } from "./notices.ts";
 import { READ_CASES } from "./reads.ts";
+import { REQUEST_CASES } from "./requests.ts";
 import { SAFETY_CASES } from "./safety.ts";
 import { STEP_CASES } from "./steps.ts";
 
@@ -17,6 +19,8 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...HOST_CASES,
   ...READ_CASES,
   ...SAFETY_CASES,
+  ...REQUEST_CASES,
+  ...NOTICE_CASES,
   membersCase,
   ...COUNTING_CASES,
 ];

@@ -13,7 +13,10 @@ import { anyInt, partOf, recordOf } from "./values.ts";
 
 /** Which conditions get which costly facts at first. */
 export const TOPICS: readonly Topic[] = [
-  { facts: /^configurations(Ascend|Are)/, conditions: /invariant config/ },
+  {
+    facts: /^configurations(Ascend|Are)/,
+    conditions: /invariant config|listsEveryMember/,
+  },
   { facts: /^votersFollow/, conditions: /votersFollow/ },
   { facts: /InForce$/, conditions: /Can(?!Step)|Voters|snapshot|stage|quorum/ },
   { facts: /^(LeaderLogsMatch|entries|changesAreWrittenFirst)$/, conditions: /^(?!votersFollow)/ },

@@ -163,6 +163,13 @@ function walk(leading: Leading, lemma: string, args: Value[], now: Cluster, stag
   );
 }
 
+/** The arguments of `Elect`: the voters, and the first entry. */
+export function electionOf({ link, s, n }: Leading): Value[] {
+  const haveVoted: Callable = (id) => partOf(s.core, "voted", id, s.term, link.id);
+  const first = link.record(appendedAt, s.core, s.state, n.state, add(s.last, ONE));
+  return [haveVoted, first.raw("value")];
+}
+
 const begins: LinkCase = {
   title: "a leader's step begins and ends at a stage",
   explore(link) {
@@ -181,10 +188,8 @@ const begins: LinkCase = {
     link.where(sentence("it led before", s.leads), () =>
       showArrival(leading, "no move", now, stageOf(s.last, s.commit), () => []),
     );
-    const haveVoted: Callable = (id) => partOf(s.core, "voted", id, s.term, link.id);
-    const value = link.record(appendedAt, s.core, s.state, n.state, next).raw("value");
     link.where(isNew, () =>
-      walk(leading, "CandidatesCanLead", [haveVoted, value], now, stageOf(next, s.commit)),
+      walk(leading, "CandidatesCanLead", electionOf(leading), now, stageOf(next, s.commit)),
     );
     const end = clusterAt(leading, stageOf(n.last, n.commit)).view(link.id, "now");
     link.show(that(sameView, end, n.view("n")));

@@ -8,12 +8,14 @@ import { parseModule, type Sources } from "../interpreter/syntax.ts";
 import type { CaseResult } from "../raft/prove-case.ts";
 
 const PINNED: Readonly<Record<string, string>> = {
-  "spec/contract/terms.ts": "3f4b9ff545508992",
+  "spec/contract/terms.ts": "f80d3540ca78427b",
+  "spec/cluster/history.ts": "1bbf3cdfff259506",
   "spec/cluster/link.ts": "a77a6dab7a4a6909",
   "spec/cluster/members.ts": "87f35e0a249231e5",
   "spec/cluster/messages.ts": "326e286650116620",
   "spec/cluster/moves.ts": "ae63307ea3f0643f",
-  "spec/cluster/reads.ts": "7c4f1f39478b3306",
+  "spec/cluster/reads.ts": "b4d253510597d329",
+  "spec/cluster/requests.ts": "3e6b2bc5191b0d8f",
   "spec/cluster/theorem.ts": "b2da885f66e5e685",
 };
 

@@ -8,9 +8,11 @@ import {
   sendsTheTruthOfReads,
   watchAfter,
 } from "../../spec/cluster/reads.ts";
+import { answersWhatWasAsked } from "../../spec/cluster/requests.ts";
 import { reading } from "../../spec/cluster/theorem.ts";
 import { effectRules } from "../../spec/contract/effects.ts";
 import { readEffectRules, readRules, sameRead } from "../../spec/contract/reads.ts";
+import { noticeRules } from "../../spec/contract/requests.ts";
 import { by, named, type Premise, sentence } from "../argument/argument.ts";
 import { nameOf, restated, that } from "../argument/formulas.ts";
 import { assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
@@ -82,6 +84,11 @@ function showReads(link: Link, s: Server, n: Server, step: Rec, recall: () => vo
   const ready = any(shapes.effects["read-ready"], "effect");
   const committed = link.field(watch, "moment", "lastCommitted");
   link.show(that(reading, id, watch.raw("read"), committed, ready), { from: allowing(ready) });
+  link.show(that(answersWhatWasAsked, watch, id, ready), { from: allowing(ready) });
+  const reject = any(shapes.effects.reject, "reject");
+  link.show(that(answersWhatWasAsked, watch, id, reject), {
+    from: [by(that(noticeRules, step, reject), BY_STEP)],
+  });
 }
 
 const ofLeader: LinkCase = {

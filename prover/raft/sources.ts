@@ -15,9 +15,16 @@ const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.jso
 export const VECTOR = "kernel/vector.ts";
 
 /** The files of `spec/cluster/` that the prover reads. */
-export const CLUSTER = ["link", "members", "messages", "moves", "reads", "theorem"].map(
-  (name) => `spec/cluster/${name}.ts`,
-);
+export const CLUSTER = [
+  "history",
+  "link",
+  "members",
+  "messages",
+  "moves",
+  "reads",
+  "requests",
+  "theorem",
+].map((name) => `spec/cluster/${name}.ts`);
 
 /**
  * The kernel in `folder`, under `kernel/`, with this package's contract and hints.

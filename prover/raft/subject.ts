@@ -1,8 +1,8 @@
 /** The kernel and its contract, loaded for one symbolic run. */
 import type { AnyNode } from "acorn";
 import { orderRules } from "../../spec/contract/effects.ts";
-import { rejectedAfter, rejectionRules } from "../../spec/contract/requests.ts";
-import { appliedAfter } from "../../spec/contract/terms.ts";
+import { rejectionRules } from "../../spec/contract/requests.ts";
+import { appliedAfter, rejectedAfter } from "../../spec/contract/terms.ts";
 import {
   Argument,
   type Claim,

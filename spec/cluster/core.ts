@@ -35,6 +35,8 @@ export interface History {
   readonly lastCommitted: LogIndex;
 }
 
+export type Committed = Pick<History, "committed" | "lastCommitted">;
+
 /** A server in `RaftHosts.tla`, with the indexes of that module. */
 export interface View {
   readonly term: Term;

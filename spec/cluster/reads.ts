@@ -91,8 +91,10 @@ export function isTrueOfReads(watch: Watch, m: Message): boolean {
       );
     case "read-index-request":
       return watch.wasAsked({ origin: m.from, read: m.read });
-    case "read-index-response":
-      return isFresh(watch, { origin: m.to, read: m.read }, m.index);
+    case "read-index-response": {
+      const name = { origin: m.to, read: m.read };
+      return watch.wasAsked(name) && isFresh(watch, name, m.index);
+    }
     default:
       return true;
   }

@@ -12,15 +12,9 @@ import type {
 import { effectRules, finalRules, orderRules } from "./effects.ts";
 import { given, invariant, settings } from "./invariant.ts";
 import { readEffectRules, readRules } from "./reads.ts";
-import {
-  noticeRules,
-  outcomeRules,
-  rejectedAfter,
-  rejectionRules,
-  requestRules,
-} from "./requests.ts";
+import { noticeRules, outcomeRules, rejectionRules, requestRules } from "./requests.ts";
 import { rules, type Step, writeRules } from "./rules.ts";
-import { appliedAfter, type Clauses, messageOf, type Past } from "./terms.ts";
+import { appliedAfter, type Clauses, messageOf, type Past, rejectedAfter } from "./terms.ts";
 
 /** The names of the clauses that are false. */
 export function falseIn(...all: readonly Clauses[]): readonly string[] {

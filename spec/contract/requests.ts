@@ -14,39 +14,22 @@ import type { Step } from "./rules.ts";
 import {
   base,
   type Clauses,
-  each,
   entry,
+  excludes,
+  isProposal,
+  isSameSet,
   last,
   latest,
   leads,
   messageOf,
+  rejects,
   sameLog,
+  targetOf,
 } from "./terms.ts";
-
-/** Whether `effect` refuses the very event of its step. A step with such an effect is rejected. */
-export function rejects(event: Event, effect: Effect): boolean {
-  return effect.kind === "reject" && effect.request === event.kind;
-}
-
-/** Whether a step is rejected once it has `effect`. It is not before its first effect. */
-export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect): boolean {
-  return wasRejected || rejects(event, effect);
-}
-
-export function isProposal({ kind }: Event): boolean {
-  return kind === "propose" || kind === "propose-batch" || kind === "propose-configuration";
-}
-
-export function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boolean {
-  return each(a, (id) => b.includes(id)) && each(b, (id) => a.includes(id));
-}
-
-const targetOf = ({ role }: State): ServerId | null =>
-  role.kind === "leader" ? role.transferTo : null;
 
 /** For each effect. `wasRejected` is about the effects before it. */
 export function rejectionRules(event: Event, wasRejected: boolean, effect: Effect): Clauses {
-  // §6.1. The theorem does not need it: each such `reject` is an answer to the one who asked.
+  // §6.1: each such `reject` is an answer to the one who asked.
   return { rejectsOnce: event.kind === "read" || !wasRejected || !rejects(event, effect) };
 }
 
@@ -54,19 +37,19 @@ export function rejectionRules(event: Event, wasRejected: boolean, effect: Effec
 export function outcomeRules({ s, event, n }: Step, isRejected: boolean): Clauses {
   const staysLeader = leads(s) && leads(n) && n.currentTerm === s.currentTerm;
   return {
-    // §6.1. The theorem does not need it: who is refused takes it that nothing happened.
+    // §6.1: who is refused takes it that nothing happened.
     rejectedChangesNothing: event.kind === "read" || !isRejected || isUnchanged(s, n),
-    // §3.5, §6.1. The theorem does not need it: a host waits for the last entry of the log.
+    // §3.5, §6.1: a host waits for the last entry of the log.
     acceptedIsAppended:
       !isProposal(event) ||
       isRejected ||
       (staysLeader && last(n) > last(s) && entry(n, last(n)).term === n.currentTerm),
-    // §3.10. The theorem does not need it: an operator chooses the next leader.
+    // §3.10: an operator chooses the next leader.
     acceptedTransferBegins:
       event.kind !== "transfer-leadership" ||
       isRejected ||
       (staysLeader && targetOf(n) === event.to),
-    // §3.4. The theorem does not need it: an operator is told that the server campaigns.
+    // §3.4: an operator is told that the server campaigns.
     acceptedCampaignBegins:
       event.kind !== "campaign" ||
       isRejected ||
@@ -90,19 +73,19 @@ function isUnchanged(s: State, n: State): boolean {
 export function requestRules(step: Step): Clauses {
   const { s, event, n } = step;
   return {
-    // §4.1, §4.3. The theorem does not need it: an operator chooses the members.
+    // §4.1, §4.3: an operator chooses the members.
     changeIsTheProposed:
       event.kind !== "propose-configuration" ||
       last(n) === last(s) ||
       beginsChange(s, n, event.voters, event.learners),
-    // §4.3. The theorem does not need it: a change ends with the members that it began with.
+    // §4.3: a change ends with the members that it began with.
     otherChangeLeavesTheJoint: event.kind === "propose-configuration" || onlyLeavesTheJoint(s, n),
-    // §5.1. The theorem does not need it: the host has the bytes of no other snapshot.
+    // §5.1: the host has the bytes of no other snapshot.
     compactsAtTheSnapshot:
       event.kind !== "snapshot-taken" ||
       base(n) === base(s) ||
       (base(n) === event.lastIndex && at(n.configurations, 0).configuration.voters.length > 0),
-    // §3.10, §6.2. The theorem does not need it: a transfer is done once its target is `leaderId`.
+    // §3.10, §6.2: a transfer is done once its target is `leaderId`.
     leaderIdIsTrue: n.leaderId === null || isKnownToLead(step, n.leaderId),
   };
 }
@@ -164,34 +147,34 @@ export function noticeRules(step: Step, effect: Effect): Clauses {
   const m = messageOf(event);
   const out = effect.kind === "send" ? effect.message : null;
   return {
-    // §3.10, §6.1. The theorem does not need it: a `reject` names no request but a read.
+    // §3.10, §6.1: a `reject` names no request but a read.
     refusesOnlyANewRequest:
       effect.kind !== "reject" ||
       effect.request === "read" ||
       (effect.reason === "timed-out" ? givesUpTransfer(step, effect) : rejects(event, effect)),
-    // §6.4. The theorem does not need it: a host finds the refused read by its name.
+    // §6.4: a host finds the refused read by its name.
     rejectNamesItsRead:
       effect.kind !== "reject" ||
       (effect.request === "read"
         ? effect.read !== null && wasAsked(step, effect.read)
         : effect.read === null),
-    // §6.2. The theorem does not need it: a refused client asks that server next.
+    // §6.2: a refused client asks that server next.
     rejectNamesTheLeader:
       effect.kind !== "reject" ||
       effect.leaderId === null ||
       effect.leaderId === s.leaderId ||
       effect.leaderId === n.leaderId,
-    // §3.10. The theorem does not need it: else a refused transfer could happen.
+    // §3.10: else a refused transfer could happen.
     timeoutNowGoesToTheTarget:
       out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
-    // §5.1. The theorem does not need it: only `send-snapshot` makes a host send the bytes.
+    // §5.1: only `send-snapshot` makes a host send the bytes.
     snapshotGoesWithItsBytes: out?.kind !== "install-snapshot-request",
-    // §4.2.2. The theorem does not need it: an operator wipes a server that was removed.
+    // §4.2.2: an operator wipes a server that was removed.
     removalIsCommitted:
       (out?.kind !== "pre-vote-response" && out?.kind !== "request-vote-response") ||
       out.removedAt === undefined ||
       isRemovedAt(s, out.to, out.removedAt),
-    // §4.2.2. The theorem does not need it: as above.
+    // §4.2.2
     removalWasReported:
       effect.kind !== "removed" ||
       ((m?.kind === "pre-vote-response" || m?.kind === "request-vote-response") &&
@@ -219,11 +202,6 @@ function wasAsked({ config, s, event }: Step, read: string): boolean {
     isAmong(waitingIn(s), name) ||
     isAmong(roundOf(s)?.reads ?? [], name)
   );
-}
-
-export function excludes(members: Configuration, id: ServerId): boolean {
-  const { voters, outgoingVoters, learners } = members;
-  return !voters.includes(id) && !outgoingVoters.includes(id) && !learners.includes(id);
 }
 
 /** Whether the last committed configuration is listed at `index`, and lacks `id`. */

@@ -67,7 +67,7 @@ export function rules(step: Step): Clauses {
       tookEntries(s, n, m) ||
       tookSnapshot(s, n, m) ||
       compacted(s, n, event),
-    // §3.5, §6.1. The theorem does not need it: a host finds the index of each command by it.
+    // §3.5, §6.1: a host finds the index of each command by it.
     commandsAreAppendedWhole: last(n) === last(s) || tookCommands(s, n, event),
     // §4.1, §4.3
     membersChangeByTheRules:

@@ -37,7 +37,7 @@ export function recovered(disk: Durable, n: State, effects: readonly Effect[]): 
     startsAsStored: holds(disk, n),
     // §3.8
     startsAsFollower: n.role.kind === "follower" && n.commitIndex === base(n),
-    // §6.2. The theorem does not need it: `leaderIdIsTrue` trusts what a server knew before.
+    // §6.2: `leaderIdIsTrue` trusts what a server knew before.
     startsWithoutLeader: n.leaderId === null,
     // §6.4
     startsWithoutReads: forwardedBy(n).length === 0,

@@ -170,3 +170,30 @@ export function appliedAfter(applied: LogIndex, effect: Effect): LogIndex {
   if (effect.kind === "apply") return applied + effect.entries.length;
   return effect.kind === "install-snapshot" ? effect.snapshot.lastIndex : applied;
 }
+
+/** Whether `effect` refuses the very event of its step. A step with such an effect is rejected. */
+export function rejects(event: Event, effect: Effect): boolean {
+  return effect.kind === "reject" && effect.request === event.kind;
+}
+
+/** Whether a step is rejected once it has `effect`. It is not before its first effect. */
+export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect): boolean {
+  return wasRejected || rejects(event, effect);
+}
+
+export function isProposal({ kind }: Event): boolean {
+  return kind === "propose" || kind === "propose-batch" || kind === "propose-configuration";
+}
+
+export function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boolean {
+  return each(a, (id) => b.includes(id)) && each(b, (id) => a.includes(id));
+}
+
+/** The server to which a leader hands over. */
+export const targetOf = ({ role }: State): ServerId | null =>
+  role.kind === "leader" ? role.transferTo : null;
+
+export function excludes(members: Configuration, id: ServerId): boolean {
+  const { voters, outgoingVoters, learners } = members;
+  return !voters.includes(id) && !outgoingVoters.includes(id) && !learners.includes(id);
+}

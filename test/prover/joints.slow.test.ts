@@ -89,6 +89,7 @@ it("a step that changes the roles of others is no step of the link", SLOW, async
 it.each([
   ["spec/cluster/messages.ts", " && !effect.early", ""],
   ["spec/cluster/theorem.ts", "!isAnswer ||", "true ||"],
+  ["spec/cluster/requests.ts", "!isRejected ||", "true ||"],
   ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
 ])("a change of the trusted %s is refused", async (file, find, replace) => {
   const sources = edited(file, find, replace);
@@ -119,6 +120,20 @@ describe("a weaker contract does not carry it", () => {
   it.each([
     ["a heartbeat for another server commits", "rules", "m.to === config.id && ", "", HEARTBEAT],
     ["a vote overtakes its write", "effects", '"send" && !effect.early', '"send"', VOTE],
+    [
+      "a removal is not committed",
+      "requests",
+      "index <= commitIndex && ",
+      "",
+      "link: a step names only true leaders and removals",
+    ],
+    [
+      "a log is compacted past the snapshot",
+      "requests",
+      "=== event.lastIndex",
+      ">= event.lastIndex",
+      "link: a step does what was asked, or refuses",
+    ],
     [
       "a change to any members",
       "rules",

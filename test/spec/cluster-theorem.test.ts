@@ -1,9 +1,20 @@
 /** The statement of the theorem is false where it should be. No proof can show that. */
 import { expect, it } from "vitest";
-import { type Entry, initialDurable, kernelConfig, recover } from "../../kernel/index.ts";
+import {
+  type Effect,
+  type Entry,
+  type Event,
+  initialDurable,
+  kernelConfig,
+  recover,
+} from "../../kernel/index.ts";
+import type { History } from "../../spec/cluster/core.ts";
+import { placeAfter } from "../../spec/cluster/history.ts";
+import * as requests from "../../spec/cluster/requests.ts";
 import { application, reading, safety, stepSafety } from "../../spec/cluster/theorem.ts";
 import { plainState, stateFrom } from "../../spec/contract/calls.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
+import type { Clauses } from "../../spec/contract/terms.ts";
 
 const members = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
 const first = plainState(recover(kernelConfig("a"), initialDurable(members)).state);
@@ -64,4 +75,142 @@ it("a read's index covers what was committed", () => {
   const broken = (index: number) =>
     falseIn(reading("a", { origin: "a", read: "r" }, 5, { kind: "read-ready", read: "r", index }));
   expect([broken(5), broken(4)]).toEqual([[], ["readsAreLinearizable"]]);
+});
+
+const entriesOf = (log: string) => plainState(state("follower", 9, 0, log)).log.entries.items;
+const leader = (log: string) => state("leader", 2, 0, log);
+
+/** Only "a" has led, in term 2. */
+function history(entries: readonly Entry[]): History {
+  return {
+    hasLed: (id, term) => id === "a" && term === 2,
+    lastCommitted: entries.length,
+    committed(index) {
+      const { term, payload } = entries[index - 1] as Entry;
+      return { term, value: payload, config: "" };
+    },
+  };
+}
+
+function change(index: number, voters: string, learners = ""): Entry {
+  const configuration = { voters: [...voters], outgoingVoters: [], learners: [...learners] };
+  return { index, term: 2, payload: { kind: "configuration", configuration } };
+}
+
+const withLog = (start: number, ...items: Entry[]) =>
+  stateFrom({
+    ...plainState(state("leader", 2, 2, "")),
+    log: { baseTerm: 0, entries: { start, items } },
+  });
+
+/** `holds` of the first input, and of no other. */
+function onlyOfFirst<T>(holds: (input: T) => boolean | Clauses, ...inputs: T[]): void {
+  const results = inputs
+    .map(holds)
+    .map((it) => (typeof it === "boolean" ? it : falseIn(it).length === 0));
+  expect(results).toEqual(inputs.map((_, at) => at === 0));
+}
+
+const g = history(entriesOf("1x 2y 2z"));
+const refusal = {
+  kind: "reject",
+  request: "propose",
+  reason: "not-leader",
+  read: null,
+  leaderId: null,
+} as const;
+
+it("only the committed sequence reaches a state machine", () => {
+  const [x, y, z, beyond] = entriesOf("1x 2y 2z 2w") as [Entry, Entry, Entry, Entry];
+  const applies = (entries: Entry[]) => requests.givesCommitted(g, { kind: "apply", entries });
+  onlyOfFirst(applies, [y, z], [x, z], [z, beyond], [{ ...y, payload: x.payload }], []);
+  const installs = (lastIndex: number) => {
+    const snapshot = { lastIndex, lastTerm: 2, configuration: members };
+    return requests.givesCommitted(g, { kind: "install-snapshot", snapshot });
+  };
+  onlyOfFirst(installs, 2, 0, 1, 4);
+  onlyOfFirst((log) => requests.committedTerms(history(entriesOf(log))), "1x 2y", "2x 1y");
+  onlyOfFirst((log) => requests.isCommittedAsItIs(g, leader(log), 2), "1x 2y", "1x 2w");
+});
+
+it("a place is filled once, before it is committed", () => {
+  const s = leader("1x");
+  const n = leader("1x 2y");
+  onlyOfFirst((log) => requests.appendsWhatIsNew(history(entriesOf(log)), s, n), "1x 3y", "1x 2w");
+  onlyOfFirst((log) => requests.appendsOnce(leader(log), s, n), "1x 1y", "1x 2w");
+  const place = { index: 2, term: 2, isAppended: false };
+  const follower = state("follower", 2, 0, "1x 2y");
+  onlyOfFirst((it) => requests.committedWasAppended(g, placeAfter(place, s, it)), n, s, follower);
+});
+
+it("a proposal is appended as it is, or rejected", () => {
+  const s = leader("");
+  const batch = { kind: "propose-batch", commands: ["x", "y"] } as const;
+  const taken = (log: string) => requests.requesting(s, batch, leader(log), false);
+  onlyOfFirst(taken, "2x 2y", "", "2x", "2y 2x", "1x 2y", "2x 2y 2y");
+  onlyOfFirst((log) => requests.requesting(s, batch, leader(log), true), "", "2x 2y");
+  const proposal = { kind: "propose-configuration", voters: ["a", "b"], learners: [] } as const;
+  const changed = (it: Entry) => requests.requesting(s, proposal, withLog(0, it), false);
+  onlyOfFirst(changed, change(1, "ba"), change(1, "a"), change(1, "ab", "c"));
+  const unasked = (it: Entry) =>
+    requests.appendsWhatWasAsked(s, { kind: "campaign" }, withLog(0, it));
+  const noOp = { index: 1, term: 2, payload: { kind: "no-op" } } as const;
+  onlyOfFirst(unasked, noOp, change(1, "abc"), ...entriesOf("2x"));
+});
+
+it("a refusal is of the step's request, and names a leader", () => {
+  const s = leader("");
+  const event = { kind: "propose", command: "x" } as const;
+  onlyOfFirst((wasRejected) => requests.refusing(s, event, s, wasRejected, refusal), false, true);
+  onlyOfFirst<Event>((it) => requests.refusing(s, it, s, false, refusal), event, {
+    kind: "campaign",
+  });
+  onlyOfFirst(
+    (isRejected) => requests.operating(s, { kind: "campaign" }, s, isRejected),
+    true,
+    false,
+  );
+  onlyOfFirst((leaderId) => requests.namesALeader(g, s, s, { ...refusal, leaderId }), "a", "b");
+  onlyOfFirst((leaderId) => requests.knowsALeader(g, { ...s, leaderId }), "a", "b");
+  const answers = (read: string) =>
+    requests.answersWhatWasAsked({ wasAsked: (it) => it.read === "r" }, "a", {
+      kind: "read-ready",
+      read,
+      index: 0,
+    });
+  onlyOfFirst(answers, "r", "q");
+});
+
+it("a log is compacted at the host's snapshot, which travels with its bytes", () => {
+  const event = { kind: "snapshot-taken", lastIndex: 1 } as const;
+  onlyOfFirst((start) => requests.compactsAtASnapshot(withLog(0), event, withLog(start)), 1, 2);
+  const snapshot = { lastIndex: 1, lastTerm: 2, configuration: members };
+  const message = {
+    kind: "install-snapshot-request",
+    from: "a",
+    to: "b",
+    term: 2,
+    snapshot,
+  } as const;
+  const bare = { kind: "send", message, early: true } as const;
+  onlyOfFirst<Effect>(
+    (it) => requests.sending(withLog(1), it),
+    { kind: "send-snapshot", message },
+    bare,
+  );
+});
+
+it("a server is removed only where the committed members lack it", () => {
+  const changes = history([
+    ...entriesOf("2x"),
+    change(2, "ab", "c"),
+    change(3, "ab"),
+    change(4, "abc"),
+  ]);
+  const seats = [0, 1, 2, 3, 4].map((index) => ({ id: "c", index, isFoundingVoter: true }));
+  const isRemoved = (index: number) =>
+    seats.every((seat) =>
+      requests.removing(changes, seat, "c", leader(""), { kind: "removed", index }),
+    );
+  onlyOfFirst(isRemoved, 3, 0, 1, 2, 4, 5);
 });

@@ -16,6 +16,7 @@ import { latestIsInForce, votersFollowChanges } from "../../../spec/cluster/memb
 import { isTrue, mayHappen, sendsTheTruth } from "../../../spec/cluster/messages.ts";
 import * as moves from "../../../spec/cluster/moves.ts";
 import * as reads from "../../../spec/cluster/reads.ts";
+import { answersWhatWasAsked } from "../../../spec/cluster/requests.ts";
 import { application, reading, safety, stepSafety } from "../../../spec/cluster/theorem.ts";
 import { brokenClauses, falseIn, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 import { invariant } from "../../../spec/contract/invariant.ts";
@@ -27,6 +28,7 @@ import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";
 import { Instance, type Universe } from "./instance.ts";
+import { Requests } from "./requests.ts";
 import { universeOf } from "./universe.ts";
 import { readsOf, someOf, tabulatedAfter } from "./watches.ts";
 
@@ -85,6 +87,7 @@ class Shadow {
   readonly modules: Instance;
   readonly #universe: Universe;
   readonly #names: readonly ReadName[];
+  readonly #requests: Requests;
   readonly #hosts = new Map<ServerId, Host>();
   /** Some states that no server holds any more: its last one in each role and term. */
   readonly #earlier = new Map<string, Held>();
@@ -105,6 +108,7 @@ class Shadow {
   constructor(universe: Universe, names: readonly ReadName[], watched: number) {
     [this.#universe, this.#names] = [universe, names];
     this.modules = new Instance(universe);
+    this.#requests = new Requests(universe, (clauses) => this.#claim("requests", clauses));
     this.#core = this.modules.core();
     const blank = { moment: this.modules.moment(), wasAsked: () => false, isEarly: () => false };
     this.#watches = someOf(names, watched).map((read) => ({ ...blank, read }));
@@ -195,7 +199,7 @@ class Shadow {
       this.#stepTo(id, moves.plainView(state), state);
       this.#take(END, id);
     }
-    this.#perform(id, event);
+    this.#perform(id, state, event);
   }
 
   #crash(id: ServerId): void {
@@ -240,6 +244,8 @@ class Shadow {
     this.#claim("given", unmetAssumptions(given));
     this.#claim("contract", brokenClauses({ ...given, n }, effects));
     this.#claim("theorem", stepSafety(s, n));
+    const earlier = [...this.#earlier.values()].map((it) => it.state);
+    this.#requests.beforeStep(g, step, earlier);
     this.#watch(step);
     const pending = this.modules.pending(id);
     const b = leads(n) ? moves.plainView(n) : moves.nextView(s, event, n);
@@ -249,7 +255,7 @@ class Shadow {
     host.memory = { id, config, state: n };
     const views = this.modules.pending(id) - pending;
     host.queue.push({ ...host.memory, views, writes: effects[0]?.kind === "persist" });
-    this.#perform(id, step);
+    this.#perform(id, s, step);
     this.#end(id, 0);
   }
 
@@ -289,12 +295,15 @@ class Shadow {
   }
 
   /** The theorem's clauses about effects. */
-  #perform(id: ServerId, { state, effects }: Call): void {
+  #perform(id: ServerId, before: State, { state, effects }: Call): void {
+    this.#requests.afterCall(this.#core, id, before, state, effects);
     const host = this.#host(id);
     for (const effect of effects) {
       this.#claim("theorem", application(state, host.applied, effect));
       host.applied = appliedAfter(host.applied, effect);
       if (effect.kind === "install-snapshot") this.reached.add("a snapshot is installed");
+      for (const it of this.#watches)
+        this.#claim("answersWhatWasAsked", answersWhatWasAsked(it, id, effect));
       if (effect.kind !== "read-ready") continue;
       for (const { read, moment } of this.#watches) {
         this.#claim("theorem", reading(id, read, moment.lastCommitted, effect));
@@ -333,6 +342,7 @@ class Shadow {
     this.#claim("isLinked", link.isLinked(g, state));
     this.#claim("wasReached", link.wasReached(g, id, state));
     this.#claim("latestIsInForce", latestIsInForce(g, state));
+    this.#requests.checkState(g, state);
   }
 
   #checkSafety(present: Held): void {
@@ -355,12 +365,14 @@ class Shadow {
   }
 
   #checkCluster(): void {
+    this.#requests.checkCommitted(this.#core);
     for (const { queue, ended } of this.#hosts.values())
       for (const it of [ended, ...queue]) this.#checkState(it);
     for (let term = 0; term <= this.#universe.maxTerm; term++) {
       const length = this.#core.last(term);
       if (this.#lengths.get(term) === length) continue;
       this.#lengths.set(term, length);
+      this.#requests.checkLog(this.#core, term);
       this.#claim("votersFollowChanges", votersFollowChanges(this.#core, term));
     }
   }

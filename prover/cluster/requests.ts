@@ -1,0 +1,155 @@
+/** The cases for `spec/cluster/requests.ts` that are about entries: proposed, new and committed. */
+import { isPlaceRight, placeAfter } from "../../spec/cluster/history.ts";
+import { wasReached } from "../../spec/cluster/link.ts";
+import {
+  appendsOnce,
+  appendsWhatIsNew,
+  appendsWhatWasAsked,
+  committedTerms,
+  committedWasAppended,
+  compactsAtASnapshot,
+  givesCommitted,
+  isCommittedAsItIs,
+  operating,
+  refusing,
+  requesting,
+  sending,
+} from "../../spec/cluster/requests.ts";
+import { application } from "../../spec/cluster/theorem.ts";
+import {
+  noticeRules,
+  outcomeRules,
+  rejectionRules,
+  requestRules,
+} from "../../spec/contract/requests.ts";
+import { appliedAfter } from "../../spec/contract/terms.ts";
+import { by, named, type Sentence, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { ABOVE, BEFORE, BY_STEP, hypothesis, proved, RUN } from "../argument/grounds.ts";
+import * as shapes from "../raft/shapes.ts";
+import { app, eq, FALSE, implies, le, not, type Term, ZERO } from "../smt/terms.ts";
+import { type Rec, rec } from "../symbolic/values.ts";
+import { anyLaterCore } from "./growth.ts";
+import { electionOf, linkedLeaderStep } from "./leading.ts";
+import type { LinkCase } from "./link.ts";
+import { anyEarlierState, anyServer, anyStep } from "./premises.ts";
+import { anyCore } from "./states.ts";
+import { any, anyEvent, anyInt, anyName, partOf, termOf } from "./values.ts";
+
+const anyTruth = (name: string): Term => app(name, "Bool");
+
+const anyPlace = (isAppended = anyTruth("isAppended")): Rec =>
+  named("place", rec({ index: anyInt("index"), term: anyInt("term"), isAppended }));
+
+const asked: LinkCase = {
+  title: "a step does what was asked, or refuses",
+  explore(link) {
+    const s = anyServer(link);
+    const event = anyEvent();
+    const { n, step } = anyStep(link, s, event, shapes.role);
+    const isRejected = anyTruth("isRejected");
+    link.given(that(requestRules, step), BY_STEP);
+    link.given(that(outcomeRules, step, isRejected), BY_STEP);
+    link.show(that(compactsAtASnapshot, s.state, event, n.state));
+    link.show(that(appendsWhatWasAsked, s.state, event, n.state));
+    link.show(that(requesting, s.state, event, n.state, isRejected));
+    link.show(that(operating, s.state, event, n.state, isRejected));
+    const effect = any(shapes.effect, "effect");
+    const wasRejected = anyTruth("wasRejected");
+    link.given(that(noticeRules, step, effect), BY_STEP);
+    link.given(that(rejectionRules, event, wasRejected, effect), BY_STEP);
+    link.show(that(refusing, s.state, event, n.state, wasRejected, effect));
+    link.show(that(sending, n.state, effect));
+  },
+};
+
+const EFFECTS = "the effects since a start";
+
+const gives: LinkCase = {
+  title: "a state machine gets the committed entries",
+  explore(link) {
+    const isNatural = (index: Term): Sentence =>
+      sentence("the applied index is not negative", le(ZERO, index));
+    link.show(isNatural(ZERO), { baseOf: EFFECTS });
+    // The core is that of any time after the call that gave `n` and `effect`.
+    const n = anyEarlierState(link, anyCore("g"), "n", link.id);
+    const effect = any(shapes.effect, "effect");
+    const applied = anyInt("applied");
+    link.given(that(wasReached, n.core, link.id, n.state), proved());
+    link.given(that(application, n.state, applied, effect), proved());
+    link.given(isNatural(applied), hypothesis(EFFECTS));
+    link.show(isNatural(link.term(appliedAfter, applied, effect)));
+    link.show(that(givesCommitted, n.core, effect));
+  },
+};
+
+const sequence: LinkCase = {
+  title: "what is committed is what a leader appended",
+  explore(link) {
+    const now = link.cluster("g");
+    const g = now.core;
+    const place = anyPlace();
+    link.recall(["CommittedTermsGrow", "CommittedEntriesArePlaces"], { now });
+    link.show(that(committedTerms, g));
+    link.show(that(committedWasAppended, g, place), {
+      from: [by(that(isPlaceRight, g, place), BEFORE)],
+    });
+    const n = anyEarlierState(link, g, "n", link.id);
+    link.recall(["CommittedIsALeadersLog"], { now, instances: { Term: [n.lastTerm] } });
+    link.show(that(isCommittedAsItIs, g, n.state, anyInt("index")));
+  },
+};
+
+const isNew: LinkCase = {
+  title: "a leader's step fills only new places",
+  explore(link) {
+    const leading = linkedLeaderStep(link);
+    const { s, n, now } = leading;
+    link.where(sentence("the step elects", not(s.leads)), () => {
+      const next = link.cluster("h");
+      const instances = { Server: [link.id] };
+      const elected = link.take("CandidatesCanLead", [link.id, ...electionOf(leading)], {
+        now,
+        next,
+        instances,
+      });
+      link.given(elected.claim, ...elected.grounds);
+      link.recall(["NewLeadersBeginALog"], { now, next });
+    });
+    const endsBefore = le(partOf(s.core, "last", s.term), s.last);
+    link.given(link.show(sentence("its term has no entry after its log", endsBefore)), ABOVE);
+    const place = anyPlace();
+    link.recall(["TermsGrowAlongLogs"], { now, instances: { Server: [], Term: [s.lastTerm] } });
+    const after = link.record(placeAfter, place, s.state, n.state);
+    link.show(that(isPlaceRight, n.core, after), {
+      from: [by(that(isPlaceRight, s.core, place), BEFORE)],
+    });
+    link.recall(["CommittedEntriesArePlaces"], { now });
+    link.show(that(appendsWhatIsNew, s.core, s.state, n.state));
+    const a = anyEarlierState(link, s.core, "a", anyName("earlier"));
+    link.recall(["LeaderLogsComeFromLeaders"], { now, instances: { Term: [a.lastTerm] } });
+    link.show(that(appendsOnce, a.state, s.state, n.state));
+  },
+};
+
+const nobodyElse: LinkCase = {
+  title: "nothing else fills a place",
+  explore(link) {
+    const now = link.cluster("g");
+    const g = now.core;
+    const place = anyPlace();
+    const term = place.raw("term");
+    const when = link.definition("HostInit", { now, instances: { Term: [term] } });
+    link.show(that(isPlaceRight, g, anyPlace(FALSE)), { when, baseOf: RUN });
+    const h = anyLaterCore(link, g);
+    const stay = implies(
+      le(ZERO, termOf(term)),
+      eq(partOf(g, "last", term), partOf(h, "last", term)),
+    );
+    link.given(sentence("the leaders' logs stay", stay), proved());
+    link.given(that(isPlaceRight, g, place), BEFORE);
+    link.show(that(isPlaceRight, h, place));
+  },
+};
+
+export const REQUEST_CASES: readonly LinkCase[] = [asked, gives, sequence, isNew, nobodyElse];

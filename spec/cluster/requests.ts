@@ -1,0 +1,225 @@
+/** The theorem, about requests and what hosts are told. `quorate prove` proves each export. */
+import type {
+  Configuration,
+  Effect,
+  Event,
+  LogIndex,
+  Payload,
+  ServerId,
+  State,
+} from "../../kernel/index.ts";
+import { all, at, sameNames } from "../contract/logic.ts";
+import {
+  base,
+  type Clauses,
+  entry,
+  has,
+  isBaseOf,
+  isProposal,
+  isSameSet,
+  keeps,
+  last,
+  latest,
+  leads,
+  messageOf,
+  rejects,
+  sameBase,
+  sameLog,
+  targetOf,
+} from "../contract/terms.ts";
+import type { Committed, History } from "./core.ts";
+import { isCommittedAt, isVacant, type Place, type Seat } from "./history.ts";
+import { isEntry } from "./link.ts";
+import type { Watch } from "./reads.ts";
+
+export type { Committed };
+
+/** At any time. */
+export function committedTerms(g: Committed): boolean {
+  return all(1, g.lastCommitted + 1, (j) =>
+    all(1, j, (i) => g.committed(i).term <= g.committed(j).term),
+  );
+}
+
+/** For each effect of a step or of `recover`, at any time after that call. */
+export function givesCommitted(g: Committed, effect: Effect): boolean {
+  if (effect.kind === "install-snapshot")
+    return isCommittedAt(g, effect.snapshot.lastIndex, effect.snapshot.lastTerm);
+  if (effect.kind !== "apply") return true;
+  const { entries } = effect;
+  const isRight = (k: number): boolean => {
+    const index = at(entries, 0).index + k;
+    return (
+      index >= 1 && index <= g.lastCommitted && isEntry(g.committed(index), index, at(entries, k))
+    );
+  };
+  return entries.length > 0 && all(0, entries.length, isRight);
+}
+
+/** For any state that a server was ever in, at any later time. */
+export function isCommittedAsItIs(g: Committed, n: State, index: LogIndex): boolean {
+  if (index <= base(n) || index > last(n)) return true;
+  const own = entry(n, index);
+  return !isCommittedAt(g, index, own.term) || isEntry(g.committed(index), index, own);
+}
+
+/** Whether `holds` of each index at which the step from `s` to `n` appends as a leader. */
+function ofAppended(s: State, n: State, holds: (index: LogIndex) => boolean): boolean {
+  return !leads(n) || all(last(s) + 1, last(n) + 1, holds);
+}
+
+/** For each step, with `g` as before it. So what it appends can commit only above all of `g`. */
+export function appendsWhatIsNew(g: Committed, s: State, n: State): boolean {
+  return ofAppended(s, n, (i) => !isCommittedAt(g, i, n.currentTerm));
+}
+
+/** For each step, and any state of any server before: no two steps append at one index and term. */
+export function appendsOnce(earlier: State, s: State, n: State): boolean {
+  return ofAppended(s, n, (i) => !has(earlier, i, n.currentTerm));
+}
+
+/** Validity, first half: at any time, a committed entry was appended by the leader of its term. */
+export function committedWasAppended(g: Committed, { index, term, isAppended }: Place): boolean {
+  return isAppended || !isCommittedAt(g, index, term);
+}
+
+/** Validity, second half: for each step, a leader appends what was proposed, or its own entries. */
+export function appendsWhatWasAsked(s: State, event: Event, n: State): boolean {
+  return ofAppended(s, n, (i) => {
+    const { payload } = entry(n, i);
+    if (isProposal(event)) return isProposed(s, event, i - last(s) - 1, payload);
+    if (payload.kind !== "configuration") return payload.kind === "no-op";
+    return leavesTheJoint(latest(s).configuration, payload.configuration);
+  });
+}
+
+function leavesTheJoint(before: Configuration, next: Configuration): boolean {
+  return (
+    before.outgoingVoters.length > 0 &&
+    next.outgoingVoters.length === 0 &&
+    sameNames(next.voters, before.voters) &&
+    sameNames(next.learners, before.learners)
+  );
+}
+
+const sizeOf = (proposal: Event): number =>
+  proposal.kind === "propose-batch" ? proposal.commands.length : 1;
+
+/** Whether `payload` is what `event` proposes at the position `k`. */
+function isProposed(s: State, event: Event, k: number, payload: Payload): boolean {
+  if (k >= sizeOf(event)) return false;
+  if (payload.kind === "command") {
+    if (event.kind === "propose") return payload.command === event.command;
+    return event.kind === "propose-batch" && payload.command === at(event.commands, k);
+  }
+  if (payload.kind !== "configuration" || event.kind !== "propose-configuration") return false;
+  const { voters, outgoingVoters, learners } = payload.configuration;
+  const before = latest(s).configuration;
+  return (
+    isSameSet(voters, event.voters) &&
+    isSameSet(learners, event.learners) &&
+    before.outgoingVoters.length === 0 &&
+    (outgoingVoters.length === 0 || sameNames(outgoingVoters, before.voters))
+  );
+}
+
+/** For each step. `isRejected`: an effect of it `rejects` the event. An empty batch always is. */
+export function requesting(s: State, event: Event, n: State, isRejected: boolean): Clauses {
+  const isTaken = isProposal(event) && !isRejected;
+  const isOwn = (i: LogIndex): boolean =>
+    entry(n, i).index === i && entry(n, i).term === n.currentTerm;
+  return {
+    rejectedLeavesTheLog: !isProposal(event) || !isRejected || sameLog(s, n),
+    takenByALeader: !isTaken || (leads(s) && leads(n) && n.currentTerm === s.currentTerm),
+    takenWhole: !isTaken || (sizeOf(event) > 0 && last(n) === last(s) + sizeOf(event)),
+    takenAtTheEnd: !isTaken || (sameBase(s, n) && keeps(s, n, last(s))),
+    takenInItsTerm: !isTaken || ofAppended(s, n, isOwn),
+    takenAsProposed: !isTaken || appendsWhatWasAsked(s, event, n),
+  };
+}
+
+/** The same, for the requests that append nothing. */
+export function operating(s: State, event: Event, n: State, isRejected: boolean): Clauses {
+  const { kind } = n.role;
+  const stays =
+    n.currentTerm === s.currentTerm && kind === s.role.kind && targetOf(n) === targetOf(s);
+  return {
+    transferIsAsTold:
+      event.kind !== "transfer-leadership" || (isRejected ? stays : targetOf(n) === event.to),
+    campaignIsAsTold:
+      event.kind !== "campaign" ||
+      (isRejected ? stays : kind === "pre-candidate" || kind === "candidate"),
+  };
+}
+
+/** For each step: a log begins only after a snapshot whose bytes the host has. */
+export function compactsAtASnapshot(s: State, event: Event, n: State): boolean {
+  const m = messageOf(event);
+  return (
+    base(n) === base(s) ||
+    (event.kind === "snapshot-taken" && base(n) === event.lastIndex && base(n) <= s.commitIndex) ||
+    (m?.kind === "install-snapshot-request" && isBaseOf(n, m.snapshot))
+  );
+}
+
+/** For each effect of a step. `wasRejected`: one before it `rejects` the event. */
+export function refusing(
+  s: State,
+  event: Event,
+  n: State,
+  wasRejected: boolean,
+  effect: Effect,
+): boolean {
+  if (effect.kind !== "reject") return true;
+  if (effect.request === "read") return effect.read !== null;
+  if (effect.read !== null) return false;
+  if (effect.reason !== "timed-out") return rejects(event, effect) && !wasRejected;
+  const endsTransfer = targetOf(s) !== null && targetOf(n) === null;
+  return effect.request === "transfer-leadership" && !rejects(event, effect) && endsTransfer;
+}
+
+/** For each effect of a step to `n`. */
+export function sending(n: State, effect: Effect): Clauses {
+  const out = effect.kind === "send" ? effect.message : null;
+  return {
+    snapshotsTravelWhole: out?.kind !== "install-snapshot-request",
+    onlyTheTargetTakesOver:
+      out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
+  };
+}
+
+/** For each effect of a step of server `id`, with the reads that were asked up to that step. */
+export function answersWhatWasAsked(
+  { wasAsked }: Pick<Watch, "wasAsked">,
+  id: ServerId,
+  effect: Effect,
+): boolean {
+  if (effect.kind !== "read-ready" && effect.kind !== "reject") return true;
+  return effect.read === null || wasAsked({ origin: id, read: effect.read });
+}
+
+/** For each effect of a step, at any time after it: whom a server names has led its term. */
+export function namesALeader(g: History, s: State, n: State, effect: Effect): boolean {
+  if (effect.kind !== "reject" || effect.leaderId === null) return true;
+  return g.hasLed(effect.leaderId, s.currentTerm) || g.hasLed(effect.leaderId, n.currentTerm);
+}
+
+/** The same, for any state that a server was ever in. */
+export function knowsALeader(g: History, { leaderId, currentTerm }: State): boolean {
+  return leaderId === null || g.hasLed(leaderId, currentTerm);
+}
+
+/**
+ * For each effect of a step of server `id` from `s`, at any time after it, and any seat: `removed`
+ * names a committed index at which the server is no member, and it knows no later configuration.
+ */
+export function removing(
+  g: Committed,
+  seat: Seat,
+  id: ServerId,
+  s: State,
+  effect: Effect,
+): boolean {
+  if (effect.kind !== "removed" || id !== seat.id) return true;
+  return effect.index > 0 && effect.index >= latest(s).index && isVacant(g, seat, effect.index);
+}

@@ -1,0 +1,28 @@
+import { expect, it } from "vitest";
+import { paint } from "../../cli/common/terminal.ts";
+import { explain } from "../../cli/prove/explain.ts";
+import { Modules } from "../../prover/cluster/modules.ts";
+import { sourcesOf } from "../../prover/raft/sources.ts";
+import { ASSUMPTIONS } from "../../spec/assumptions.ts";
+
+it("explains where each premise of a case is proved or assumed", { timeout: 120_000 }, async () => {
+  const modules = Modules.read(`${import.meta.dirname}/../../tla`);
+  const titles = ["link: a server recovers", "heartbeat-request to follower"];
+  const { data, lines } = await explain(titles, { sources: sourcesOf(), modules: () => modules });
+  const [link, kernel] = JSON.parse(JSON.stringify(data()));
+  const groundsIn = (of: typeof link, name: string) =>
+    of.premises.find((it: { name: string }) => it.name === name).grounds;
+  expect(groundsIn(link, "recovered")).toMatchObject([{ cases: { proof: ["recover"] } }]);
+  expect(groundsIn(link, "holds")).toMatchObject([
+    { kind: "hypothesis", cases: { base: ["link: the cluster begins"] } },
+    { kind: "assumed", says: expect.stringContaining(ASSUMPTIONS.writes) },
+  ]);
+  expect(groundsIn(kernel, "given")[0].cases.proof).toContain(
+    "link: heartbeat-request is as the contract assumes",
+  );
+  expect(groundsIn(kernel, "newer term")).toMatchObject([{ kind: "side", isTaken: false }]);
+  const text = lines(paint(false)).join("\n");
+  expect(text).toMatch(/Premises:.* isLinked\(g, s\) .*Goals:.* isLinked\(g, n\) /s);
+  expect(text).toContain("- termsAscend: terms never fall along the log");
+  expect(text).not.toContain("NO CASE");
+});
