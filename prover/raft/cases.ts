@@ -20,7 +20,7 @@ import {
 import { type Clauses, latest } from "../../spec/contract/terms.ts";
 import { builtIn, named, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
-import { assumed, BEFORE, proved, RUN, side } from "../argument/grounds.ts";
+import { assumed, BEFORE, DEFINITION, proved, RUN, side } from "../argument/grounds.ts";
 import {
   add,
   and,
@@ -53,6 +53,7 @@ import {
 } from "../symbolic/values.ts";
 import * as shapes from "./shapes.ts";
 import { KERNEL, type Subject, type Told } from "./subject.ts";
+import { sealed } from "./surface.ts";
 import { emitted } from "./transition.ts";
 
 export interface Case {
@@ -150,6 +151,37 @@ function stepCase(
   };
 }
 
+/**
+ * A kind that `shapes.ts` lacks. The step must throw, or be one that a timeout may cause too: the
+ * link lets that come at any time.
+ */
+function otherKindCase(of: "event" | "message"): Case {
+  return {
+    title: `any other kind of ${of} to a server`,
+    explore(subject, begin) {
+      const { run, config, past } = subject;
+      const s = any(shapes.state, "s");
+      const fields = of === "event" ? { kind: text } : { kind: text, ...shapes.envelope };
+      const other = any(open(record<{ kind: string }>(fields)), of);
+      const e = of === "event" ? other : rec({ kind: str("message"), message: other });
+      const takenFor = rec({ kind: str("lease-timeout") });
+      const kind = run.expect(field(run, other, "kind"), "Str");
+      const known = Object.keys(of === "event" ? shapes.events : shapes.messages);
+      const isOther = and(...known.map((it) => not(eq(kind, str(it)))));
+      subject.given(that(settings, config), proved(), assumed("states"));
+      subject.given(that(invariant, config, s, past), BEFORE, assumed("states"));
+      subject.given(sentence("no other case has its kind", isOther), DEFINITION);
+      begin({ name: str("step"), config, state: s, event: e, takenFor });
+      subject.mayThrow = () => true;
+      const told = subject.startStep(takenFor, int(subject, s, "commitIndex"));
+      const result = subject.kernel("step")(config, s, e);
+      const step = rec({ config, s, event: takenFor, n: field(run, result, "state"), past });
+      judgeStep(subject, named("step", step), field(run, result, "effects"), told);
+      return result;
+    },
+  };
+}
+
 function judgeStep(subject: Subject, step: Rec, effects: Value, told: Told): void {
   const { run, config, past } = subject;
   const n = named("n", step.raw("n"));
@@ -230,7 +262,9 @@ function stepCases(): readonly Case[] {
     };
     return [
       ...Object.entries(messages).flatMap(([name, it]) =>
-        halves(NEWER).flatMap((side) => casesOfKind(name, open(arrival(it)), side)),
+        halves(NEWER).flatMap((side) =>
+          casesOfKind(name, open(arrival(sealed(it, Object.values(shapes.messages)))), side),
+        ),
       ),
       ...Object.entries(local).flatMap(([name, it]) => casesOfKind(name, open(it))),
     ];
@@ -242,7 +276,7 @@ function recoverCase(hasGap: boolean): Case {
     title: hasGap ? "recover with a gap" : "recover",
     explore(subject, begin) {
       const { run, config, past } = subject;
-      const disk = any(open(hasGap ? shapes.durable : shapes.durableWithoutGap), "disk");
+      const disk = any(open(sealed(hasGap ? shapes.durable : shapes.durableWithoutGap)), "disk");
       const gap = hasGap
         ? gapIn(subject, field(run, disk, "entries"), int(subject, disk, "snapshot", "lastIndex"))
         : builtIn(GAP);
@@ -269,8 +303,8 @@ const durableAfter: Case = {
     const { run, config, past } = subject;
     const s = any(shapes.state, "s");
     const n = any(shapes.state, "n");
-    const disk = any(open(shapes.durableWithoutGap), "disk");
-    const write = any(shapes.writeWithoutGap, "write");
+    const disk = any(open(sealed(shapes.durableWithoutGap)), "disk");
+    const write = any(sealed(shapes.writeWithoutGap), "write");
     subject.given(builtIn("the disk has no gap"), proved());
     subject.given(builtIn("the write has no gap"), proved());
     for (const state of [s, n]) subject.given(that(invariant, config, state, past), BEFORE);
@@ -303,7 +337,7 @@ function simpleCase(
   return {
     title: name,
     explore(subject, begin) {
-      const argument = any(from, "argument");
+      const argument = any(sealed(from), "argument");
       begin({ name: str(name), argument });
       const result = subject.kernel(name)(argument);
       subject.show(sentence("the result has its type", to.fits(result)));
@@ -341,6 +375,8 @@ const noConfiguration: Case = {
 };
 
 export const CASES: readonly Case[] = [
+  otherKindCase("event"),
+  otherKindCase("message"),
   ...stepCases(),
   recoverCase(false),
   recoverCase(true),

@@ -181,7 +181,7 @@ export const durableWithoutGap = record<Durable>({
   entries: entriesAfter("disk.snapshot.lastIndex"),
 });
 
-const envelope = { from: text, to: text, term: integer };
+export const envelope = { from: text, to: text, term: integer };
 const endOfLog = { ...envelope, lastLogIndex: integer, lastLogTerm: integer };
 const vote = { ...envelope, voteGranted: boolean, removedAt: optional(integer) };
 const appendEntries: Fields<Omit<AppendEntriesRequest, "kind">> = {

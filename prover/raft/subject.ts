@@ -24,6 +24,7 @@ import { field, spread } from "../symbolic/operators.ts";
 import { Arr, type Callable, Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import { anyPast, logicModel } from "./logic.ts";
 import * as shapes from "./shapes.ts";
+import { refuseOtherExports } from "./surface.ts";
 import { returnsNewTransition, Transition } from "./transition.ts";
 import { vectorModel } from "./vector.ts";
 
@@ -76,11 +77,17 @@ export class Subject extends Argument {
     };
     this.program = new Program(run, sources, hooks);
     for (const file of [HINTS, ...CONTRACT, KERNEL]) this.program.load(file);
+    refuseOtherExports(this.program, KERNEL);
     this.#isLoaded = true;
   }
 
   kernel(name: string): Callable {
-    return this.program.function(KERNEL, name);
+    const exported = this.program.function(KERNEL, name);
+    return (...args) => {
+      this.run.place = KERNEL;
+      if (exported.length > args.length) refuse(`a further parameter of ${name}`);
+      return exported(...args);
+    };
   }
 
   /** What a function of the contract gives. */

@@ -39,6 +39,7 @@ import {
   Rec,
   rec,
   refuse,
+  SEALED,
   same,
   typeOf,
   union,
@@ -65,8 +66,15 @@ function ownField(run: Execution, record: Rec, key: string): Value {
   const isHidden = record.keys.includes(CONTENT) && (key === CONTENT || !record.keys.includes(key));
   if (isHidden || key.startsWith(IDENTITY))
     refuse(`the field ${key} of a value that the prover models`);
+  return mapCases(run.narrow(asked(record, key)), (it) => (it === ABSENT ? undefined : it));
+}
+
+/** A field that code names. It may be `ABSENT`. */
+function asked(record: Rec, key: string): Value {
   if (key in Object.prototype) refuse(`the field ${key}, which every object inherits`);
-  return mapCases(run.narrow(record.raw(key)), (it) => (it === ABSENT ? undefined : it));
+  if (record.keys.includes(SEALED) && !record.keys.includes(key))
+    refuse(`the field ${key}, which the type of an input lacks,`);
+  return record.raw(key);
 }
 
 /** `array[position]`. */
@@ -236,8 +244,7 @@ export function binary(run: Execution, operator: string, left: Value, right: Val
       return not(lessThan(run, a, b));
     case "in": {
       const key = isConst(a) && a.sort === "Str" ? (a.data as string) : refuse("in, with this key");
-      if (key in Object.prototype) refuse(`the field ${key}, which every object inherits`);
-      return not(isType(plainRecord(run, b).raw(key), ABSENT));
+      return not(isType(asked(plainRecord(run, b), key), ABSENT));
     }
     default:
       return arithmetic(run, operator, a, b);

@@ -84,6 +84,9 @@ export const CONTENT = "(content)";
 /** A record with this key may have any further fields. So only its known ones may be read. */
 export const OTHER_FIELDS = "(other fields)";
 
+/** A record with this key, which is absent, has no further field. Code must not ask for one. */
+export const SEALED = "(sealed)";
+
 export class Rec {
   /** The fields that it may have. */
   readonly keys: readonly string[];
@@ -98,7 +101,8 @@ export class Rec {
   /** The field, which may be `ABSENT`. */
   raw(key: string): Value {
     if (!this.keys.includes(key)) {
-      const isOpen = this.keys.includes(OTHER_FIELDS) && !key.startsWith(IDENTITY);
+      const isOpen =
+        this.keys.includes(OTHER_FIELDS) && !key.startsWith(IDENTITY) && key !== SEALED;
       return isOpen ? refuse(`the field ${key}, which the type of an input lacks,`) : ABSENT;
     }
     if (!this.#fields.has(key)) this.#fields.set(key, this.#compute(key));

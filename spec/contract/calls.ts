@@ -9,6 +9,7 @@ import type {
   KernelConfig,
   PersistEffect,
   State,
+  StepResult,
 } from "../../kernel/index.ts";
 import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
 import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./evaluate.ts";
@@ -32,6 +33,8 @@ export type ContractCall =
       readonly config: KernelConfig;
       readonly state: PlainState;
       readonly event: Event;
+      /** For an event of an unknown kind: the step may throw, and else is judged as one of this. */
+      readonly takenFor?: Event;
     }
   | { readonly name: "recover"; readonly config: KernelConfig; readonly disk: Durable }
   | {
@@ -94,9 +97,13 @@ function unmetBy(call: ContractCall): readonly string[] {
 function made(subject: ContractKernel, call: ContractCall): Omit<Judgement, "unmet"> {
   switch (call.name) {
     case "step": {
-      const { config, event } = call;
+      const { config, takenFor } = call;
+      const event = takenFor ?? call.event;
       const s = stateFrom(call.state);
-      const { state: n, effects } = subject.step(config, s, event);
+      const step = (): StepResult<State> => subject.step(config, s, call.event);
+      const result = takenFor === undefined ? step() : unlessRefused(step);
+      if (takenFor !== undefined && result === null) return { broken: [] };
+      const { state: n, effects } = result as StepResult<State>;
       const broken = brokenClauses(
         { config, s, event, n, past: leastPast(config, s, event) },
         effects,
