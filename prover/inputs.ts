@@ -1,9 +1,8 @@
 /** Finds concrete inputs of a symbolic run. No proof rests on this file: Node replays them. */
 
 import type { Z3Package } from "../lib/z3.ts";
-import { TooLarge } from "./smt/expansion.ts";
 import { type Budget, type Model, Search } from "./smt/search.ts";
-import { add, and, eq, ite, lt, not, ONE, type Term, ZERO } from "./smt/terms.ts";
+import { add, and, eq, ite, lt, not, ONE, type Term, TooLarge, ZERO } from "./smt/terms.ts";
 import type { Condition, Execution } from "./symbolic/execution.ts";
 
 export interface SearchOptions {

@@ -6,7 +6,7 @@ import { discharge } from "../discharge.ts";
 import { findInputs, toBreak } from "../inputs.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import type { Budget, Model } from "../smt/search.ts";
-import { forgetTerms, InexactNumber, TRUE } from "../smt/terms.ts";
+import { forgetTerms, InexactNumber, TooLarge, TRUE, withTermLimit } from "../smt/terms.ts";
 import { concrete } from "../symbolic/concrete.ts";
 import { type Condition, Execution } from "../symbolic/execution.ts";
 import { rec, Unsupported, type Value } from "../symbolic/values.ts";
@@ -213,12 +213,14 @@ function refute(
   for (const [size, isUnrolled] of SEARCHES) {
     if (budget.left <= 0) break;
     try {
-      const explored = explore(prover.sources, it, new Execution(isUnrolled ? size : null));
-      const conditions = suspects(explored.run, open);
+      const run = new Execution(isUnrolled ? size : null);
+      // Nested loops unroll exponentially, and the solver counts none of that work.
+      const explored = withTermLimit(prover.steps, () => explore(prover.sources, it, run));
+      const conditions = suspects(run, open);
       const found = breaking(brief, kernel, explored, conditions, size, budget);
       if (found !== null) return found;
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isRefusal(error) && !(error instanceof TooLarge)) throw error;
     }
   }
   return null;

@@ -18,6 +18,7 @@ import {
   sub,
   substitute,
   type Term,
+  TooLarge,
   within,
   ZERO,
 } from "./terms.ts";
@@ -27,8 +28,6 @@ const TEXT_LENGTH = 2;
 
 /** The terms of one search. More would need gigabytes, and the solver could not finish. */
 const MOST_TERMS = 400_000;
-
-export class TooLarge extends Error {}
 
 export class Expansion {
   /** The bounds that the terms so far rest on. Whoever asserts them takes them out. */

@@ -59,8 +59,24 @@ export class Term {
   }
 }
 
+/** A search for inputs needs too many terms. */
+export class TooLarge extends Error {}
+
+let termsLeft = Number.POSITIVE_INFINITY;
+
+/** @throws TooLarge once `work` has asked for `most` terms, whether they are new or not. */
+export function withTermLimit<T>(most: number, work: () => T): T {
+  termsLeft = most;
+  try {
+    return work();
+  } finally {
+    termsLeft = Number.POSITIVE_INFINITY;
+  }
+}
+
 /** The term as it is given, without simplification. */
 export function term(op: Operator, sort: Sort, args: readonly Term[], data: Data = ""): Term {
+  if (--termsLeft < 0) throw new TooLarge();
   const key = `${op}|${sort}|${args.map((it) => it.id)}|${data}`;
   const result = table.get(key) ?? new Term(op, sort, args, data);
   table.set(key, result);

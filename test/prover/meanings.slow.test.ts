@@ -1,6 +1,10 @@
 /** Kernels that tell a client something false, or take inputs that ours does not. */
 import { afterAll, expect, it } from "vitest";
+import { CASES, type Case } from "../../prover/raft/cases.ts";
+import { explore } from "../../prover/raft/prove-case.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
+import { TooLarge, withTermLimit } from "../../prover/smt/terms.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
@@ -102,4 +106,10 @@ it("a new role is not proved", async () => {
   );
   expect(verdict).not.toBe("proved");
   expect(open).toContain("the next state has its type");
+});
+
+it("unrolling the largest case ends at the limit of terms", () => {
+  const largest = CASES.find(({ title }) => title.endsWith("accepted to leader (joint)")) as Case;
+  const unroll = () => explore(prover.sources, largest, new Execution(3));
+  expect(() => withTermLimit(200_000, unroll)).toThrow(TooLarge);
 });
