@@ -9,7 +9,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import { takeInitial } from "./initial-state.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
-import { isExhaustion, isLocal } from "./shared-failure.ts";
+import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
 export interface Restored<S> {
@@ -33,6 +33,8 @@ export interface Step<S, R> {
   readonly mark?: "checkpoint" | "unrecorded";
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
+  /** The command has failed by a `StrictRefusal`. */
+  readonly isStrict?: boolean;
   readonly halt?: Halt;
 }
 
@@ -94,6 +96,7 @@ export function applyCommand<S, R>(
   } catch (error) {
     const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
     if (isLocal(error)) throw new Error(message, { cause: error });
+    if (isStrictRefusal(error)) return { ...failedStep(at, command, message), isStrict: true };
     return { ...failedStep(at, command, message), isExhausted: isExhaustion(error) };
   }
 }

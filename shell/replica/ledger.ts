@@ -7,6 +7,8 @@ import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
 
 const FORMAT = 1;
+/** Of a verdict on a `StrictRefusal`. 0.2.0 has applied that command, so it must stop. */
+const STRICT_FORMAT = 2;
 /** Of the fields `judge` and `verdict`. 0.2.0 stops at another `FORMAT`, but ignores these. */
 const REVISION = 2;
 
@@ -18,6 +20,8 @@ export interface Judge {
   readonly isPrompt: boolean;
   /** All replicas run these commands with the margin of `stack-margin.ts`. */
   readonly hasStackMargin?: boolean;
+  /** The rules of `strictness.ts` hold for these commands. */
+  readonly isStrict?: boolean | undefined;
 }
 
 /** How a command has failed. */
@@ -25,6 +29,8 @@ export interface Failure {
   readonly message: string;
   /** It ran out of stack or memory, so no other replica can repeat how far it got. */
   readonly isExhausted: boolean;
+  /** By a `StrictRefusal`. */
+  readonly isStrict?: boolean | undefined;
 }
 
 /** A leader has applied the entries `upTo` an index, so no later leader decides any of them. */
@@ -98,7 +104,8 @@ export function judgeIn(ledger: Ledger, term: Term): Judge | undefined {
 }
 
 export function ledgerCommand(clusterId: string, record: LedgerRecord): string {
-  const ledger = { format: FORMAT, revision: REVISION, ...record };
+  const isStrict = record.kind === "checkpoint" && record.verdict?.failure?.isStrict;
+  const ledger = { format: isStrict ? STRICT_FORMAT : FORMAT, revision: REVISION, ...record };
   return recordCommand({ id: clusterId, incarnations: {}, ledger });
 }
 
@@ -112,7 +119,8 @@ export function ledgerRecordOf({ index, payload }: Entry): LedgerRecord | "unkno
     (kind === "checkpoint" && (verdict === undefined || isVerdict(verdict, index))) ||
     (kind === "opening" && hasRules(found)) ||
     (kind === "failure" && typeof command === "string" && typeof message === "string");
-  return format === FORMAT && revision === REVISION && isKnown
+  const isStrict = (verdict as Verdict | undefined)?.failure?.isStrict;
+  return format === (isStrict ? STRICT_FORMAT : FORMAT) && revision === REVISION && isKnown
     ? (found as LedgerRecord)
     : "unknown";
 }

@@ -167,10 +167,19 @@ export class Recorder<S, R> {
       by: config.id,
       code,
       isRehearsed: false,
-      judge: { source, isPrompt, hasStackMargin },
+      judge: { source, isPrompt, hasStackMargin, isStrict: this.#isStrict() || undefined },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
       isInSnapshots,
     };
+  }
+
+  /** 0.2.0 reads no verdicts, and would apply what is refused. Silence changes nothing. */
+  #isStrict(): boolean {
+    if (this.#replica.settings.kind !== "stored") return false;
+    const wasStrict = (this.#led.opening ?? this.#replica.at.ledger).judge?.isStrict === true;
+    return this.#members().every((id) =>
+      this.#monitor.heard(id) ? this.#monitor.takesNotices(id) : wasStrict,
+    );
   }
 
   /** Successors may need the code of a prompt leader, so that code must get through the log. */

@@ -31,6 +31,7 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { beginsRerunsOf, meetsFailureOf, rerun } from "./reruns.ts";
+import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
 /** No code helps a replica whose snapshot has another state than the leader had. */
@@ -120,8 +121,11 @@ export class Replica<S, R> {
   try(entry: Entry, leadership: Leadership): void {
     const { state } = this;
     const before = this.#tip;
-    const isKnownFailure = this.#standing(entry, leadership) === "failed";
-    const step = isKnownFailure ? this.#repeatFailure(before, entry) : this.#apply(before, entry);
+    const standing = this.#standing(entry, leadership);
+    const isKnownFailure = standing === "failed";
+    const step = isKnownFailure
+      ? this.#repeatFailure(before, entry)
+      : withStrictness(this.#strictness(entry, standing), () => this.#apply(before, entry));
     const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
     if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
       state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
@@ -174,9 +178,9 @@ export class Replica<S, R> {
     if (last === undefined) {
       return occasion === "periodic" && lastCommand > covered ? { after, upTo: at.index } : null;
     }
-    const { outcome, isExhausted = false } = last.step;
+    const { outcome, isExhausted = false, isStrict } = last.step;
     const failure = outcome?.failure
-      ? { message: outcome.failure.message, isExhausted }
+      ? { message: outcome.failure.message, isExhausted, isStrict }
       : undefined;
     const isInherited = held[0]?.entry.term !== leadership.term || undefined;
     return { after, upTo: last.entry.index, failure, isInherited };
@@ -225,6 +229,12 @@ export class Replica<S, R> {
     if (commandOf(entry) === null) return null;
     const { index, term } = entry;
     return standingOf(this.state, leadership, { index, term, ledger: this.#tip.ledger });
+  }
+
+  #strictness(entry: Entry, standing: Standing | null): Strictness {
+    if (!judgeIn(this.#tip.ledger, entry.term)?.isStrict) return "lax";
+    if (standing === "open") return "judging";
+    return standing === "succeeded" ? "settled" : "lax";
   }
 
   /** A judge runs many commands for one verdict, but none after a throw. */

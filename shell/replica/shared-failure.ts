@@ -4,13 +4,31 @@
  */
 
 import { messageOf } from "../interfaces/error-message.ts";
+import { StrictRefusal } from "./strictness.ts";
 
 /** Node's messages for exhausted memory or stack. */
 const EXHAUSTED =
   /^(Maximum call stack size exceeded|Array buffer allocation failed|WebAssembly\b.*memory.*)$/is;
 
-/** SQLite's result codes for a lock, memory, the disk and a damaged file. */
-const LOCAL_RESULTS = new Set([5, 7, 10, 11, 13, 14, 15, 26]);
+/** The results of SQLite that depend only on a command and the data. Any other is local. */
+const SHARED_RESULTS = new Set(
+  Object.values({
+    // Node's own errors have no result, or that of the last call.
+    OK: 0,
+    ROW: 100,
+    DONE: 101,
+    ERROR: 1,
+    ABORT: 4,
+    LOCKED: 6,
+    SCHEMA: 17,
+    TOOBIG: 18,
+    CONSTRAINT: 19,
+    MISMATCH: 20,
+    MISUSE: 21,
+    AUTH: 23,
+    RANGE: 25,
+  }),
+);
 /** A virtual table, such as a full-text index, contradicts its content: commands can do that. */
 const INCONSISTENT_TABLE = 267;
 /** These have the code of a lock, but the command's own statement holds it. */
@@ -21,7 +39,7 @@ function isLocalToSqlite(error: Error): boolean {
   // A statement that was kept across an install, which only this server has had.
   if (code === "ERR_INVALID_STATE") return /finalized|database is not open/.test(error.message);
   if (code !== "ERR_SQLITE_ERROR" || errcode === INCONSISTENT_TABLE) return false;
-  return LOCAL_RESULTS.has(errcode & 0xff) && !OWN_STATEMENTS.test(error.message);
+  return !SHARED_RESULTS.has(errcode & 0xff) && !OWN_STATEMENTS.test(error.message);
 }
 
 /** Whether an error may be local to this server: a failed system call or disk. */
@@ -39,6 +57,10 @@ export function isExhaustion(error: unknown): boolean {
   return (
     findCause(error, (it) => it instanceof RangeError && EXHAUSTED.test(messageOf(it))) !== null
   );
+}
+
+export function isStrictRefusal(error: unknown): boolean {
+  return findCause(error, (it) => it instanceof StrictRefusal) !== null;
 }
 
 function findCause(error: unknown, matches: (cause: Error) => boolean): Error | null {
