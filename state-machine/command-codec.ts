@@ -3,7 +3,14 @@ import { type BytesMachine, bytesMachine, decodeBytes } from "./bytes-machine.ts
 import type { Json } from "./json.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { isStoredMachine } from "./stored-machine.ts";
-import { type TypedMachine, type TypedMachineOptions, typedMachine } from "./typed-machine.ts";
+import {
+  assertSchema,
+  type CommandSchema,
+  encoded,
+  type TypedMachine,
+  type TypedMachineOptions,
+  typedMachine,
+} from "./typed-machine.ts";
 
 /** Between the commands of a program and the texts of the log. */
 export interface CommandCodec {
@@ -32,6 +39,16 @@ function overText<S, R>(own: BytesMachine<S, R>): TypedMachine<S, R, Uint8Array>
 export function textMachineOf<S, R>(given: object): TextMachine<S, R> {
   if (!("command" in given)) return { machine: given as StateMachine<S, R>, codec: null };
   const isBytes = given.command === "bytes";
+  if (!isBytes && isStoredMachine(given)) {
+    assertSchema(given.command);
+    const schema = given.command as CommandSchema<unknown, Json>;
+    const codec: CommandCodec = {
+      isBytes,
+      encode: (it) => encoded(schema, it),
+      decode: JSON.parse,
+    };
+    return { machine: given as object as StateMachine<S, R>, codec };
+  }
   const machine = isBytes
     ? overText(given as BytesMachine<S, R>)
     : typedMachine(given as TypedMachineOptions<S, R, unknown, Json>);

@@ -20,4 +20,12 @@ export { differsAt, endOfCharacter, snapshotParts } from "./snapshot-parts.ts";
 export * from "./state-machine.ts";
 export type { OpenedMachine, StoredMachine } from "./stored-machine.ts";
 export { type SessionStore, type StoredSessions, storedSessions } from "./stored-sessions.ts";
-export * from "./typed-machine.ts";
+export {
+  type CommandSchema,
+  type SchemaIssue,
+  type SchemaResult,
+  type StoredTypedMachine,
+  type TypedMachine,
+  type TypedMachineOptions,
+  typedMachine,
+} from "./typed-machine.ts";

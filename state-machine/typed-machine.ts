@@ -7,6 +7,7 @@ import { isOfEffect3 } from "./effect-3.ts";
 import { type Json, validateJson } from "./json.ts";
 import { inheritSource } from "./source.ts";
 import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
+import type { StoredMachine } from "./stored-machine.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
 export interface CommandSchema<I, O> {
@@ -54,6 +55,11 @@ export interface TypedMachine<S, R, I> extends StateMachine<S, R> {
   encode(command: I): string;
 }
 
+/** A stored machine that takes commands of type `I`. Its `apply` gets the JSON text of an `O`. */
+export interface StoredTypedMachine<R, V, I, O> extends StoredMachine<R, V> {
+  readonly command: CommandSchema<I, O>;
+}
+
 /** Makes a state machine with typed commands. The schema must answer at once, not by a promise. */
 export function typedMachine<S, R, I, O extends Json>(
   options: TypedMachineOptions<S, R, I, O>,
@@ -88,7 +94,7 @@ export function typedMachine<S, R, I, O extends Json>(
   return inheritSource(machine, options);
 }
 
-function assertSchema(schema: unknown): void {
+export function assertSchema(schema: unknown): void {
   if ("~standard" in Object(schema)) return;
   throw new TypeError(
     isOfEffect3(schema)
@@ -97,7 +103,7 @@ function assertSchema(schema: unknown): void {
   );
 }
 
-function checked<O>(text: string, check: (command: O) => string | null): string | null {
+export function checked<O>(text: string, check: (command: O) => string | null): string | null {
   let command: O;
   try {
     command = JSON.parse(text) as O;
@@ -115,7 +121,7 @@ function parsed(text: string): unknown {
   }
 }
 
-function encoded<I, O>(schema: CommandSchema<I, O>, command: unknown): string {
+export function encoded<I, O>(schema: CommandSchema<I, O>, command: unknown): string {
   const result = schema["~standard"].validate(command);
   if (result instanceof Promise) throw new TypeError("the schema of commands answers too late");
   if (result.issues !== undefined) {

@@ -15,6 +15,7 @@ import type {
   StateMachine,
   StoredBytesMachine,
   StoredMachine,
+  StoredTypedMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
@@ -114,6 +115,10 @@ export async function startServer<R, V = null>(
 export async function startServer<S, R, I, O extends Json>(
   options: SimpleOptions<TypedMachineOptions<S, R, I, O>>,
 ): Promise<EmbeddedServer<S, R, I, O>>;
+/** Starts a server whose commands a schema checks, and whose machine keeps its state on disk. */
+export async function startServer<R, V, I, O extends Json>(
+  options: SimpleOptions<StoredTypedMachine<R, V, I, O>>,
+): Promise<EmbeddedServer<V, R, I, O>>;
 /** Starts a server whose machine keeps its state on disk, such as `sqliteMachine`. */
 export async function startServer<R, V = null>(
   options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,

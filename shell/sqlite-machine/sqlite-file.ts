@@ -4,20 +4,29 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
+import { setTimeout } from "node:timers/promises";
 import type { LogIndex } from "../../kernel/index.ts";
 import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
+import { isLocal } from "../replica/shared-failure.ts";
+import { strictness } from "../replica/strictness.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
+import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
+import { assertForeignKeys } from "./sqlite-migration.ts";
+import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
+import { isWorthShrinking, shrink } from "./sqlite-shrink.ts";
 import { FORMAT, positionOf, SET_OWNER, TABLES } from "./sqlite-tables.ts";
 
-const SQLITE_FULL = 13;
+/** A database of this size may be tried in memory, however little room its disk has. */
+const SMALL_BYTES = 1 << 25;
+/** The log grows while `sync` waits, so a longer shrinking goes on behind it. */
+const SHRINK_WAIT_MS = 1000;
 
 interface Connections {
   readonly writer: DatabaseSync;
@@ -29,12 +38,16 @@ interface Connections {
 }
 
 export class SqliteFile {
-  readonly #path: string;
+  readonly #given: string;
+  /** Without links, once it is open. */
+  #path: string;
   readonly #schema: string;
   #connections: Connections | null = null;
   /** An exclusive transaction on a file of its own keeps every other machine away. */
   #lock: DatabaseSync | null = null;
   #owner = "";
+  #attempt = new Attempt("lax");
+  #shrinking: Promise<void> | null = null;
   /** The work for which the file must stay in its place. */
   readonly #pending = new Set<Promise<unknown>>();
 
@@ -42,7 +55,8 @@ export class SqliteFile {
     if (!("setAuthorizer" in DatabaseSync.prototype)) {
       throw new TypeError(`sqliteMachine needs Node 24.10 or later, not ${process.version}`);
     }
-    this.#path = resolve(path);
+    this.#given = resolve(path);
+    this.#path = this.#given;
     this.#schema = schema;
   }
 
@@ -60,7 +74,7 @@ export class SqliteFile {
 
   /** Runs the program's own SQL, inside `transaction`. */
   command<A>(work: (database: DatabaseSync) => A): A {
-    return this.#opened.guard.run(work);
+    return this.#opened.guard.run(this.#attempt, work);
   }
 
   /** An unfinished statement keeps a connection at its moment. Such a one is closed. */
@@ -96,10 +110,11 @@ export class SqliteFile {
   }
 
   #open(owner: string): OpenedMachine {
-    const path = this.#path;
-    const folder = dirname(this.#path);
-    makeDirectory(folder, 0o700);
-    this.#lock = new DatabaseSync(join(folder, `.${basename(path)}.lock`));
+    makeDirectory(dirname(this.#given), 0o700);
+    const path = privateFile(this.#given);
+    const folder = dirname(path);
+    this.#path = path;
+    this.#lock = new DatabaseSync(privateFile(join(folder, `.${basename(path)}.lock`)));
     this.#lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
     for (const name of readdirSync(folder)) {
       if (name.startsWith(`.${basename(path)}.tmp-`)) rmSync(join(folder, name));
@@ -110,6 +125,8 @@ export class SqliteFile {
     this.#owner = owner;
     // Before its first command it belongs to nobody.
     if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
+    // SQLite opens a file that it may not write without a word.
+    writer.exec("BEGIN IMMEDIATE; DELETE FROM quorate_machine WHERE 0; ROLLBACK");
     return positionOf(writer, path);
   }
 
@@ -117,7 +134,8 @@ export class SqliteFile {
     const writer = this.#writer;
     writer.exec(`BEGIN IMMEDIATE; ${TABLES}`);
     try {
-      this.command((database) => database.exec(this.#schema));
+      // A new server of an old cluster must get the same tables as the others.
+      this.#opened.guard.run(new Attempt("lax"), (database) => database.exec(this.#schema));
     } catch (error) {
       if (isLocal(error)) throw error;
       fail(this.#path, `its schema fails: ${messageOf(error)}`, "mend the option `schema`");
@@ -127,21 +145,52 @@ export class SqliteFile {
   }
 
   /** Runs `work` and stores `index`, both or neither. */
-  transaction<A>(index: LogIndex, work: () => A): A {
+  transaction<A>(index: LogIndex, work: () => A, isMigration = false): A {
+    keepTemporaryFilesIn(dirname(this.#path), this.#writer);
+    let isInMemory = false;
+    for (;;) {
+      this.#attempt = new Attempt(strictness(), isMigration, isInMemory);
+      try {
+        return this.#withSettings(() => this.#commit(index, work));
+      } catch (error) {
+        if (error instanceof NeedsClock) this.#reconnect();
+        else if (!isInMemory && this.#mayBeFullTable()) isInMemory = true;
+        else throw error;
+      }
+    }
+  }
+
+  #withSettings<A>(work: () => A): A {
+    const writer = this.#writer;
+    const { isMigration, isInMemory } = this.#attempt;
+    try {
+      if (isMigration) writer.exec("PRAGMA foreign_keys = OFF");
+      if (isInMemory) writer.exec("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY");
+      return work();
+    } finally {
+      if (isMigration) writer.exec("PRAGMA foreign_keys = ON");
+      if (isInMemory) writer.exec("PRAGMA cache_spill = ON; PRAGMA temp_store = DEFAULT");
+      // The planner must know what the file has, as after a restart.
+      if (this.#attempt.hasChangedStatistics) writer.exec("PRAGMA writable_schema = RESET");
+    }
+  }
+
+  #commit<A>(index: LogIndex, work: () => A): A {
     const store = this.prepared("UPDATE quorate_machine SET applied = ?");
     this.prepared("BEGIN IMMEDIATE").run();
     try {
       this.#resetCounters();
       const result = work();
+      if (this.#attempt.isMigration) assertForeignKeys(this.#writer);
+      this.#attempt.drops.assertNoLoss(() => this.reader, this.#writer);
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
       this.prepared("COMMIT").run();
       this.#opened.unseen = index;
       return result;
-    } catch (thrown) {
+    } catch (error) {
       if (this.#writer.isTransaction) this.prepared("ROLLBACK").run();
-      const isOwn = isFull(thrown) && this.#isFullWithoutDisk(work);
-      throw isOwn ? new Error("a table has used up its AUTOINCREMENT keys") : thrown;
+      throw error;
     }
   }
 
@@ -154,30 +203,34 @@ export class SqliteFile {
     this.prepared("DELETE FROM quorate_machine WHERE rowid = 0").run();
   }
 
-  /** SQLite has one error for a full disk and a full table. A trial that writes no file tells. */
-  #isFullWithoutDisk(work: () => unknown): boolean {
-    const writer = this.#writer;
-    writer.exec("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY; BEGIN IMMEDIATE");
-    try {
-      this.#resetCounters();
-      work();
-      return false;
-    } catch (error) {
-      return isFull(error);
-    } finally {
-      if (writer.isTransaction) writer.exec("ROLLBACK");
-      writer.exec("PRAGMA cache_spill = ON; PRAGMA temp_store = DEFAULT");
-    }
+  /**
+   * SQLite has one error for a full disk and a full table. An attempt in memory tells, but a large
+   * database that is short of room would only run out of memory too.
+   */
+  #mayBeFullTable(): boolean {
+    if (!isFull(this.#attempt.fatal)) return false;
+    const size = statSync(this.#path).size + statSync(`${this.#path}-wal`).size;
+    if (size < SMALL_BYTES) return true;
+    const { bavail, bsize } = statfsSync(this.#path);
+    return bavail * bsize > size;
   }
 
   /** A checkpoint syncs the database by itself, so the write-ahead log is all that is left. */
   sync(): Promise<void> {
     const syncing = async (): Promise<void> => {
+      if (isWorthShrinking(this.#writer)) await this.#shrink();
       await using log = await open(`${this.#path}-wal`, "r+");
       await log.sync();
       await syncDirectoryAsync(dirname(this.#path));
     };
     return this.holding(syncing());
+  }
+
+  #shrink(): Promise<void> {
+    this.#shrinking ??= shrink(this.#writer).finally(() => {
+      this.#shrinking = null;
+    });
+    return Promise.race([this.#shrinking, setTimeout(SHRINK_WAIT_MS, undefined, { ref: false })]);
   }
 
   async close(): Promise<void> {
@@ -198,7 +251,10 @@ export class SqliteFile {
   #connect(): void {
     const writer = new DatabaseSync(this.#path);
     try {
-      writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+      // It can be chosen only before the first page is written.
+      const shrinks = statSync(this.#path).size === 0 ? "PRAGMA auto_vacuum = INCREMENTAL;" : "";
+      writer.exec(`PRAGMA synchronous = NORMAL; ${shrinks} PRAGMA journal_mode = WAL`);
+      keepTemporaryFilesIn(dirname(this.#path), writer);
       // A checkpoint blocks the thread until its pages are on the disk, so it gets only 1 MB.
       writer.exec("PRAGMA wal_autocheckpoint = 250");
       writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
@@ -209,6 +265,14 @@ export class SqliteFile {
       writer.close();
       throw error;
     }
+  }
+
+  /** The old connections close last, so that the write-ahead log stays. */
+  #reconnect(): void {
+    const { reader, writer } = this.#opened;
+    this.#connect();
+    if (reader.isOpen) reader.close();
+    writer.close();
   }
 
   /** The writer goes last: it moves the write-ahead log into the database, and deletes it. */
@@ -249,8 +313,4 @@ export class SqliteFile {
   temporary(): string {
     return join(dirname(this.#path), `.${basename(this.#path)}.tmp-${randomUUID()}`);
   }
-}
-
-function isFull(error: unknown): boolean {
-  return (localCauseOf(error) as { errcode?: number } | null)?.errcode === SQLITE_FULL;
 }

@@ -1,8 +1,12 @@
 /**
  * Keeps a command of `sqliteMachine` inside its transaction, and away from what belongs to one
- * connection. Otherwise replicas could differ, or a failed command could leave changes behind.
+ * connection. It sees every call into SQLite, so no `catch` of the program hides a fault.
  */
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
+import { localCauseOf } from "../replica/shared-failure.ts";
+import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
+import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
+import { type About, changedTable, isPragma, refusalOf, strictRefusalOf } from "./sqlite-rules.ts";
 
 /** These give each server another value. */
 const UNSTEADY = [
@@ -13,27 +17,272 @@ const UNSTEADY = [
   "current_timestamp",
   "total_changes",
 ];
-/** So do these, without an argument. */
-const NOW = ["date", "time", "datetime", "julianday", "unixepoch"];
-/** With an argument, these only read, or set what is in the file or ends with the transaction. */
-const STEADY_PRAGMAS =
-  /^(user_version|application_id|defer_foreign_keys|(table|index|foreign_key)_\w+|\w+_check)$/i;
-/** Even without an argument, these depend on the server. */
-const UNSTEADY_PRAGMAS = /^(optimize|schema_version|database_list)$/i;
+/** These statements act, or are watched, while they are compiled. */
+const ACTS_IN_COMPILER = /\b(pragma\b(?!\s+user_version)|drop\b|analyze\b|sqlite_stat)/i;
+/** The releases of Node that may need `allRows`. */
+const COUNTS_COLUMNS_EARLY = /^v(24\.(1\d|20)|2[56])\./;
+const SQLITE_READONLY = 8;
 const SQLITE_CORRUPT = 11;
 
-/** Why no command may do what SQLite asks about; null if it may. */
-function refusalOf(
-  action: number,
-  [name, value, schema]: readonly (string | null)[],
-): string | null {
-  if (action === constants.SQLITE_TRANSACTION) return "begin or end a transaction";
-  if (action === constants.SQLITE_ATTACH) return "attach a database";
-  if (action === constants.SQLITE_INSERT && schema === "temp") return "make anything temporary";
-  if (action !== constants.SQLITE_PRAGMA) return null;
-  const isSteady =
-    value === null ? !UNSTEADY_PRAGMAS.test(`${name}`) : STEADY_PRAGMAS.test(`${name}`);
-  return isSteady ? null : `use PRAGMA ${name}`;
+/** The machine's own way to a connection, which no guard is in. */
+export type OwnConnection = Pick<DatabaseSync, "exec" | "prepare" | "isTransaction">;
+type Authorizer = (action: number, ...about: About) => number;
+/** Stands in for a method. `call` runs the original. */
+type Around<T> = (call: () => unknown, given: unknown[], self: T) => unknown;
+
+/** Of any guard, because a program may call a statement of a connection that was replaced. */
+let running: Attempt | null = null;
+
+export class SqliteGuard {
+  readonly own: OwnConnection;
+  readonly #database: DatabaseSync;
+  readonly #native: Pick<DatabaseSync, "function" | "setAuthorizer">;
+  #attempt: Attempt | null = null;
+  #compiledFor: string | null = null;
+  #isPreparing = false;
+  #hasNativeDates = true;
+  /** The program's. It is undefined until it calls `setAuthorizer`. */
+  #authorizer: Authorizer | null | undefined;
+  readonly #functions = new Set<string>();
+
+  constructor(database: DatabaseSync) {
+    this.#database = database;
+    this.own = {
+      exec: database.exec.bind(database),
+      prepare: database.prepare.bind(database),
+      get isTransaction(): boolean {
+        return database.isTransaction;
+      },
+    };
+    this.#native = {
+      function: database.function.bind(database),
+      setAuthorizer: database.setAuthorizer.bind(database),
+    };
+    for (const name of [...UNSTEADY, ...DATE_FUNCTIONS]) {
+      database.function(name, { varargs: UNSTEADY.includes(name) }, () => {
+        throw new Error(`${name} differs between servers: put the value into the command`);
+      });
+    }
+    this.#guardQueries();
+    this.#guardSettings();
+  }
+
+  /** Runs a command in the transaction that the caller has begun. */
+  run<A>(attempt: Attempt, work: (database: DatabaseSync) => A): A {
+    this.#prepareFor(attempt);
+    const outer = running;
+    running = attempt;
+    this.#attempt = attempt;
+    try {
+      const result = work(this.#database);
+      if (attempt.fatal !== null) throw attempt.fatal;
+      this.#assertInTransaction();
+      return result;
+    } catch (error) {
+      if (attempt.fatal !== null) throw attempt.fatal;
+      if (attempt.isInMemory && isFull(error)) {
+        throw new Error("a table has used up its AUTOINCREMENT keys");
+      }
+      const isDenied = attempt.denial !== null && /not authorized/.test(`${Object(error).message}`);
+      throw isDenied ? new Error(`a command must not ${attempt.denial}`) : error;
+    } finally {
+      running = outer;
+      this.#attempt = null;
+      for (const it of attempt.iterators.splice(0)) it.return?.();
+    }
+  }
+
+  #prepareFor({ strictness, isMigration }: Attempt): void {
+    const rules = isMigration ? `${strictness} migration` : strictness;
+    if (rules === this.#compiledFor) return;
+    if (strictness === "judging" && this.#hasNativeDates) {
+      replaceDateFunctions(this.#native, this.#functions, (name) => this.#onClock(name));
+      this.#hasNativeDates = false;
+    }
+    this.#expireStatements();
+    this.#compiledFor = rules;
+  }
+
+  #onClock(name: string): never {
+    const attempt = this.#attempt;
+    const what = `use the clock or the time zone, as ${name}() does here`;
+    if (attempt === null) throw new Error(`the schema must not ${what}`);
+    if (attempt.strictness !== "judging") attempt.fatal ??= new NeedsClock();
+    throw attempt.refuse(`${what}. That differs between servers: put the value into the command`);
+  }
+
+  /** After a new authorizer, SQLite compiles each statement again before it runs. */
+  #expireStatements(): void {
+    this.#native.setAuthorizer((action, ...about) =>
+      this.#attempt ? this.#authorize(this.#attempt, action, about) : constants.SQLITE_OK,
+    );
+  }
+
+  #authorize(attempt: Attempt, action: number, about: About): number {
+    const answer = this.#authorizer ? this.#authorizer(action, ...about) : constants.SQLITE_OK;
+    if (answer === constants.SQLITE_DENY) return answer;
+    // SQLite's recipe has it. In a transaction it does nothing.
+    if (attempt.isMigration && isPragma(action, about, "foreign_keys")) return answer;
+    const denial = refusalOf(action, about);
+    // In 0.2.0, a program's authorizer has replaced this one.
+    if (denial !== null && this.#authorizer === undefined) {
+      attempt.denial ??= denial;
+      return constants.SQLITE_DENY;
+    }
+    if (attempt.strictness === "lax") return answer;
+    if (attempt.strictness === "judging") {
+      const refusal = denial ?? strictRefusalOf(action, about);
+      if (refusal !== null) {
+        attempt.refuse(refusal);
+        return constants.SQLITE_DENY;
+      }
+      if (!this.#isPreparing) attempt.drops.saw(action, about);
+    }
+    attempt.hasChangedStatistics ||=
+      action === constants.SQLITE_ANALYZE || changedTable(action, about).startsWith("sqlite_stat");
+    const wouldAct =
+      this.#isPreparing && about[1] !== null && isPragma(action, about, "defer_foreign_keys");
+    return wouldAct ? constants.SQLITE_IGNORE : answer;
+  }
+
+  /** A conflict clause or a trigger can roll it back. What follows would then commit by itself. */
+  #assertInTransaction(): Attempt {
+    // First, because this throws if an install has closed it: that is no failure of the command.
+    const { isTransaction } = this.#database;
+    if (this.#attempt === null) throw new Error("use `db` only during the call that gets it");
+    if (!isTransaction) throw new Error("the command has ended its transaction");
+    return this.#attempt;
+  }
+
+  #guardQueries(): void {
+    const database = this.#database;
+    const plain = this.#statementPrototype(false);
+    const recompiled = this.#statementPrototype(true);
+    this.#wrap(database, ["prepare"], (call, [sql]) => {
+      this.#isPreparing = true;
+      try {
+        return Object.setPrototypeOf(call(), ACTS_IN_COMPILER.test(`${sql}`) ? recompiled : plain);
+      } finally {
+        this.#isPreparing = false;
+      }
+    });
+    this.#wrap(database, ["exec"], (call) => {
+      this.#assertInTransaction();
+      return call();
+    });
+    this.#wrap(database, ["applyChangeset"], (call, [changeset]) => {
+      this.#assertInTransaction();
+      assertWellFormed(changeset as Uint8Array);
+      return call();
+    });
+    this.#wrap(database, ["createSession"], (call) =>
+      this.#wrap(call() as object, ["changeset", "patchset"]),
+    );
+    database.createTagStore = (): never => {
+      throw new TypeError("a command must not use a tag store: use `prepare`");
+    };
+  }
+
+  #guardSettings(): void {
+    const database = this.#database;
+    this.#wrap(database, ["function", "aggregate"], (call, [name]) => {
+      this.#functions.add(`${name}`.toLowerCase());
+      return call();
+    });
+    this.#wrap(database, ["setAuthorizer"], (call, [authorizer]) => {
+      call();
+      this.#authorizer = authorizer as Authorizer | null;
+      this.#expireStatements();
+    });
+    for (const name of ["close", Symbol.dispose, "serialize", "deserialize"]) {
+      this.#wrap(database, [name], (call) => {
+        if (this.#attempt?.strictness !== "judging") return call();
+        throw this.#attempt.refuse(`call ${String(name)} of \`db\``);
+      });
+    }
+  }
+
+  /** With it, a statement that the program has kept behaves as a new one. */
+  #statementPrototype(actsInCompiler: boolean): object {
+    const native = Object.getPrototypeOf(this.own.prepare("SELECT 1")) as StatementSync;
+    const prototype = Object.create(native) as StatementSync;
+    const countsColumnsEarly = COUNTS_COLUMNS_EARLY.test(process.version);
+    const begin = (): Attempt => {
+      const attempt = this.#assertInTransaction();
+      if (actsInCompiler && attempt.strictness !== "lax") this.#expireStatements();
+      return attempt;
+    };
+    this.#wrap(prototype, ["run", "get"], (call) => {
+      begin();
+      return call();
+    });
+    this.#wrap(prototype, ["all"], (call, given, self) => {
+      if (begin().strictness === "lax" || !countsColumnsEarly) return call();
+      return allRows(Reflect.apply(native.iterate, self, given));
+    });
+    this.#wrap(prototype, ["iterate"], (call) => {
+      const { iterators } = begin();
+      const iterator = this.#wrap(call() as Iterator<unknown>, ["next"], (next) => {
+        if (this.#attempt?.fatal) throw this.#attempt.fatal;
+        return next();
+      });
+      iterators.push(iterator);
+      return iterator;
+    });
+    return this.#wrap(prototype, ["columns"], (call, _, self) => {
+      if (this.#attempt === null || this.#attempt.strictness === "lax") return call();
+      return native.columns.call(this.#database.prepare(self.sourceSQL));
+    });
+  }
+
+  /** Puts `around` before those methods that `target` inherits, and notes their faults. */
+  #wrap<T extends object>(
+    target: T,
+    names: readonly PropertyKey[],
+    around: Around<T> = (call) => call(),
+  ): T {
+    const inherited = Object.getPrototypeOf(target) as object;
+    const noted = (error: unknown): unknown => this.#noted(error);
+    for (const name of names) {
+      if (!(name in inherited)) continue;
+      const value = function (this: T, ...given: unknown[]): unknown {
+        try {
+          return around(
+            () => Reflect.apply(Reflect.get(inherited, name), this, given),
+            given,
+            this,
+          );
+        } catch (error) {
+          throw noted(error);
+        }
+      };
+      Object.defineProperty(target, name, { value, writable: true });
+    }
+    return target;
+  }
+
+  /** Gives the error for the program. */
+  #noted(error: unknown): unknown {
+    const cause = localCauseOf(error);
+    if (running === null || cause === null || (running.isInMemory && isFull(cause))) return error;
+    // Under its own authorizer, a command of an old log may have set that.
+    const isWanted =
+      Object(cause).errcode === SQLITE_READONLY &&
+      this.#authorizer !== undefined &&
+      this.own.prepare("PRAGMA query_only").get()?.["query_only"] === 1;
+    if (isWanted) return new Error(cause.message);
+    running.fatal ??= error;
+    return error;
+  }
+}
+
+/** Some `all` of Node count the columns before SQLite has compiled for a changed schema. */
+function allRows(iterator: IterableIterator<unknown>): unknown[] {
+  try {
+    return [...iterator];
+  } finally {
+    iterator.return?.();
+  }
 }
 
 /** SQLite has one error for a damaged file and a damaged changeset. An empty database tells. */
@@ -45,98 +294,5 @@ function assertWellFormed(changeset: Uint8Array): void {
     throw Object(error).errcode === SQLITE_CORRUPT
       ? new Error("the changeset is malformed")
       : error;
-  }
-}
-
-/** The machine's own way to a connection, which no guard is in. */
-export type OwnConnection = Pick<DatabaseSync, "exec" | "prepare" | "isTransaction">;
-
-export class SqliteGuard {
-  readonly own: OwnConnection;
-  readonly #database: DatabaseSync;
-  /** Whether a command runs. */
-  #isActive = false;
-  #refusal: string | null = null;
-  /** One that is left unfinished would hold up the commit, until it is collected as garbage. */
-  #iterators: Iterator<unknown>[] = [];
-
-  constructor(database: DatabaseSync) {
-    this.#database = database;
-    this.own = {
-      exec: database.exec.bind(database),
-      prepare: database.prepare.bind(database),
-      get isTransaction(): boolean {
-        return database.isTransaction;
-      },
-    };
-    for (const name of [...UNSTEADY, ...NOW]) {
-      database.function(name, { varargs: UNSTEADY.includes(name) }, () => {
-        throw new Error(`${name} differs between servers: put the value into the command`);
-      });
-    }
-    database.setAuthorizer((action, ...about) => {
-      const refusal = this.#isActive ? refusalOf(action, about) : null;
-      this.#refusal ??= refusal;
-      return refusal === null ? constants.SQLITE_OK : constants.SQLITE_DENY;
-    });
-    this.#guardStatements();
-  }
-
-  /** Runs a command in the transaction that the caller has begun. */
-  run<A>(work: (database: DatabaseSync) => A): A {
-    [this.#isActive, this.#refusal] = [true, null];
-    try {
-      const result = work(this.#database);
-      this.#assertInTransaction();
-      return result;
-    } catch (error) {
-      const isRefused = this.#refusal !== null && /not authorized/.test(`${Object(error).message}`);
-      throw isRefused ? new Error(`a command must not ${this.#refusal}`) : error;
-    } finally {
-      this.#isActive = false;
-      for (const it of this.#iterators.splice(0)) it.return?.();
-    }
-  }
-
-  /** A conflict clause or a trigger can roll it back. What follows would then commit by itself. */
-  #assertInTransaction(): void {
-    // First, because this throws if an install has closed it: that is no failure of the command.
-    const { isTransaction } = this.#database;
-    if (!this.#isActive) throw new Error("use `db` only during the call that gets it");
-    if (!isTransaction) throw new Error("the command has ended its transaction");
-  }
-
-  #guardStatements(): void {
-    const database = this.#database;
-    const guarded = (target: object, names: readonly string[]): PropertyDescriptorMap =>
-      Object.fromEntries(names.map((name) => [name, { value: this.#guarded(target, name) }]));
-    const statements = Object.getPrototypeOf(database.prepare("SELECT 1")) as object;
-    const own: object = Object.create(
-      statements,
-      guarded(statements, ["run", "get", "all", "iterate"]),
-    );
-    const shared = Object.getPrototypeOf(database) as DatabaseSync;
-    Object.defineProperties(database, guarded(shared, ["exec", "applyChangeset"]));
-    database.prepare = (...given): StatementSync =>
-      Object.setPrototypeOf(shared.prepare.apply(database, given), own);
-    database.createTagStore = (): never => {
-      throw new TypeError("a command must not use a tag store: use `prepare`");
-    };
-  }
-
-  #guarded(prototype: object, name: string): (...given: unknown[]) => unknown {
-    const before = ([first]: readonly unknown[]): void => {
-      this.#assertInTransaction();
-      if (name === "applyChangeset") assertWellFormed(first as Uint8Array);
-    };
-    const after = (result: unknown): void => {
-      if (name === "iterate") this.#iterators.push(result as Iterator<unknown>);
-    };
-    return function (this: unknown, ...given) {
-      before(given);
-      const result: unknown = Reflect.apply(Reflect.get(prototype, name), this, given);
-      after(result);
-      return result;
-    };
   }
 }

@@ -12,7 +12,14 @@ import {
   storedSessions,
 } from "../../state-machine/index.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
-import { inheritSource } from "../../state-machine/source.ts";
+import { inheritSource, sourceOf } from "../../state-machine/source.ts";
+import {
+  assertSchema,
+  type CommandSchema,
+  checked,
+  encoded,
+  type StoredTypedMachine,
+} from "../../state-machine/typed-machine.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { SqliteFile } from "./sqlite-file.ts";
 import { capture, install } from "./sqlite-image.ts";
@@ -27,6 +34,11 @@ export interface SqliteMachineOptions<R, C = string> {
    * gets `MachineFailed`. Use `db` only during the call.
    */
   readonly apply: (db: DatabaseSync, command: C, index: LogIndex, version: number) => R;
+  /**
+   * Whether a command may rebuild tables. Foreign keys are then off, so that `DROP TABLE` deletes
+   * no rows elsewhere, and are checked at its end. The answer must be the same on all servers.
+   */
+  readonly isMigration?: (command: C, version: number) => boolean;
   /** As `StateMachine.check`. */
   readonly check?: (command: C) => string | null;
   /** As `StateMachine.version`. */
@@ -35,11 +47,19 @@ export interface SqliteMachineOptions<R, C = string> {
   readonly afterRestore?: (db: DatabaseSync, floor: number) => void;
 }
 
+type TypedOptions<R, I, O> = SqliteMachineOptions<R, O> & { readonly command: CommandSchema<I, O> };
+
+interface Encoding<I> {
+  /** As `TypedMachine.encode`. */
+  encode(command: I): string;
+}
+
 const OPTIONS = {
   command: 0,
   file: 0,
   schema: 0,
   apply: 0,
+  isMigration: 0,
   check: 0,
   version: 0,
   afterRestore: 0,
@@ -50,6 +70,14 @@ const OPTIONS = {
 export function sqliteMachine<R>(
   options: SqliteMachineOptions<R, Uint8Array> & { readonly command: "bytes" },
 ): StoredBytesMachine<R, DatabaseSync>;
+/** With typed commands in sessions. A client sends the text that `encode` makes. */
+export function sqliteMachine<R extends Json, I, O extends Json>(
+  options: TypedOptions<R, I, O> & { readonly sessions: SessionOptions },
+): StoredMachine<SessionResponse<R>, DatabaseSync> & Encoding<I>;
+/** With commands that a schema checks, as those of `typedMachine`. */
+export function sqliteMachine<R, I, O extends Json>(
+  options: TypedOptions<R, I, O>,
+): StoredTypedMachine<R, DatabaseSync, I, O> & Encoding<I>;
 /** With the client sessions of `withSessions`, which it keeps in the database. */
 export function sqliteMachine<R extends Json>(
   options: SqliteMachineOptions<R> & { readonly sessions: SessionOptions },
@@ -63,24 +91,40 @@ export function sqliteMachine(given: SqliteMachineOptions<unknown, never>): obje
   assertKnownOptions("sqliteMachine", given, OPTIONS);
   // Without sessions, a command is only passed on.
   const options = given as TextOptions & { readonly command?: unknown };
-  const { command, sessions } = options;
+  const { command, sessions, isMigration } = options;
+  if (typeof options.apply !== "function") throw new TypeError("apply: expected a function");
+  if (isMigration !== undefined && typeof isMigration !== "function") {
+    throw new TypeError("isMigration: expected a function");
+  }
   if (command === undefined) return machineOf(options);
-  if (command !== "bytes") throw new TypeError('command: expected "bytes"');
+  if (command !== "bytes") return typedMachineOf(options, command);
   if (sessions !== undefined) throw new TypeError("sessions: they need commands that are text");
   return { ...machineOf(options), command };
 }
 
 type TextOptions = SqliteMachineOptions<unknown> & { readonly sessions?: SessionOptions };
 
-function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
-  const { file: path, schema = "", check, version, afterRestore } = options;
+function typedMachineOf(options: TextOptions, command: unknown): object {
+  assertSchema(command);
+  const { check = () => null, sessions } = options;
+  const machine = {
+    ...machineOf({ ...options, check: (text) => checked(text, check) }, JSON.parse),
+    encode: (given: unknown) => encoded(command as CommandSchema<unknown, Json>, given),
+  };
+  return sessions ? machine : { ...machine, command };
+}
+
+function machineOf(
+  options: TextOptions,
+  decode = (text: string): string => text,
+): StoredMachine<unknown, DatabaseSync> {
+  const { file: path, schema = "", check, isMigration, version, afterRestore } = options;
   if (typeof path !== "string" || path === "" || path === ":memory:") {
     throw new TypeError("file: expected the path of a database");
   }
-  if (typeof options.apply !== "function") throw new TypeError("apply: expected a function");
   const file = new SqliteFile(path, schema);
   const apply = (command: string, index: LogIndex, inForce: number): Json => {
-    const response = file.command((db) => options.apply(db, command, index, inForce));
+    const response = file.command((db) => options.apply(db, decode(command), index, inForce));
     if (silenceIfPromise(response)) throw new TypeError("`apply` is async. Return at once");
     return (options.sessions ? withPlainRows(response) : response) as Json;
   };
@@ -90,13 +134,23 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     const parsed = parseSessionCommand(text);
     return parsed.kind === "command" ? (check?.(parsed.command) ?? null) : null;
   };
+  const migrates = (text: string, inForce: number): boolean => {
+    if (isMigration === undefined) return false;
+    if (!sessions) return isMigration(decode(text), inForce);
+    const parsed = parseSessionCommand(text);
+    return parsed.kind === "command" && isMigration(decode(parsed.command), inForce);
+  };
   const machine: StoredMachine<unknown, DatabaseSync> = {
     version,
     storesOnlySuccesses: true,
     ...(check && { check: sessions ? checkInSession : check }),
     open: async (owner) => file.open(owner),
     apply: (command, index, inForce) =>
-      file.transaction(index, () => (sessions?.apply ?? apply)(command, index, inForce)),
+      file.transaction(
+        index,
+        () => (sessions?.apply ?? apply)(command, index, inForce),
+        migrates(command, inForce),
+      ),
     afterRestore: (floor, index) =>
       file.transaction(index, () => {
         sessions?.afterRestore(floor, index);
@@ -108,7 +162,8 @@ function machineOf(options: TextOptions): StoredMachine<unknown, DatabaseSync> {
     view: () => file.reader,
     close: () => file.close(),
   };
-  return inheritSource(machine, options);
+  // It decides outcomes too, so servers must notice if they differ in it.
+  return inheritSource(machine, { apply: sourceOf(options) + (isMigration ?? "") });
 }
 
 /** A session keeps only plain JSON, and the rows of `node:sqlite` have no prototype. */

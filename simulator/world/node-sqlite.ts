@@ -47,6 +47,8 @@ class Durability {
   /** The log must only grow between two checkpoints, and no real fsync is needed. */
   rewritten(sql: string): string {
     if (!sql.includes("PRAGMA")) return sql;
+    // It would hold for the real process.
+    if (sql.includes("temp_store_directory")) return "";
     const withoutSync = sql.replace(/synchronous = (\w+)/g, (_, level) => {
       if (level !== "FULL" && level !== "NORMAL") throw new Error(`${level} is not simulated`);
       this.#syncsCommits = level === "FULL";

@@ -51,12 +51,13 @@ export class Descriptor {
   #position = 0;
 
   constructor(path: string, flags = "r") {
-    if (!/^(r|wx?)\+?$/.test(flags)) throw new Error(`the simulator cannot open with "${flags}"`);
-    const isNew = flags.includes("x") || (flags.startsWith("w") && !disk().names.has(path));
+    if (!/^(r|a|wx?)\+?$/.test(flags)) throw new Error(`the simulator cannot open with "${flags}"`);
+    const isNew = flags.includes("x") || (!flags.startsWith("r") && !disk().names.has(path));
     if (isNew) create(path, new File(), "open");
     this.inode = inodeAt(path, "open");
     this.#path = path;
     this.#process.resources.add(this);
+    if (flags.startsWith("a")) this.#position = this.#file("open").size;
     if (flags.startsWith("w")) this.#file("open").bytes = Buffer.alloc(0);
   }
 

@@ -1,0 +1,39 @@
+/** What is known of one run of a command of `sqliteMachine`. */
+import { localCauseOf } from "../replica/shared-failure.ts";
+import { type Strictness, StrictRefusal } from "../replica/strictness.ts";
+import { DropWatch } from "./sqlite-migration.ts";
+
+const SQLITE_FULL = 13;
+
+export function isFull(error: unknown): boolean {
+  return Object(localCauseOf(error)).errcode === SQLITE_FULL;
+}
+
+/** A command of an old log has used the clock. It needs a connection with SQLite's functions. */
+export class NeedsClock extends Error {}
+
+export class Attempt {
+  readonly strictness: Strictness;
+  readonly isMigration: boolean;
+  /** No file is written, so a disk cannot be full. */
+  readonly isInMemory: boolean;
+  readonly drops: DropWatch = new DropWatch();
+  /** It ends the attempt, whatever the program throws or returns. */
+  fatal: unknown = null;
+  /** Why the authorizer has first denied something. */
+  denial: string | null = null;
+  hasChangedStatistics = false;
+  /** One that is left unfinished would hold up the commit, until it is collected as garbage. */
+  readonly iterators: Iterator<unknown>[] = [];
+
+  constructor(strictness: Strictness, isMigration = false, isInMemory = false) {
+    this.strictness = strictness;
+    this.isMigration = isMigration;
+    this.isInMemory = isInMemory;
+  }
+
+  refuse(what: string): unknown {
+    this.fatal ??= new StrictRefusal(`a command must not ${what}`);
+    return this.fatal;
+  }
+}

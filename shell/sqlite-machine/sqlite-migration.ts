@@ -1,0 +1,65 @@
+/** Foreign keys while tables are rebuilt. */
+import { constants, type DatabaseSync } from "node:sqlite";
+import { StrictRefusal } from "../replica/strictness.ts";
+import { type About, changedTable, TO_MIGRATE } from "./sqlite-rules.ts";
+
+type Connection = Pick<DatabaseSync, "prepare">;
+
+const CHILDREN = `
+  SELECT it.name AS child, link."from" AS field
+  FROM sqlite_schema AS it, pragma_foreign_key_list(it.name) AS link
+  WHERE it.type = 'table' AND link.on_delete IN ('CASCADE', 'SET NULL', 'SET DEFAULT')`;
+
+export function assertForeignKeys(database: Connection): void {
+  const broken = database.prepare('SELECT "table", parent FROM pragma_foreign_key_check').get();
+  if (broken === undefined) return;
+  const { table, parent } = broken;
+  throw new Error(`the migration leaves a row of ${table} whose FOREIGN KEY is not in ${parent}`);
+}
+
+/** `DROP TABLE` first deletes all rows, and so runs the `ON DELETE` of other tables. */
+export class DropWatch {
+  #dropping: string | null = null;
+  /** A table whose drop has reached another. */
+  #parent: string | null = null;
+
+  /** Takes all that an authorizer is asked. A drop ends with a change of SQLite's own tables. */
+  saw(action: number, about: About): void {
+    if (action === constants.SQLITE_DROP_TABLE) this.#dropping = `${about[0]}`;
+    if (this.#dropping === null) return;
+    const table = changedTable(action, about);
+    if (table === "sqlite_master") this.#dropping = null;
+    else if (table !== "" && table !== this.#dropping && !table.startsWith("sqlite_")) {
+      this.#parent = this.#dropping;
+    }
+  }
+
+  /** Compares the tables that are left `after` a command with what they were `before` it. */
+  assertNoLoss(before: () => Connection, after: Connection): void {
+    if (this.#parent === null) return;
+    for (const { child, field } of before().prepare(CHILDREN).all()) {
+      const count = (database: Connection): number => references(database, `${child}`, `${field}`);
+      if (count(after) >= count(before())) continue;
+      const what = `drop ${this.#parent}, since ON DELETE changes rows of ${child}`;
+      throw new StrictRefusal(`a command must not ${what}: ${TO_MIGRATE}`);
+    }
+  }
+}
+
+/** How many rows have neither NULL nor the default in `field`; infinite without the table. */
+function references(database: Connection, table: string, field: string): number {
+  const columns = database.prepare("SELECT * FROM pragma_table_xinfo(?)").all(table);
+  if (columns.length === 0) return Number.POSITIVE_INFINITY;
+  const column = columns.find(({ name }) => name === field);
+  const resets = `SELECT 1 FROM pragma_foreign_key_list(?)
+    WHERE "from" = ? AND on_delete = 'SET DEFAULT'`;
+  const unset = database.prepare(resets).get(table, field) ? column?.["dflt_value"] : null;
+  const counted = column ? `nullif(${quoted(field)}, ${unset})` : "*";
+  return Number(
+    database.prepare(`SELECT count(${counted}) AS n FROM ${quoted(table)}`).get()?.["n"],
+  );
+}
+
+function quoted(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}

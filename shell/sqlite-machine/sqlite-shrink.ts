@@ -1,0 +1,33 @@
+/** Gives the free pages of a database back to the file system. No row changes. */
+import { setImmediate } from "node:timers/promises";
+import type { OwnConnection } from "./sqlite-guard.ts";
+
+const PAGES_A_STEP = 256;
+const INCREMENTAL = 2;
+
+function pragma(database: OwnConnection, name: string): number {
+  return Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
+}
+
+/** New rows soon take up less than a tenth. */
+export function isWorthShrinking(database: OwnConnection): boolean {
+  const least = Math.max(PAGES_A_STEP, pragma(database, "page_count") / 10);
+  return (
+    pragma(database, "freelist_count") > least && pragma(database, "auto_vacuum") === INCREMENTAL
+  );
+}
+
+/** Commands run between its steps. */
+export async function shrink(database: OwnConnection): Promise<void> {
+  try {
+    while (pragma(database, "freelist_count") > 0) {
+      database.exec(`PRAGMA incremental_vacuum(${PAGES_A_STEP})`);
+      const moved = database.prepare("PRAGMA wal_checkpoint(PASSIVE)").get();
+      // While a reader holds the write-ahead log, each step would take room.
+      if (moved?.["log"] !== moved?.["checkpointed"]) return;
+      await setImmediate();
+    }
+  } catch {
+    // The connection was closed, or the disk has a fault. The next `sync` tries again.
+  }
+}
